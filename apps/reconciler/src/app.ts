@@ -2,7 +2,7 @@
  * The reconciler: takes part in a leader election, and compares all databases with the cluster
  * while it is the leader.
  *
- *     stand by → elected, a new term → compare, repair, read backups, wait → … → the term is over
+ *     stand by → elected, a new term → compare, repair, read backups, wait → … → the term ends
  *
  * Read next: reconcile-all.ts (one comparison), election.ts, libs/databases/database-model.
  */
@@ -33,7 +33,7 @@ export type ReconcilerDeps = {
 /** For outages of PostgreSQL. Another reconciler may become the leader meanwhile. */
 const backoff = { initialMs: 200, maxMs: 5_000 };
 
-/** Until the next comparison if the state of some databases couldn't be read. */
+/** Delay before the next comparison if some databases couldn't be read. */
 const unreadableRetryMs = 15_000;
 
 export function startReconciler(deps: ReconcilerDeps): void {

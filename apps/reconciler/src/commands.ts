@@ -1,4 +1,4 @@
-/** Commands for operators, which can run beside a running reconciler. */
+/** Commands for operators, which are safe to run while a reconciler is running. */
 
 import { escapeControls } from '@windlass/base';
 import { createReconcilerStore } from '@windlass/database-store';

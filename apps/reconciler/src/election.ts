@@ -11,9 +11,9 @@ import type { ReconcilerSettings } from './config.ts';
 
 type Term = {
   readonly id: string;
-  /** Aborts when the term is over, or may be over. */
+  /** Aborts when the term has ended, or may have ended. */
   readonly signal: AbortSignal;
-  /** Resigns, so that the next leader can start at once. */
+  /** Resigns, so that the next leader can start immediately. */
   readonly resign: () => Promise<void>;
 };
 
@@ -22,7 +22,7 @@ export type Election = {
   readonly win: (signal: AbortSignal) => Promise<Term | null>;
 };
 
-/** A crashed leader is replaced within 3 s: after its lease and one check of a standby. */
+/** A crashed leader is replaced within 3 s: the lease, plus one poll of a standby. */
 const leaseMs = 2_400;
 /** Two renewals can fail before the lease expires. */
 const renewMs = 700;

@@ -1,4 +1,4 @@
-/** The reconciler as a library, for main.ts and for apps that run several parts in one process. */
+/** The reconciler as a library, for main.ts and the single pod. */
 export { startReconciler } from './app.ts';
 export { isCommand, runCommand } from './commands.ts';
 export { settings } from './config.ts';

@@ -30,7 +30,7 @@ export type ObservedResource = {
 type ClusterState = {
   /** The kinds that could be read. The state of other databases is unknown. */
   readonly kinds: ReadonlySet<string>;
-  /** Why the other kinds couldn't be read. Without those that the cluster has no operator for. */
+  /** Why the other kinds couldn't be read. Omits kinds whose operator isn't installed. */
   readonly failures: ReadonlyMap<string, KubeError>;
   /** By resource name, which is unique. */
   readonly resources: ReadonlyMap<string, ObservedResource>;
@@ -59,10 +59,10 @@ export function formatKind({
 type CachedResource = Omit<ObservedResource, 'requests'> & { readonly version: string };
 
 /**
- * Remembers what it has read, in a few hundred bytes per database, and reads only resources whose
+ * Caches what it has read, in a few hundred bytes per database, and reads only resources whose
  * version has changed. For the others, it lists only names and versions, which is 100 times
- * smaller. If a kind can't be read, because its API service is down for example, the others still
- * are.
+ * smaller. A kind that can't be read, for example because its API service is down, doesn't affect
+ * the other kinds.
  */
 export function createClusterReader(kube: KubeClient): ClusterReader {
   const known = new Map<Driver, ReadonlyMap<string, CachedResource>>();
@@ -75,7 +75,7 @@ export function createClusterReader(kube: KubeClient): ClusterReader {
         if (!(await kube.serves(driver.resource, { signal }))) continue;
         const read = await readResources(kube, driver, known.get(driver) ?? new Map(), signal);
         known.set(driver, read);
-        // After the resources, so that the request behind each change is either running or finished.
+        // Read after the resources, so that the list includes the request behind each change.
         const { running, finished } = await readRequests(kube, driver, signal);
         kinds.add(formatKind(driver));
         for (const [name, { reading, operation }] of read) {

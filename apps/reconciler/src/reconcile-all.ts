@@ -21,13 +21,13 @@ export type ReconcileDeps = {
 
 const rowsPageMax = 500;
 
-/** unseen: databases whose state in the cluster couldn't be read, or that couldn't be reconciled. */
+/** `unseen` counts the databases that couldn't be read from the cluster, or reconciled. */
 export type ReconcileCounts = Record<
   Difference['action'] | 'missing' | 'held-back' | 'unseen',
   number
 >;
 
-/** @param term null: changes nothing, and only logs the differences */
+/** @param term null for a dry run, which only logs the differences */
 export async function reconcileAll(
   deps: ReconcileDeps,
   term: string | null,
@@ -42,7 +42,7 @@ export async function reconcileAll(
     if (deps.signal.aborted) break;
     const { database } = row;
     if (!cluster.kinds.has(formatKind(database))) {
-      // Without an operator, it never reached the cluster.
+      // A database without an operator was never created in the cluster.
       if (database.operator !== null) counts.unseen += 1;
       continue;
     }
@@ -54,7 +54,7 @@ export async function reconcileAll(
     try {
       await reconcile(deps, term, { row, observed }, counts);
     } catch (error) {
-      // Only an outage of PostgreSQL stops the others.
+      // Only a PostgreSQL outage aborts the whole comparison.
       if (isTransient(error)) throw error;
       counts.unseen += 1;
       log.error('database_not_reconciled', { database: database.name, error });
@@ -63,7 +63,7 @@ export async function reconcileAll(
   return counts;
 }
 
-/** @param counts is increased by the differences of this database */
+/** @param counts the differences of this database are added to it */
 async function reconcile(
   deps: ReconcileDeps,
   term: string | null,

@@ -1,4 +1,6 @@
-/** Records the newest good backup of each database, so that missing backups can be noticed. */
+/**
+ * Records the latest successful backup of each database, so that missing backups can be noticed.
+ */
 import { type BackupDriver, type Driver, drivers } from '@windlass/database-model';
 import type { LastBackup, ReconcilerStore } from '@windlass/database-store';
 import { type KubeClient, KubeError } from '@windlass/kube';
@@ -48,7 +50,7 @@ async function readLastBackups(
   try {
     await forEachPage(kube, kind, {}, signal, (items) => {
       for (const { reference, resourceName, status, createdAt } of items.map(readBackup)) {
-        // With the namespace: anybody may create a backup elsewhere that names this resource.
+        // The key includes the namespace, because a backup in another one can use the same name.
         const key = `${reference.namespace}/${resourceName}`;
         const at = new Date(createdAt);
         if (status === 'done' && at.getTime() > (last.get(key)?.at.getTime() ?? 0)) {

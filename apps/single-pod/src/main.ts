@@ -1,8 +1,8 @@
 /**
  * Runs the API, worker, watcher and reconciler in one process. They share one connection pool to
- * PostgreSQL, one connection to NATS and one Kubernetes client. If the API fails, the process ends.
- * The other parts restart on their own. The commands of the reconciler, such as `--leader`, work
- * here too.
+ * PostgreSQL, one connection to NATS and one Kubernetes client. If the API fails, the process
+ * exits. The other components restart independently. The commands of the reconciler, such as
+ * `--leader`, work here too.
  */
 import { once } from 'node:events';
 import { startApi } from '@windlass/app-api';
@@ -82,7 +82,8 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
     log: AppContext<SinglePodSettings>['log'],
     start: (scope: Scope, health: Health) => Promise<void>,
   ) => startComponent({ name, scope, health, log, start });
-  // A restart doesn't fix NATS, and would stop the API too. So these parts wait, and don't fail.
+  // A restart doesn't fix NATS, and would stop the API too. So these components wait instead of
+  // failing.
   const stopped = once(scope.signal, 'abort').then(() => null);
   const usableBus = Promise.race([api.usableBus, stopped]);
   part('workers', createChildLog('worker'), async (componentScope) => {
@@ -124,7 +125,7 @@ async function start(context: AppContext<SinglePodSettings>): Promise<void> {
   });
 }
 
-/** One connection for all parts. The API accepts requests before it is established. */
+/** One connection for all components. The API accepts requests before it is established. */
 function createBusConnector({
   app,
   settings,

@@ -1,9 +1,9 @@
 /**
  * Turns changes into messages. The first change of a Deployment is published after a short delay,
- * and changes within the following window are combined. During a NATS outage, the names wait here.
+ * and changes within the following window are coalesced. During a NATS outage, the names wait here.
  * There is one entry per Deployment, so the memory is limited by the size of the cluster.
  *
- *     change → quiet? publish soon → window runs ─→ changed meanwhile? publish, window again
+ *     change → publish after delay → open window ─→ changed meanwhile? publish, reopen window
  *                                                  └ no: forget
  */
 import { type BackoffPolicy, backoffDelayMs, type Random } from '@windlass/base';
@@ -24,7 +24,7 @@ export type AnnouncerOptions = {
    * their rows are up to date, and the worker doesn't need to read the object.
    */
   readonly leadMs: number;
-  /** Changes of one Deployment within this time are combined into one message. */
+  /** Changes of one Deployment within this time are coalesced into one message. */
   readonly coalesceMs: number;
   /** Messages in flight. NATS could handle far more, but the worker couldn't. */
   readonly inFlightMax: number;

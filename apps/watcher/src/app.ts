@@ -14,13 +14,13 @@ import { type Change, createAnnouncer } from './announcer.ts';
 import { watchDatabases } from './databases.ts';
 import type { WatcherDeps } from './deps.ts';
 
-/** The worker records its own writes within this time. The goal is 1 s per change. */
+/** The worker records its own writes within this time. The latency target is 1 s. */
 const leadMs = 40;
 
 /** Messages in flight to NATS, which acknowledges thousands per second. */
 const inFlightMax = 64;
 
-/** During a NATS outage. Meanwhile, the names wait, with one entry per Deployment. */
+/** For NATS outages. Unpublished names stay in memory, one entry per Deployment. */
 const publishBackoff = { initialMs: 100, maxMs: 5_000 };
 
 /** If names are still waiting at shutdown, the next watcher finds them in its first list. */
@@ -100,7 +100,7 @@ async function publishWake({ bus, settings }: WatcherDeps, change: Change): Prom
   });
 }
 
-/** Asks a worker to compare all rows with the cluster, to find deletions without an event. */
+/** Makes a worker compare all rows with the cluster, to find deletions without an event. */
 async function publishRelist({ bus, settings }: WatcherDeps): Promise<void> {
   await publishOrThrow(bus, {
     subject: subjects.relist(settings.natsSubjectPrefix),

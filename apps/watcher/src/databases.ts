@@ -12,7 +12,7 @@ import { DatabaseWakeSchema } from '@windlass/proto/database/v1';
 import { createAnnouncer } from './announcer.ts';
 import type { WatcherDeps } from './deps.ts';
 
-/** An operator can be installed at any time. Each check is a small call per API group. */
+/** An operator can be installed at any time. Each check is one small request per API group. */
 const discoveryIntervalMs = 10_000;
 
 /** No delay: operators take seconds, so there are no writes of our own to wait for. */
@@ -71,7 +71,7 @@ export function watchDatabases(deps: WatcherDeps): void {
       if (await kube.serves(kind, { namespace, signal })) watch(kind);
     } catch (error) {
       if (!isDenied(error)) throw error;
-      // Only once, because an installation without databases doesn't need this permission.
+      // Logged only once, because an installation without databases doesn't need this permission.
       if (!denied.has(kind)) log.warn('database_kind_denied', { reason: error.message });
       denied.add(kind);
     }

@@ -1,4 +1,4 @@
-/** What the watcher gets from its start. */
+/** The dependencies that main.ts or the single pod passes to the watcher. */
 import type { KubeClient } from '@windlass/kube';
 import type { Health, Scope } from '@windlass/lifecycle';
 import type { Bus } from '@windlass/nats';

@@ -1,3 +1,3 @@
-/** The watcher as a library, for main.ts and for apps that run several parts in one process. */
+/** The watcher as a library, for main.ts and the single pod. */
 export { startWatcher } from './app.ts';
 export { settings } from './config.ts';

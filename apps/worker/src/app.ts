@@ -93,7 +93,7 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
   readonly scope: Scope;
 };
 
-/** Durable names, shared by all workers of a stack. */
+/** Durable names, shared by all workers of an installation. */
 const revisionConsumer = 'worker-revisions';
 const syncConsumer = 'worker-sync';
 
@@ -101,8 +101,9 @@ const syncConsumer = 'worker-sync';
 const ackWaitMs = 15_000;
 
 /**
- * Limits deliveries that can't even be processed, for example during an outage of PostgreSQL. At
- * the longest delay, this is about eight hours. Attempts of a revision are counted in PostgreSQL.
+ * Limits deliveries that fail before an attempt starts, for example during an outage of PostgreSQL.
+ * At the longest delay, this is about eight hours. Attempts of a revision are counted in
+ * PostgreSQL.
  */
 const deliveriesMax = 500;
 
@@ -111,7 +112,7 @@ const redeliveryBackoff = { initialMs: 200, maxMs: 60_000 };
 /** How often unsettled rollouts are checked. */
 const recheckIntervalMs = 500;
 
-/** Share of the grace period for handlers to finish. Unfinished messages are delivered again. */
+/** Share of the grace period that handlers get to finish. Unfinished messages are redelivered. */
 const stopShare = 0.5;
 
 export function startWorker(givenDeps: WorkerDeps): void {
@@ -164,7 +165,7 @@ export function startWorker(givenDeps: WorkerDeps): void {
   scope.onStop('sweeper', () => sweeper);
 
   const rechecks = superviseLoop(
-    'looks',
+    'rechecks',
     async (signal) => {
       while (!signal.aborted) {
         await recheckDue({ ...sync, signal }, settings.syncConcurrency);
@@ -173,7 +174,7 @@ export function startWorker(givenDeps: WorkerDeps): void {
     },
     { signal: stopping, log, backoff: { initialMs: 500, maxMs: 30_000 } },
   );
-  scope.onStop('looks', () => rechecks);
+  scope.onStop('rechecks', () => rechecks);
 
   const readings = superviseLoop(
     'cluster readings',
@@ -299,7 +300,7 @@ function consumeSyncs(
   });
 }
 
-/** During an outage of Kubernetes, the message is retried later. The worker hasn't failed. */
+/** A Kubernetes outage isn't a failure of the handler, so the message is just requeued. */
 async function postponeOnOutage(log: Log, read: () => Promise<Verdict>): Promise<Verdict> {
   try {
     return await read();

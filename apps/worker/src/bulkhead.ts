@@ -2,8 +2,8 @@
  * Keeps work that hangs, for example in an admission webhook, from taking all handlers. Slow work is
  * sorted into groups, and all these groups together get half of the handlers. The rest is postponed.
  *
- * One group has the objects whose last attempt was slow. Each namespace with a slow attempt is another
- * one, for its other objects. So a healthy object doesn't compete with the retries of its neighbours.
+ * Objects whose last attempt was slow form one group. The remaining objects of each affected
+ * namespace form another. So a healthy object doesn't compete with the retries of its neighbours.
  */
 import { backoffDelayMs, type Clock, systemRandom } from '@windlass/base';
 import type { Verdict } from '@windlass/nats';
@@ -38,7 +38,7 @@ export function createBulkhead(options: BulkheadOptions): Bulkhead {
   const { concurrency, findNamespace } = options;
   const { monotonicMs } = options.clock;
   const running = new Set<Work>();
-  /** When the last attempt ended, if it was slow. Oldest first. */
+  /** When the last attempt finished, if it was slow. Oldest first. */
   const slowObjects = new Map<string, number>();
   const slowNamespaces = new Map<string, number>();
 

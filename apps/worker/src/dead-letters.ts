@@ -10,7 +10,7 @@ import { type Bus, publishDeadLetter, type ReceivedMessage, toDeadLetter } from 
 import { DeadLetterSchema } from '@windlass/proto/deployment/v1';
 
 export type DeadLetterWriter = {
-  /** For a revision without attempts left. Its row is written when the revision ends. */
+  /** For a revision without attempts left. Its row is written when the revision finishes. */
   readonly revision: (claim: ClaimedRevision, reason: string, attempts: number) => Promise<void>;
   /** For a message that can't be decoded, or has reached its limit of deliveries. */
   readonly message: (message: ReceivedMessage, reason: string, attempts: number) => Promise<void>;
@@ -49,7 +49,7 @@ export function createDeadLetterWriter(
   };
 }
 
-/** With the time, because a stream that was lost and created again starts its sequence again. */
+/** Includes the time, because a recreated stream reuses its sequence numbers. */
 export function toDeduplicationId({
   stream,
   sequence,

@@ -1,4 +1,4 @@
-/** What the worker does about a namespace that was deleted with all that was in it. */
+/** Handles namespaces that were deleted, together with all their objects. */
 import { isDenied, type KubeClient, KubeError, namespaces } from '@windlass/kube';
 
 type Call = { readonly namespace?: string | null; readonly signal?: AbortSignal };
@@ -13,11 +13,11 @@ export async function isNamespaceDeleted(
 
 /**
  * The RoleBinding of Windlass is deleted with its namespace, so the cluster then denies all reads.
- * This client reports that nothing is there instead. Otherwise, the health would never change, and
- * nobody could delete the records.
+ * This client reports such a namespace as empty instead. Otherwise, the health would never change,
+ * and the records couldn't be deleted.
  */
 export function withDeletedNamespaces(kube: KubeClient): KubeClient {
-  /** Rejects with the error, unless the deletion explains it. */
+  /** Returns an empty list if the namespace was deleted. Otherwise rethrows the error. */
   const listNothing = async (error: unknown, call: Call) => {
     const resourceVersion = isDenied(error) ? await findDeletion(kube, call) : null;
     if (resourceVersion === null) throw error;

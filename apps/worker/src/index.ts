@@ -1,3 +1,3 @@
-/** The worker as a library, for main.ts and for apps that run several parts in one process. */
+/** The worker as a library, for main.ts and the single pod. */
 export { startWorker } from './app.ts';
 export { settings } from './config.ts';

@@ -10,9 +10,8 @@
  * A check never waits for the operator, and keeps nothing in memory. The next change in the cluster
  * starts the next check, on any worker.
  *
- * Usually, `nextStep` ends an operation. Besides, it fails in check-write.ts and apply.ts if a write
- * must not or can't happen. record.ts ends it if no step is possible, and `leaseDatabase` if it is
- * still queued, or a deletion overtakes it. The worker's README has a table of all ways.
+ * Usually, `nextStep` decides when an operation is finished. The worker's README lists all other
+ * cases, under "How an operation finishes".
  */
 import { namespaceDeletedReason } from '@windlass/base';
 import { type Driver, nextStep, type SecretReference } from '@windlass/database-model';
@@ -125,14 +124,14 @@ async function handleError(
   error: unknown,
 ): Promise<DatabaseUpdate> {
   if (!(error instanceof KubeError)) throw error;
-  // With a 404, the cluster answers that it has no operator for this database any more.
+  // A 404 comes from a reachable cluster: the database's operator is no longer installed.
   const isReachable = classifyKubeError(error) !== 'passing' || error.status === 404;
   return updateAfterError(await setClock(deps, lease, isReachable), error.message);
 }
 
 /**
- * The time until an operation's deadline only runs while the cluster answers, so that an outage
- * doesn't use it up. Returns the lease with the new deadline.
+ * Starts or pauses the clock of an operation's deadline. It only runs while the cluster is
+ * reachable, so that an outage doesn't cause a timeout. Returns the lease with the new deadline.
  */
 async function setClock(
   { store }: AdvanceDeps,
@@ -146,8 +145,8 @@ async function setClock(
 }
 
 /**
- * A deleted database can get a resource again: from a worker that was paused during the creation, or
- * from somebody who restores a manifest. The volumes are kept.
+ * A deleted database can get a resource again: from a worker that was paused during the creation,
+ * or from a user who restores a manifest. The volumes are kept.
  */
 async function deleteStrayResource(
   deps: AdvanceDeps,

@@ -1,5 +1,5 @@
 /**
- * Carries out one step of an operation in the cluster. Each write is checked, and renews the lease
+ * Executes one step of an operation in the cluster. Each write is checked, and renews the lease
  * first. All writes are idempotent: new objects are named after the operation or the database, and
  * deletions name the exact object that was read.
  */
@@ -35,7 +35,7 @@ type ApplyDeps = Cluster & {
   readonly backupSecret: SecretReference | null;
 };
 
-/** Where the operation stands after a step. */
+/** The state of the operation after a step. */
 export type StepOutcome =
   | Extract<Step, { readonly kind: 'report-deadline' | 'end' }>
   /** pending: the operator has the request, but hasn't started. */
@@ -65,7 +65,7 @@ export async function applyStep(
     if (!(error instanceof KubeError)) throw error;
     const kind = classifyKubeError(error);
     if (kind === 'final') return toFailure(`Kubernetes rejected the change: ${error.message}`);
-    // With these two, an earlier attempt has made the write, but couldn't record it.
+    // Both mean that an earlier attempt made the write, but couldn't record it.
     if (kind !== 'already-exists' && kind !== 'not-found') throw error;
   }
   if (step.failure !== undefined) return toFailure(step.failure);
@@ -79,8 +79,8 @@ async function renewLease({ store, leaseMs }: ApplyDeps, context: OperationConte
 }
 
 /**
- * Pauses the backup schedule after a halt, and continues it after a resume. This is their last
- * step, because they write nothing if somebody has already made the change with kubectl.
+ * Pauses the backup schedule after a halt, and unpauses it after a resume. This runs when the
+ * operation completes, because it skips its write step if the change was already made with kubectl.
  */
 async function pauseBackups(deps: ApplyDeps, context: OperationContext): Promise<void> {
   const { database, operation, driver, spec } = context;

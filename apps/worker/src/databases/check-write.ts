@@ -1,7 +1,7 @@
 /**
- * Finds out why a write to the cluster must not happen, such as lost volumes. The operation then
- * fails with this reason. The API checks most of it too, but it accepts operations during an outage
- * of the cluster, and the cluster may have changed since.
+ * Checks the preconditions of a write, for example that the volumes still exist. If one isn't met,
+ * the operation fails with the reason. The API checks most of them too, but it accepts operations
+ * during a cluster outage, and the cluster may have changed since.
  */
 import {
   DatabaseHealth,
@@ -72,7 +72,7 @@ async function checkVersion(
   return problem === null ? null : `The version ${version} ${problem}.`;
 }
 
-/** Somebody else may have expanded the volumes in the meantime. */
+/** The volumes may have been expanded outside of Windlass in the meantime. */
 function checkStorage({ operation, driver, resource }: OperationContext): string | null {
   if (operation.change.storage === undefined || resource === null) return null;
   const { storage } = driver.read(resource).spec;

@@ -18,7 +18,7 @@ type Choice = Result<{ readonly driver: Driver; readonly spec: DatabaseSpec }, s
 
 /** Returns the driver of the operator, and the spec with the chosen version. */
 export function chooseOperator(cluster: Cluster, database: DatabaseRecord): Promise<Choice> {
-  // Not thrown, so that the user can still cancel while the operation waits for the permission.
+  // A denial is returned, so that the user can cancel while the operation waits for the permission.
   return choose(cluster, database).catch((error: unknown) => {
     if (isDenied(error)) return fail(error.message);
     throw error;

@@ -48,7 +48,7 @@ export type ConsumerDeps = {
   readonly wakeActivity: (name: string) => void;
 };
 
-/** Durable name, shared by all workers of a stack. */
+/** Durable name, shared by all workers of an installation. */
 const consumerName = 'worker-databases';
 
 /** Limits messages that always fail. The sweep and the next change send a new wake-up. */
@@ -63,7 +63,7 @@ const sweepBatchMax = 200;
 const syncPageMax = 1_000;
 const loopBackoff = { initialMs: 500, maxMs: 30_000 };
 
-/** The caller stops the consumer together with the worker's others. */
+/** The caller stops this consumer, together with the worker's other consumers. */
 export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
   const { settings, store, bus, kube, log, scope, wakeActivity } = deps;
   const { natsSubjectPrefix: prefix, backupEncryptionSecret } = settings;
@@ -130,7 +130,7 @@ async function findChanged(
   const denied = new Map<string, KubeError>();
   const labelSelector = `${labelNames.managedBy}=${managerName}`;
   const validMs = getReadingValidMs(settings);
-  // At the same time, so that one kind that doesn't answer doesn't delay the others.
+  // In parallel, so that a kind that times out doesn't delay the rest.
   const readings = drivers.map(async (driver) => {
     const kind = `${driver.engine} ${driver.operator}`;
     try {
@@ -172,8 +172,8 @@ async function findChanged(
 
 /**
  * A newer wake-up replaces the message whose check is running, so a retry of that message is never
- * delivered. The worker that got the newer one found the database leased, and only tries again when
- * the lease would expire. A new message replaces that one too, and is delivered at once.
+ * delivered. The worker that got the newer one found the database leased, and only retries when the
+ * lease would expire. A new message replaces that one too, and is delivered immediately.
  */
 async function wakeAgainIfReplaced(
   deps: ConsumerDeps,

@@ -29,7 +29,7 @@ export async function markResource(
   }
 }
 
-/** Keeps what a resource has if it is newer than the records. Null if it isn't. */
+/** Updates the records from a resource that is newer than they are. Otherwise returns null. */
 export async function catchUpIfNewer(
   deps: MarkDeps,
   lease: DatabaseLease,
@@ -41,7 +41,7 @@ export async function catchUpIfNewer(
   if (resource === null || mark === null || mark.id === operation?.id) return null;
   if (database.status === 'gone') return null;
   const marked = await deps.store.getOperation({ userId: null }, mark.id);
-  // Otherwise, the records lack the operation, or it still waits there behind the current one.
+  // The resource is newer if its operation has no record, or is still queued in the records.
   if (marked?.isSettled === true || (marked !== null && marked.databaseId !== database.id))
     return null;
   const request = await findRequest(deps, { database, operation: mark, driver });

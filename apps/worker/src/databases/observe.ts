@@ -1,6 +1,6 @@
 /**
  * Reads a database's objects from the cluster: its resource, the request to the operator, backup
- * objects and volumes. Sums them up as the `Observation` from which `nextStep` decides.
+ * objects and volumes. Summarizes them in an `Observation`, the input of `nextStep`.
  */
 import {
   type BackupObjectReading,
@@ -36,7 +36,9 @@ const logDeadlineMs = 5_000;
 
 export type Cluster = { readonly kube: KubeClient; readonly signal: AbortSignal };
 
-/** A leased database with an operation, and its objects in the cluster. Null: it doesn't exist. */
+/**
+ * A leased database with an operation, and its objects in the cluster. Missing objects are null.
+ */
 export type OperationContext = Omit<DatabaseLease, 'operation'> & {
   readonly operation: DatabaseOperation;
   readonly driver: Driver;
@@ -86,7 +88,7 @@ export function isPastDeadline({ deadline }: DatabaseOperation): boolean {
   return deadline.getTime() <= Date.now();
 }
 
-/** Recorded after the write. If a worker crashes in between, the cluster shows the write. */
+/** The step is recorded after the write. After a crash in between, only the mark shows it. */
 function wasSubmitted({ id, step }: DatabaseOperation, resource: KubeObject | null): boolean {
   return (step !== 'starting' && step !== 'queued') || (resource && readMark(resource))?.id === id;
 }
@@ -132,7 +134,7 @@ async function findBackupObjects(
   );
 }
 
-/** How far the operation has got. Each method shows this in other objects. */
+/** The progress of the operation. Which objects show it depends on the driver's method. */
 async function observeProgress(
   cluster: Cluster,
   context: OperationContext,
@@ -231,7 +233,7 @@ export async function hasVolumes(
   );
 }
 
-/** The volumes and credentials that outlast the resource. A volume stays until its pod has ended. */
+/** The volumes and credentials that outlive the resource. A volume stays until its pod is gone. */
 export async function findData(
   { kube, signal }: Cluster,
   { database: { namespace, resourceName }, driver }: OperationContext,

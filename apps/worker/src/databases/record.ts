@@ -1,5 +1,5 @@
 /**
- * Works out what to record after a check: the new state of the database's row and of its operation.
+ * Computes what to record after a check: the new state of the database's row and of its operation.
  * The store writes both in one transaction. An operation is then one of these:
  *
  *     open      It continues, and is checked again.
@@ -23,8 +23,8 @@ import type { StepOutcome } from './apply.ts';
 import { isPastDeadline, type OperationContext } from './observe.ts';
 
 /**
- * Delay until the next check of an operation without news: half of its running time, within these
- * limits. Changes in the cluster wake a worker at once, unless they aren't watched yet.
+ * Delay until the next check of an operation without events: half of its running time, within these
+ * limits. Changes in the cluster wake a worker immediately, unless they aren't watched yet.
  */
 const recheckMsMin = 1_000;
 const recheckMsMax = 30_000;
@@ -32,7 +32,7 @@ const recheckMsMax = 30_000;
 /** After a failed check. Short, so that work resumes soon after an outage. */
 const failureBackoff: BackoffPolicy = { initialMs: 500, maxMs: 10_000 };
 
-/** The reason of a database whose creation has failed. Its message stays until somebody tries again. */
+/** The health reason after a failed creation. Its message stays until the user retries. */
 const notCreated = 'NotCreated';
 
 export function updateAfterStep(context: OperationContext, outcome: StepOutcome): DatabaseUpdate {
@@ -63,8 +63,8 @@ export function updateWithoutOperation(
 }
 
 /**
- * Waits for an operator, unless the user has cancelled. A database that never had one can be deleted
- * without, because nothing was created in the cluster.
+ * Waits for an operator, unless the user has cancelled. Deleting a database that never had one
+ * needs no operator, because nothing was created in the cluster.
  */
 export function updateWithoutOperator(lease: DatabaseLease, message: string): DatabaseUpdate {
   const { database, operation } = lease;
@@ -113,7 +113,7 @@ function toProgress(operation: DatabaseOperation, outcome: StepOutcome): Operati
   return { kind: 'open', step: outcome.kind, reason, recheckMs, hasFailed: false };
 }
 
-/** No step was possible. The operation is tried again, and becomes overdue at its deadline. */
+/** No step was possible. The operation is retried, and becomes overdue at its deadline. */
 function toBlockedProgress(
   operation: DatabaseOperation,
   reason: string,
@@ -162,7 +162,7 @@ function toReading(
     if (progress?.kind === 'settled') return missing(notCreated, progress.reason);
     return { health: 'provisioning', reason: 'Creating', message: '', resourceVersion };
   }
-  // A deletion that is just ending has not changed the status yet.
+  // A deletion that completes in this check has not changed the status yet.
   if (operation?.type === OperationType.Delete) return missing('Deleted', '');
   if (database.healthReason === notCreated) return missing(notCreated, database.healthMessage);
   if (database.status !== 'present') return missing('Deleted', '');

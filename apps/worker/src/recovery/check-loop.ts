@@ -19,7 +19,7 @@ type CheckDeps = {
   readonly scope: Scope;
 };
 
-/** Until the comparison, the API answers from outdated records. Each check reads one row. */
+/** Until the comparison, the API serves stale records. Each check reads one row. */
 const epochIntervalMs = 500;
 /** Without a restore, only another installation adds objects that have no record. */
 const listIntervalMs = 600_000;
@@ -41,7 +41,7 @@ export function runRecoveryLoop(
     }
     if (performance.now() < listAtMs) return;
     const unknown = await recovery.saveUnknown(await listMarked(deps, signal));
-    // Somebody is probably cleaning up, and waits for `status` to show it.
+    // An admin is probably cleaning up, and expects `status` to show the progress.
     const delayMs = unknown > 0 ? settings.statusSyncIntervalSeconds * 1_000 : listIntervalMs;
     listAtMs = performance.now() + delayMs;
   };

@@ -1,6 +1,6 @@
 /**
  * Stops a revision that would overwrite what PostgreSQL has lost in a restore or a failover. The
- * marks of the Deployment show this, so the usual case costs no query.
+ * annotations of the Deployment show this, so the usual case costs no query.
  */
 import { isManaged } from '@windlass/base';
 import { isMadeElsewhere, readOwnership } from '@windlass/deployment-model';
@@ -9,7 +9,9 @@ import type { Deployment } from '@windlass/kube';
 import { type AttemptOutcome, FailureCode, nothingToDo } from './outcome.ts';
 
 export type RecordChecks = {
-  /** Ends the claimed revision, and records what runs instead. False if the claim is lost. */
+  /**
+   * Finishes the claimed revision, and records the live spec instead. False if the claim is lost.
+   */
   readonly catchUp: (object: Deployment) => Promise<boolean>;
   /** Whether there is no record of the request that wrote the object. */
   readonly isUnknown: (object: Deployment) => Promise<boolean>;

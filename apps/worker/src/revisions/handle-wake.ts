@@ -1,5 +1,5 @@
 /**
- * Handles a wake-up for a deployment: claims the oldest open revision, applies it, ends it, and
+ * Handles a wake-up for a deployment: claims the oldest open revision, applies it, finishes it, and
  * continues with the next one.
  *
  *     wake → claim ─┬─ idle ─────────────────────────────→ ack
@@ -52,12 +52,12 @@ export type HandleWakeDeps = {
 /** Revisions per message, so that the long queue of one deployment doesn't block a slot. */
 const revisionsPerWakeMax = 16;
 
-/** A revision that is blocked for this long, by an outage or a finalizer, is given up. */
+/** A revision that is blocked for this long, by an outage or a finalizer, is dead-lettered. */
 const givenUpAfterMs = 24 * 3_600_000;
 const uncountedDelayMaxMs = 10_000;
 /** Deliveries of a message are limited. After this many, only the sweeper wakes the revision. */
 const redeliveriesMax = 50;
-/** Limits Retry-After, because an API server could ask for days. */
+/** Limits Retry-After, because an API server could send a delay of days. */
 const retryAfterMaxMs = 30_000;
 
 /** The claim is renewed this many times per lease. */
@@ -181,7 +181,7 @@ function getTraceId(traceparent: string): string {
   return traceparent.slice(3, 35);
 }
 
-/** The stream must acknowledge the dead letter before the revision ends. */
+/** The stream must acknowledge the dead letter before the revision finishes. */
 async function giveUp(
   deps: HandleWakeDeps,
   { revision: claim, attempts, lastError }: Extract<ClaimOutcome, { readonly kind: 'exhausted' }>,
@@ -215,7 +215,7 @@ function toDeadLetterInput(claim: ClaimedRevision, reason: string, attempts: num
   };
 }
 
-/** The same for all attempts to give up a revision, so that the table stores it only once. */
+/** Stable across retries, so that the table stores the dead letter only once. */
 function toDeadLetterId(claim: Pick<ClaimedRevision, 'identifier' | 'revision'>): string {
   return `revision:${claim.identifier}:${claim.revision}`;
 }
@@ -243,7 +243,7 @@ function logLostClaim({ log }: HandleWakeDeps, { identifier, revision }: Claimed
   log.warn('claim_lost', { identifier, revision });
 }
 
-/** Renews the claim during the attempt. Ending the revision shows whether the claim was lost. */
+/** Renews the claim during the attempt. Finishing the revision shows whether the claim was lost. */
 async function withClaimRenewal<Value>(
   deps: HandleWakeDeps,
   claim: ClaimedRevision,

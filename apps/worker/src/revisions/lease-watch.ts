@@ -1,4 +1,4 @@
-/** Tells how long a claim is certainly valid, without asking PostgreSQL. */
+/** Tracks how long a claim is certainly valid, without querying PostgreSQL. */
 
 /** Safety margin, because the clocks of two machines run at slightly different speeds. */
 const safeShare = 0.8;

@@ -6,7 +6,7 @@ import type { Failure } from '@windlass/postgres';
 export type AttemptOutcome =
   /** The cluster matches the revision. `written` is the object, if this attempt wrote it. */
   | { readonly kind: 'done'; readonly written: Deployment | null }
-  /** Retries can't help. The error has Kubernetes' message, or the object in the way. */
+  /** Retries can't help. The error has Kubernetes' message, or names the conflicting object. */
   | { readonly kind: 'final'; readonly error: Failure }
   /** A retry may help. */
   | {
@@ -30,26 +30,26 @@ export const FailureCode = {
   RecordsOutdated: 'records-outdated',
   /** An autoscaler sets the number of replicas. */
   Autoscaled: 'autoscaled',
-  /** No deployment may use this, whatever the API has accepted. */
+  /** The spec uses something that is forbidden, even though the API accepted it. */
   PolicyViolation: 'policy-violation',
   /** It was accepted on top of a change that has failed since, and is incomplete without it. */
   EarlierChangeFailed: 'earlier-change-failed',
   /** Kubernetes rejected it: invalid, forbidden, or not possible. */
   Rejected: 'refused-by-kubernetes',
-  /** Kubernetes is unavailable, or asks to retry later. */
+  /** Kubernetes is unavailable, or throttles requests. */
   Unavailable: 'kubernetes-unavailable',
   /** The object changes too often to be updated. */
   Contended: 'object-contended',
   /** The object is being deleted, and something blocks the deletion. */
   Terminating: 'object-terminating',
-  /** All attempts failed with temporary errors. */
+  /** All attempts failed with transient errors. */
   AttemptsExhausted: 'attempts-used-up',
 } as const;
 
 /** Delay until an object that is being deleted is checked again. */
 const terminatingRetryMs = 1_000;
 
-/** No response from the API server, or one that isn't about the request, such as expired credentials. */
+/** No response, or a failure that the request didn't cause, such as expired credentials. */
 const outageStatuses: ReadonlySet<number> = new Set([0, 401, 429, 502, 503, 504]);
 
 export function toObstacleOutcome({

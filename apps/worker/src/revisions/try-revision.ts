@@ -96,8 +96,8 @@ function rejectBackupSecret({ backupSecret }: AttemptDeps): AttemptOutcome {
 }
 
 /**
- * Checked here, because the API doesn't know the Secret. An existing deployment keeps what it has, so this only looks at
- * what the change sets. If nothing was applied yet, that is the whole spec.
+ * Checked here, because the API doesn't know the Secret. An existing deployment keeps what it has,
+ * so this only checks what the change sets. If nothing was applied yet, that is the whole spec.
  */
 function addsBackupSecret(
   { applied, namespace, operation, patch, spec }: ClaimedRevision,
@@ -108,7 +108,7 @@ function addsBackupSecret(
   return secretNames(changed).some((name) => `${namespace}/${name}` === backupSecret);
 }
 
-/** An adoption and a rollback take whole pods, which can read Secrets in ways that a spec can't have. */
+/** Adoptions and rollbacks take whole pod templates, which have more ways to read a Secret. */
 function takesOverBackupSecret(
   { namespace, operation }: ClaimedRevision,
   { deployment, formerTemplate }: DeploymentState,
@@ -122,8 +122,8 @@ function takesOverBackupSecret(
 }
 
 /**
- * The team may have lost the host while the change was queued. And the API lets a deployment keep its host, but can't
- * know whether somebody has deleted or edited the Ingress.
+ * The team may have lost the host while the change was queued. And the API lets a deployment keep
+ * its host, but can't know whether the Ingress was deleted or edited.
  */
 async function checkHost(
   { teams }: AttemptDeps,

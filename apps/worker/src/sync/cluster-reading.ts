@@ -19,7 +19,7 @@ export function getReadingValidMs({
   return 2 * statusSyncIntervalSeconds * 1_000 + graceMs;
 }
 
-/** The watch reports each change, so one small list is enough to know that the cluster answers. */
+/** The watch reports each change, so one small list is enough to know that the cluster is up. */
 export async function readDeployments(
   kube: KubeClient,
   store: ObservedStore,

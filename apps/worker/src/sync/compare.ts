@@ -77,15 +77,15 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
       await syncIfPossible(deps, target, object, unavailable);
     }
   }
-  // So that the comparison is repeated.
+  // Throwing makes the caller repeat the comparison.
   const [error] = unavailable.values();
   if (error !== undefined) throw error;
 }
 
 /**
- * One object or namespace must not stop the comparison of the others.
+ * A failure of one object or namespace must not abort the comparison.
  *
- * @param unavailable by namespace, its transient error; this function adds to it
+ * @param unavailable transient errors by namespace; this function adds to it
  */
 async function syncIfPossible(
   deps: SyncDeps,

@@ -1,6 +1,6 @@
 /**
- * Copies the state of one Deployment from the cluster to PostgreSQL. The message only says that
- * there may be a change. The object is read here, and doesn't overwrite a newer row.
+ * Copies the state of one Deployment from the cluster to PostgreSQL. The message only signals a
+ * possible change. The object is read here, and doesn't overwrite a newer row.
  */
 import { isManaged } from '@windlass/base';
 import { isObjectOf, objectName, readOwnership } from '@windlass/deployment-model';
@@ -117,13 +117,13 @@ async function syncAssessed(
   const { namespace, identifier } = target;
   const comparison = await compareWithRecords(deps, target, object);
   if (comparison.kind === 'unknown') {
-    // It has this name, but it may be another user's deployment.
+    // The name matches, but it may be another user's deployment.
     const { resourceVersion = '0' } = object.metadata;
     const changed = await deps.store.recordAbsent(namespace, identifier, resourceVersion);
     if (changed) deps.wakeActivity(identifier);
     return;
   }
-  // First, because an object whose version is recorded isn't compared again.
+  // This comes first, because an object whose version is recorded isn't compared again.
   if (comparison.kind === 'newer') await catchUp(deps, target, object, null);
   await recordAssessed(deps, target, object, assessment);
   if (comparison.kind === 'older') await reopenIfOlder(deps, target, comparison.finishedRevision);
@@ -134,12 +134,12 @@ export async function compareWithRecords(
   { namespace, identifier }: DeploymentName,
   object: Deployment,
 ): Promise<RevisionComparison> {
-  // Somebody else has restored an older revision on purpose.
+  // A user has restored an older revision on purpose.
   if (!isWindlassRevision(object)) return { kind: 'expected' };
   return store.compareRevision({ namespace, identifier, ...readOwnership(object.metadata) });
 }
 
-/** Keeps what runs, after PostgreSQL has lost the object's revision. False if nothing was lost. */
+/** Records the live spec after PostgreSQL has lost its revision. False if nothing was lost. */
 export async function catchUp(
   { kube, store, log, signal, wakeActivity }: SyncDeps,
   target: DeploymentName,
@@ -167,7 +167,7 @@ async function recordAssessed(
   deps.recorded.note(observed.namespace, objectName(target), observed.resourceVersion);
 }
 
-/** The resource version of a list without the object shows if the absence is newer than the row. */
+/** The resource version of a list without the object dates the absence, for the row. */
 async function syncAbsent(deps: SyncDeps, target: DeploymentName): Promise<void> {
   const { namespace, identifier } = target;
   const list = await deps.kube.list(deployments, {

@@ -46,7 +46,7 @@ export type HealthAssessment = {
   readonly podsVersion: string | null;
   /** False if the health can change without a change of the Deployment. */
   readonly isSettled: boolean;
-  /** When it changes with time alone; undefined if that isn't known. */
+  /** Time until the health changes even without an event; undefined if unknown. */
   readonly recheckInMs: number | undefined;
 };
 
@@ -140,7 +140,7 @@ async function readEvents(
     [...owners, ...unstable].flatMap((object) => {
       const uid = object?.metadata.uid;
       if (uid === undefined) return [];
-      // A pod's normal events say why the kubelet has stopped a container.
+      // A pod's normal events show why the kubelet has stopped a container.
       const type = owners.some((owner) => owner === object) ? 'type=Warning,' : '';
       const fieldSelector = `${type}involvedObject.uid=${uid}`;
       return [kube.list(events, { namespace, fieldSelector, limit: eventsPerObjectMax, signal })];

@@ -13,7 +13,7 @@ export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<v
   }
 }
 
-/** Only an outage of PostgreSQL delays the others. The next check will try again. */
+/** Only throws for a PostgreSQL outage. Other failures are logged, and retried later. */
 async function recheckIfPossible(deps: SyncDeps, name: DeploymentName): Promise<void> {
   try {
     await recheck(deps, name);

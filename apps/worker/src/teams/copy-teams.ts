@@ -27,7 +27,7 @@ export function runTeamSyncLoop(deps: TeamsDeps, stopping: AbortSignal): Promise
     async (signal) => {
       while (!signal.aborted) {
         const isForbidden = (await copyTeams(deps, signal, reported)) === 'forbidden';
-        // Only once, because an installation without teams doesn't need this permission.
+        // Logged only once, because an installation without teams doesn't need this permission.
         if (isForbidden && !wasForbidden) {
           log.warn('teams_not_listed', { reason: 'no permission to list namespaces' });
         }
@@ -40,8 +40,8 @@ export function runTeamSyncLoop(deps: TeamsDeps, stopping: AbortSignal): Promise
 }
 
 /**
- * Only a complete list changes the copy. A refusal isn't an empty list: that would lock all members
- * out of their namespaces.
+ * Only a complete list changes the copy. A 403 doesn't count as an empty list: that would lock all
+ * members out of their namespaces.
  *
  * @param reported the rejected entries of each namespace that are already in the log
  */

@@ -121,7 +121,7 @@ export class ByteReader {
     if (length === 0) return noBytes;
     const start = this.#bytes.byteOffset + this.#offset;
     this.#offset += length;
-    // Not subarray(), because that of a Buffer is a Buffer.
+    // Not subarray(), which returns a Buffer for a Buffer.
     return new Uint8Array(this.#bytes.buffer, start, length);
   }
 

@@ -8,7 +8,7 @@ import { assert } from './assert.ts';
 
 const initialBytes = 4 * 1024;
 
-/** Size of the buffer that is kept between messages. Larger ones are released after the message. */
+/** Size of the buffer that is reused between messages. Larger ones are released. */
 const retainedBytesMax = 1024 * 1024;
 
 /** Shorter strings and arrays are copied byte by byte. This is faster than a native call. */
@@ -51,7 +51,7 @@ export class ByteWriter {
 
   /** A uint32 or enum field. */
   uint32(tag: number, value: number): void {
-    // A message with the value would be built for each call, and cost more than the rest.
+    // The message omits the value: formatting it on each call would cost more than the write.
     assert(value <= uint32Max, 'a uint32 is below 2^32');
     this.integer(tag, value);
   }
@@ -148,7 +148,7 @@ export class ByteWriter {
   #varint(value: number): void {
     const bytes = this.#bytes;
     let position = this.#length;
-    // A variable of its own, because it is always a uint32, which is faster.
+    // A separate variable, because it is always a uint32, which is faster.
     let rest = value >>> 0;
     if (rest !== value) {
       const isSafe = Number.isInteger(value) && value >= 0 && value <= integerMax;

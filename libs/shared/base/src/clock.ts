@@ -1,4 +1,4 @@
-/** The source of time. The cores have no Clock: they get the time as a parameter. */
+/** The source of time. Pure packages have no Clock: they get the time as a parameter. */
 export type Clock = {
   /** Wall clock, milliseconds since 1970-01-01T00:00:00Z. May jump. */
   readonly nowMs: () => number;

@@ -14,7 +14,7 @@ export const namespaceDeletedReason = 'NamespaceDeleted';
 
 const labelValueLengthMax = 63;
 const hashedPrefix = 'sha256-';
-/** 160 bits, so that nobody can find two user IDs with the same label. */
+/** 160 bits, so that a collision between two user IDs is infeasible. */
 const hashedLength = 40;
 
 /**

@@ -1,9 +1,9 @@
 /**
- * Lists of users, groups and roles. The names of LDAP contain commas. If such a name were split, its
- * part `OU=Groups` would match all other groups too.
+ * Lists of users, groups and roles. LDAP distinguished names contain commas. If such a name were
+ * split, its part `OU=Groups` would match all other groups too.
  */
 
-/** The attribute types of RFC 4514 that names have in practice. */
+/** The attribute types of RFC 4514 that occur in practice. */
 const namePart = /^(?:CN|OU|O|DC|UID|L|ST|C)\s*=\s*[^\s=]/i;
 const jsonStart = /^\s*\[\s*["\]]/;
 
@@ -16,7 +16,7 @@ export function findSplitName(items: readonly string[]): readonly string[] {
 
 type NameList = {
   readonly names: readonly string[];
-  /** Split names, or the whole text if it is no valid JSON list of strings. */
+  /** Split names, or the whole text if it isn't a valid JSON list of strings. */
   readonly rejected: readonly string[];
 };
 

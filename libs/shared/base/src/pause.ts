@@ -23,7 +23,7 @@ export function pause(delayMs: number, signal?: AbortSignal, after = startTimer)
 }
 
 /**
- * Settles as the work does. At the deadline, it returns or throws what `onDeadline` does instead.
+ * Returns the result of the work or, at the deadline, the result of `onDeadline`, which may throw.
  * The work continues, and its result is ignored.
  */
 export async function raceDeadline<Value, Late>(

@@ -1,4 +1,4 @@
-/** Makes text that other people control safe for a terminal. */
+/** Makes untrusted text safe for a terminal. */
 
 /** Characters that move the cursor, start an escape sequence or reorder the text. */
 const controls = /(?![\t\n])[\p{Cc}\p{Bidi_Control}]/gu;

@@ -1,4 +1,4 @@
-/** Text for people: tables, durations and counts. */
+/** Formats tables, durations and counts for display. */
 
 /** Aligns the columns of the rows. The last column can have any length. */
 export function formatTable(rows: readonly (readonly string[])[]): string[] {

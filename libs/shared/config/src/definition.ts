@@ -27,7 +27,7 @@ export type SettingsDefinition<Map extends AnySettings> = {
   readonly summary: string;
   readonly settings: Map;
   readonly rules: readonly SettingsRule[];
-  /** Other ways to call the program, for the head of `--help`. */
+  /** Other ways to call the program, for the top of `--help`. */
   readonly usage: readonly string[];
 };
 
@@ -43,7 +43,7 @@ export type DefinitionOptions<Map extends AnySettings> = {
 /**
  * Defines the settings of an app.
  *
- * @param summary one sentence for the head of `--help`
+ * @param summary one sentence for the top of `--help`
  * @param options.refine rules between settings. Each rule lists the keys that it reads, so that an
  *   invalid value elsewhere doesn't hide its problems.
  * @param options.usage other commands of the program, for `--help`

@@ -1,4 +1,4 @@
-/** The first step of an app: reads the settings, prints the help, or refuses to start. */
+/** The first step of an app: reads the settings, prints the help, or exits with an error. */
 import { fail, ok, type Result } from '@windlass/base';
 import type { SettingProblem, SettingsDefinition } from './definition.ts';
 import { type Environment, findSecretFiles, parseSettings } from './parse.ts';
@@ -19,7 +19,7 @@ export type LoadInput = {
   readonly env: Environment;
 };
 
-/** Like `loadSettings`, but returns how to end instead of ending the process. */
+/** Like `loadSettings`, but returns the output and exit code instead of exiting. */
 export function resolveSettings<const Map extends AnySettings>(
   definition: SettingsDefinition<Map>,
   { argv, env }: LoadInput,

@@ -1,6 +1,6 @@
 /**
- * Keeps the secrets that come from files up to date, in the settings object itself. So read a secret
- * from that object each time that you need it. A copy, also one made with `...`, stays old.
+ * Keeps the secrets that come from files up to date, in the settings object itself. So read a
+ * secret from that object each time that you need it. A copy, also one made with `...`, goes stale.
  */
 import type { SecretFile } from './parse.ts';
 
@@ -10,7 +10,7 @@ const rereadIntervalMs = 1_000;
 type Settings = Readonly<Record<string, unknown>>;
 type Log = Record<'info' | 'error', (event: string, fields: Settings) => void>;
 
-/** `loadSettings` notes here where the secrets of its result came from. */
+/** `loadSettings` records here where the secrets of its result came from. */
 export const secretFiles = new WeakMap<Settings, ReadonlyMap<string, SecretFile>>();
 
 /**

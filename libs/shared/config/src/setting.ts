@@ -115,7 +115,7 @@ function oneOf<
 type ListOptions = Common &
   Presence<readonly string[]> & {
     readonly itemsMax?: number;
-    /** The items name who gets a right. Rejects a distinguished name, which the commas would split. */
+    /** The items are users or groups. Rejects distinguished names, which commas would split. */
     readonly holdsNames?: true;
     readonly itemPattern?: RegExp;
     /** Describes the pattern of an item in words: `an address range (CIDR)`. */
@@ -209,7 +209,7 @@ function build<Value, Options extends Common & Presence<Value>>(
     secret: isSecret,
     parse,
   };
-  // The value can only be null if `optional` is true, as Valued says.
+  // The value can only be null if `optional` is true, which matches ValueType.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- not expressible otherwise
   return built as Setting<ValueType<Value, Options>>;
 }

@@ -98,7 +98,7 @@ class FileReader {
       const name = isScalar(key) ? `${prefix}${String(key.value)}` : `${prefix}?`;
       const offset = getOffset(isScalar(key) ? key : node);
       const location = `${this.#at(offset)} ${name}`;
-      // Aliases are refused, because a short file could expand to a huge one.
+      // Aliases are rejected, because a short file could expand to a huge one.
       if (isAlias(value))
         this.problem(location, 'is an alias, which is not supported: write the value itself');
       else if (isMap(value) && depth < depthMax && !this.#entries.has(name)) {

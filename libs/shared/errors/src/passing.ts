@@ -1,4 +1,4 @@
-/** Decides which errors are worth a retry. */
+/** Decides which errors are transient, and so worth a retry. */
 import { getErrorEntry } from './registry.ts';
 import { WindlassError } from './windlass-error.ts';
 
@@ -28,7 +28,7 @@ const causeDepthMax = 8;
 
 /**
  * True for errors that may go away on their own: network errors, timeouts, and the codes that the
- * registry marks as passing. For a WindlassError, only its own code counts. Other errors are
+ * registry marks as transient. For a WindlassError, only its own code counts. Other errors are
  * checked first, and then their causes.
  */
 export function isTransient(error: unknown): boolean {

@@ -15,7 +15,7 @@ export type ErrorEntry = {
   readonly title: string;
   readonly grpcStatus: keyof typeof GrpcStatus;
   readonly exitCode: keyof typeof ExitCode;
-  /** True if the same call may succeed later without any change by the caller. */
+  /** True if the same request may succeed later without any change by the caller. */
   readonly passing: boolean;
   /** When the error occurs, and what the caller can do. One paragraph of Markdown. */
   readonly description: string;

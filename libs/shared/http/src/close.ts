@@ -11,7 +11,7 @@ const idleCheckIntervalMs = 50;
 const quietMs = 1_000;
 
 type Connections = {
-  /** The server's limit of connections also limits them. */
+  /** Bounded by the server's connection limit. */
   readonly sockets: Set<Socket>;
   isClosing: boolean;
   /** Monotonic time of the last response that left its connection open. */
@@ -22,8 +22,8 @@ const connectionsByServer = new WeakMap<Server, Connections>();
 
 /**
  * Call this before `closeHttpServer` if clients keep connections alive. Kubernetes doesn't move
- * those to another pod, and closing one resets a request that is on its way. So for up to a
- * second, the server still serves them, and responds with `Connection: close`.
+ * those to another pod, and closing one resets a request in flight. So for up to a second, the
+ * server still serves them, and responds with `Connection: close`.
  */
 export async function drainConnections(server: FastifyInstance): Promise<void> {
   const connections = connectionsByServer.get(server.server);

@@ -1,6 +1,6 @@
 /** Readable paths of fields: `spec.ports[0].name`, `labels["app.kubernetes.io/name"]`. */
 
-/** Longer names are cut, because no real field is that long. */
+/** Longer names are truncated, because no real field is that long. */
 const nameLengthMax = 128;
 
 /** The path of a field or item. The parent's path may be empty. */

@@ -13,7 +13,7 @@ export const requestParts = {
 } as const;
 export type RequestPart = keyof typeof requestParts;
 
-/** Longer limits, such as long enums, are cut. */
+/** Longer limits, such as long enums, are truncated. */
 const limitLengthMax = 256;
 
 /** The problems of one part of a request, without duplicates, in ajv's order. */

@@ -1,7 +1,7 @@
 /**
- * Refuses numbers that are too large in queries, paths and headers. ajv converts `limit=1e400` into
+ * Rejects numbers that are too large in queries, paths and headers. ajv converts `limit=1e400` into
  * Infinity, and checks limits only for finite numbers. Bodies don't need this, because
- * unsafe-parts.ts checks their numbers.
+ * unsafe-values.ts checks their numbers.
  */
 import type { ErrorObject, ValidateFunction } from 'ajv';
 

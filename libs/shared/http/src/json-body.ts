@@ -1,4 +1,4 @@
-/** Parses a JSON body. unsafe-parts.ts checks its values. */
+/** Parses a JSON body. unsafe-values.ts checks its values. */
 import { fail, isObject, ok, type Result } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 

@@ -10,7 +10,7 @@ export type HttpLimits = {
   readonly paramLengthMax: number;
   /** Nesting depth of JSON. A spec has 8 levels. Deeper ones are probably attacks on recursion. */
   readonly jsonDepthMax: number;
-  /** Problems in one response: more than anybody reads, but still a small response. */
+  /** Problems in one response: enough for any user, and still a small response. */
   readonly fieldProblemsMax: number;
   /** All headers must arrive within this time, because each slow client occupies a connection. */
   readonly headersTimeoutMs: number;

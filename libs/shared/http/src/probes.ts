@@ -11,9 +11,9 @@ export type ProbeOptions = {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly health: Health;
-  /** More data for `/actuator/info`. Everybody can read it, so it must not contain secrets. */
+  /** More data for `/actuator/info`. It is public, so it must not contain secrets. */
   readonly info?: (() => Readonly<Record<string, unknown>>) | undefined;
-  /** For an app whose pod must not be ready at once. Enables `/actuator/health/startup`. */
+  /** For an app whose pod must not be ready immediately. Enables `/actuator/health/startup`. */
   readonly hasStarted?: (() => boolean) | undefined;
 };
 
@@ -75,7 +75,7 @@ export function addProbes(server: FastifyInstance, options: ProbeOptions): void 
   });
 }
 
-/** States by name. Reasons are only logged, because everybody can call these endpoints. */
+/** States by name. Reasons are only logged, because these endpoints are public. */
 function toStates({ components }: HealthReport, good: string, bad: string): Record<string, string> {
   return Object.fromEntries(
     Object.entries(components).map(([name, { ok }]) => [name, ok ? good : bad]),

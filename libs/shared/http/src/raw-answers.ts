@@ -1,4 +1,4 @@
-/** Responses without a Fastify reply: before routing, and if Node's parser refuses a request. */
+/** Responses without a Fastify reply: before routing, and if Node's parser rejects a request. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { problemMediaType, toProblem, WindlassError } from '@windlass/errors';
@@ -88,7 +88,7 @@ export function getUrlPath(url: string): string {
   return (end === -1 ? url : url.slice(0, end)).slice(0, pathLengthMax);
 }
 
-/** Longer paths are cut. */
+/** Longer paths are truncated. */
 const pathLengthMax = 512;
 
 /** True if the head of a response was sent. Anything after it would become part of its body. */

@@ -1,5 +1,5 @@
 /**
- * Headers of every response. They keep browsers from running or embedding an answer. A page that
+ * Headers of every response. They keep browsers from running or embedding a response. A page that
  * needs scripts must set a Content-Security-Policy of its own.
  */
 export const securityHeaders = {

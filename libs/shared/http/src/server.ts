@@ -137,7 +137,7 @@ function createFastify(options: HttpServerOptions, limits: HttpLimits): FastifyI
   });
 }
 
-/** Refuses invalid requests before their body is read. */
+/** Rejects invalid requests before their body is read. */
 function rejectEarly(
   server: FastifyInstance,
   limits: HttpLimits,
@@ -180,7 +180,7 @@ function readBodies(server: FastifyInstance): void {
   );
 }
 
-/** After curl, the shell's prompt then starts on a new line. Streams are sent unchanged. */
+/** Puts the shell's prompt on a new line after curl. Streams are sent unchanged. */
 function endJsonWithNewline(server: FastifyInstance): void {
   server.addHook('onSend', (_request, reply, payload, done) => {
     const isJson = String(reply.getHeader('content-type')).includes('json');
@@ -232,7 +232,7 @@ function uriTooLong(limit: number): WindlassError {
   });
 }
 
-/** The only place that logs the cause of a failed request. It doesn't log refusals. */
+/** The only place that logs the cause of a failed request. Client errors aren't logged. */
 function logFailure(log: Log, error: WindlassError, request: FastifyRequest): void {
   if (error.status < 500) return;
   const about = { code: error.code, method: request.method, path: getUrlPath(request.url) };

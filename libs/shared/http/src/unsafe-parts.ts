@@ -53,7 +53,7 @@ export function isTooDeep({ message }: FieldProblem): boolean {
   return message === tooDeepMessage;
 }
 
-/** Refuses names that could change an object's prototype when they are copied. */
+/** Rejects names that could change an object's prototype when they are copied. */
 function checkName(name: string, value: unknown): string | null {
   const reachesPrototype =
     name === '__proto__' ||

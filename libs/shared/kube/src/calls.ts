@@ -1,5 +1,5 @@
 /**
- * Describes each call in terms of client-node. transport.ts sends it.
+ * Describes each API call in terms of client-node. transport.ts sends it.
  *
  * All kinds use CustomObjectsApi, because it passes JSON on unchanged. The typed APIs and
  * KubernetesObjectApi drop the fields that their version doesn't know.
@@ -35,13 +35,15 @@ export type ListSelection = {
 export type WriteOptions = {
   /** Name of the owner of the written fields. */
   readonly fieldManager: string;
-  /** True: Kubernetes checks and answers as for a real write, but writes nothing. */
+  /** True: Kubernetes validates the request and responds as usual, but writes nothing. */
   readonly dryRun?: boolean;
 };
 
 export type DeleteOptions = {
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
-  /** Default: Background, which deletes the object at once, and the objects that it owns later. */
+  /**
+   * Default: Background, which deletes the object immediately, and the objects that it owns later.
+   */
   readonly propagationPolicy?: 'Foreground' | 'Background' | 'Orphan';
   readonly dryRun?: boolean;
 };
@@ -78,11 +80,11 @@ export type Call<Value> = {
   readonly headers?: Readonly<Record<string, string>>;
   /** Makes exactly one request. */
   readonly send: (apis: Apis) => Promise<unknown>;
-  /** The API server respects its schemas. This only detects responses from something else. */
+  /** Only a sanity check, to detect responses that don't come from an API server. */
   readonly isExpected: (response: unknown) => response is Value;
 };
 
-/** A GET with a long response. */
+/** A GET with a streaming response. */
 export type StreamRequest = {
   readonly subject: CallSubject;
   readonly pool: 'watches' | 'logs';

@@ -28,7 +28,7 @@ export type Connections = {
   /** Replaces the pools if the certificates or the proxy have changed. */
   readonly configure: (tls: RequestOptions, proxyUrl: string | undefined) => void;
   readonly getPool: (name: PoolName) => Dispatcher;
-  /** Closes the pool's idle sockets now, and the others after their requests. A new pool follows. */
+  /** Replaces the pool. Its idle sockets close now, and the busy ones after their requests. */
   readonly retire: (pool: Dispatcher) => void;
   /** Closes all sockets, even those in use. */
   readonly close: () => void;

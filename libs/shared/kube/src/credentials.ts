@@ -20,9 +20,9 @@ export type Access = {
 export type Credentials = {
   /** Settles within credentialsDeadlineMs. */
   readonly access: () => Access | Promise<Access>;
-  /** The API server refused the credentials: loads them again before the next call. */
+  /** Call this after a 401, so that the credentials are reloaded before the next request. */
   readonly invalidate: () => void;
-  /** They use the certificates of the last `access`. */
+  /** These use the certificates of the last `access`. */
   readonly connections: Connections;
 };
 
@@ -45,7 +45,7 @@ export async function openCredentials(
   const load = async (): Promise<Access> => {
     const nowMs = clock.monotonicMs();
     // The login caches the result of a plugin or token endpoint, so it is only replaced after a
-    // refusal. Plain files are cheap to read again, and may have been replaced.
+    // 401. Plain files are cheap to read again, and may have been replaced.
     const reloadDue = wasRejected && nowMs - loginAtMs >= credentialsReloadMs;
     if (reloadDue || !login.keepsState) {
       login = loadLogin({ ...source, context }, podRoot);
@@ -80,7 +80,7 @@ export async function openCredentials(
   };
 }
 
-/** Doesn't stop a plugin that hangs. The next call asks again. */
+/** Doesn't stop a plugin that hangs. The next request runs it again. */
 async function authenticate({ config }: ClusterLogin): Promise<RequestOptions> {
   const options: RequestOptions = {};
   await raceDeadline(config.applyToHTTPSOptions(options), credentialsDeadlineMs, () => {

@@ -1,7 +1,7 @@
 /**
- * Defines what each failure of a call means for the caller. This is the only place where errors of
- * Kubernetes are sorted. The first row that matches decides. A test covers every row, if possible
- * with the responses of a real API server.
+ * Defines what each failure of an API call means for the caller. This is the only place that
+ * classifies Kubernetes errors. The first row that matches decides. A test covers every row, if
+ * possible with the responses of a real API server.
  */
 import { KubeError, NoResponse } from './kube-error.ts';
 
@@ -14,9 +14,9 @@ export const KubeErrorKind = {
   Conflict: 'conflict',
   /** The resource version or continue token is too old, so list again. */
   Gone: 'gone',
-  /** The same call would fail again. Give up, and report the message from Kubernetes. */
+  /** The same request would fail again. Give up, and report the message from Kubernetes. */
   Permanent: 'final',
-  /** Temporary: time, a retry or an operator solves it. */
+  /** A retry may succeed, possibly after an admin has fixed the cause. */
   Transient: 'passing',
 } as const;
 export type KubeErrorKind = (typeof KubeErrorKind)[keyof typeof KubeErrorKind];
@@ -42,18 +42,18 @@ export const errorTable: readonly ErrorRow[] = [
     because: 'the process is stopping; the work is repeated later',
   },
   {
-    name: 'answer-too-large',
+    name: 'response-too-large',
     status: 0,
     reason: NoResponse.ResponseTooLarge,
     kind: 'final',
     because: 'a retry gets the same response',
   },
   {
-    name: 'no-answer',
+    name: 'no-response',
     status: 0,
     kind: 'passing',
     because:
-      'refused, cut (even in the TLS handshake), timed out, malformed, or no credentials: Kubernetes has not rejected the request',
+      'connection refused or reset (even in the TLS handshake), timed out, malformed, or no credentials: Kubernetes has not rejected the request',
   },
   {
     name: 'unauthenticated',
@@ -89,7 +89,7 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'forbidden',
     status: 403,
     kind: 'final',
-    because: 'not allowed, over quota, refused by admission, or the namespace is being deleted',
+    because: 'not allowed, over quota, rejected by admission, or the namespace is being deleted',
   },
   {
     name: 'object-not-found',
@@ -97,7 +97,7 @@ export const errorTable: readonly ErrorRow[] = [
     reason: 'NotFound',
     about: 'object',
     kind: 'not-found',
-    because: 'Kubernetes says that this object does not exist',
+    because: 'Kubernetes reports that this object does not exist',
   },
   {
     name: 'something-else-not-found',
@@ -156,7 +156,7 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'too-many-requests',
     status: 429,
     kind: 'passing',
-    because: 'priority and fairness, or a budget; Retry-After says when to retry',
+    because: 'priority and fairness, or a budget; Retry-After has the delay',
   },
   {
     name: 'too-large-for-etcd',
@@ -186,7 +186,7 @@ export const errorTable: readonly ErrorRow[] = [
     because: 'etcd has no leader, the server is overloaded or stopping, or a proxy has no server',
   },
   {
-    name: 'refused',
+    name: 'client-error',
     status: { from: 400, to: 499 },
     kind: 'final',
     because:
@@ -196,11 +196,11 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'not-kubernetes',
     kind: 'passing',
     because:
-      'redirects and similar come from something in between, and do not mean that the request is invalid',
+      'redirects and similar come from a proxy, and do not mean that the request is invalid',
   },
 ];
 
-/** Sorts the error of a call. Anything except a KubeError is a bug, and is thrown again. */
+/** Classifies the error of an API call. Anything except a KubeError is a bug, and is rethrown. */
 export function classifyKubeError(error: unknown): KubeErrorKind {
   return findErrorRow(error).kind;
 }
@@ -209,7 +209,7 @@ export function classifyKubeError(error: unknown): KubeErrorKind {
 export function findErrorRow(error: unknown): ErrorRow {
   if (!(error instanceof KubeError)) throw error;
   const row = errorTable.find((candidate) => matches(candidate, error));
-  if (row === undefined) throw new Error('the last row of the error table fits everything');
+  if (row === undefined) throw new Error('the last row of the error table matches everything');
   return row;
 }
 

@@ -1,4 +1,6 @@
-/** Kubernetes: calls, sorted errors, list-and-watch. Read next: kube-client.ts, error-table.ts. */
+/**
+ * Kubernetes: API calls, error classes, list-and-watch. Read next: kube-client.ts, error-table.ts.
+ */
 export type * from '@windlass/kube-types';
 export type {
   LogOptions,

@@ -1,9 +1,9 @@
 /**
  * The state of a list-and-watch, which decides what is new. For each key, it stores the uid and
- * resource version that were passed on last, but not the object (about 300 bytes each: 3 MB for
+ * resource version that were last dispatched, but not the object (about 300 bytes each: 3 MB for
  * 10,000). No I/O, no clock.
  *
- * Invariant: the changes of one key have rising resource versions, in whatever order events and
+ * Invariant: the changes of one key have increasing resource versions, in whatever order events and
  * lists arrive, and however they overlap.
  */
 
@@ -40,7 +40,7 @@ export type ListPass = {
 export type KnownObjects = {
   /** Takes an event of the watch. Returns the change, or null if it isn't new. */
   readonly event: (type: 'changed' | 'deleted', watched: WatchedObject) => ObjectChange | null;
-  /** Confirms that the change was passed on. Otherwise, the next list finds it again. */
+  /** Confirms that the handler has accepted the change. Otherwise, the next list finds it again. */
   readonly commit: (change: ObjectChange) => void;
   /** Begins a list. An earlier list that is still running no longer counts. */
   readonly beginList: (listVersion: string) => ListPass;

@@ -53,7 +53,7 @@ export type KubeClient = {
     options: ListSelection &
       CallOptions & { readonly limit?: number; readonly continue?: string | null },
   ) => Promise<KubeList<Kind>>;
-  /** All pages of one snapshot. The deadline is per page. More than itemsMax objects: final. */
+  /** All pages of one snapshot. The deadline is per page. Fails above itemsMax objects. */
   readonly listAll: <Kind extends KubeObject>(
     resource: Resource<Kind>,
     options: ListSelection & CallOptions & { readonly itemsMax?: number },
@@ -100,8 +100,8 @@ export type KubeClient = {
   ) => Promise<KubeObject | null>;
   readonly podLogs: (options: ObjectKey & LogOptions & CallOptions) => Promise<string>;
   /**
-   * The log in pieces, until the container ends. It is only read as fast as the caller takes them. The
-   * deadline is for the start. Abort the signal to close it: the iteration then throws.
+   * Streams the log until the container exits, only as fast as the caller reads it. The deadline
+   * only applies to opening the stream. Abort the signal to close it: the iteration then throws.
    */
   readonly followPodLogs: (
     options: ObjectKey & FollowLogOptions & CallOptions & { readonly signal: AbortSignal },
@@ -114,7 +114,7 @@ export type KubeClient = {
     resource: Resource,
     options?: { readonly namespace?: string | null } & CallOptions,
   ) => Promise<boolean>;
-  /** For readiness: checks that the API server answers. */
+  /** For readiness: checks that the API server responds. */
   readonly version: (options?: CallOptions) => Promise<KubeVersion>;
   /** Closes all sockets, even those in use. Calls in flight fail, and so do later ones. */
   readonly close: () => void;
@@ -133,7 +133,7 @@ export type KubeClientOptions = KubeconfigSource & {
 };
 
 /**
- * Reads the configuration and the credentials. Makes no call yet.
+ * Reads the configuration and the credentials. Sends no request yet.
  *
  * @throws {KubeconfigError} if the kubeconfig or its context isn't usable
  */

@@ -7,7 +7,7 @@ import { errorCausesMax, errorMessageCharactersMax } from './limits.ts';
 
 /** Our own reasons, in addition to Kubernetes' (NotFound, Conflict, …): no usable response. */
 export const NoResponse = {
-  /** The connection was refused or cut, or couldn't be opened. */
+  /** The connection was refused or reset, or couldn't be opened. */
   ConnectionFailed: 'ConnectionFailed',
   /** There was no complete response before the call's deadline. */
   DeadlineExceeded: 'DeadlineExceeded',
@@ -41,7 +41,7 @@ export type KubeErrorInput = {
   readonly reason: string;
   readonly message: string;
   readonly causes?: readonly KubeErrorCause[];
-  /** What the response is about. Null if it doesn't say. */
+  /** What the response is about. Null if it names no object. */
   readonly about?: 'object' | 'other' | null;
   readonly retryAfterMs?: number | null;
   /** Error code of the socket or of TLS, such as ECONNRESET. */

@@ -7,7 +7,7 @@ export type KubeconfigSource = {
   readonly context: string | null;
 };
 
-/** The configuration isn't usable, so the process should refuse to start. */
+/** The configuration isn't usable, so the process should exit. */
 export class KubeconfigError extends Error {
   override readonly name = 'KubeconfigError';
 }

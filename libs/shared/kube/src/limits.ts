@@ -1,8 +1,8 @@
 /** All limits of this adapter, with their reasons. */
 
 /**
- * Sockets for calls to one API server. More than the callers can leave waiting in an admission
- * webhook that hangs, so that other calls still get one.
+ * Sockets for calls to one API server. High enough that some stay free even if all handlers hang in
+ * an admission webhook.
  */
 export const callSocketsMax = 256;
 /** Sockets for watches: one per list-and-watch (two per database engine), and its successor. */
@@ -41,7 +41,7 @@ export const logLinesMax = 10_000;
 
 /** Credentials are checked again after this: tokens and certificates rotate on disk. */
 export const credentialsMaxAgeMs = 10_000;
-/** Timeout for a credential plugin or token endpoint. It is asked again later. */
+/** Timeout for a credential plugin or token endpoint. The next request retries it. */
 export const credentialsDeadlineMs = 30_000;
 /** Minimum time between reloads of the credentials after a 401, because a plugin can be slow. */
 export const credentialsReloadMs = 5_000;

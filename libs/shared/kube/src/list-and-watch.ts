@@ -1,12 +1,12 @@
 /**
  * List and watch: calls back for every change of the selected objects. It recovers from all
- * failures of the network and the API server: resets, refusals, 410 Gone, long outages, and
+ * failures of the network and the API server: resets, rejections, 410 Gone, long outages, and
  * silently dropped connections.
  *
- * Two loops share their state (known-objects.ts). One watches, and resumes after each end where the
- * last watch stopped. The other one lists everything from time to time, to find anything that a
- * watch missed. If a watch can't resume, everything is listed too. Only metadata is requested: an
- * event wakes its reader, which then reads the object itself.
+ * Two loops share their state (known-objects.ts). One watches, and resumes where the previous watch
+ * stopped. The other relists periodically, to find anything that a watch missed. If a watch can't
+ * resume, everything is listed too. Only metadata is requested: an event wakes its reader, which
+ * then reads the object itself.
  */
 import { backoffDelayMs, pause, systemRandom } from '@windlass/base';
 import { type ListSelection, watchRequest } from './calls.ts';
@@ -44,10 +44,10 @@ export type ListAndWatchOptions = ListSelection & {
   /** Interval of the full lists. Default: 5 minutes, jittered by 10 %. */
   readonly relistMs?: number;
   /**
-   * Gets each change once. The changes of one key have rising resource versions, except once after
-   * a backup of etcd was restored. Several changes of an object may arrive as one. It must return
-   * at once, because nothing is read meanwhile. If it throws, the change is sent again after the
-   * next list.
+   * Gets each change once. The changes of one key have increasing resource versions, except once
+   * after a backup of etcd was restored. Several changes of an object may arrive as one. It must
+   * return immediately, because nothing is read meanwhile. If it throws, the change is sent again
+   * after the next list.
    */
   readonly onEvent: (change: ObjectChange) => void;
   /** Stops everything: no more events. Sockets and timers are closed when `stopped` settles. */
@@ -61,7 +61,7 @@ export type ListAndWatch = {
   /** Time since the last event, bookmark or complete list. Normally at most about 15 s. */
   readonly signalAgeMs: () => number;
   readonly objectCount: () => number;
-  /** Settles when everything has ended after the signal. Only rejects for a bug. */
+  /** Settles when everything has stopped after the signal. Only rejects for a bug. */
   readonly stopped: Promise<void>;
 };
 

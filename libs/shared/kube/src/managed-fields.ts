@@ -20,7 +20,7 @@ const fieldsMax = 50;
 /** Fields that controllers update in each Deployment. */
 const controllerFields = /^(?:status\b|metadata\.annotations\.deployment\.kubernetes\.io\/)/;
 
-/** The fields that others have set, newest first. */
+/** The fields that other managers have set, newest first. */
 export function listOutsideChanges(
   { metadata }: KubeObject,
   ourManager: string,
@@ -35,7 +35,7 @@ export function listOutsideChanges(
     .toSorted((left, right) => ((left.at ?? '') > (right.at ?? '') ? -1 : 1));
 }
 
-/** Whether this manager has set the field, and nobody has changed it since. */
+/** Whether this manager has set the field, and no other manager has changed it since. */
 export function ownsField(
   { metadata }: KubeObject,
   manager: string,

@@ -38,7 +38,7 @@ import { errorBodyBytesMax, responseBytesMax } from './limits.ts';
 export type Transport = {
   /** Returns the response if it is successful (2xx). Otherwise throws a KubeError. */
   readonly call: <Value>(call: Call<Value>, limits: Limits) => Promise<Value>;
-  /** The body of a long response. The deadline is for its start. The signal also ends it later. */
+  /** A streaming body. The deadline only applies to opening it, and the signal at any time. */
   readonly stream: (request: StreamRequest, limits: Limits) => Promise<AsyncIterable<Buffer>>;
 };
 
@@ -116,8 +116,8 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
         const deadline = startDeadline(subject, limits);
         let code = 'bug';
         try {
-          // The server may close an idle socket while a request is on its way. Only a GET is safe
-          // to repeat. The second attempt uses a new socket, so there is no third one.
+          // The server may close an idle socket while a request is in flight. Only a GET is safe to
+          // repeat. The second attempt uses a new socket, so there is no third one.
           for (let mayRetry = method === 'GET'; ; mayRetry = false) {
             const response = await send(call, deadline, mayRetry);
             if (response === null) continue;
@@ -146,7 +146,7 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
       deadline.release();
       if (attempt === null) return cause;
       const error = fail(attempt, cause);
-      // After a silent watch, the next call would probably wait for its deadline too.
+      // If a watch's connection was dropped silently, those for other calls probably were too.
       if (request.pool === 'watches' && error.reason === NoResponse.DeadlineExceeded) {
         connections.retire(connections.getPool('calls'));
       }

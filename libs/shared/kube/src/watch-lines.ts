@@ -18,7 +18,7 @@ export type WatchEvent =
   /** The API server ends the watch, with a reason. */
   | { readonly type: 'error'; readonly error: KubeError };
 
-/** The line isn't a watch event: it was cut, or comes from something in between. */
+/** The line isn't a watch event: it was truncated, or comes from a proxy. */
 export type MalformedLine = { readonly message: string };
 
 /** Maximum line length. etcd allows 1.5 MiB per object by default, and JSON escapes double it. */
@@ -27,8 +27,8 @@ const lineBytesMax = 4 * 1024 * 1024;
 const newline = 0x0a;
 
 /**
- * Takes chunks from the socket, cut anywhere, and returns complete lines. Keeps the text after the
- * last line break. If the stream ends there, that text is dropped.
+ * Takes chunks from the socket, split anywhere, and returns complete lines. Keeps the text after
+ * the last line break. If the stream ends there, that text is dropped.
  */
 export function createLineSplitter(
   bytesMax: number = lineBytesMax,

@@ -14,7 +14,7 @@ export type WatchEnd = { readonly opened: boolean } & (
   | { readonly reason: 'failed' | 'malformed'; readonly error: KubeError }
 );
 
-/** Never throws for failures of the network or the API server. The result says what happened. */
+/** Never throws for failures of the network or the API server. The result has the reason. */
 export async function runWatch(
   transport: Transport,
   request: StreamRequest,

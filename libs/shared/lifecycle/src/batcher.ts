@@ -18,9 +18,9 @@ export type BatcherOptions<In, Out> = {
   readonly run: (items: readonly In[]) => Promise<readonly Out[]>;
   /** Items per batch, at least 1. */
   readonly itemsMax: number;
-  /** Items that may wait. Further ones are refused with `unavailable`. */
+  /** Items that may wait. Further ones are rejected with `unavailable`. */
   readonly queueMax: number;
-  /** Batches in flight at once. Default: 1. */
+  /** Batches in flight at a time. Default: 1. */
   readonly concurrency?: number;
 };
 
@@ -29,7 +29,7 @@ export type Batcher<In, Out> = {
   readonly add: (item: In) => Promise<Out>;
   /** Number of waiting items, without those in flight. Invariant: at most queueMax. */
   readonly waiting: () => number;
-  /** Refuses new items. Resolves when all accepted items are done. */
+  /** Rejects new items. Resolves when all accepted items are done. */
   readonly close: () => Promise<void>;
 };
 

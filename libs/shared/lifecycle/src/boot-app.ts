@@ -33,10 +33,10 @@ export type AppContext<Settings extends BootSettings> = {
 };
 
 /**
- * Runs an app until it is stopped. Ends the process with the exit codes of `runApp`.
+ * Runs an app until it is stopped. Exits with the exit codes of `runApp`.
  *
- * @param start connects and starts everything, and registers a stop function for each part.
- *   Resolves when the app is serving. Tracing stops after all parts.
+ * @param start connects and starts everything, and registers a stop function for each component.
+ *   Resolves when the app is serving. Tracing stops after all components.
  */
 export async function bootApp<Settings extends BootSettings>(
   app: string,

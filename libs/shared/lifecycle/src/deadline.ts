@@ -1,10 +1,10 @@
-/** Limits how long somebody waits for a result. */
+/** Limits how long a caller waits for a result. */
 import { raceDeadline } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 
 /**
- * Returns the result of the work, or rejects with `deadline` when the time is over. The work itself
- * continues. To stop it, pass a function, and use its signal.
+ * Returns the result of the work, or rejects with `deadline` on timeout. The work itself continues.
+ * To stop it, pass a function, and use its signal.
  *
  * @param work a promise, or a function that gets a signal which aborts at the deadline
  * @param deadlineMs whole milliseconds, more than 0

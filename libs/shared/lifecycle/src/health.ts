@@ -1,6 +1,7 @@
 /**
- * Health checks for the probes. Liveness fails if a part of this process is dead, and a restart
- * would help. Readiness fails if the process can't work now, because a dependency is unavailable.
+ * Health checks for the probes. Liveness fails if a component of this process is dead, and a
+ * restart would help. Readiness fails if the process can't work now, because a dependency is
+ * unavailable.
  */
 import { assert } from '@windlass/base';
 import { withDeadline } from './deadline.ts';
@@ -18,7 +19,7 @@ export type HealthReport = {
 };
 
 export type Health = {
-  /** Adds a check for a part of this process. Names must be unique. */
+  /** Adds a check for a component of this process. Names must be unique. */
   readonly liveness: (name: string, check: HealthCheck) => void;
   /** Adds a check for a dependency. Names must be unique. */
   readonly readiness: (name: string, check: HealthCheck) => void;
@@ -32,7 +33,7 @@ export type Health = {
    * a component `start` until the returned function is called.
    */
   readonly starting: () => () => void;
-  /** For a part that may end before the process. `remove` removes all checks of the part. */
+  /** For a component that may stop before the process does. `remove` removes all its checks. */
   readonly forComponent: () => { readonly health: Health; readonly remove: () => void };
   readonly live: () => Promise<HealthReport>;
   readonly ready: () => Promise<HealthReport>;
@@ -46,7 +47,7 @@ type Checks = Map<string, Check>;
 
 const startName = 'start';
 
-/** Creates an empty health. Each check runs only once at a time, even if it hangs. */
+/** Starts without checks. Each check runs only once at a time, even if it hangs. */
 export function createHealth(): Health {
   return buildHealth(new Map(), new Map(), () => undefined);
 }
@@ -86,7 +87,7 @@ function stillStarting(): never {
 function oneAtATime(check: HealthCheck): () => Promise<unknown> {
   let inFlight: Promise<unknown> | null = null;
   return () => {
-    // Starts asynchronously, so that a check that throws at once ends after the assignment.
+    // Starts asynchronously, so that `finally` runs after the assignment even if the check throws.
     inFlight ??= Promise.resolve()
       .then(check)
       .finally(() => {

@@ -1,5 +1,5 @@
 /**
- * A part of a process with its own lifecycle. If several apps share a process, one of them can
+ * A component of a process with its own lifecycle. If several apps share a process, one of them can
  * fail, stop and restart while the others continue.
  *
  *   starting ──started──▶ running ──fail──▶ stopping ──hooks done──▶ back-off ──▶ starting
@@ -20,18 +20,18 @@ export type ComponentOptions = {
   readonly health: Health;
   readonly log: Log;
   /**
-   * Starts the part, and resolves when it works. The part gets its own scope and health. `fail`
-   * stops only this part, and its health checks are removed when it ends.
+   * Starts the component, and resolves when it works. It gets its own scope and health. `fail`
+   * stops only this component, and removes its health checks.
    */
   readonly start: (scope: Scope, health: Health) => Promise<void>;
 };
 
-/** Delay before a failed part is restarted. There is no limit of attempts. */
+/** Delay before a failed component is restarted. There is no limit of attempts. */
 const backoff: BackoffPolicy = { initialMs: 500, maxMs: 30_000 };
 
 /**
- * Keeps a part running until the process stops. If the part fails, liveness fails too, until the
- * part has restarted.
+ * Keeps a component running until the process stops. If it fails, liveness fails too, until it has
+ * restarted.
  */
 export function startComponent({ name, scope, health, log, start }: ComponentOptions): void {
   let failure: unknown = null;
@@ -53,7 +53,7 @@ export function startComponent({ name, scope, health, log, start }: ComponentOpt
   scope.onStop(name, () => loop);
 }
 
-/** Runs the part once. Rejects with the reason for its end, after everything in it has stopped. */
+/** Runs the component once. If it fails, rejects after its stop hooks have run. */
 async function runComponent(
   options: Pick<ComponentOptions, 'health' | 'log' | 'start'> & {
     readonly signal: AbortSignal;
@@ -62,8 +62,7 @@ async function runComponent(
 ): Promise<void> {
   const stopping = new AbortController();
   const stopped = Promise.withResolvers<void>();
-  // The first failure is the reason. Prevents an unhandled rejection if nothing awaits the promise
-  // yet.
+  // Prevents an unhandled rejection if nothing awaits the promise yet.
   stopped.promise.catch(() => undefined);
   const signal = AbortSignal.any([options.signal, stopping.signal]);
   signal.addEventListener('abort', () => stopped.resolve());

@@ -3,7 +3,7 @@
  *
  *   starting ──started──▶ running ──signal, fail──▶ stopping ──hooks done──▶ exit 0 (1 after fail)
  *      │ throws                                        │ grace over, second signal
- *      └──────────▶ stopping, exit 1                   └──▶ exit at once
+ *      └──────────▶ stopping, exit 1                   └──▶ exit immediately
  */
 
 import { constants } from 'node:os';
@@ -16,15 +16,15 @@ export type RunAppOptions = {
   readonly log: Log;
   /** Time for the whole shutdown, including an unfinished start. Then the process exits anyway. */
   readonly graceMs: number;
-  /** Starts everything, and registers how each part stops. Resolves when the app is serving. */
+  /** Starts everything, and registers the stop hooks. Resolves when the app is serving. */
   readonly start: (scope: Scope) => Promise<void>;
 };
 
 const stopSignals = ['SIGTERM', 'SIGINT'] as const;
 
 /**
- * Runs an app until it is stopped, and ends the process. Exit codes: 0 after a signal and a clean
- * stop; 1 if the start, a part or a stop hook's deadline failed, or on an uncaught error; 128 + the
+ * Runs an app until it is stopped, and exits. Exit codes: 0 after a signal and a clean stop; 1 if
+ * the start or a component failed, the grace period ran out, or an error was uncaught; 128 + the
  * signal's number after a second signal.
  */
 export async function runApp(options: RunAppOptions): Promise<void> {

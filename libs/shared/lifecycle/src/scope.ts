@@ -1,24 +1,26 @@
-/** The parts that an app registers when it starts, and their shutdown in reverse order. */
+/** The components that an app registers when it starts, and their shutdown in reverse order. */
 import type { Log } from '@windlass/telemetry';
 
 export type StopHook = () => void | Promise<void>;
 
-/** The lifecycle of one process, for its parts. */
+/** The lifecycle of one process, as its components see it. */
 export type Scope = {
   /** Aborts at the start of the shutdown, before the first stop hook runs. */
   readonly signal: AbortSignal;
   /**
-   * Registers a stop hook. Hooks run in reverse order, so register each one right after its part
-   * has started. If a hook fails, the error is logged, and the other hooks still run.
+   * Registers a stop hook. Hooks run in reverse order, so register each one right after its
+   * component has started. If a hook fails, the error is logged, and the other hooks still run.
    */
   readonly onStop: (name: string, hook: StopHook) => void;
-  /** Reports that an essential part has failed. The process then shuts down, and exits with 1. */
+  /**
+   * Reports that an essential component has failed. The process then shuts down, and exits with 1.
+   */
   readonly fail: (error: unknown) => void;
 };
 
 type NamedHook = { readonly name: string; readonly hook: StopHook };
 
-/** The stop hooks of a scope. Only the app's run uses them. */
+/** The stop hooks of a scope. Only this package runs them. */
 export type StopHooks = {
   readonly add: (name: string, hook: StopHook) => void;
   /** Runs all hooks one by one, the last one first. Resolves when all are done. */

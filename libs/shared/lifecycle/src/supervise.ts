@@ -11,9 +11,9 @@ export type SuperviseOptions = {
 /**
  * Runs the function until the signal aborts. If it throws or returns, it is restarted after a
  * delay. The delay grows with each restart, and is reset after a run that lasts longer than the
- * longest delay. Resolves when the last run has ended. Never rejects.
+ * longest delay. Resolves when the last run has finished. Never rejects.
  *
- * @param fn the loop; it must end soon after its signal aborts
+ * @param fn the loop; it must return soon after its signal aborts
  */
 export async function superviseLoop(
   name: string,

@@ -1,5 +1,5 @@
 /**
- * Tells the readers of the activity feed that there are new entries, over core NATS. Names are
+ * Notifies the readers of the activity feed that there are new entries, over core NATS. Names are
  * collected for a short time, so that a burst needs few messages. A lost message does no harm,
  * because readers also poll.
  */

@@ -1,10 +1,12 @@
-/** Sorts the errors of JetStream and of the client, all in one place. */
+/** Classifies the errors of JetStream and of the client, all in one place. */
 import { ErrorCode, NatsError } from 'nats';
 
 export type ApiFailure = {
-  readonly kind: /** No connection or response, or a temporary error. Outcome unknown. */
+  readonly kind: /** No connection or response, or a transient error. Outcome unknown. */
     | 'unavailable'
-    /** The subject has no listener: no stream captures it, or JetStream isn't running. Not done. */
+    /**
+     * The subject has no listener: no stream captures it, or JetStream isn't running. No effect.
+     */
     | 'no-responders'
     | 'stream-not-found'
     | 'consumer-not-found'
@@ -13,9 +15,9 @@ export type ApiFailure = {
     | 'stream-exists'
     /** A consumer with this name exists, with other settings. */
     | 'consumer-exists'
-    /** The stream is full and doesn't delete old messages. Not done. */
+    /** The stream is full and doesn't delete old messages. No effect. */
     | 'full'
-    /** The same request would fail again. Not done. */
+    /** Rejected: a retry would fail too. No effect. These kinds are metric labels. */
     | 'refused';
   readonly message: string;
   readonly error: unknown;

@@ -1,4 +1,4 @@
-/** Dead letters: work that was given up. */
+/** Dead letters: work that has failed, and isn't retried any more. */
 import { create } from '@bufbuild/protobuf';
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { systemClock } from '@windlass/base';
@@ -23,7 +23,7 @@ const revisionSource = 'revision';
 /**
  * Creates the dead letter of a message, with the deployment's data that it contains.
  *
- * @param attempts number of tries, at least 0
+ * @param attempts at least 0
  */
 export function toDeadLetter(
   message: ReceivedMessage,

@@ -18,7 +18,7 @@ const consumerName = 'max-deliveries';
 /** Advisories are rare, and each one needs three round trips. */
 const concurrency = 2;
 
-/** Enough for three round trips and onDeadLetter. Otherwise, it is tried again. */
+/** Enough for three round trips and onDeadLetter. Otherwise, it is retried. */
 const ackWaitMs = 30_000;
 
 /** Half a day with the longest back-off: the database for dead letters can be down that long. */
@@ -43,7 +43,7 @@ type Advisory = {
 export function watchMaxDeliveries(
   bus: Bus,
   options: {
-    /** The subject prefix of this stack. */
+    /** The subject prefix of this installation. */
     readonly prefix: string;
     readonly onDeadLetter: (
       message: ReceivedMessage,
@@ -67,7 +67,7 @@ export function watchMaxDeliveries(
       if (manager === undefined) return { kind: 'retry', reason: 'no connection to NATS' };
       const { stream, sequence, deliveries } = advisory.value;
       const stored = await loadMessage(manager, stream, sequence);
-      // The message was acknowledged or replaced meanwhile, so there is nothing to give up.
+      // The message was acknowledged or replaced meanwhile, so there is nothing to do.
       if (stored === null) return { kind: 'ack' };
       const message = toReceivedMessage(stored, advisory.value);
       const reason = `no verdict after ${deliveries} deliveries`;
@@ -77,7 +77,7 @@ export function watchMaxDeliveries(
       return { kind: 'ack' };
     },
     onDeadLetter: async (notice, reason) => {
-      // Nothing is lost, because the message is still in its stream. But somebody has to check it.
+      // Nothing is lost, because the message is still in its stream. An admin must check it.
       log.error('nats_advisory_given_up', {
         stream: notice.stream,
         subject: notice.subject,

@@ -63,8 +63,8 @@ export function encodeMessage<Schema extends DescMessage>(
 
 /**
  * Decodes a message with its schema. Unknown fields from a newer sender are kept and ignored.
- * Another type or invalid bytes fail, with a reason for people. Such a message can never be
- * handled, so its verdict is `dead`.
+ * Another type or invalid bytes fail, with a readable reason. Such a message can never be handled,
+ * so its verdict is `dead`.
  */
 export function decodeMessage<Schema extends DescMessage>(
   schema: Schema,

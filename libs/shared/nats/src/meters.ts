@@ -28,7 +28,7 @@ const publishBucketsSeconds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.5
 /** Handlers call Kubernetes and PostgreSQL, and take from 1 ms up to their deadline. */
 const handlerBucketsSeconds = [0.001, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 5, 30, 120];
 
-/** Creates the meters of a registry. Further calls return the same ones. */
+/** Creates the metrics in a registry. Further calls return the same ones. */
 export function createNatsMetrics(metrics: Metrics): NatsMetrics {
   const connected = metrics.gauge('nats_connected', '1 while there is a connection to NATS.');
   const events = metrics.counter(

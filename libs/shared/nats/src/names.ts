@@ -1,4 +1,4 @@
-/** Names on NATS. They all start with one prefix, so that several stacks can share a server. */
+/** Names on NATS. They all start with one prefix, so that installations can share a server. */
 import { assert } from '@windlass/base';
 
 /** The prefix is the first token of every subject, and part of every stream's name. */
@@ -66,7 +66,7 @@ export const subjects = {
   /** Wakes the worker for one database. Stream: DATABASES. */
   database: (prefix: string, resourceName: string) =>
     `${checkPrefix(prefix)}.databases.wake.${checkLabel(resourceName)}`,
-  /** Stores work that was given up. Stream: DEAD_LETTERS. The source is a stream's name. */
+  /** Stores dead letters. Stream: DEAD_LETTERS. The source is a stream's name. */
   deadLetter: (prefix: string, source: string) => `${checkPrefix(prefix)}.deadletters.${source}`,
   /**
    * Stores the records that an application reads from one shard of a Kinesis stream. Each
@@ -78,7 +78,7 @@ export const subjects = {
   /** Wakes the lease consumers of an application. Core NATS, not stored. */
   leases: (prefix: string, application: string) =>
     `${checkPrefix(prefix)}.streams.leases.${awsToken(application)}`,
-  /** Tells the API how a lease consumer of an application is doing. Core NATS, not stored. */
+  /** Reports the status of a lease consumer to the API. Core NATS, not stored. */
   workerStatus: (prefix: string, application: string) =>
     `${checkPrefix(prefix)}.streams.status.${awsToken(application)}`,
   /** Wakes the readers of the activity feed. Core NATS, not stored. */

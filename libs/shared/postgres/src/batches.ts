@@ -1,7 +1,7 @@
 /**
  * Batches for the hot paths: calls that arrive while a statement runs share the next one. An item
- * never fails because of the others: if PostgreSQL rejects a batch because of its data, each item
- * is tried alone.
+ * never fails because of another one: if PostgreSQL rejects a batch because of its data, each item
+ * is retried alone.
  */
 import { assert } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
@@ -96,7 +96,7 @@ async function runIsolated<In, Out>(
   return settled;
 }
 
-/** PostgreSQL answered, and the error isn't temporary, so an item is invalid. */
+/** PostgreSQL responded with a permanent error, so an item is invalid. */
 function isDataError(error: unknown): boolean {
   return getSqlState(error) !== null && !isTransient(convertError(error));
 }

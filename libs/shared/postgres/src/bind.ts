@@ -1,4 +1,4 @@
-/** Turns operations into methods of a store, which throw a temporary error (`unavailable`) or a bug. */
+/** Turns operations into methods of a store, which throw `unavailable` for transient errors. */
 import type { Postgres } from './connect.ts';
 import { convertError } from './errors.ts';
 

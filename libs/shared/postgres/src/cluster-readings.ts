@@ -1,6 +1,6 @@
 /**
- * When a worker has last read each part of the cluster. The API compares these times when it shows a
- * health, so an outage changes no row of a deployment or database.
+ * Records when a worker last read each kind of object from the cluster. The API compares these
+ * times when it shows a health, so an outage changes no row of a deployment or database.
  */
 import type { Postgres } from './connect.ts';
 

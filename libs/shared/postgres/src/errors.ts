@@ -1,12 +1,12 @@
 /**
- * Decides which errors of PostgreSQL and `pg` are passing, which means temporary. These
- * become `unavailable`, with the original error as the cause. So do the problems that an admin must
- * fix (problems.ts): they are outages too. All others stay as they are.
+ * Decides which errors of PostgreSQL and `pg` are transient. These become `unavailable`, with the
+ * original error as the cause. So do the problems that an admin must fix (problems.ts): they are
+ * outages too. All others stay as they are.
  */
 import { isTransient, WindlassError } from '@windlass/errors';
 import { findProblem } from './problems.ts';
 
-/** SQLSTATEs (PostgreSQL, appendix A) of temporary errors. Two letters stand for a whole class. */
+/** SQLSTATEs (PostgreSQL, appendix A) of transient errors. Two letters stand for a whole class. */
 const transientStates: ReadonlySet<string> = new Set([
   '08', // connection exceptions
   '53', // no disk space, memory or connection left
@@ -69,7 +69,7 @@ export function getSqlState(thrown: unknown): string | null {
     : null;
 }
 
-/** The error to throw: `unavailable` with the cause if it is temporary, else the same error. */
+/** The error to throw: `unavailable` with the cause if it is transient, else the same error. */
 export function convertError(thrown: unknown): unknown {
   const error = unwrap(thrown);
   if (error instanceof WindlassError || !(error instanceof Error)) return error;

@@ -8,7 +8,7 @@ import type { ConnectionOptions } from './connection-options.ts';
 /** As often as @windlass/config reads the secrets. */
 const rereadIntervalMs = 1_000;
 
-/** Ends with the pool. If `read` fails, or its files are invalid, the last good options stay. */
+/** Stops with the pool. If `read` fails, or its files are invalid, the last good options stay. */
 export function followCredentials(
   pool: Pool,
   first: ConnectionOptions,
@@ -38,7 +38,8 @@ export function followCredentials(
     });
   }, rereadIntervalMs).unref();
 
-  // Once the new options have worked, old connections end: their user or server may be retired.
+  // Once the new options have worked, old connections are closed: their user or server may be
+  // retired.
   const openedWith = new WeakMap<PoolClient, string>();
   let proven = current;
   pool.on('connect', (client) => {

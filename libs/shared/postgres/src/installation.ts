@@ -2,7 +2,7 @@
 import { withErrorConversion } from './bind.ts';
 import type { Postgres } from './connect.ts';
 
-/** A UUID that is as old as the database. @throws `unavailable` during an outage */
+/** A UUID, created with the database. @throws `unavailable` during an outage */
 export const readInstallation = withErrorConversion(
   async ({ prisma }: Postgres): Promise<string> => {
     return (await prisma.installation.findFirstOrThrow()).id;

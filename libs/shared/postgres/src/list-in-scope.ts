@@ -4,7 +4,7 @@
  * of the caller's namespaces, and one from the caller's own rows, each in the order of an index.
  * Then it merges them, and reads the rows of the first keys.
  *
- * These parts only decide where to look. Each one checks the whole condition.
+ * These subqueries only choose the index to scan. Each one checks the whole condition.
  */
 import type { Scope } from './contract.ts';
 import type { Queryable } from './query.ts';
@@ -71,8 +71,9 @@ function buildListStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
       .map(([expression, value]) => sql(expression, parameter(value)));
   const conditions = [
     list.where,
-    // Hides its selectivity. Almost all rows of a part pass, but the planner would expect almost
-    // none, and sort all rows of the namespace instead of reading the first ones from the index.
+    // Hides its selectivity. Almost all rows of a subquery match, but the planner would expect
+    // almost none, and sort all rows of the namespace instead of reading the first ones from the
+    // index.
     `coalesce(${inScope(alias)}, false)`,
     ...compare(page.equal ?? {}, (left, right) => `${left} = ${right}`),
     ...compare(page.anyOf ?? {}, (left, right) => `${left} = ANY(${right})`),

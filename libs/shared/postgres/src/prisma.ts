@@ -7,8 +7,8 @@ import { DriverError } from './errors.ts';
 import { PrismaClient } from './generated/client.ts';
 
 /**
- * Longer than the timeouts of the pool and the server, whose errors say more. Prisma's defaults of
- * 2 s and 5 s would end a transaction that only waits for a connection or a lock.
+ * Longer than the timeouts of the pool and the server, whose errors are more specific. Prisma's
+ * defaults of 2 s and 5 s would end a transaction that only waits for a connection or a lock.
  */
 const transactionOptions = { maxWait: 30_000, timeout: 120_000 };
 

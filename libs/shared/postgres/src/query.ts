@@ -20,7 +20,7 @@ export async function queryOne<Row>(
 /** Errors caused by another transaction. PostgreSQL has rolled back ours. */
 const raceStates: ReadonlySet<string> = new Set(['23505', '40001', '40P01']);
 
-/** After a lost race, the next try sees the winner's rows. More lost races are no coincidence. */
+/** After a lost race, the retry sees the winner's rows. More failures have another cause. */
 const raceAttemptsMax = 4;
 
 /**

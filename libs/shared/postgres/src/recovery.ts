@@ -31,7 +31,7 @@ export type RecoveryStore = {
   /** Whether a row from this time may have come from a backup. */
   readonly predatesEpoch: (time: Date) => Promise<boolean>;
   /**
-   * Saves those of the objects that have no record, instead of the former ones.
+   * Replaces the stored list with those of the objects that have no record.
    *
    * @param objects a Deployment has the ID of its request
    * @returns their number

@@ -2,8 +2,8 @@
 import type { Scope } from './contract.ts';
 
 /**
- * In a team's namespace, members have all rows, and others have none. In any other namespace, users
- * have their own rows. So do they for rows without a namespace, such as old audit entries.
+ * In a team's namespace, members can access all rows, and other users none. Elsewhere, users can
+ * access their own rows. That includes rows without a namespace, such as old audit entries.
  */
 export function isInScope(
   { userId, teams }: Scope,

@@ -39,7 +39,7 @@ const setUpDirect = [...settings, `default_transaction_isolation = 'read committ
  */
 const planAgeMsMax = 1_000;
 
-/** Of connections that we shouldn't hold on to. Well below the time that a caller waits for one. */
+/** Lifetime of connections that must be released soon. Well below the connect timeout. */
 const shortLifetimeSeconds = 2;
 
 /** Direct connections, and when their plans were last discarded. */

@@ -1,4 +1,4 @@
-/** What the stores of deployments and databases are built with. Apps don't need it. */
+/** Building blocks for the stores of deployments and databases. Apps don't need them. */
 export { createStatementBatcher, fewItems } from './batches.ts';
 export { createBinder, withErrorConversion } from './bind.ts';
 export {

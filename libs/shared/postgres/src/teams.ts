@@ -24,8 +24,8 @@ export type TeamStore = {
    * Saves all namespaces that have the label now. All others lose their team and their members.
    *
    * This is a compare-and-swap: it only saves a list that began after the last one was saved. So an
-   * older list never replaces a newer one. Resource versions couldn't tell, because they are lower
-   * after a restore of the cluster.
+   * older list never replaces a newer one. Resource versions can't be used for this, because they
+   * are lower after a restore of the cluster.
    *
    * @returns the rows that have changed; none if another list was saved since `version` was read
    */

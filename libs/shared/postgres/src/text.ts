@@ -20,7 +20,7 @@ export function toSanitizedJson(value: unknown): string {
   );
 }
 
-/** Error messages are for people. A longer one is a dump. */
+/** Enough for any readable error message. */
 const messageLengthMax = 4_096;
 
 export function truncateMessage(message: string): string {

@@ -16,11 +16,11 @@ export type Plain =
 
 /** Deeper values are left out, because log entries should stay readable. */
 const depthMax = 6;
-/** Longer lists are cut, and show how many items were left out. */
+/** Longer lists are truncated, and show how many items were left out. */
 const itemsMax = 50;
-/** Objects with more keys are cut. */
+/** Objects with more keys are truncated. */
 const keysMax = 100;
-/** Longer strings are cut, so that a single line can't fill a disk. */
+/** Longer strings are truncated, so that a single line can't fill a disk. */
 const textLengthMax = 8_192;
 /** Longer chains of causes are loops. */
 const causesMax = 8;

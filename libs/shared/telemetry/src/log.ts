@@ -48,8 +48,7 @@ const ownKeys: ReadonlySet<string> = new Set(['level', 'time', 'app', 'msg', 'tr
 
 /**
  * Creates the log of an app. Lines are written in order, and buffered for at most 100 ms. Errors,
- * `flush()` and the exit of the process write them at once. On a terminal, every line is written at
- * once.
+ * `flush()` and the exit of the process write them immediately. On a terminal, nothing is buffered.
  */
 export function createLog(options: LogOptions): Log {
   const format = options.format ?? (isatty(1) ? 'text' : 'json');

@@ -21,7 +21,7 @@ export type Metrics = {
   ) => Counter<Label>;
   /**
    * @param collect sets the gauge, and is called before each scrape; must not throw. The last one
-   *   replaces earlier ones, so that a restarted part shows its current state.
+   *   replaces earlier ones, so that a restarted component shows its current state.
    */
   readonly gauge: <Label extends string = never>(
     name: string,

@@ -46,7 +46,7 @@ export type Bus = {
   readonly jetstream: JetStreamClient;
   /** A round trip to the server. Throws `unavailable` after 2 s. */
   readonly ping: () => Promise<void>;
-  /** For readiness: like `ping`, but also throws with the reason while work fails (faults.ts). */
+  /** For readiness: like `ping`, but also throws while there is a fault (see `Faults`). */
   readonly check: () => Promise<void>;
   /**
    * Sends the remaining messages, waits until the server has them, and disconnects. Takes at most 5
@@ -66,8 +66,8 @@ type BusInternals = {
 };
 
 /**
- * Connects to NATS. Waits for the server until the deadline or the signal, but fails at once if
- * credentials or certificates are refused.
+ * Connects to NATS. Waits for the server until the deadline or the signal, but fails immediately if
+ * credentials or certificates are rejected.
  *
  * @throws WindlassError `unavailable`, with the last failure as its cause
  */

@@ -18,14 +18,14 @@ import { createServerIdentityCheck, type NatsCredentials, type NatsTls } from '.
 /** For TCP, TLS and NATS handshakes. Far above a round trip, far below a stop's grace period. */
 const dialTimeoutMs = 5_000;
 
-/** Interval of the pings. A silent connection is detected after three of them. */
+/** Interval of the pings. A dead connection is detected after three of them. */
 const pingIntervalMs = 5_000;
 
 /** Maximum number of unanswered pings before the connection counts as dead. */
 const pingsOutMax = 2;
 
 /**
- * Default timeout of a request to JetStream's API. The server answers in milliseconds, but a
+ * Default timeout of a request to JetStream's API. The server responds in milliseconds, but a
  * cluster that elects a leader needs seconds.
  */
 const apiTimeoutMs = 5_000;
@@ -47,7 +47,7 @@ export type DialOptions = {
 };
 
 export type DialFailure = {
-  /** True if a retry is pointless until somebody changes the configuration. */
+  /** True if a retry is pointless until the configuration changes. */
   readonly isPermanent: boolean;
   readonly error: Error;
 };

@@ -3,7 +3,7 @@
  * all work, because of a limit, a permission or a lost quorum. `Bus.check` reports this.
  */
 
-/** Work that fails is retried within 20 s. An older fault is from work that nobody needs now. */
+/** Work that fails is retried within 20 s. So an older fault is no longer relevant. */
 const faultValidMs = 30_000;
 
 /** Keys name a kind of work, such as one consumer, so their number is small. */

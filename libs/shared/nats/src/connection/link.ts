@@ -36,7 +36,7 @@ export type LinkOptions = {
   readonly metrics: ConnectionMetrics;
 };
 
-/** Called with each new attachment, and with null when it is lost. */
+/** Called with the clients of each new connection, and with null when it is lost. */
 export type LinkListener = (clients: NatsClients | null) => void;
 
 export class Link {
@@ -71,7 +71,7 @@ export class Link {
     };
   }
 
-  /** The first connection. Throws `unavailable` at the deadline or signal, or if refused. */
+  /** The first connection. Throws `unavailable` at the deadline or signal, or if rejected. */
   async open(deadlineMs: number, stopping?: AbortSignal): Promise<void> {
     // Not AbortSignal.timeout: Node 20 garbage-collects it if only AbortSignal.any refers to it.
     const late = new AbortController();

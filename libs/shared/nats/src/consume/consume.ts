@@ -37,7 +37,7 @@ import { type HandlerContext, Handlers } from './handlers.ts';
 import { pull } from './pull.ts';
 import type { Verdict } from './verdict.ts';
 
-/** Kubernetes and PostgreSQL answer or fail within seconds. A handler that takes longer hangs. */
+/** Kubernetes and PostgreSQL respond or fail within seconds. A handler that takes longer hangs. */
 const handlerDeadlineMsDefault = 120_000;
 
 /**
@@ -47,22 +47,22 @@ const handlerDeadlineMsDefault = 120_000;
  */
 const unacknowledgedMax = 10_000;
 
-/** With a lower value, the signs of life would be too late on a busy machine. */
+/** With a lower value, the in-progress acks would be too late on a busy machine. */
 const ackWaitMsMin = 300;
 
 /** Short at first, because the server usually just restarts. At most 5 s, as for reconnecting. */
 const restartBackoff: BackoffPolicy = { initialMs: 100, maxMs: 5_000 };
 
-/** A session that lasted this long worked, so its end is logged again. */
+/** After pulling for this long, a consumer counts as recovered, and a new failure is logged. */
 const stableSessionMs = 10_000;
 
 /** The backlog is only for graphs, and every process requests it. */
 const backlogIntervalMs = 15_000;
 
-/** A pod has 30 s between SIGTERM and SIGKILL, and must stop other things too. */
+/** A pod has 30 s between SIGTERM and SIGKILL, and must stop other components too. */
 const stopDeadlineMsDefault = 10_000;
 
-/** The loop ends at once, unless it is waiting for JetStream's API. */
+/** The loop stops immediately, unless it is waiting for JetStream's API. */
 const loopStopDeadlineMs = 2_000;
 
 /** The last acknowledgements need one round trip to the server. */
@@ -74,7 +74,7 @@ export type ConsumeOptions = {
   readonly consumer: string;
   /** Only messages on these subjects. Default: all messages of the stream. */
   readonly filterSubject?: string;
-  /** Maximum concurrent handlers in this process. As many messages again are kept ready. */
+  /** Maximum concurrent handlers in this process. As many messages are prefetched. */
   readonly concurrency: number;
   /**
    * After this time, a handler no longer counts for `concurrency`, so that another one can start.
@@ -82,11 +82,11 @@ export type ConsumeOptions = {
    */
   readonly slowAfterMs?: number;
   /**
-   * How long the server waits for a sign of life before it delivers a message again, for example
-   * after a crash. At least 300. Signs of life are sent three times as often.
+   * How long the server waits for an ack before it redelivers a message, for example after a crash.
+   * At least 300. In-progress acks are sent three times per period.
    */
   readonly ackWaitMs: number;
-  /** Maximum number of deliveries before a message is given up, at least 1. */
+  /** Maximum number of deliveries before a message is dead-lettered, at least 1. */
   readonly deliveriesMax: number;
   /** Delays between deliveries, depending on their number. */
   readonly backoff: BackoffPolicy;
@@ -95,7 +95,7 @@ export type ConsumeOptions = {
   /** If it throws, the error is logged and the message is retried. */
   readonly handle: (message: ReceivedMessage, context: HandlerContext) => Promise<Verdict>;
   /**
-   * Stores a message that is given up. The message is removed after this has returned. If it throws
+   * Stores a message as a dead letter. The message is removed after this has returned. If it throws
    * or takes longer than 30 s, the message is retried instead. It may be called again for the same
    * message.
    */
@@ -134,7 +134,7 @@ export function consume(bus: Bus, options: ConsumeOptions): Consumption {
     clearInterval(backlog);
     stopping.abort();
     await handlers.stop(deadlineMs);
-    // The loop may still wait for a response about its consumer. Then it ends by itself.
+    // The loop may still wait for a response about its consumer. It stops when that arrives.
     await withDeadline(loop, loopStopDeadlineMs);
     await link.flush(flushDeadlineMs);
   };

@@ -56,7 +56,7 @@ export class Acknowledger {
     return this.#send(delivery, AckType.Ack);
   }
 
-  /** Given up, and stored elsewhere: removes the message. */
+  /** Stored as a dead letter: removes the message. */
   terminate(delivery: Delivery): Promise<boolean> {
     return this.#send(delivery, AckType.Terminate);
   }
@@ -67,7 +67,7 @@ export class Acknowledger {
     return this.#send(delivery, `${AckType.Nak}${delay}`);
   }
 
-  /** Still working: restarts ack_wait. Not sent if there is no connection. */
+  /** In progress: resets ack_wait. Not sent if there is no connection. */
   working(delivery: Delivery): void {
     const connection = this.#link.clients?.connection;
     if (connection !== undefined && !connection.isClosed()) {

@@ -13,7 +13,7 @@ import { withDeadline } from '../waiting.ts';
 import type { Acknowledger, Delivery } from './delivery.ts';
 import { decide, type RetryPolicy, type Verdict } from './verdict.ts';
 
-/** After its signal, a handler that respects it needs at most this long to end. */
+/** After its signal, a handler that respects it needs at most this long to return. */
 const abortGraceMs = 1_000;
 
 /** For onDeadLetter: a publication with its retries, and a row in a database. */
@@ -22,7 +22,7 @@ const deadLetterDeadlineMs = 30_000;
 /** ack_wait is restarted three times per period, so two of these messages can be lost. */
 const workingPerAckWait = 3;
 
-/** Delay for messages that don't fit. Without it, they could return to this process at once. */
+/** Delay for messages that don't fit. Without it, they could return to this process immediately. */
 const noCapacityDelayMs = 1_000;
 
 export type HandlerContext = {
@@ -31,8 +31,8 @@ export type HandlerContext = {
   /** Aborts at the handler's deadline, and when the process can't wait for it any longer. */
   readonly signal: AbortSignal;
   /**
-   * Tells the server that the handler is still working. This happens automatically, so it is only
-   * needed if a handler blocks the event loop for a long time.
+   * Sends an in-progress ack. This happens automatically, so it is only needed if a handler blocks
+   * the event loop for a long time.
    */
   readonly working: () => void;
 };
@@ -83,8 +83,8 @@ export class Handlers {
   }
 
   /**
-   * How many more messages can be accepted. As many wait as run, so that no handler idles for a
-   * round trip. An overdue handler makes no room, because its place may never be free.
+   * How many more messages can be accepted. One is prefetched per handler, so that none idles for a
+   * round trip. An overdue handler doesn't count, because its slot may never be free.
    */
   get capacity(): number {
     if (this.#isStopping) return 0;
@@ -105,7 +105,7 @@ export class Handlers {
     return !signal.aborted;
   }
 
-  /** Accepts a message, or returns it if there is no room. Never throws. */
+  /** Accepts a message, or returns it if there is no capacity. Never throws. */
   take(delivery: Delivery): void {
     this.taken += 1;
     if (this.capacity <= 0) {
@@ -212,7 +212,7 @@ export class Handlers {
         ),
       );
     } catch (error) {
-      // A temporary error is only a warning. Otherwise, an outage would fill the log with errors.
+      // A transient error is only a warning. Otherwise, an outage would fill the log with errors.
       const level = isTransient(error) ? 'warn' : 'error';
       this.#log[level]('nats_handler_failed', { ...toLogFields(delivery), error });
       return { kind: 'retry', reason: error instanceof Error ? error.message : String(error) };
@@ -228,7 +228,7 @@ export class Handlers {
     return count;
   }
 
-  /** Asks the handler to end. It keeps its place until then, so there are never too many. */
+  /** Aborts the handler. It keeps its slot until it returns, so the limit always holds. */
   #overdue(held: Held): void {
     held.isOverdue = true;
     while (this.capacity < 0) {
@@ -283,7 +283,7 @@ export class Handlers {
     }
     const error = stored.error.kind === 'rejected' ? stored.error.error : 'the deadline passed';
     this.#log.error('nats_dead_letter_failed', { ...toLogFields(delivery), reason, error });
-    // After the last delivery, the server sends an advisory, and watchMaxDeliveries tries again.
+    // After the last delivery, the server sends an advisory, and watchMaxDeliveries retries.
     const again = decide(
       { kind: 'retry', reason },
       message.deliveries,

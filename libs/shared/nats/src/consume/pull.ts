@@ -1,6 +1,6 @@
 /**
- * Fetches as many messages as the handlers have room for, again and again. The client's `consume()`
- * can't do this: it fetches messages before there is room (ADR 0057).
+ * Fetches messages in a loop, only as many as the handlers have capacity for. The client's
+ * `consume()` can't do this: it fetches messages regardless of capacity (ADR 0057).
  */
 import { addAbortListener } from 'node:events';
 import { assert } from '@windlass/base';
@@ -23,7 +23,7 @@ const expiresMs = 30_000;
 /** Interval of the server's heartbeats. If two are missed, the request is lost. */
 const heartbeatMs = 5_000;
 
-/** At a stop, messages that are still on their way are accepted for at most this long. */
+/** At a stop, messages that are still in flight are accepted for at most this long. */
 const drainDeadlineMs = 2_000;
 
 /**
@@ -67,7 +67,7 @@ async function failOnMissedHeartbeats(messages: ConsumerMessages): Promise<void>
   }
 }
 
-/** `close` alone drops messages that are on their way. They would have to wait for ack_wait. */
+/** `close` alone drops messages that are in flight. They would have to wait for ack_wait. */
 async function drain(messages: ConsumerMessages & { readonly sub?: Subscription }): Promise<void> {
   assert(messages.sub !== undefined, "the client's type only hides the subscription");
   await withDeadline(messages.sub.drain(), drainDeadlineMs);

@@ -5,7 +5,7 @@ import type { Verdict } from './verdict.ts';
 
 /**
  * A handler for one protobuf type. A message with another type or invalid bytes becomes a dead
- * letter at once, because it would fail every time. Fields that a newer sender has added are
+ * letter immediately, because it would fail every time. Fields that a newer sender has added are
  * ignored.
  */
 export function typedHandler<Schema extends DescMessage>(

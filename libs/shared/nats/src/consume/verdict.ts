@@ -4,9 +4,9 @@ import { type BackoffPolicy, backoffDelayMs, type Random } from '@windlass/base'
 export type Verdict =
   /** Done: removes the message. */
   | { readonly kind: 'ack' }
-  /** Not now: delivers it again after the delay. By default, the delay grows. */
+  /** Redelivers it after the delay. By default, the delay grows. */
   | { readonly kind: 'retry'; readonly reason: string; readonly delayMs?: number }
-  /** Never: stores it as a dead letter, and removes it. */
+  /** Stores it as a dead letter, and removes it. */
   | { readonly kind: 'dead'; readonly reason: string };
 
 export type Decision =
@@ -15,7 +15,7 @@ export type Decision =
   | { readonly kind: 'dead'; readonly reason: string };
 
 export type RetryPolicy = {
-  /** Maximum number of deliveries before a message is given up, at least 1. */
+  /** Maximum number of deliveries before a message is dead-lettered, at least 1. */
   readonly deliveriesMax: number;
   readonly backoff: BackoffPolicy;
 };

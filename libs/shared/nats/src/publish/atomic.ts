@@ -1,10 +1,10 @@
 /**
- * Batches that a stream stores completely or not at all, and only if nobody else has written to
+ * Batches that a stream stores completely or not at all, and only if no other writer has written to
  * their subject in the meantime. For writers that may have been replaced.
  *
  * The client library doesn't support this, so this implements the protocol of NATS' ADR-50 (server
- * 2.12 and later). Each message contains the batch's ID and its place in the batch. The last
- * message commits. The first one says after which message of the subject the batch belongs.
+ * 2.12 and later). Each message contains the batch's ID and its position in the batch. The last
+ * message commits. The first one has the expected last sequence of the subject.
  */
 import {
   assert,
@@ -32,7 +32,7 @@ const deadlineMsDefault = 10_000;
 /** A shorter attempt would only end with an unknown outcome. The client rejects timeouts below 1 ms. */
 const attemptMsMin = 10;
 
-/** The server accepts 50 unfinished batches per stream. Another one is rejected, but soon fits. */
+/** The server accepts 50 unfinished batches per stream. It rejects more, but a retry soon works. */
 const retryBackoff: BackoffPolicy = { initialMs: 10, maxMs: 500 };
 
 export type AtomicMessage = {
@@ -54,7 +54,7 @@ export type AtomicBatch = {
 };
 
 export type AtomicFailure = {
-  readonly kind: /** Somebody else has written to the subject. Nothing is stored. */
+  readonly kind: /** Another writer has published to the subject. Nothing is stored. */
     | 'stale'
     /** Not acknowledged. All of it is stored, or nothing: call fetchLastOnSubject to find out. */
     | 'unknown'
@@ -64,7 +64,7 @@ export type AtomicFailure = {
     | 'duplicate'
     /** Too large, forbidden, or no support for batches. Don't retry. Nothing is stored. */
     | 'refused'
-    /** No connection, no stream, or too many batches at once. Nothing is stored. */
+    /** No connection, no stream, or too many concurrent batches. Nothing is stored. */
     | 'unavailable';
   readonly reason: string;
   readonly cause: unknown;
@@ -179,7 +179,7 @@ async function publishOnce(
     }
   } catch (error) {
     const { kind, message: reason } = toApiFailure(error);
-    // Nobody received the earlier messages of the batch either.
+    // No stream received the earlier messages of the batch either.
     if (kind === 'no-responders') return noStream;
     // Too large or forbidden. The server doesn't store a batch without its last message.
     return fail({ kind: kind === 'refused' ? kind : 'unknown', reason, cause: error });
@@ -214,12 +214,12 @@ const kinds: ReadonlyMap<number, AtomicFailure['kind']> = new Map([
   [10002, 'full'], // the account's storage
   [10047, 'full'], // the server's storage
   [10201, 'duplicate'],
-  [10176, 'unavailable'], // incomplete: the first messages were refused, or lost with a connection
+  [10176, 'unavailable'], // incomplete: the first messages were rejected, or lost with a connection
   [10210, 'unavailable'], // too many unfinished batches
 ]);
 
 function parsePubAck(text: string): Result<number, AtomicFailure> {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- what the protocol says it is
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- defined by the protocol
   const { duplicate, error, seq } = JSON.parse(text) as PubAck;
   if (duplicate === true) return fail({ kind: 'duplicate', reason: 'its id', cause: null });
   if (error === undefined) {

@@ -18,7 +18,7 @@ import type { Entry } from './window.ts';
 /** A restart of the server takes 1 to 2 s. A caller with an open request can't wait long. */
 const deadlineMsDefault = 10_000;
 
-/** Timeout of one try. An acknowledgement takes 1 ms, or a few hundred on a busy disk. */
+/** Timeout of one attempt. An acknowledgement takes 1 ms, or a few hundred on a busy disk. */
 const attemptTimeoutMs = 2_000;
 
 /** Fits into the default deadline. Retries are safe because of the ID. */
@@ -79,7 +79,7 @@ export async function publish(bus: Bus, publication: Publication): Promise<Publi
       ? 'duplicate'
       : 'stored'
     : outcome.error.kind;
-  // Three tokens tell the streams apart.
+  // The first three tokens identify the stream.
   const target = publication.subject.split('.', 3).join('.');
   if (outcome.ok) link.faults.clear(target);
   else link.faults.report(target, `can't publish to ${target}: ${outcome.error.reason}`);

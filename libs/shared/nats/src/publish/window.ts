@@ -7,17 +7,17 @@
  */
 const inFlightMax = 256;
 
-/** Maximum number of waiting messages: several batches of the relay. Further ones are refused. */
+/** Maximum number of waiting messages: several batches of the relay. Further ones are rejected. */
 const waitingMax = 4_096;
 
-/** full: too many are waiting already. late: there was no free place before the deadline. */
+/** full: too many are waiting already. late: there was no free slot before the deadline. */
 export type Entry = 'entered' | 'full' | 'late';
 
 export class PublishWindow {
   readonly #waiting = new Set<() => void>();
   #inFlight = 0;
 
-  /** Takes a place as soon as one is free. After 'entered', call `leave` exactly once. */
+  /** Takes a slot as soon as one is free. After 'entered', call `leave` exactly once. */
   async enter(deadlineMs: number): Promise<Entry> {
     if (this.#inFlight < inFlightMax) {
       this.#inFlight += 1;
@@ -37,14 +37,14 @@ export class PublishWindow {
     });
   }
 
-  /** Passes the place on to the next message. */
+  /** Passes the slot on to the next message. */
   leave(): void {
     const [next] = this.#waiting;
     if (next === undefined) {
       this.#inFlight -= 1;
       return;
     }
-    // The next message takes the place, so the count doesn't change.
+    // The next message takes the slot, so the count doesn't change.
     this.#waiting.delete(next);
     next();
   }

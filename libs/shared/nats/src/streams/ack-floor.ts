@@ -1,4 +1,4 @@
-/** Calculates up to where all readers of a subject have acknowledged its messages. Pure. */
+/** Computes the ack floor of a subject across all its consumers. Pure. */
 import { AckPolicy, type ConsumerInfo } from 'nats';
 
 type Reader = Pick<

@@ -12,7 +12,7 @@ export type StreamDefinition = {
   readonly subjects: readonly string[];
   /** limits: kept until a limit is reached. workqueue: also removed when acknowledged. */
   readonly retention: 'limits' | 'workqueue';
-  /** At max_bytes: delete the oldest message, or refuse the new one. */
+  /** At max_bytes: delete the oldest message, or reject the new one. */
   readonly discard: 'old' | 'new';
   /** Older messages are deleted. */
   readonly maxAgeMs: number;
@@ -36,7 +36,7 @@ const kibibyte = 1_024;
 const mebibyte = 1_024 * kibibyte;
 
 /**
- * A wake-up that nobody has fetched for a week is useless, because the workers' sweepers find its
+ * A wake-up that wasn't fetched within a week is useless, because the workers' sweepers find its
  * row. A week is long enough for an outage over holidays.
  */
 const wakeMaxAgeMs = 7 * dayMs;
@@ -67,8 +67,8 @@ const deadLetterMaxBytes = 40 * mebibyte;
 const deadLetterMaxMessageBytes = 64 * kibibyte;
 
 /**
- * If the process dies, a message can be given up again after its next delivery. That is later by at
- * most the longest back-off.
+ * If the process dies, a message can be dead-lettered again after its next delivery. That is later
+ * by at most the longest back-off.
  */
 const deadLetterDuplicateWindowMs = hourMs;
 
@@ -76,7 +76,7 @@ const deadLetterDuplicateWindowMs = hourMs;
 const advisoryMaxBytes = 8 * mebibyte;
 
 /**
- * @param prefix the subject prefix of this stack
+ * @param prefix the subject prefix of this installation
  * @param replicas number of servers with a copy of each stream: 1, or 3 in a cluster
  */
 export function workerStreams(prefix: string, replicas: number): readonly StreamDefinition[] {
@@ -97,7 +97,7 @@ export function workerStreams(prefix: string, replicas: number): readonly Stream
       name: revisions,
       description: 'Wakes a worker for a deployment with an open revision.',
       subjects: [patterns.revisions(prefix)],
-      // The sender keeps its outbox row and retries, so a refused message isn't lost.
+      // The sender keeps its outbox row and retries, so a rejected message isn't lost.
       discard: 'new',
       messagesPerSubjectMax: null,
     },
@@ -117,8 +117,8 @@ export function workerStreams(prefix: string, replicas: number): readonly Stream
       description: 'Wakes a worker for a database: it has an operation, or changed in the cluster.',
       subjects: [patterns.databases(prefix)],
       maxBytes: databaseWakeMaxBytes,
-      // As above: somebody must only check the database after the last change. Only one worker
-      // checks it at a time, and wakes another one if its own message was replaced meanwhile.
+      // As above: one check after the last change is enough. Only one worker checks it at a time,
+      // and wakes another one if its own message was replaced meanwhile.
       discard: 'old',
       messagesPerSubjectMax: 1,
     },

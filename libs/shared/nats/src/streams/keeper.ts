@@ -1,6 +1,6 @@
 /**
  * Creates streams from their definitions, and creates them again if a server has lost its state.
- * Read next: plan.ts, which decides what is changed or refused.
+ * Read next: plan.ts, which decides what is changed or rejected.
  */
 import { type BackoffPolicy, backoffDelayMs, pause, systemRandom } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
@@ -14,7 +14,7 @@ import { allowsAtomicBatches, describeRequirements, planStream, toStreamConfig }
 /** JetStream starts within seconds. A cluster needs some more to elect a leader. */
 const retryBackoff: BackoffPolicy = { initialMs: 100, maxMs: 2_000 };
 
-/** Many processes notice a missing stream at once. Each one only tries at this interval. */
+/** Many processes notice a missing stream together. Each one retries at most this often. */
 const restoreIntervalMs = 2_000;
 
 /** If a restore takes longer, the next caller that misses its stream tries again. */
@@ -131,8 +131,8 @@ export class StreamKeeper {
       throw error;
     });
     if (current === null) {
-      // Others may create it at the same time. The same configuration isn't an error. A different
-      // one is `stream-exists`, and the next try compares the definition with it.
+      // Other processes may create it at the same time. The same configuration isn't an error. A
+      // different one is `stream-exists`, and the next attempt compares the definition with it.
       const { config } = await manager.streams.add(toStreamConfig(definition));
       requireBatches(definition, config);
       this.#log.info('nats_stream_created', { stream: definition.name });

@@ -3,7 +3,7 @@
  *
  * Limits only increase. A higher limit on the server stays, because lowering it would delete
  * messages, and an older version of an app must still be able to start. If a change would lose
- * messages or change the nature of the stream, it is a conflict that people must resolve.
+ * messages or change the nature of the stream, it is a conflict that an admin must resolve.
  */
 import { formatCount } from '@windlass/base';
 import { DiscardPolicy, nanos, RetentionPolicy, StorageType, type StreamConfig } from 'nats';

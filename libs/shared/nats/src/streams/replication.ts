@@ -45,7 +45,7 @@ function unavailable(name: string, reason: string): WindlassError {
   return new WindlassError('unavailable', `stream ${name} is unavailable: ${reason}`);
 }
 
-/** `offline` isn't set at once after a crash. `active` is 0 if this leader has never heard from it. */
+/** `offline` lags behind a crash. `active` is 0 if this leader has never heard from the peer. */
 function isDown({ offline, current, active }: PeerInfo): boolean {
   return offline || (!current && (active === 0 || millis(active) > inactiveMsMax));
 }

@@ -1,4 +1,4 @@
-/** Adds actions to the audit trail that changed no row, such as refusals and reads of logs. */
+/** Adds actions to the audit trail that changed no row, such as denials and reads of logs. */
 import type { Postgres } from '../connect.ts';
 import type { NewAuditEntry } from './contract.ts';
 

@@ -18,7 +18,7 @@ export type AuditRecord = {
   /** The action and the kind of its target, such as `request.create` or `database.delete`. */
   readonly action: string;
   readonly target: string;
-  /** Of the target. Null for refusals and old entries, which only their user sees. */
+  /** Of the target. Null for denials and old entries, which only their user sees. */
   readonly namespace: string | null;
   readonly revision: number | null;
   readonly outcome: string;
@@ -89,14 +89,14 @@ export type AuditFilter = {
 };
 
 export type Journal = {
-  /** Resolves if changes can be saved. Otherwise, its error says why not. */
+  /** Resolves if changes can be saved. Otherwise, its error has the reason. */
   readonly ping: () => Promise<void>;
   readonly listAudit: (
     scope: Scope,
     filter: AuditFilter,
     page: PageInput,
   ) => Promise<Page<AuditRecord>>;
-  /** Adds actions that changed no row here, such as refusals and reads of logs. */
+  /** Adds actions that changed no row here, such as denials and reads of logs. */
   readonly audit: (entry: NewAuditEntry) => Promise<void>;
   /** The feed after an ID, oldest first. Null = from now on: this only returns the newest ID. */
   readonly readActivity: (

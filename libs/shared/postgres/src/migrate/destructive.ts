@@ -12,7 +12,7 @@ const destructiveForms: readonly RegExp[] = [
   /\bDELETE\s+FROM\b/i,
 ];
 
-/** The first part of the SQL that may delete data, for people. Null if there is none. */
+/** The first part of the SQL that may delete data, for the error message. Null if there is none. */
 export function findDestructive(sql: string): string | null {
   const code = withoutComments(sql);
   for (const form of destructiveForms) {

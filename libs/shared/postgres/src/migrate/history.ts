@@ -4,7 +4,7 @@ import type pg from 'pg';
 export type AppliedMigration = {
   readonly name: string;
   readonly checksum: string;
-  /** False: it started but never finished, so somebody has to check it. */
+  /** False: it started but never finished, so an admin must check it. */
   readonly finished: boolean;
 };
 

@@ -1,6 +1,6 @@
 /**
- * Migrates a database to the schema of this release. Several can start at once: one works, and the
- * others wait and then find nothing to do. Read next: plan.ts, schema-engine.ts.
+ * Migrates a database to the schema of this release. It is safe to run concurrently: one process
+ * migrates, and the rest wait and then find nothing to do. Read next: plan.ts, schema-engine.ts.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -38,7 +38,10 @@ export type MigrateResult = {
 
 /** Longer than any migration that can run in one transaction during live traffic. */
 const lockDeadlineMsDefault = 300_000;
-/** Interval between tries. Waiting inside PostgreSQL would hold a snapshot that others wait for. */
+/**
+ * Interval between attempts. Waiting inside PostgreSQL would hold a snapshot that blocks
+ * migrations.
+ */
 const lockPollMs = 200;
 /** Arbitrary, but Windlass must not use the same advisory lock for anything else. */
 const migrationLockKey = 7_300_217_401;
@@ -46,7 +49,7 @@ const migrationLockKey = 7_300_217_401;
 const ownDirectory = fileURLToPath(new URL('../../prisma/migrations', import.meta.url));
 
 /**
- * @throws WindlassError `conflict` with all reasons if it refuses or a migration fails;
+ * @throws WindlassError `conflict` with all reasons if the plan is rejected or a migration fails;
  *   `unavailable` or `deadline` if the server is unreachable or the lock isn't free;
  *   `validation-failed` if the settings don't fit the server
  */
@@ -78,7 +81,7 @@ export async function migrate(options: MigrateOptions): Promise<MigrateResult> {
   }
 }
 
-/** The others need a change of the settings, so a retry wouldn't help. */
+/** All other problems need a change of the settings, so a retry wouldn't help. */
 const transientProblems: readonly Problem[] = [
   problems.readOnly,
   problems.tooManyConnections,

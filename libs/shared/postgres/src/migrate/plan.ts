@@ -11,7 +11,7 @@ export type MigrationPlan = {
   readonly unknown: readonly string[];
 };
 
-/** @returns the plan, or all reasons against it, for people */
+/** @returns the plan, or a message for each problem */
 export function planMigrations(
   files: readonly MigrationFile[],
   history: readonly AppliedMigration[],

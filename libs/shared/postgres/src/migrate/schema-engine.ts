@@ -106,7 +106,7 @@ function adapterFactory(
   };
 }
 
-/** The engine's message ends with an internal stack trace. People only need the first part. */
+/** The engine's message ends with an internal stack trace. Users only need the first part. */
 function getEngineMessage(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error);
   return text.split('\n   0: ')[0]?.trim() ?? text;
