@@ -41,7 +41,7 @@ it.each(['PostgreSQL', 'the lock manager'])(
       createElection({ settings: { instanceId, lockmgrAddress }, store: own, log });
     const { signal } = new AbortController();
 
-    // Retried, because a pause of the machine for longer than the lease rightly ends the term.
+    // Retried, because a pause of the machine for longer than the lease legitimately ends the term.
     const { first, waiting } = await eventually(async () => {
       const over = new AbortController();
       const term = await stand('pod-a').win(over.signal);
@@ -62,11 +62,11 @@ it.each(['PostgreSQL', 'the lock manager'])(
     await second?.resign();
     expect(await store.leader()).toMatchObject({ instanceId: null });
 
-    const isDown = () => Promise.reject(new Error('PostgreSQL is away'));
+    const isDown = () => Promise.reject(new Error('PostgreSQL is down'));
     const deposed = await stand('pod-c', { ...store, resign: isDown }).win(signal);
     await store.depose();
     await eventually(() => expect(deposed?.signal.aborted).toBe(true));
-    await expect(deposed?.resign()).rejects.toThrow('PostgreSQL is away');
+    await expect(deposed?.resign()).rejects.toThrow('PostgreSQL is down');
     await (await stand('pod-d').win(signal))?.resign();
 
     const stopping = new AbortController();

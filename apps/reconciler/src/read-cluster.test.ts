@@ -63,7 +63,7 @@ it('reads only changed resources again, and forgets deleted ones', async () => {
   expect(read).toEqual(['b']);
 });
 
-it('knows the request behind each change, even if it ends while the cluster is read', async () => {
+it('knows the request behind each change, even if it finishes while the cluster is read', async () => {
   const { signal } = new AbortController();
   const request = (phase: string) => ({
     metadata: { name: 'autoscaler-1' },

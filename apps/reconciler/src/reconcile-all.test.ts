@@ -65,7 +65,7 @@ it.each([
   ["the API service of an operator's requests", 'ops.kubedb.com', ['cloudnative-pg']],
   ['the API service of the other operator', 'postgresql.cnpg.io', ['kubedb']],
   ['the whole cluster', '', []],
-])('repairs what it can see without %s, and counts the others', async (_what, down, repaired) => {
+])('repairs the databases it can read without %s, and counts the rest', async (_what, down, repaired) => {
   const { fixed, unseen } = await reconcileWithout((group) => down === '' || group === down);
   expect({ fixed, unseen }).toEqual({ fixed: repaired, unseen: 2 - repaired.length });
 });

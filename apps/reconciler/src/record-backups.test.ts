@@ -14,7 +14,7 @@ function snapshot(namespace: string, phase: string, day: number) {
   };
 }
 
-/** What is written if the calls for backups return these pages, or fail with these statuses. */
+/** Returns what is recorded if listing backups yields these pages, or these error statuses. */
 async function writtenFor(responses: (readonly object[] | number)[], hasOperator = true) {
   const written: unknown[] = [];
   const list = async () => {
@@ -34,7 +34,7 @@ async function writtenFor(responses: (readonly object[] | number)[], hasOperator
   return written;
 }
 
-it('records the newest good backup of each resource, from one list for all engines', async () => {
+it('records the latest successful backup of each resource, from one list for all engines', async () => {
   const pages = [
     [snapshot('shop', 'Succeeded', 2), snapshot('shop', 'Failed', 3)],
     [snapshot('shop', 'Succeeded', 1), snapshot('shop', 'Running', 4)],

@@ -100,7 +100,7 @@ function saved(name: string): Json {
   return JSON.parse(readFileSync(join(folder.path, name), 'utf8'));
 }
 
-/** The Deployment, without what Kubernetes changes by itself. */
+/** The Deployment, without the fields that Kubernetes maintains. */
 async function deployment(name = 'web'): Promise<Json> {
   const { metadata, spec } = JSON.parse(await kubectl(`get deployment ${name} -o json`));
   const { 'deployment.kubernetes.io/revision': _revision, ...annotations } =
@@ -123,14 +123,14 @@ function withImage(before: Json, container: number, image: string): Json {
   return after;
 }
 
-describe('a Deployment of kubectl', { timeout: 240_000 }, () => {
+describe('a Deployment created with kubectl', { timeout: 240_000 }, () => {
   const selector = 'app=storefront';
   const neighbours = () => kubectl('get hpa,pdb,pvc -o jsonpath={.items[*].spec}');
   let original: Json;
   let originalNeighbours: string;
   let pods: readonly string[];
 
-  it('keeps its pods, and is as before after the way back', async () => {
+  it('keeps its pods, and is unchanged after unadopt', async () => {
     await shell(`sed s/NAMESPACE/$ns/ ${testdata}/kubectl.yaml | kubectl -n $ns apply -f -`);
     pods = await podUids(selector, 2);
     [original, originalNeighbours] = await Promise.all([deployment(), neighbours()]);
@@ -185,7 +185,7 @@ describe('a Deployment of kubectl', { timeout: 240_000 }, () => {
     await kubectl('delete pod stranger');
   });
 
-  it('gets a new image in one field, and is as before after a rollback', async () => {
+  it('gets a new image in one field, which a rollback restores', async () => {
     expect(await call('POST', 'shop/scale?wait=applied', { replicas: 3 })).toMatchObject({
       error: { code: 'autoscaled' },
     });
@@ -199,7 +199,7 @@ describe('a Deployment of kubectl', { timeout: 240_000 }, () => {
     expect(await neighbours()).toBe(originalNeighbours);
   });
 
-  it('gets a Service with its own selector, which stays after the way back', async () => {
+  it('gets a Service with its own selector, which stays after unadopt', async () => {
     await rollOut('PUT', 'shop', { ...saved('web.json'), service: { ports: [{ port: 80 }] } });
     await call('POST', 'shop/unadopt?wait=applied');
     expect(await deployment()).toEqual(original);
@@ -210,7 +210,7 @@ describe('a Deployment of kubectl', { timeout: 240_000 }, () => {
   });
 });
 
-describe('a Deployment of another tool', { timeout: 240_000 }, () => {
+describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
   /** Scales it from 1 to 2 pods, then updates it and rolls it back. */
   async function operate(selector: string, original: Json, pods: readonly string[]): Promise<void> {
     const scaled = { ...original, spec: { ...original.spec, replicas: 2 } };
@@ -241,7 +241,7 @@ describe('a Deployment of another tool', { timeout: 240_000 }, () => {
     await shell('helm -n $ns uninstall web --wait');
   });
 
-  it('has the marks of Argo CD, and keeps them', async () => {
+  it('keeps the labels and annotations of Argo CD', async () => {
     await kubectl('create deployment web --image=shop:1');
     await kubectl('label deployment web argocd.argoproj.io/instance=web');
     const pods = await podUids('app=web', 1);
@@ -282,7 +282,7 @@ describe('an adopted Deployment', { timeout: 240_000 }, () => {
     expect(await kubectl('get deployment cart --ignore-not-found')).toBe('');
   });
 
-  it('can have a name that no identifier and no Service can have', async () => {
+  it('can have a name that is not valid for an identifier or a Service', async () => {
     const name = `www.${'long-'.repeat(14)}example.com`;
     await shell(`kubectl -n $ns create deployment site --image=site:1 --dry-run=client -o yaml |
       sed 's/^  name: site/  name: ${name}/' | kubectl -n $ns create -f -`);
@@ -293,7 +293,7 @@ describe('an adopted Deployment', { timeout: 240_000 }, () => {
     await eventually(async () => expect((await call('GET', 'site')).replicas).toBe(2), patiently);
   });
 
-  it("can't have the Secret of the backups in any container", async () => {
+  it("can't use the backup Secret in any container", async () => {
     await kubectl('create deployment spy --image=spy:1 --image=sidecar:1 --replicas=0');
     const sidecar = { name: 'sidecar', envFrom: [{ secretRef: { name: 'backups' } }] };
     const patch = JSON.stringify({ spec: { template: { spec: { containers: [sidecar] } } } });
@@ -306,7 +306,7 @@ describe('an adopted Deployment', { timeout: 240_000 }, () => {
     expect(await deployment('spy')).toEqual(original);
   });
 
-  it('can be one that Windlass has created and given up', async () => {
+  it('can be one that Windlass has created and unadopted', async () => {
     await rollOut('PUT', 'blog', { image: 'blog:1' });
     const selector = 'app.kubernetes.io/name=blog';
     const pods = await podUids(selector, 1);

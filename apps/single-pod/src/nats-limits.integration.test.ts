@@ -6,7 +6,7 @@ const account = (limits: string) =>
   `accounts { ACME { users: [{ user: windlass }], jetstream { ${limits} } } }
    no_auth_user: windlass`;
 
-it('says why a NATS account is too small, and works as soon as it is enough', async () => {
+it('reports a NATS account limit that is too low, and recovers when it is raised', async () => {
   const options = { config: account('max_streams: 2') };
   const [database, cluster, server] = await Promise.all([
     testPostgres(),
@@ -33,7 +33,7 @@ it('says why a NATS account is too small, and works as soon as it is enough', as
     ]),
   );
   expect((await get('/ready')).dependencies.nats).toBe('unavailable');
-  // Otherwise, Kubernetes would restart the API too, and nobody could see the reason.
+  // Otherwise, Kubernetes would restart the API too, which would hide the reason.
   expect((await get('/health')).status).toBe('healthy');
 
   options.config = account('max_streams: 5, max_ack_pending: 100');

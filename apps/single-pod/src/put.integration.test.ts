@@ -1,4 +1,4 @@
-/** PUT of a deployment on a real API server, beside kubectl, an autoscaler and a webhook. */
+/** PUT of a deployment on a real API server, alongside kubectl, an autoscaler and a webhook. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -73,7 +73,7 @@ async function call(method: string, path: string, body?: object) {
   return { status: response.status, body: answer };
 }
 
-/** As a pipeline does it, with retries after no response or a 503. Returns the status and the revision. */
+/** Like a pipeline, retries after a lost response or a 503. Returns the status and revision. */
 async function deploy(name: string, spec: object): Promise<string> {
   const path = `${name}?wait=rollout&timeoutSeconds=90`;
   const put = async () => {
@@ -96,7 +96,7 @@ async function edit(name: string, command: string): Promise<void> {
 }
 
 describe('a PUT', { timeout: 240_000 }, () => {
-  it('undoes changes with kubectl in the fields of the body, and keeps the others', async () => {
+  it('undoes changes with kubectl in the fields of the body, and keeps other fields', async () => {
     const env = [{ name: 'MODE', value: 'fast' }];
     const body = { ...web, env, minReadySeconds: 0, resources: { limits: { cpu: '0.5' } } };
     expect((await call('PUT', 'edited?dryRun=server', body)).body).toMatchObject({
@@ -144,7 +144,7 @@ describe('a PUT', { timeout: 240_000 }, () => {
     expect((await liveSpec('undone')).template.spec.containers).toMatchObject([{ args: ['-v'] }]);
   });
 
-  it("leaves an autoscaler's number", async () => {
+  it("keeps the replica count of an autoscaler", async () => {
     await deploy('scaled', web);
     await kubectl('autoscale deployment scaled --min=2 --max=5');
     // Like the autoscaler, this uses the scale subresource.
@@ -154,7 +154,7 @@ describe('a PUT', { timeout: 240_000 }, () => {
     expect((await liveSpec('scaled')).replicas).toBe(3);
   });
 
-  it('changes nothing because a webhook has rewritten the image', async () => {
+  it('sees no difference if a webhook has rewritten the image', async () => {
     const fetchImage = async () => (await call('GET', 'rewritten')).body.image;
     // The API server needs a moment to load a webhook.
     await eventually(async () => {
@@ -172,7 +172,7 @@ describe('a PUT', { timeout: 240_000 }, () => {
   });
 });
 
-describe('invariant 6: 50 equal PUTs at once make one revision', { timeout: 240_000 }, () => {
+describe('invariant 6: 50 concurrent identical PUTs create one revision', { timeout: 240_000 }, () => {
   it.each([
     { what: 'a creation', image: 'nginx:1.27', revision: 1 },
     { what: 'an update', image: 'nginx:1.28', revision: 2 },
@@ -184,7 +184,7 @@ describe('invariant 6: 50 equal PUTs at once make one revision', { timeout: 240_
       pod = startPod(`after-${revision}`, servers, quickTakeover);
       return killed.ended;
     });
-    // The API dies too, so all clients try again, without a request ID.
+    // The API dies too, so all clients retry, without a request ID.
     const responses = await Promise.all(Array.from({ length: 50 }, () => deploy('raced', body)));
     expect(new Set(responses)).toEqual(new Set([`200 ${revision}`]));
     const { items } = (await call('GET', 'raced/history')).body;

@@ -1,6 +1,6 @@
 /**
- * PostgreSQL goes back in time under a running pod, with a stand-in for KubeDB. The suite `recovery` of
- * `make test-cluster` does this with pg_restore, and also loses the database.
+ * Restores PostgreSQL to an earlier state while a pod is running, with a stand-in for KubeDB. The
+ * suite `recovery` of `make test-cluster` does this with pg_restore, and also loses the database.
  */
 import { getDriver } from '@windlass/database-model';
 import {
@@ -195,7 +195,7 @@ function takeOver(name: string, user: string, from = installation): Promise<Json
 }
 
 describe.concurrent('after a restore', { timeout: 120_000 }, () => {
-  it('keeps a newer deployment, says so, and applies the old file when it is sent again', async () => {
+  it('keeps a newer deployment, reports it, and applies the old file when it is sent again', async () => {
     const before = (await live('web'))?.spec?.template;
     await requestBecomes('web', {
       operation: 'ADOPT',

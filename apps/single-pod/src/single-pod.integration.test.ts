@@ -85,7 +85,7 @@ async function createDatabase(name: string): Promise<void> {
   expect(await done(body.operation.id)).toMatchObject({ status: 'done' });
 }
 
-/** The pods that report to be the leader, in the order of their start. */
+/** The pods that claim to be the leader, in the order of their start. */
 function leaders(): readonly Pod[] {
   return pods.filter(
     (pod) => !ended.has(pod) && count(pod, 'leadership_acquired') > count(pod, 'leadership_ended'),
@@ -116,11 +116,11 @@ describe('two single pods', { timeout: 240_000 }, () => {
     expect(leaders()[0]?.output()).toContain('leadership_acquired instance_id=pod-');
   });
 
-  it('get ready while the cluster is away, because they accept requests', async () => {
-    const movedPath = join(folder.path, 'away');
+  it('become ready while the cluster is unreachable, because they accept requests', async () => {
+    const movedPath = join(folder.path, 'unreachable');
     const kubeconfig = readFileSync(cluster.kubeconfigPath, 'utf8');
     writeFileSync(movedPath, kubeconfig.replaceAll(/127\.0\.0\.1:\d+/g, '127.0.0.1:1'));
-    const pod = startPod('pod-away', { database, nats, cluster }, { KUBECONFIG: movedPath });
+    const pod = startPod('pod-no-cluster', { database, nats, cluster }, { KUBECONFIG: movedPath });
     onTestFinished(async () => {
       pod.signal('SIGTERM');
       await pod.ended;
@@ -146,7 +146,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
       ],
       user: 'alice',
     },
-  ])('carry out the examples of $documents', async ({ documents, user, isRepeatable }) => {
+  ])('run the examples of $documents', async ({ documents, user, isRepeatable }) => {
     const { namespace, kubeconfigPath } = cluster;
     const url = `${await pods[0]?.url()}`;
     const env = {
@@ -162,7 +162,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
       .filter((each) => /curl|kubectl|windlass /.test(each));
     const deletions = examples.filter((example) => /-X DELETE|windlass (db )?delete/.test(example));
     const steps = examples.filter((example) => !deletions.includes(example));
-    // Readers start again, with and without deleting what they have created.
+    // Users repeat the guide, with or without deleting what they have created.
     const repeated = isRepeatable ? [...steps, ...steps, ...deletions] : [];
     for (const example of [...steps, ...deletions, ...repeated]) {
       const operations = await call('GET', '/databases/orders/operations');
@@ -240,7 +240,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
     expect((await read()).status).toBe(404);
   });
 
-  it('carry out the example of the TypeScript client', async () => {
+  it('run the example of the TypeScript client', async () => {
     const url = `${await pods[0]?.url()}`;
     const complete = (deploy = '', more = '') =>
       deploy.replace('http://127.0.0.1:8000', url).replace('ada', 'grace') + more;
@@ -283,7 +283,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
     expect(foreign.status).toBe(404);
   });
 
-  it('carry out all differences of a PUT', async () => {
+  it('apply all differences of a PUT', async () => {
     const put = (fields: object) =>
       call('PUT', '/databases/stock?wait=ended&timeoutSeconds=120', {
         engine: 'postgres',
@@ -314,7 +314,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
     });
   });
 
-  it("refuse a deployment that reads another user's password", async () => {
+  it("reject a deployment that reads another user's password", async () => {
     const { body } = await call('GET', '/databases/orders/connection');
     const secretKeyRef = { name: body.secret.name, key: body.secret.passwordKey };
     const spy = { identifier: 'spy', image: 'nginx:1.27', env: [{ name: 'P', secretKeyRef }] };
@@ -335,7 +335,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
       const patch = [{ op: 'add', path: '/spec/replicas', value: 3 }] as const;
       const key = { namespace: cluster.namespace, name };
       const { resource } = getDriver('postgres', 'kubedb');
-      await kube.jsonPatch(resource, key, patch, { fieldManager: 'somebody' });
+      await kube.jsonPatch(resource, key, patch, { fieldManager: 'other-tool' });
     };
     const repairs = async () => {
       const { body } = await call('GET', '/databases/ledger/operations');
@@ -348,10 +348,10 @@ describe('two single pods', { timeout: 240_000 }, () => {
     );
     expect((await call('GET', '/databases/ledger/drift')).body).toEqual({ items: [] });
 
-    // After a pause of the machine, nobody leads for a moment.
+    // After a pause of the machine, there is briefly no leader.
     const leader = await eventually(() => {
       const [found] = leaders();
-      if (found === undefined) throw new Error('nobody leads');
+      if (found === undefined) throw new Error('there is no leader');
       return found;
     }, patiently);
     leader.signal('SIGSTOP');
@@ -359,7 +359,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
     await eventually(() => expect(leaders()).toHaveLength(1), patiently);
     leader.signal('SIGCONT');
     ended.delete(leader);
-    // The paused leader notices that its term is over, and changes nothing before that.
+    // The paused leader notices that its term has ended, and changes nothing before that.
     await eventually(() => expect(leaders()).toHaveLength(1), patiently);
     expect(await repairs()).toHaveLength(1);
     // Its last counts would keep alerts firing.

@@ -110,7 +110,7 @@ describe('the announcer', () => {
   });
 
   it('gives up at the deadline if the stream is still unavailable', async () => {
-    const { announcer } = setUp({ publish: () => Promise.reject(new Error('away')) });
+    const { announcer } = setUp({ publish: () => Promise.reject(new Error('down')) });
     announcer.announce(change('web', '1'));
     const stopped = announcer.stop(1_000);
     await vi.advanceTimersByTimeAsync(1_000);

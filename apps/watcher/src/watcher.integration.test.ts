@@ -49,9 +49,9 @@ afterAll(async () => {
 describe('the watcher', () => {
   it('publishes the name and version of a changed object', async () => {
     watcher();
-    const created = await deploy('told');
-    const wake = await eventually(() => fetchWake('told'));
-    expect(wake).toMatchObject({ namespace: cluster.namespace, name: 'told' });
+    const created = await deploy('changed');
+    const wake = await eventually(() => fetchWake('changed'));
+    expect(wake).toMatchObject({ namespace: cluster.namespace, name: 'changed' });
     expect(BigInt(wake.resourceVersion)).toBeGreaterThanOrEqual(
       BigInt(created.metadata.resourceVersion ?? '0'),
     );
@@ -73,7 +73,7 @@ describe('the watcher', () => {
 
   it("ignores objects that Windlass didn't create", async () => {
     watcher();
-    await deploy('foreign', { 'app.kubernetes.io/managed-by': 'somebody' });
+    await deploy('foreign', { 'app.kubernetes.io/managed-by': 'other-tool' });
     await deploy('ours');
     await eventually(() => fetchWake('ours'));
     await expect(fetchWake('foreign')).rejects.toThrow('no message found');
@@ -88,7 +88,7 @@ describe('the watcher', () => {
     await eventually(async () => expect(await metrics.text()).toMatch(duplicates));
   });
 
-  it('looks for all kinds of databases while the API service of one is down', async () => {
+  it('discovers all kinds of databases while the API service of one is down', async () => {
     const asked = new Set<string>();
     watcher({
       ...kube,

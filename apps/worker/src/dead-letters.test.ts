@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { toDeduplicationId } from './dead-letters.ts';
 
-it('a message has the same ID each time, but another one than a message of a lost stream', () => {
+it('the ID of a message is stable, and differs if its stream was recreated', () => {
   const message = { stream: 'REVISIONS', sequence: 17, storedAtMs: 1_900_000_000_000 };
   const again = { ...message, deliveries: 2 };
   expect(toDeduplicationId(again)).toBe(toDeduplicationId(message));

@@ -211,7 +211,7 @@ it('never restores a backup into a database that already has data', async () => 
   expect(first.writes).toEqual(['create postgreses', 'apply restoresessions']);
 });
 
-it('replaces no lost database with an empty one, but one that was deleted before it existed', async () => {
+it('never replaces a lost database with an empty one, unless it was never created', async () => {
   const database = databaseWith({});
   const offer = { metadata: { name: '17.2' }, spec: { version: '17.2' } };
   const objects = { postgresversions: [offer] };

@@ -1,4 +1,4 @@
-/** When a worker checks a database, with a real stream and real leases. The cluster is in memory. */
+/** Tests when a worker checks a database, with a real stream, real leases and a fake cluster. */
 import { newUuid } from '@windlass/base';
 import { defaultSpec, type Operator } from '@windlass/database-model';
 import { createDatabaseStore, type DatabaseStore } from '@windlass/database-store';
@@ -128,7 +128,7 @@ async function settle(store: DatabaseStore, operator: Operator): Promise<void> {
   });
 }
 
-it('checks again at once if a wake-up arrives during a check', async () => {
+it('rechecks immediately if a wake-up arrives during a check', async () => {
   const firstCheck = Promise.withResolvers<void>();
   let checks = 0;
   const { wake, outcomes } = await setUp('kubedb', {
@@ -179,7 +179,7 @@ it('creates a database after an outage of the cluster that was longer than its d
         if (!isDown) throw new KubeError({ operation: 'get', ...notFound });
         firstCheckAt ??= Date.now();
         if (Date.now() > firstCheckAt + creationDeadlineMs) lateChecks += 1;
-        throw new KubeError({ operation: 'get', status: 0, reason: '', message: 'refused' });
+        throw new KubeError({ operation: 'get', status: 0, reason: '', message: 'ECONNREFUSED' });
       },
       listAll: async () => ({ items: [{ metadata: { name: '17.2' }, spec: { version: '17.2' } }] }),
       create: async ({ plural }: { plural: string }) => {

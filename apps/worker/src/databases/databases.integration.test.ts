@@ -84,7 +84,7 @@ describe('a database', { timeout: 120_000 }, () => {
 });
 
 describe('a deletion', { timeout: 120_000 }, () => {
-  it('keeps the data, even if somebody has edited the resource (invariant 6)', async () => {
+  it('keeps the data, even if the resource was edited (invariant 6)', async () => {
     const database = await databases.healthy('kept', { replicas: 2, storage: '2Gi' });
     const key = { namespace: fixture.namespace, name: database.resourceName };
     const edit = (path: string, value: unknown) =>
@@ -221,14 +221,14 @@ describe('an operation that', { timeout: 120_000 }, () => {
     ['fails', 'failed', 'failed', 'The stand-in simulates a failure.'],
     ['is denied', 'denied', 'failed', 'denied'],
     ['is skipped', 'skipped', 'superseded', 'newer'],
-  ])('%s ends with its reason', async (what, fault, status, reason) => {
+  ])('%s finishes with its reason', async (what, fault, status, reason) => {
     const database = await databases.healthy(`ops-${what.split(' ').at(-1)}`);
     await annotate(database, fault);
     const operation = await databases.ended(await databases.start(database.name, 'restart'));
     expect(operation).toMatchObject({ status, reason: expect.stringContaining(reason) });
   });
 
-  it('is running when somebody halts its database continues: the database is resumed', async () => {
+  it('is running when its database is halted directly resumes the database, and continues', async () => {
     const database = await databases.healthy('interrupted');
     await annotate(database, 'stuck');
     const operation = await databases.start('interrupted', 'restart');
@@ -246,7 +246,7 @@ describe('an operation that', { timeout: 120_000 }, () => {
     expect(await databases.ended(operation)).toMatchObject({ status: 'done' });
   });
 
-  it('hangs ends at its deadline, still blocks others, and gives way to a deletion', async () => {
+  it('hangs times out, and then still blocks all operations except a deletion', async () => {
     const database = await databases.healthy('stuck');
     await annotate(database, 'stuck');
     // The operator must begin before the first deadline, even on a busy machine.
@@ -259,7 +259,7 @@ describe('an operation that', { timeout: 120_000 }, () => {
     );
     expect(await databases.ended(hanging)).toMatchObject({ status: 'deadline', isSettled: false });
     const deletion = await databases.start('stuck', 'delete');
-    // Its own time only starts now.
+    // Its deadline only starts to run now.
     expect(await databases.ended(waiting)).toMatchObject({
       status: 'deadline',
       startedAt: expect.any(Date),

@@ -1,4 +1,4 @@
-/** You can use kubectl beside the API: changes that were made with kubectl are kept. */
+/** You can use kubectl alongside the API: changes that were made with kubectl are kept. */
 import { deployments, replicaSets } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

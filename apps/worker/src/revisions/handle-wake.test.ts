@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { createWorkerMetrics } from '../meters.ts';
 import { type HandleWakeDeps, handleWake } from './handle-wake.ts';
 
-/** The sixth claim: three attempts, and two workers that crashed while they gave up. */
+/** The sixth claim: three attempts, and two workers that crashed while dead-lettering it. */
 const revision: ClaimedRevision = {
   identifier: 'web',
   namespace: 'default',

@@ -9,6 +9,6 @@ it.each([0, 401, 429, 502, 503, 504])('%i is an outage, which uses up no attempt
   expect(toOutcome(status)).toMatchObject({ kind: 'passing', counts: false });
 });
 
-it('a failed webhook uses up an attempt, because it may be about the request', () => {
+it('a failed webhook uses up an attempt, because the request may be the cause', () => {
   expect(toOutcome(500)).toMatchObject({ kind: 'passing', counts: true });
 });

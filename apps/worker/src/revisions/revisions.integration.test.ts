@@ -31,7 +31,7 @@ describe('a revision', () => {
       'windlass.dev/request': request.id,
     });
     expect(live?.spec?.replicas).toBe(2);
-    // The row is updated at the same time as the revision's end, not before it.
+    // The row is updated while the revision finishes, not before.
     await eventually(async () => {
       const row = await fixture.requests.getDeployment({ userId: 'ada' }, 'web');
       expect(row).toMatchObject({ identifier: 'web', replicas: 2, uid: live?.metadata.uid });
@@ -95,7 +95,7 @@ describe('a revision', () => {
           template: { ...foreign.spec.template, metadata: { labels } },
         },
       },
-      { fieldManager: 'somebody' },
+      { fieldManager: 'other-tool' },
     );
     const ended = await fixture.ended(await fixture.create('theirs'));
     expect(ended).toMatchObject({ status: 'FAILURE', error: { code: 'foreign-object' } });
@@ -106,7 +106,7 @@ describe('a revision', () => {
     expect(await fixture.find('theirs')).not.toBeNull();
   });
 
-  it("fails at once with Kubernetes' message if it is rejected", async () => {
+  it("fails immediately with Kubernetes' message if it is rejected", async () => {
     const ended = await fixture.ended(
       await fixture.create('bad', { resources: { limits: { 'not a resource': '1' } } }),
     );
@@ -114,7 +114,7 @@ describe('a revision', () => {
     expect(ended.error?.message).toContain('not a resource');
   });
 
-  it('fails at once if the namespace is missing', async () => {
+  it('fails immediately if the namespace is missing', async () => {
     const request = await accept(fixture.requests, 'no-such-namespace', 'nowhere');
     await fixture.wakeRevision('nowhere');
     const ended = await fixture.ended(request);
@@ -137,7 +137,7 @@ describe('a revision', () => {
           maxReplicas: 6,
         },
       },
-      { fieldManager: 'somebody' },
+      { fieldManager: 'other-tool' },
     );
     await eventually(async () => (await fixture.find('scaled'))?.spec?.replicas === 4, {
       deadlineMs: 60_000,
@@ -189,7 +189,7 @@ describe('a revision', () => {
         deployments,
         { namespace, name: 'held' },
         { metadata: { finalizers } },
-        { fieldManager: 'somebody' },
+        { fieldManager: 'other-tool' },
       );
     await hold(['example.com/dns']);
     const deleted = await fixture.change('held', 'DELETE');
@@ -231,7 +231,7 @@ describe('a revision', () => {
         services,
         key,
         [{ op: 'add', path: '/metadata/finalizers', value: finalizers }],
-        { fieldManager: 'somebody' },
+        { fieldManager: 'other-tool' },
       );
     const request = await fixture.create('leaving', { service: { ports: [{ port: 80 }] } });
     await fixture.ended(request);
@@ -296,7 +296,7 @@ describe('a revision', () => {
   });
 });
 
-it('refuses the Secret that encrypts the backups, whatever the API allows', async () => {
+it('rejects the Secret that encrypts the backups, whatever the API allows', async () => {
   const request = await fixture.create('curious');
   await fixture.ended(request);
   const update = buildClaim(fixture, request.id, 'curious', request.revision + 1, 'nginx:1.28');
@@ -311,7 +311,7 @@ it('refuses the Secret that encrypts the backups, whatever the API allows', asyn
   }
   const live = await fixture.find('curious');
   expect(live?.spec?.template?.spec?.containers[0]).not.toHaveProperty('env');
-  // After a refused creation, another change would create the Deployment from the whole spec.
+  // After a rejected creation, another change would create the Deployment from the whole spec.
   const second = {
     ...reading,
     identifier: 'curious-2',
@@ -322,7 +322,7 @@ it('refuses the Secret that encrypts the backups, whatever the API allows', asyn
   expect(await fixture.find('curious-2')).toBeNull();
 });
 
-it('refuses a change that mounts the volume of a failed one, because others may have one with this name', async () => {
+it('rejects a change that mounts the volume of a failed one, because others may have one with this name', async () => {
   const request = await fixture.create('dangling');
   await fixture.ended(request);
   const update = buildClaim(fixture, request.id, 'dangling', request.revision + 1, 'nginx:1.27');
@@ -409,7 +409,7 @@ describe('after PostgreSQL has lost its latest changes, in a failover or a resto
 });
 
 describe('a message', () => {
-  it('delivered twice gives the same end state as once (invariant 4)', async () => {
+  it('delivered twice gives the same final state as once (invariant 4)', async () => {
     const request = await fixture.create('twice');
     await fixture.wakeRevision('twice');
     await fixture.wakeRevision('twice');

@@ -1,4 +1,4 @@
-/** Fields of the spec that Kubernetes completes, or that become objects of their own. */
+/** Fields of the spec that Kubernetes defaults, or that become separate objects. */
 import type { DeploymentSpec } from '@windlass/deployment-model';
 import { deployments, findObject, ingresses } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
@@ -65,7 +65,7 @@ it('sets, changes and restores envFrom, init containers, the node selector and t
   expect(await fetchPodSpec()).toEqual(good);
 });
 
-it("doesn't roll back to a sidecar that reads the Secret of the backups", async () => {
+it("doesn't roll back to a sidecar that reads the backup Secret", async () => {
   const { kube, namespace } = fixture;
   const name = 'curious';
   const edit = (patch: Parameters<typeof kube.jsonPatch>[2]) =>
@@ -120,7 +120,7 @@ it('creates, changes and removes the Ingress, which belongs to the Deployment', 
   await eventually(async () => expect(await findIngress(name)).toBeNull());
 });
 
-it('writes nothing if somebody else has an Ingress with this name', async () => {
+it('writes nothing if an unmanaged Ingress has the same name', async () => {
   const { kube, namespace } = fixture;
   const name = 'taken';
   const object = {

@@ -7,7 +7,7 @@ import { createWorkerMetrics } from '../meters.ts';
 import { type SyncDeps, syncPresent } from './handle-sync.ts';
 import { createRecordedVersions } from './recorded-versions.ts';
 
-/** A Deployment whose revision `manager` has set to 1, after revision 2 has ended. */
+/** A Deployment whose revision `manager` has set to 1, after revision 2 has finished. */
 function olderBy(manager: string): Deployment {
   const { revision } = annotationNames;
   return {

@@ -14,7 +14,7 @@ import { createRecordedVersions } from './recorded-versions.ts';
 
 /** The cluster's controllers and KWOK also handle the pods of other tests. */
 const rolloutDeadlineMs = 45_000;
-/** Each test waits for several things in a row. */
+/** Each test waits for several states in a row. */
 const timeout = 200_000;
 
 let fixture: WorkerFixture;

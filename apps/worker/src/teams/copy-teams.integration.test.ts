@@ -1,4 +1,4 @@
-/** With a real PostgreSQL. The single pod's test has the whole way from a real API server. */
+/** With a real PostgreSQL. The single pod's test also uses a real API server. */
 import { KubeError, type KubeObject } from '@windlass/kube';
 import { createTeamStore, type TeamStore } from '@windlass/postgres';
 import { openTestDatabase, quietLog, type TestDatabase } from '@windlass/postgres/testing';
@@ -19,7 +19,7 @@ function shop(users: string): KubeObject {
   return { metadata: { name: 'shop', labels: { [teamLabel]: 'shop' }, annotations } };
 }
 
-/** One round of a worker, in a cluster that answers like this. */
+/** One round of a worker, in a cluster that returns this list. */
 function copy(response: () => Promise<readonly KubeObject[]>, resourceVersion = '100') {
   const listAll = async () => ({ items: await response(), resourceVersion, continue: null });
   const deps = { kube: { listAll } as TeamsDeps['kube'], teams, log: quietLog };
@@ -39,7 +39,7 @@ it('keeps the row of a namespace that is no longer listed, without members', asy
 it('never replaces a newer list, even one that has changed nothing', async () => {
   await copy(async () => [shop('bob')]);
   await copy(async () => {
-    // This worker is paused with its answer, and another one lists in the meantime.
+    // This worker is paused after its list, and another one lists in the meantime.
     await copy(async () => [shop('bob')]);
     return [shop('ada')];
   });

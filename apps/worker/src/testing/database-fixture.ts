@@ -1,4 +1,4 @@
-/** Helpers that request databases and operations like the API does, and wait for their end. */
+/** Helpers that request databases and operations like the API does, and wait for them. */
 import { newUuid, ok } from '@windlass/base';
 import {
   type DatabaseSpec,

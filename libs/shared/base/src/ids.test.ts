@@ -28,5 +28,5 @@ describe('isUuid', () => {
     '017f22e2-79b0-7cc3-98c4-dc0c0c07398g',
     ' 017f22e2-79b0-7cc3-98c4-dc0c0c07398f',
     '017f22e2-79b0-7cc3-98c4-dc0c0c07398f\n',
-  ])('refuses %j', (text) => expect(isUuid(text)).toBe(false));
+  ])('rejects %j', (text) => expect(isUuid(text)).toBe(false));
 });

@@ -8,7 +8,7 @@ describe('pause', () => {
     expect(performance.now() - startedMs).toBeGreaterThan(15);
   });
 
-  it('ends when its signal aborts, or at once if it is already aborted', async () => {
+  it('returns when its signal aborts, or immediately if it is already aborted', async () => {
     const controller = new AbortController();
     const long = pause(60_000, controller.signal);
     controller.abort();

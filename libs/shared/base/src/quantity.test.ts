@@ -45,7 +45,7 @@ describe('parseQuantityNanos', () => {
     '0x10',
     '∞',
     '1'.repeat(65),
-  ])('refuses %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(parseQuantityNanos(text)).toBeNull();
   });
 

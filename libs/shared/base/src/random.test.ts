@@ -48,7 +48,7 @@ describe('seededRandom', () => {
     expect(outcomes.every(([never, always]) => never === false && always === true)).toBe(true);
   });
 
-  it('picks every item, and refuses an empty list', () => {
+  it('picks every item, and rejects an empty list', () => {
     const random = seededRandom('pick');
     const picked = new Set(Array.from({ length: 200 }, () => random.pick(['a', 'b', 'c'])));
     expect([...picked].toSorted()).toEqual(['a', 'b', 'c']);

@@ -17,7 +17,7 @@ it.each([
   expect(keepOnlyColours(withEscapes(text))).toBe(withEscapes(kept));
 });
 
-it('disarms a sequence wherever it is split', () => {
+it('neutralizes a sequence wherever it is split', () => {
   const text = '\u001b]52;c;aGk=\u001b\\\u001b[2J';
   for (let at = 0; at < text.length; at++) {
     const parts = [text.slice(0, at), text.slice(at)];

@@ -49,7 +49,7 @@ describe('resolveSettings', () => {
     },
   );
 
-  it('refuses unknown arguments together with all other problems', () => {
+  it('rejects unknown arguments together with all other problems', () => {
     const argv = ['--token=hunter4', 'start'];
     const settled = resolveSettings(definition, { argv, env: { LOG_LEVEL: 'loud' } });
     if (settled.ok) throw new Error('these are no settings');

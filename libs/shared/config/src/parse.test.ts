@@ -133,13 +133,13 @@ describe('<ENV>_FILE of a secret', () => {
     ['', 'EISDIR'],
     ['empty', 'empty'],
     ['large', '65537 bytes'],
-  ])('refuses %j with the reason', (name, reason) => {
+  ])('rejects %j with the reason', (name, reason) => {
     const outcome = withFile(name);
     expect(outcome).toMatchObject({ ok: false, error: [{ env: 'KEY_FILE' }] });
     expect(JSON.stringify(outcome)).toContain(reason);
   });
 
-  it('refuses both variables together', () => {
+  it('rejects both variables together', () => {
     expect(withFile('key', { KEY: 'direct secret' })).toEqual(
       fail([{ env: 'KEY_FILE', message: 'must not be set together with KEY' }]),
     );
@@ -154,7 +154,7 @@ describe('<ENV>_FILE of a secret', () => {
 });
 
 describe('defineSettings', () => {
-  it('refuses to define a variable twice', () => {
+  it('rejects a variable that is defined twice', () => {
     const port = setting.integer({ env: 'PORT', default: 1, description: 'Port.' });
     expect(() => defineSettings('demo', 'Twice.', { port, again: port })).toThrow(
       'defines a variable twice: PORT, PORT',

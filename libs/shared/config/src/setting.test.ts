@@ -19,7 +19,7 @@ describe('setting.integer', () => {
   ])('accepts %j', (text, value) => expect(read(port, text)).toBe(value));
 
   it.each(['-1', '65536', '1.5', '1e3', '0x10', ' 1', '1 ', 'abc', '99999999999999999999', '٣'])(
-    'refuses %j, and shows the range and the value',
+    'rejects %j, and shows the range and the value',
     (text) =>
       expect(read(port, text)).toBe(
         `X must be a whole number from 0 to 65535, not ${JSON.stringify(text)}`,
@@ -43,7 +43,7 @@ describe('setting.durationMs', () => {
     ['10m', 600_000],
   ])('reads %s as %d ms', (text, value) => expect(read(grace, text)).toBe(value));
 
-  it.each(['99', '11m', '1h', '-1s', '1.5s', '1 s', '5d', 's'])('refuses %j', (text) =>
+  it.each(['99', '11m', '1h', '-1s', '1.5s', '1 s', '5d', 's'])('rejects %j', (text) =>
     expect(read(grace, text)).toBe(
       `X must be a duration from 100ms to 10m (such as 1500ms, 90s, 5m or 2h), not "${text}"`,
     ),
@@ -66,7 +66,7 @@ describe('setting.boolean', () => {
     ['False', false],
   ])('reads %s', (text, value) => expect(read(setting.boolean(about), text)).toBe(value));
 
-  it('refuses all other values', () => {
+  it('rejects all other values', () => {
     expect(read(setting.boolean(about), 'maybe')).toBe('X must be true or false, not "maybe"');
   });
 });
@@ -109,7 +109,7 @@ describe('setting.string', () => {
     expect(read(word, 'b'.repeat(200))).toBe(`X must be an a, not "${'b'.repeat(64)}…"`);
   });
 
-  it('refuses values that are too long for any setting', () => {
+  it('rejects values that are too long for any setting', () => {
     expect(read(setting.string(about), 'a'.repeat(4_097))).toContain('1 to 4096 characters');
   });
 });
@@ -128,7 +128,7 @@ describe('setting.url', () => {
   });
 
   it.each(['hunter2', 'https://u:hunter2@host/', 'postgres:hunter2'])(
-    'refuses %s without repeating it',
+    'rejects %s without repeating it',
     (text) =>
       expect(read(database, text)).toBe(
         'X must be a URL that starts with postgres:// or postgresql://',
@@ -142,7 +142,7 @@ describe('setting.url', () => {
     ['postgres://u:hunter2@ho st/', 'a valid host'],
     ['postgres://u:hunter2#@host/db', '# as %23'],
     ['postgres://u:12/hunter2@host/db', '/ as %2F'],
-  ])('says what is wrong with %s', (text, reason) => {
+  ])('explains what is wrong with %s', (text, reason) => {
     expect(read(database, text)).toContain(reason);
     expect(read(database, text)).not.toContain('hunter2');
   });

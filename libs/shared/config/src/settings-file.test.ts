@@ -158,7 +158,7 @@ config.file: other.yaml
     ['raft.electionTimeoutMs: {a: 1}\n', /:1 raft\.electionTimeoutMs must be a number/],
     ['raft: 300\n', /^lock\.yaml:1 raft is not a known setting$/],
     ['a: &x 300\nraft.electionTimeoutMs: *x\n', /:2 raft\.electionTimeoutMs is an alias/],
-  ])('is refused: %j', (text, problem) => {
+  ])('is rejected: %j', (text, problem) => {
     expect(listProblems(text).join('\n')).toMatch(problem);
   });
 

@@ -46,7 +46,7 @@ describe('isTransient', () => {
     expect(isTransient(new AggregateError([]))).toBe(false);
   });
 
-  it('ends if causes form a loop', () => {
+  it('terminates if causes form a loop', () => {
     const first = new Error('first');
     first.cause = new Error('second', { cause: first });
     expect(isTransient(first)).toBe(false);

@@ -41,14 +41,14 @@ describe('toProblem', () => {
 
   it('never shows the cause', () => {
     const cause = new Error('connect ECONNREFUSED 10.0.0.1:5432');
-    const problem = toProblem(new WindlassError('unavailable', 'away', { cause }), '/x');
+    const problem = toProblem(new WindlassError('unavailable', 'down', { cause }), '/x');
     expect(JSON.stringify(problem)).not.toContain('10.0.0.1');
   });
 });
 
 describe('the other conversions', () => {
   it('return the gRPC status and the exit code of the same entry', () => {
-    const error = new WindlassError('unavailable', 'away');
+    const error = new WindlassError('unavailable', 'down');
     expect([toGrpcStatus(error), toExitCode(error)]).toEqual([
       GrpcStatus.UNAVAILABLE,
       ExitCode.TryAgain,

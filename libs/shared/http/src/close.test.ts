@@ -7,7 +7,7 @@ import { sendRaw, startDemoServer } from './demo-server.fixture.ts';
 /** The default of expect.poll is 1 s, which is too short on a busy machine. */
 const settling = { timeout: 20_000 };
 
-it('drainConnections serves the next request of a busy connection, and then ends it', async () => {
+it('drainConnections serves the next request of a busy connection, and then closes it', async () => {
   const demo = await startDemoServer();
   const busy = net.connect(demo.port, '127.0.0.1').setEncoding('utf8');
   const request = async () => {
@@ -46,7 +46,7 @@ describe('closeHttpServer', () => {
         settling,
       )
       .toBe('refused');
-    // By now, the server has looked for unused connections.
+    // By now, the server has checked for unused connections.
     if (!unused.closed) await once(unused, 'close');
     finish.resolve();
     const response = await slow;

@@ -49,13 +49,13 @@ describe('one keyword', () => {
     [{ type: 'string', format: 'date-time' }, 'b', 'must have the format date-time', 'date-time'],
     [{ not: {} }, 1, 'is not allowed', undefined],
     [false, 1, 'is not allowed', undefined],
-  ])('%j refuses %j', (schema, value, message, limit) => {
+  ])('%j rejects %j', (schema, value, message, limit) => {
     const expected = { field: 'a', message, ...(limit !== undefined && { limit }) };
     expect(problem(schema, value)).toEqual(expected);
   });
 });
 
-describe('where a problem is', () => {
+describe('the path of a problem', () => {
   it('is shown as the caller wrote it', () => {
     const schema = {
       type: 'object',
@@ -81,7 +81,7 @@ describe('where a problem is', () => {
     ]);
   });
 
-  it('says which part of the request, and calls parameters by their name', () => {
+  it('names the part of the request, and the parameter', () => {
     const schema = { type: 'object', additionalProperties: false, required: ['if-match'] };
     expect(problems(schema, { x: 1 }, 'headers').map(({ field }) => field)).toEqual([
       'header.if-match',
@@ -164,7 +164,7 @@ describe('unions', () => {
 });
 
 describe('validators', () => {
-  it('refuse a schema with a misspelled keyword when they are created', () => {
+  it('reject a schema with a misspelled keyword when they are created', () => {
     const compile = createValidatorCompiler({}, {});
     expect(() => compile({ schema: { type: 'string', maxLenght: 5 } })).toThrow('maxLenght');
     expect(() => compile({ schema: { type: 'string', example: 'x' } })).not.toThrow();

@@ -59,7 +59,7 @@ describe('known kinds of malformed requests', () => {
     expect(parseResponse(received)).toEqual(rejection(status));
   });
 
-  it('responds to a valid request, and refuses the invalid one after it', async () => {
+  it('responds to a valid request, and rejects the invalid one after it', async () => {
     const received = await sendRaw(demo.port, `${get('/info', 'Host: x')}nonsense\r\n\r\n`);
     expect(statusesIn(received)[0]).toBe(200);
     expect(

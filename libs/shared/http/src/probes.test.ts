@@ -14,13 +14,13 @@ async function get(path: string): Promise<readonly [number, unknown]> {
 }
 
 describe.each(['/health', '/actuator/health', '/actuator/health/liveness'])('%s', (path) => {
-  it('lists the running parts', async () => {
+  it('lists the running components', async () => {
     demo.health.liveness('relay', () => undefined);
     expect(await get(path)).toEqual([200, { status: 'healthy', components: { relay: 'running' } }]);
   });
 
-  it('is 503 only if a part of the process is dead, not if a dependency is unavailable', async () => {
-    demo.health.readiness('postgres', () => Promise.reject(new Error('away')));
+  it('is 503 only if a component is dead, not if a dependency is unavailable', async () => {
+    demo.health.readiness('postgres', () => Promise.reject(new Error('down')));
     expect(await get(path)).toEqual([200, { status: 'healthy', components: {} }]);
     demo.health.liveness('relay', () => Promise.reject(new Error('hunter2')));
     expect(await get(path)).toEqual([

@@ -32,7 +32,7 @@ it('serves probes and metrics until the app stops', async () => {
   expect(info).toMatchObject({ region: 'us-east', build: { app: 'demo' } });
   expect((await fetch(`${url}/health`)).status).toBe(200);
   expect(await (await fetch(`${url}/metrics`)).text()).toContain('app="demo"');
-  health.readiness('nats', () => Promise.reject(new Error('away')));
+  health.readiness('nats', () => Promise.reject(new Error('down')));
   expect((await fetch(`${url}/ready`)).status).toBe(503);
   await hooks.get('http')?.();
   await expect(fetch(`${url}/health`)).rejects.toThrow('fetch failed');

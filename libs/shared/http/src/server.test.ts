@@ -25,7 +25,7 @@ beforeAll(async () => {
     server.get('/bug', () => {
       throw new TypeError('hunter2 is undefined');
     });
-    server.get('/away', () => Promise.reject(refused));
+    server.get('/down', () => Promise.reject(refused));
     server.get('/limited', () => {
       throw new WindlassError('rate-limited', 'too often', { retryAfterMs: 2_500 });
     });
@@ -75,7 +75,7 @@ describe('validation', () => {
     expect(body).toEqual({ body: { ...smallest, replicas: 1 }, query: { limit: 5, all: true } });
   });
 
-  it("refuses numbers that don't fit into a double, in path, query and headers", async () => {
+  it("rejects numbers that don't fit into a double, in path, query and headers", async () => {
     const query = 'limit=1e400&foo=1&sizes=1&sizes=-1e400&exact=NaN';
     const { status, body } = await call('GET', `/numbers/1e400?${query}`, {
       headers: { 'x-budget': '1e999' },
@@ -139,7 +139,7 @@ describe('validation', () => {
     expect(body).toMatchObject({ errors: [{ field: 'replicas', message: 'must be an integer' }] });
   });
 
-  it('refuses values that no schema covers: NUL, lone surrogates, names that change the prototype', async () => {
+  it('rejects values that no schema covers: NUL, lone surrogates, names that change the prototype', async () => {
     const text = `{"identifier":"web","image":"a\\u0000","labels":{"a":"\\ud800","__proto__":"x"},"foo":1}`;
     const { status, body } = await call('POST', '/things?limit=0', {
       headers: { 'content-type': 'application/json' },
@@ -195,7 +195,7 @@ describe('bodies', () => {
     [`${'['.repeat(33)}${']'.repeat(33)}`, 'validation-failed'],
     [`${'['.repeat(100_000)}${']'.repeat(100_000)}`, 'validation-failed'],
     ['{"constructor":{"prototype":{"polluted":1}}}', 'validation-failed'],
-  ])('%# is refused with 400 %s', async (body, code) => {
+  ])('%# is rejected with 400 %s', async (body, code) => {
     const response = await post(body);
     expect([response.status, Object(response.body).code]).toEqual([400, code]);
   });
@@ -218,7 +218,7 @@ describe('bodies', () => {
     expect(response).toMatchObject({ status: 400, body: { code: 'validation-failed' } });
   });
 
-  it('accepts a body with exactly the maximum size, and refuses one more byte', async () => {
+  it('accepts a body with exactly the maximum size, and rejects one more byte', async () => {
     const most = 256 * 1024;
     expect(await post(`"${'a'.repeat(most - 2)}"`)).toMatchObject({ status: 200 });
     const { status, body } = await post(`"${'a'.repeat(most - 1)}"`);
@@ -232,12 +232,12 @@ describe('bodies', () => {
     'application/jsonx',
     'nonsense',
     'a/b; c',
-  ])('refuses the media type %j', async (contentType) => {
+  ])('rejects the media type %j', async (contentType) => {
     const { status, body } = await post('{}', contentType);
     expect([status, Object(body).code]).toEqual([415, 'unsupported-media-type']);
   });
 
-  it('refuses a content encoding, but accepts a charset', async () => {
+  it('rejects a content encoding, but accepts a charset', async () => {
     expect(await post('{}', 'application/json', { 'content-encoding': 'gzip' })).toMatchObject({
       status: 415,
     });
@@ -343,7 +343,7 @@ describe('server errors', () => {
   });
 
   it('returns 503 and Retry-After if a dependency is unavailable', async () => {
-    const { status, body, headers } = await call('GET', '/away');
+    const { status, body, headers } = await call('GET', '/down');
     expect([status, Object(body).code, headers.get('retry-after')]).toEqual([
       503,
       'unavailable',
@@ -365,7 +365,7 @@ describe('server errors', () => {
   });
 });
 
-describe('the observation of a request', () => {
+describe('the telemetry of a request', () => {
   it('runs with the received traceparent, even after the body was read', async () => {
     const headers = { traceparent, 'content-type': 'application/json' };
     const traced = await call('POST', '/traced', { headers, body: '{"a":1}' });

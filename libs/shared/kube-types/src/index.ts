@@ -17,7 +17,7 @@ type Json<Model> = unknown extends Model
 
 type RealName<Key> = Key extends `_${infer Name}` ? Name : Key;
 
-/** The same type, but these fields are always there. */
+/** The same type, but these fields are required. */
 export type WithFields<Type, Field extends keyof Type> = Type & Required<Pick<Type, Field>>;
 
 /** The models make `metadata` optional, but every object has it. */
@@ -43,7 +43,7 @@ export type Service = Stored<k8s.V1Service>;
 export type StatefulSet = Stored<k8s.V1StatefulSet>;
 
 type EventTime = 'firstTimestamp' | 'lastTimestamp' | 'eventTime';
-/** An Event of v1 (not events.k8s.io). Its unset times are null, which the model doesn't say. */
+/** An Event of v1 (not events.k8s.io). Its unset times are null, unlike in the model. */
 export type KubeEvent = Omit<Stored<k8s.CoreV1Event>, EventTime> & {
   readonly [Time in EventTime]?: string | null;
 };

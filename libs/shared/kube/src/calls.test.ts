@@ -60,7 +60,7 @@ function last(): Received {
   return required(received.at(-1), 'a request');
 }
 
-describe('requests of the calls', () => {
+describe('the HTTP requests', () => {
   it('creates with POST, strictly and as the field manager', async () => {
     await client.create(deployments, web, { ...windlass, dryRun: true });
     expect(last()).toMatchObject({
@@ -80,7 +80,7 @@ describe('requests of the calls', () => {
     expect(last().query['force']).toBe('true');
   });
 
-  it('refuses to apply with a version but no uid, which would create a deleted object again', async () => {
+  it('rejects an apply with a version but no uid, which would create a deleted object again', async () => {
     const apply = (metadata: object) =>
       client.apply(deployments, { metadata: { ...web.metadata, ...metadata } }, windlass);
     expect(() => apply({ resourceVersion: '7' })).toThrow(/uid/);

@@ -79,7 +79,7 @@ async function accessTo(server: string): Promise<Access> {
   return credentials.access();
 }
 
-describe('what a kubeconfig may say', () => {
+describe('a kubeconfig', () => {
   it('returns the address and the token of the current context', async () => {
     const credentials = await open(await writeConfig());
     expect(await credentials.access()).toMatchObject({
@@ -102,7 +102,7 @@ describe('what a kubeconfig may say', () => {
     });
   });
 
-  it('joins several files, the first with a current context deciding', async () => {
+  it('merges several files, and uses the first current context', async () => {
     const one = await writeConfig({ contexts: ['one'] }, 'one');
     const two = path.join(folder, 'two');
     await writeFile(
@@ -134,7 +134,7 @@ describe('what a kubeconfig may say', () => {
     ['a SOCKS proxy', () => writeConfig({ cluster: { 'proxy-url': 'socks5://p' } }), null, /proxy/],
     ['no cluster around it', () => null, null, /KUBECONFIG is not set/],
     ['a context but no kubeconfig', () => null, 'one', /context "one" needs a kubeconfig/],
-  ])('refuses to start with %s', async (_name, file, context, message) => {
+  ])('fails to start with %s', async (_name, file, context, message) => {
     const opening = open(await file(), context);
     await expect(opening).rejects.toThrow(KubeconfigError);
     await expect(opening).rejects.toThrow(message);
@@ -188,7 +188,7 @@ describe('credentials that change', () => {
     expect(await readAuthorization(credentials)).toBe('Bearer second');
   });
 
-  it('reads it again at once after a refusal', async () => {
+  it('reads it again immediately after a 401', async () => {
     const tokenFile = path.join(folder, 'token');
     await writeFile(tokenFile, 'first');
     const credentials = await open(await writeConfig({ user: { tokenFile } }));
@@ -208,7 +208,7 @@ describe('credentials that change', () => {
     });
   });
 
-  it('calls a plugin once, and again after a refusal, but at most every 5 s', async () => {
+  it('calls a plugin once, and again after a 401, but at most every 5 s', async () => {
     const counter = path.join(folder, 'count');
     const plugin = path.join(folder, 'plugin.mjs');
     await writeFile(counter, '0');

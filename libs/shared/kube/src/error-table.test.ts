@@ -21,7 +21,7 @@ function statusError(code: number, fields: StatusFields = {}): KubeError {
   return errorFromResponse(subject, code, {}, JSON.stringify(status));
 }
 
-/** A response of something in between, such as a proxy. */
+/** A response of a proxy or load balancer. */
 function page(code: number, body = '<html>gateway</html>'): KubeError {
   return errorFromResponse(subject, code, {}, body);
 }
@@ -37,15 +37,15 @@ const about = (kind: string, name = 'web') => ({ details: { name, kind } });
 const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = [
   ['aborted', 'the caller stopped it', noResponseError(NoResponse.Aborted), 'passing'],
   [
-    'answer-too-large',
-    'an answer over the bound',
+    'response-too-large',
+    'a response over the limit',
     noResponseError(NoResponse.ResponseTooLarge),
     'final',
   ],
-  ['no-answer', 'the deadline', noResponseError(NoResponse.DeadlineExceeded), 'passing'],
-  ['no-answer', 'cut JSON', noResponseError(NoResponse.MalformedResponse), 'passing'],
-  ['no-answer', 'an older list', noResponseError(NoResponse.StaleResponse), 'passing'],
-  ['no-answer', 'a plugin that failed', noResponseError(NoResponse.CredentialsFailed), 'passing'],
+  ['no-response', 'the deadline', noResponseError(NoResponse.DeadlineExceeded), 'passing'],
+  ['no-response', 'truncated JSON', noResponseError(NoResponse.MalformedResponse), 'passing'],
+  ['no-response', 'an older list', noResponseError(NoResponse.StaleResponse), 'passing'],
+  ['no-response', 'a plugin that failed', noResponseError(NoResponse.CredentialsFailed), 'passing'],
   ...[
     'ECONNREFUSED',
     'ECONNRESET',
@@ -59,7 +59,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
     'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
   ].map(
     (code) =>
-      ['no-answer', code, noResponseError(NoResponse.ConnectionFailed, code), 'passing'] as const,
+      ['no-response', code, noResponseError(NoResponse.ConnectionFailed, code), 'passing'] as const,
   ),
   ['unauthenticated', '401', statusError(401, { reason: 'Unauthorized' }), 'passing'],
   [
@@ -189,7 +189,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   ],
   [
     'webhook-failed',
-    "somebody's webhook is down",
+    "a webhook is down",
     statusError(500, {
       reason: 'InternalError',
       message: 'Internal error occurred: failed calling webhook "w.example": connection refused',
@@ -213,7 +213,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   ['server-error', '503', statusError(503, { reason: 'ServiceUnavailable' }), 'passing'],
   ['server-error', '504', statusError(504, { reason: 'Timeout' }), 'passing'],
   ...[400, 405, 406, 413, 415, 422].map(
-    (code) => ['refused', String(code), statusError(code), 'final'] as const,
+    (code) => ['client-error', String(code), statusError(code), 'final'] as const,
   ),
   ['not-kubernetes', 'a redirect to a login', page(302), 'passing'],
 ];
@@ -235,7 +235,7 @@ describe('the error table', () => {
     expect(conditions).toEqual({});
   });
 
-  it('throws other errors again', () => {
+  it('rethrows other errors', () => {
     const bug = new TypeError('undefined is not a function');
     expect(() => classifyKubeError(bug)).toThrow(bug);
   });

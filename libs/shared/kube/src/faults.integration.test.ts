@@ -124,20 +124,20 @@ describe('missing and incomplete responses', () => {
   });
 
   it.each([
-    ['cut JSON', '{"kind":"Deployment","metadata":{"na'],
+    ['truncated JSON', '{"kind":"Deployment","metadata":{"na'],
     ['a page', '<html>log in</html>'],
-    ['an empty answer', ''],
+    ['an empty response', ''],
     ['another object', '{"kind":"Pod","metadata":{}}'],
     ['no object', 'null'],
     ['an object without metadata', '{"kind":"Deployment"}'],
-  ])('takes %s as a success for passing', async (_name, body) => {
+  ])('treats %s with status 200 as transient', async (_name, body) => {
     proxy.fault = () => ({ kind: 'answer', status: 200, body });
     const error = await catchKubeError(proxied.client.get(deployments, absent()));
     expect(error).toMatchObject({ status: 0, reason: 'MalformedAnswer' });
     expect(classifyKubeError(error)).toBe('passing');
   });
 
-  it('treats a truncated response as passing', async () => {
+  it('treats a truncated response as transient', async () => {
     await client.create(deployments, deployment(namespace, 'web'), windlass);
     proxy.fault = () => ({ kind: 'cut', bytes: 50 });
     const error = await catchKubeError(proxied.client.get(deployments, { namespace, name: 'web' }));
@@ -152,7 +152,7 @@ describe('missing and incomplete responses', () => {
     expect(error).toMatchObject({ status: 0, reason: 'AnswerTooLarge' });
   });
 
-  it('follows a log until it is refused, aborted or cut off', async () => {
+  it('follows a log until it is rejected, aborted or interrupted', async () => {
     const follow = async (signal = new AbortController().signal) =>
       (await proxied.client.followPodLogs({ ...absent(), signal }))[Symbol.asyncIterator]();
     expect(await catchKubeError(follow())).toMatchObject({ status: 404 });
@@ -197,7 +197,7 @@ describe('missing and incomplete responses', () => {
     await rotating.client.version();
   });
 
-  it('treats a refused connection and an interrupted TLS handshake as passing', async () => {
+  it('treats a refused connection and an interrupted TLS handshake as transient', async () => {
     const server = net.createServer((socket) => socket.destroy());
     const port = await listenOnFreePort(server);
     const folder = await mkdtemp(path.join(os.tmpdir(), 'windlass-kube-client-'));

@@ -9,7 +9,7 @@ function watched(name: string, resourceVersion: number, uid = `uid-${name}`): Wa
   return { ...metadata, object: { metadata } };
 }
 
-/** Passes everything on at once, like a handler that never throws. */
+/** Commits every change immediately, like a handler that never throws. */
 function committing(known: KnownObjects) {
   const changes: string[] = [];
   const take = (change: ObjectChange | null) => {
@@ -81,7 +81,7 @@ describe('known objects', () => {
     expect(known.count()).toBe(1);
   });
 
-  it('does not report an object that it never passed on and that is deleted during a list', () => {
+  it('does not report an object that it never dispatched and that is deleted during a list', () => {
     const known = createKnownObjects();
     const { list, event, take, drain } = committing(known);
     list(10);

@@ -260,7 +260,7 @@ describe('versions and owners', () => {
   });
 });
 
-describe('refusals of a real API server', () => {
+describe('errors of a real API server', () => {
   it('already-exists', async () => {
     await client.create(deployments, deployment(namespace, 'web'), windlass);
     const error = await catchKubeError(
@@ -269,7 +269,7 @@ describe('refusals of a real API server', () => {
     expect(classifyKubeError(error)).toBe('already-exists');
   });
 
-  it('final: a missing namespace, for create and for apply', async () => {
+  it('permanent: a missing namespace, for create and for apply', async () => {
     const elsewhere = {
       ...deployment(namespace, 'web'),
       metadata: { name: 'web', namespace: 'absent' },
@@ -281,7 +281,7 @@ describe('refusals of a real API server', () => {
     }
   });
 
-  it('final: an invalid object, with all invalid fields', async () => {
+  it('permanent: an invalid object, with all invalid fields', async () => {
     const object = { metadata: { name: 'Bad_Name', namespace }, spec: {} };
     const error = await catchKubeError(client.create(deployments, object, windlass));
     expect(classifyKubeError(error)).toBe('final');
@@ -292,7 +292,7 @@ describe('refusals of a real API server', () => {
   it.each([
     ['inside', { spec: { replicas: 1, nope: 1 } }],
     ['at the top', { nope: 1 }],
-  ])('final: an unknown field %s, by name, for create and for apply', async (_where, fields) => {
+  ])('permanent: an unknown field %s, by name, for create and for apply', async (_where, fields) => {
     const object = { ...deployment(namespace, 'web'), ...fields };
     for (const call of [client.create, client.apply]) {
       const error = await catchKubeError(call(deployments, object, windlass));
@@ -301,8 +301,8 @@ describe('refusals of a real API server', () => {
     }
   });
 
-  it('final: an object over the limit', async () => {
-    // Just above 3 MiB. If a body is much too long, the API server stops reading, and may cut the
+  it('permanent: an object over the limit', async () => {
+    // Just above 3 MiB. If a body is much too long, the API server stops reading, and may reset the
     // connection before the client has read the response.
     const object = configMap(namespace, 'big', 'x'.repeat(3 * 1024 * 1024));
     const error = await catchKubeError(client.create(configMaps, object, windlass));
@@ -311,7 +311,7 @@ describe('refusals of a real API server', () => {
 
   it('conflict with another manager', async () => {
     await client.apply(deployments, deployment(namespace, 'web', { A: '1' }), windlass);
-    const other = { fieldManager: 'somebody' };
+    const other = { fieldManager: 'other-tool' };
     const apply = client.apply(deployments, deployment(namespace, 'web', { A: '2' }), other);
     const error = await catchKubeError(apply);
     expect(classifyKubeError(error)).toBe('conflict');
@@ -321,7 +321,7 @@ describe('refusals of a real API server', () => {
     });
   });
 
-  it('passing: an unknown resource, which is not a missing object', async () => {
+  it('transient: an unknown resource, which is not a missing object', async () => {
     const absent: Resource = {
       group: 'absent.example',
       version: 'v1',
@@ -334,7 +334,7 @@ describe('refusals of a real API server', () => {
     expect(classifyKubeError(error)).toBe('passing');
   });
 
-  it('final: a broken continue token', async () => {
+  it('permanent: a broken continue token', async () => {
     const error = await catchKubeError(client.list(pods, { namespace, continue: 'broken' }));
     expect(classifyKubeError(error)).toBe('final');
   });

@@ -84,7 +84,7 @@ function formatLabel(reason: string | undefined): string {
 }
 
 describe('list and watch, without faults', () => {
-  it('reports more objects than fit on a page, and each change at once', async () => {
+  it('reports more objects than fit on a page, and each change immediately', async () => {
     const names = Array.from({ length: 510 }, (_, index) => `many-${index}`);
     await make(...names);
     mirror = start();
@@ -127,7 +127,7 @@ describe('list and watch, without faults', () => {
       },
       { deadlineMs: 60_000 },
     );
-    // Each watch lasts 10 to 14 s, so after 20 s two of them would have been silent.
+    // Each watch lasts 10 to 14 s, so after 20 s two of them would have had no events.
     expect(Math.max(...ages)).toBeLessThan(20_000);
     expect(proxy.requests.slice(requestsBefore).every((request) => request.isWatch)).toBe(true);
     // The connection for calls was closed because it was idle. The watch still uses its first one.
@@ -137,7 +137,7 @@ describe('list and watch, without faults', () => {
     expect(await lists()).toBe(1);
   });
 
-  it('lists again from time to time, and finds nothing new', async () => {
+  it('relists periodically, and finds nothing new', async () => {
     const watching = await watchingMirror(300);
     await eventually(async () => expect(await lists('periodic')).toBeGreaterThan(2));
     expect(watching.changes.length).toBe(3);
@@ -173,10 +173,10 @@ describe('list and watch, through faults', () => {
     ['HTTP 503 without a Status', { kind: 'answer', status: 503, body: '<html>no server</html>' }],
     ['HTTP 401', { kind: 'answer', status: 401, body: status(401, 'Unauthorized') }],
     ['HTTP 403', { kind: 'answer', status: 403, body: status(403, 'Forbidden') }],
-    ['a page instead of an answer', { kind: 'answer', status: 200, body: '<html>log in</html>\n' }],
+    ['an HTML page', { kind: 'answer', status: 200, body: '<html>log in</html>\n' }],
     ['resets', { kind: 'reset' }],
-    ['cut answers', { kind: 'cut', bytes: 40 }],
-  ] as const)('goes on after %s to every list and watch for a while', async (_name, fault) => {
+    ['truncated responses', { kind: 'cut', bytes: 40 }],
+  ] as const)('continues after %s to every list and watch for a while', async (_name, fault) => {
     const watching = await watchingMirror();
     let faults = 0;
     proxy.fault = () => {
@@ -278,11 +278,11 @@ describe('list and watch, through faults', () => {
   });
 
   it.each([
-    ['a line that is cut', '{"type":"ADDED","object":{"metadata":{"name":"gh\n'],
+    ['a truncated line', '{"type":"ADDED","object":{"metadata":{"name":"gh\n'],
     ['a line that is no event', '{"hello":"world"}\n'],
     ['an event without a version', '{"type":"ADDED","object":{"metadata":{"name":"ghost"}}}\n'],
     ['a line without an end', 'x'.repeat(5 * 1024 * 1024)],
-  ])('goes on after %s', async (_name, bytes) => {
+  ])('continues after %s', async (_name, bytes) => {
     const watching = await watchingMirror();
     proxy.writeToWatches(bytes);
     await churn(direct, namespace, changes);
@@ -313,7 +313,7 @@ describe('list and watch, through faults', () => {
     await convergence(watching, direct, namespace, recoveryMs);
   });
 
-  it('refuses a list that is older than the known state, unless all lists are', async () => {
+  it('rejects a list that is older than the known state, unless all lists are', async () => {
     const watching = await watchingMirror(500);
     const old = { metadata: { resourceVersion: '1' }, items: [] };
     let oldLists = 0;
@@ -378,7 +378,7 @@ describe('list and watch, stopped', () => {
     await expectNothingLeft(watching);
   });
 
-  it('while its first list has no answer', async () => {
+  it('while its first list has no response', async () => {
     await make('kept', 'changed');
     proxy.fault = () => ({ kind: 'hang' });
     mirror = start();
@@ -387,7 +387,7 @@ describe('list and watch, stopped', () => {
     expect(await mirror.synced).toBe(false);
   });
 
-  it('while a watch has no answer', async () => {
+  it('while a watch has no response', async () => {
     await make('kept', 'changed');
     proxy.fault = (request) => (request.isWatch ? { kind: 'hang' } : null);
     mirror = start();
@@ -411,7 +411,7 @@ describe('list and watch, stopped', () => {
     await expectNothingLeft(mirror);
   });
 
-  it('while it lists beside the watch', async () => {
+  it('while it lists during a watch', async () => {
     const watching = await watchingMirror(100);
     let hanging = 0;
     proxy.fault = (request) => {

@@ -34,7 +34,7 @@ describe('the line splitter', () => {
     expect(splitLines(Array.from(bytes, (byte) => Buffer.from([byte])))).toEqual(expected);
   });
 
-  it('refuses a line over the limit, complete or split', () => {
+  it('rejects a line over the limit, complete or split', () => {
     const split = createLineSplitter(10);
     expect(split(Buffer.from('0123456789\n'))).toEqual({ ok: true, value: ['0123456789'] });
     expect(split(Buffer.from('01234567890\n')).ok).toBe(false);
@@ -86,7 +86,7 @@ describe('parseWatchLine', () => {
   });
 
   it.each([
-    ['cut JSON', '{"type":"ADDED","object":{"metada'],
+    ['truncated JSON', '{"type":"ADDED","object":{"metada'],
     ['no JSON', '<html>'],
     ['null', 'null'],
     ['a number', '7'],
@@ -96,7 +96,7 @@ describe('parseWatchLine', () => {
     ['no metadata', '{"type":"ADDED","object":{}}'],
     ['no version', '{"type":"ADDED","object":{"metadata":{"name":"a","uid":"u"}}}'],
     ['a bookmark without a version', '{"type":"BOOKMARK","object":{"metadata":{}}}'],
-  ])('refuses %s', (_case, line) => {
+  ])('rejects %s', (_case, line) => {
     expect(parseWatchLine(subject, line).ok).toBe(false);
   });
 });

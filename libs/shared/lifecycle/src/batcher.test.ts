@@ -10,7 +10,7 @@ type Flight = {
   readonly fail: (error: Error) => void;
 };
 
-/** A batcher for numbers. The test ends each batch, whose results are the items times ten. */
+/** A batcher for numbers. The test completes each batch, whose results are the items times ten. */
 function held(bounds: { itemsMax?: number; queueMax?: number; concurrency?: number } = {}) {
   const flights: Flight[] = [];
   const batcher: Batcher<number, number> = createBatcher({
@@ -70,7 +70,7 @@ describe('createBatcher', () => {
     expect(await Promise.all(results)).toEqual([10, 20, 30]);
   });
 
-  it('refuses items with unavailable if too many wait, and recovers', async () => {
+  it('rejects items with unavailable if too many wait, and recovers', async () => {
     const { batcher, flights } = held({ queueMax: 2, itemsMax: 1 });
     const first = batcher.add(1);
     await nextTurn();
@@ -117,7 +117,7 @@ describe('createBatcher', () => {
     await expect(second).rejects.toThrow('one result per item');
   });
 
-  it('closes when all accepted items are done, and refuses new ones', async () => {
+  it('closes when all accepted items are done, and rejects new ones', async () => {
     const { batcher, flights } = held({ itemsMax: 1 });
     const taken = [batcher.add(1), batcher.add(2)];
     let isClosed = false;

@@ -5,7 +5,7 @@ import { withDeadline } from './deadline.ts';
 const never = new Promise<never>(() => undefined);
 
 describe('withDeadline', () => {
-  it('returns the result if the work ends in time', async () => {
+  it('returns the result if the work finishes in time', async () => {
     expect(await withDeadline(Promise.resolve(7), 1_000, 'the sum')).toBe(7);
     const error = new TypeError('bug');
     await expect(withDeadline(Promise.reject(error), 1_000, 'the sum')).rejects.toBe(error);
@@ -44,7 +44,7 @@ describe('withDeadline', () => {
     expect(ended).toMatchObject({ aborted: false });
   });
 
-  it('passes on the error of a function that throws at once', async () => {
+  it('passes on the error of a function that throws synchronously', async () => {
     const late = withDeadline(
       () => {
         throw new RangeError('out of range');

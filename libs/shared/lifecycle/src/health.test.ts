@@ -8,7 +8,7 @@ describe('createHealth', () => {
     expect(await health.ready()).toEqual({ ok: true, components: {} });
   });
 
-  it('keeps parts of the process and dependencies apart', async () => {
+  it('keeps liveness and readiness checks apart', async () => {
     const health = createHealth();
     const outage = new Error('connection refused');
     health.liveness('relay', () => undefined);
@@ -34,9 +34,9 @@ describe('createHealth', () => {
   it('recovers when the check does, whether it throws or rejects', async () => {
     const health = createHealth();
     let isDown = true;
-    health.readiness('postgres', () => (isDown ? Promise.reject(new Error('away')) : null));
+    health.readiness('postgres', () => (isDown ? Promise.reject(new Error('down')) : null));
     health.readiness('nats', () => {
-      if (isDown) throw new Error('away');
+      if (isDown) throw new Error('down');
     });
     expect((await health.ready()).ok).toBe(false);
     isDown = false;
@@ -72,7 +72,7 @@ describe('createHealth', () => {
     expect(await health.ready()).toEqual({ ok: true, components: { postgres: { ok: true } } });
   });
 
-  it('refuses two checks with the same name', () => {
+  it('rejects two checks with the same name', () => {
     const health = createHealth();
     health.readiness('nats', () => undefined);
     expect(() => health.optional('nats', () => undefined)).toThrow('registered twice');

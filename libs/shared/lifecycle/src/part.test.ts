@@ -35,7 +35,7 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
 describe('startComponent', () => {
-  it('shuts down a failed part in order, and restarts only this part', async () => {
+  it('shuts down a failed component in order, and restarts only that one', async () => {
     const { scope, stop } = processScope();
     const health = createHealth();
     health.liveness('api', () => undefined);

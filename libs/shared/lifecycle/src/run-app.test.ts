@@ -91,7 +91,7 @@ describe('runApp', { timeout: 100_000 }, () => {
     expect((await run.end).events).toContain('no_debugger');
   });
 
-  it('exits at once on a second signal', async () => {
+  it('exits immediately on a second signal', async () => {
     const run = runScript(`scope.onStop('slow', () => new Promise(() => log.error('hook_runs')));`);
     await run.seen('app_started');
     run.process.kill('SIGTERM');
@@ -112,7 +112,7 @@ describe('runApp', { timeout: 100_000 }, () => {
     });
   });
 
-  it('logs a failed start once, stops all started parts, and exits with 1', async () => {
+  it('logs a failed start once, stops all started components, and exits with 1', async () => {
     const run = runScript(`${hooks} throw new Error('no database');`);
     const { code, events } = await run.end;
     expect(code).toBe(1);
@@ -120,7 +120,7 @@ describe('runApp', { timeout: 100_000 }, () => {
     expect(run.entries[0]).toMatchObject({ level: 'error', error: 'no database' });
   });
 
-  it('shuts down in order, and exits with 1, if a part fails', async () => {
+  it('shuts down in order, and exits with 1, if a component fails', async () => {
     const run = runScript(`${hooks} setTimeout(() => scope.fail(new Error('relay died')), 1);`);
     const { code, events } = await run.end;
     expect(code).toBe(1);
@@ -151,13 +151,13 @@ describe('runApp', { timeout: 100_000 }, () => {
   });
 
   it.each([
-    ['an exception', `setTimeout(() => { throw new Error('nobody caught'); }, 1);`],
-    ['a rejection', `setTimeout(() => void Promise.reject(new Error('nobody caught')), 1);`],
+    ['an exception', `setTimeout(() => { throw new Error('not caught'); }, 1);`],
+    ['a rejection', `setTimeout(() => void Promise.reject(new Error('not caught')), 1);`],
   ])('logs %s once if it is not caught, and exits with 1', async (_, start) => {
     const run = runScript(start);
     const { code, events } = await run.end;
     expect(code).toBe(1);
     expect(events).toEqual(['app_started', 'app_crashed']);
-    expect(run.entries[1]).toMatchObject({ error: 'nobody caught' });
+    expect(run.entries[1]).toMatchObject({ error: 'not caught' });
   });
 });

@@ -1,4 +1,4 @@
-/** Sends news of the activity feed between processes, over a real server. */
+/** Sends wake-ups for the activity feed between processes, over a real server. */
 import { ActivityWakeSchema } from '@windlass/proto/deployment/v1';
 import { eventually } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';

@@ -18,10 +18,10 @@ describe('toApiFailure', () => {
     ['a full stream', api(503, 10077), 'full'],
     ['a cluster without a leader', api(503, 10008), 'unavailable'],
     ['a message that is too large', api(400, 10054), 'refused'],
-    ['nobody on the subject', new NatsError('503', '503'), 'no-responders'],
-    ['no answer', new NatsError('TIMEOUT', 'TIMEOUT'), 'unavailable'],
+    ['no subscriber', new NatsError('503', '503'), 'no-responders'],
+    ['a timeout', new NatsError('TIMEOUT', 'TIMEOUT'), 'unavailable'],
     ['a lost connection', new NatsError('x', 'CONNECTION_CLOSED'), 'unavailable'],
-    ['a message the server does not take', new NatsError('x', 'MAX_PAYLOAD_EXCEEDED'), 'refused'],
+    ['a message above max_payload', new NatsError('x', 'MAX_PAYLOAD_EXCEEDED'), 'refused'],
     ['a forbidden subject', new NatsError('x', 'PERMISSIONS_VIOLATION'), 'refused'],
     ['anything else', new TypeError('a bug'), 'refused'],
   ] as const)('sorts %s', (_name, error, kind) => {

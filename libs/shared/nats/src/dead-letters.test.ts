@@ -43,7 +43,7 @@ describe('toDeadLetter', () => {
     });
   });
 
-  it('cuts a reason that would not fit', () => {
+  it('truncates a reason that would not fit', () => {
     const message = { ...received, type: '', payload: new Uint8Array() };
     expect(toDeadLetter(message, 'x'.repeat(100_000), 1).reason).toHaveLength(8_192);
   });

@@ -49,7 +49,7 @@ it.each([
   ['jetstream { max_file: 100M }', /insufficient storage.*192 MiB/],
   ['jetstream { disk_max_stream_bytes: 10M }', /max stream bytes.*64 MiB/],
   ['jetstream: off', /JetStream not enabled/],
-])('says why the account %s is not enough', async (account, reason) => {
+])('reports which limit of the account %s is too low', async (account, reason) => {
   const bus = await connect(account);
   await expect(ensureStreams(bus, streams)).rejects.toThrow(reason);
   await expect(bus.check()).rejects.toThrow(reason);

@@ -1,4 +1,4 @@
-/** Tests with a real server messages whose consumers died each time. */
+/** Messages whose consumer crashed at each delivery, with a real server. */
 import { DeadLetterSchema } from '@windlass/proto/deployment/v1';
 import { eventually } from '@windlass/testkit';
 import { AckPolicy, nanos } from 'nats';
@@ -29,9 +29,9 @@ async function setUp() {
   });
   const handled: string[] = [];
   /**
-   * Takes a message three times without an answer, like a process that dies each time. Then starts
-   * a working consumer, because the server only checks the number of deliveries when somebody
-   * requests messages.
+   * Takes a message three times without an ack, like a process that dies each time. Then starts a
+   * working consumer, because the server only checks the number of deliveries when a client pulls
+   * messages.
    */
   const crash = async () => {
     for (let each = 0; each < 3; each += 1) await bus.jetstream.pull(stream, 'worker', 30_000);
@@ -57,7 +57,7 @@ async function setUp() {
 }
 
 describe('watchMaxDeliveries', () => {
-  it('keeps a message that was never answered as a dead letter, and removes it', async () => {
+  it('stores a message that was never acknowledged as a dead letter, and removes it', async () => {
     const { bus, prefix, stream, handled, crash, watch, messages, manager } = await setUp();
     await publish(bus, wake(prefix, 'web', 5));
     await crash();
@@ -96,7 +96,7 @@ describe('watchMaxDeliveries', () => {
       handle: async () => ({ kind: 'retry', reason: 'later' }),
       onDeadLetter: async () => {
         attempts += 1;
-        throw new Error('the database is away');
+        throw new Error('the database is down');
       },
     });
     await eventually(async () => expect(await messages('ADVISORIES')).toBe(1));
@@ -114,7 +114,7 @@ describe('watchMaxDeliveries', () => {
     const present: number[] = [];
     watch(async () => {
       present.push(await messages('REVISIONS'));
-      if (present.length === 1) throw new Error('the database is away');
+      if (present.length === 1) throw new Error('the database is down');
     });
     await eventually(async () => expect(await messages('REVISIONS')).toBe(0));
     expect(present).toEqual([1, 1]);

@@ -22,7 +22,7 @@ describe('parseAdvisory', () => {
     '7',
     '{"stream":"W"}',
     '{"stream":"W","consumer":"c","stream_seq":"7","deliveries":3}',
-  ])('reads nothing into %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(parseAdvisory(bytes(text)).ok).toBe(false);
   });
 });

@@ -34,7 +34,7 @@ describe('names', () => {
     }
   });
 
-  it.each(['', 'A', '1a', 'a.b', 'a>', 'a'.repeat(33)])('refuses the prefix %j', (prefix) => {
+  it.each(['', 'A', '1a', 'a.b', 'a>', 'a'.repeat(33)])('rejects the prefix %j', (prefix) => {
     expect(() => subjects.activity(prefix)).toThrow('not a valid subject prefix');
     expect(() => streamName(prefix, StreamKind.Sync)).toThrow('not a valid subject prefix');
   });

@@ -11,7 +11,7 @@ describe('withDeadline', () => {
     });
     const { promise, reject } = Promise.withResolvers<never>();
     expect(await withDeadline(promise, 5)).toEqual({ ok: false, error: { kind: 'deadline' } });
-    // Nobody is listening any more, but this must not be reported as an unhandled rejection.
+    // Nothing awaits it any more, but this must not be reported as an unhandled rejection.
     reject(error);
   });
 });

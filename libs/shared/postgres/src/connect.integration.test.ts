@@ -85,7 +85,7 @@ describe('connectPostgres', () => {
     });
   });
 
-  it('can be closed twice, and refuses calls after that', async () => {
+  it('can be closed twice, and rejects calls after that', async () => {
     const other = await connectForTest(db.url);
     await other.ping();
     await Promise.all([other.close(), other.close()]);
@@ -157,7 +157,7 @@ describe('TLS', () => {
     expect(rows[0]?.name).toContain('CN=windlass');
   });
 
-  it('refuses a server from another CA, whatever the URL says', async () => {
+  it('rejects a server from another CA, whatever the URL says', async () => {
     const foreign = { ...trusted, caFile: join(folder.path, 'other', 'ca.crt') };
     for (const more of ['', '?sslmode=no-verify', '?sslmode=disable']) {
       const connected = await connect(foreign, '127.0.0.1', more);

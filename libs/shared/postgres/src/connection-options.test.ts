@@ -19,7 +19,7 @@ describe('toPostgresTls', () => {
     expect(toPostgresTls(all)).toEqual({ caFile: 'ca', certFile: 'c', keyFile: 'k' });
   });
 
-  it('refuses a certificate without its key or CA', () => {
+  it('rejects a certificate without its key or CA', () => {
     for (const settings of [
       { ...none, databaseTlsCaFile: 'ca', databaseTlsCertFile: 'c' },
       { ...none, databaseTlsCaFile: 'ca', databaseTlsKeyFile: 'k' },

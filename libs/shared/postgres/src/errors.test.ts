@@ -21,7 +21,7 @@ describe('convertError', () => {
     '40001',
     '40P01',
     '55P03',
-  ])('takes SQLSTATE %s as passing, with its cause', (code) => {
+  ])('treats SQLSTATE %s as transient, with its cause', (code) => {
     const error = serverError(code);
     const sorted = convertError(error);
     expect(sorted).toMatchObject({ code: 'unavailable', cause: error });
@@ -40,16 +40,16 @@ describe('convertError', () => {
     'Connection terminated due to connection timeout',
     'Client has encountered a connection error and is not queryable',
     'Cannot use a pool after calling end on the pool',
-  ])('takes "%s" as passing', (message) => {
+  ])('treats "%s" as transient', (message) => {
     expect(convertError(new Error(message))).toMatchObject({ code: 'unavailable' });
   });
 
-  it('takes a database that accepts no connections as passing', () => {
+  it('treats a database that accepts no connections as transient', () => {
     const error = Object.assign(serverError('55000'), { severity: 'FATAL' });
     expect(convertError(error)).toMatchObject({ code: 'unavailable' });
   });
 
-  it('takes system errors as passing, also several of one attempt', () => {
+  it('treats system errors as transient, also in an AggregateError', () => {
     const refused = Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
     expect(convertError(refused)).toMatchObject({ code: 'unavailable' });
     expect(convertError(new AggregateError([refused, refused]))).toMatchObject({
@@ -57,7 +57,7 @@ describe('convertError', () => {
     });
   });
 
-  it('looks into what Prisma wraps', () => {
+  it('unwraps errors that went through Prisma', () => {
     const cause = serverError('57P01');
     expect(getSqlState(new DriverError(cause))).toBe('57P01');
     expect(convertError(new DriverError(cause))).toMatchObject({ code: 'unavailable', cause });
@@ -71,7 +71,7 @@ describe('convertError', () => {
     }
   });
 
-  it('does not change bugs and errors that are already sorted', () => {
+  it('does not change bugs and errors that are already classified', () => {
     for (const error of [new TypeError('bug'), new WindlassError('conflict', 'x'), 'text']) {
       expect(convertError(error)).toBe(error);
     }

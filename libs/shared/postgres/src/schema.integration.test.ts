@@ -15,7 +15,7 @@ beforeAll(async () => {
 afterAll(() => db.close());
 
 describe('schema.prisma', () => {
-  it('says the same as the migrations', async () => {
+  it('matches the migrations', async () => {
     expect(await difference(await schemaText())).toBe('-- This is an empty migration.\n');
   });
 
@@ -25,7 +25,7 @@ describe('schema.prisma', () => {
     ['an index', '  @@index([userId, id])\n', ''],
     ['the rows of an index', `raw("status = 'OPEN'")`, `raw("status = 'SUCCESS'")`],
     ['a reference', 'onDelete: NoAction', 'onDelete: Cascade'],
-  ])('is told apart by %s', async (_what, from, to) => {
+  ])('detects a difference: %s', async (_what, from, to) => {
     const text = (await schemaText()).replaceAll(/ +/g, (spaces) =>
       spaces.length > 2 ? ' ' : spaces,
     );

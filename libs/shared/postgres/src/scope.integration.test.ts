@@ -35,7 +35,7 @@ describe('a scope', () => {
       createMemberScope('shop', 'blog'),
       [...outsideTeams, ...inShop, ...inBlog],
     ],
-    ['of somebody who left', createMemberScope(), outsideTeams],
+    ['of a former member', createMemberScope(), outsideTeams],
   ])('%s has the same rows in SQL and in TypeScript, on any page', async (_who, scope, targets) => {
     const all = await db.journal.listAudit({ userId: null }, {}, { limit: 100, after: null });
     const expected = all.items.filter((row) => isInScope(scope, row));
@@ -91,7 +91,7 @@ describe('a list', () => {
     await db.rows('ANALYZE audit_log');
     const single = await connectForTest(db.url, 1);
     try {
-      // The counters of a transaction are up to date at once.
+      // The counters of a transaction are up to date immediately.
       await single.pool.query('BEGIN');
       const journal = createJournal(single);
       const pipeline = { ...createMemberScope('busy'), userId: 'pipeline' };

@@ -17,7 +17,7 @@ describe('toStrictJson', () => {
     expect(toStrictJson({ text })).toBe(JSON.stringify({ text }));
   });
 
-  it.each(unstorable)('refuses %j', (text) => {
+  it.each(unstorable)('rejects %j', (text) => {
     expect(() => toStrictJson({ deep: [{ text }] })).toThrow(/NUL/);
     expect(() => toStrictJson({ [text]: 1 })).toThrow(/NUL/);
   });
@@ -36,7 +36,7 @@ describe('toSanitizedJson', () => {
 });
 
 describe('truncateMessage', () => {
-  it('keeps short messages and cuts long ones', () => {
+  it('keeps short messages and truncates long ones', () => {
     expect(truncateMessage('short')).toBe('short');
     expect(truncateMessage('x'.repeat(4_096))).toHaveLength(4_096);
     expect(truncateMessage('x'.repeat(4_097))).toBe(`${'x'.repeat(4_095)}…`);

@@ -41,7 +41,7 @@ describe('createMetrics', () => {
     expect(await metrics.text()).toContain('windlass_age_seconds{app="demo"} 2');
   });
 
-  it('returns the same metric for the same name, and refuses another type', () => {
+  it('returns the same metric for the same name, and rejects another type', () => {
     const metrics = createMetrics('demo');
     const jobs = metrics.counter('jobs_total', 'Jobs.', ['outcome']);
     expect(metrics.counter('jobs_total', 'Jobs.', ['outcome'])).toBe(jobs);

@@ -122,7 +122,7 @@ describe('with an endpoint', () => {
 
   it('marks failed spans, without secrets, and passes the error on', async () => {
     const tracing = await startTracing({ app: 'demo', otlpEndpoint: endpoint });
-    const error = new Error('postgres://u:hunter2@db is away');
+    const error = new Error('postgres://u:hunter2@db is down');
     const fails = () => {
       throw error;
     };
@@ -133,7 +133,7 @@ describe('with an endpoint', () => {
       ['sync', 2],
       ['async', 2],
     ]);
-    expect(spans[0]?.status.message).toBe('Error: postgres://***@db is away');
+    expect(spans[0]?.status.message).toBe('Error: postgres://***@db is down');
   });
 
   it("doesn't record traces that the caller doesn't sample", async () => {

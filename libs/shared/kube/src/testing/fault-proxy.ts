@@ -1,7 +1,7 @@
 /**
  * A proxy in front of a real API server that simulates failures of networks, proxies and API
- * servers. It uses plain HTTP towards the client, so that it can cut responses anywhere. Towards
- * the API server, it uses TLS and the credentials of a kubeconfig. Only for tests.
+ * servers. It uses plain HTTP towards the client, so that it can truncate responses anywhere.
+ * Towards the API server, it uses TLS and the credentials of a kubeconfig. Only for tests.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import http from 'node:http';
@@ -242,8 +242,8 @@ export async function writeKubeconfig(
       apiVersion: 'v1',
       kind: 'Config',
       clusters: [{ name: 'proxy', cluster }],
-      users: [{ name: 'nobody', user }],
-      contexts: [{ name: 'proxy', context: { cluster: 'proxy', user: 'nobody' } }],
+      users: [{ name: 'test', user }],
+      contexts: [{ name: 'proxy', context: { cluster: 'proxy', user: 'test' } }],
       'current-context': 'proxy',
     }),
   );

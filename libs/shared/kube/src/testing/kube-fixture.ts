@@ -1,4 +1,4 @@
-/** Shared by the tests with a real API server: small objects, a log that is kept, and a mirror. */
+/** Shared by the tests with a real API server: small objects, a recorded log, and a mirror. */
 import { required } from '@windlass/base';
 import { createLog, createMetrics, type Log, type Metrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';

@@ -52,7 +52,7 @@ describe('the first connection', () => {
     await ownNats({ port });
     const bus = await connecting;
     await bus.ping();
-    // The problem is logged once, after any number of tries.
+    // The problem is logged once, after any number of attempts.
     expect(bus.logged('nats_connection_failed')).toHaveLength(1);
     expect(bus.logged('nats_connected')).toMatchObject([{ server: `127.0.0.1:${port}` }]);
   });
@@ -78,7 +78,7 @@ describe('the first connection', () => {
     });
   });
 
-  it('is given up at once when the process is asked to stop', async () => {
+  it('is aborted immediately when the process stops', async () => {
     const [port = 0] = await freePorts(1);
     const startedMs = performance.now();
     const signal = AbortSignal.timeout(200);
@@ -108,7 +108,7 @@ describe('TLS', () => {
     }
   });
 
-  it('refuses a server with a certificate of another CA at once', async () => {
+  it('rejects a server with a certificate of another CA immediately', async () => {
     const { ours, theirs } = await certificates();
     const server = await ownNats({ tls: getServerTls(theirs, 'server', { mutual: false }) });
     const startedMs = performance.now();
@@ -123,7 +123,7 @@ describe('TLS', () => {
     expect(performance.now() - startedMs).toBeLessThan(25_000);
   });
 
-  it('refuses a server without TLS if TLS is configured', async () => {
+  it('rejects a server without TLS if TLS is configured', async () => {
     const { ours } = await certificates();
     const { url } = await testPrefix();
     const tls = { ...noTls, caFile: join(ours, 'ca.crt') };
@@ -174,7 +174,7 @@ describe('credentials', () => {
       'user: "worker", password: "s3cret-word"',
       { kind: 'password', user: 'worker', password: 's3cret-word' },
     ],
-  ] as const)('are sent as %s, never logged, and refused at once when wrong', async (...row) => {
+  ] as const)('are sent as %s, never logged, and fail immediately if they are wrong', async (...row) => {
     const [, authorization, credentials] = row;
     const server = await ownNats();
     const bus = await openBus(server.url, { credentials });
@@ -200,7 +200,7 @@ describe('credentials', () => {
     expect(output).not.toMatch(/s3cret/);
   });
 
-  it('are read from a file for each connection, and a missing one ends it at once', async () => {
+  it('are read from a file for each connection, and a missing one fails immediately', async () => {
     const server = await ownNats();
     const folder = await mkdtemp(join(tmpdir(), 'windlass-nats-creds-'));
     afterTest(() => rm(folder, { recursive: true, force: true }));
@@ -275,7 +275,7 @@ describe('core messages', () => {
 });
 
 describe('close', () => {
-  it('ends what waits for a connection, and stays closed', async () => {
+  it('releases callers that wait for a connection, and stays closed', async () => {
     const server = await ownNats();
     const bus = await openBus(server.url);
     await server.current().process.kill();

@@ -139,7 +139,8 @@ describe('concurrency', () => {
 
 describe('a long handler', () => {
   it('prevents another delivery of its message, and of those that wait behind it', async () => {
-    // Retried, because a pause of the machine for longer than ack_wait rightly causes another one.
+    // Retried, because a pause of the machine for longer than ack_wait legitimately causes a
+    // redelivery.
     await eventually(async () => expect(await deliveriesOfLongHandler()).toEqual([1, 1]));
   });
 
@@ -284,7 +285,7 @@ describe('stop', () => {
     expect(delivery).toBe(2);
   });
 
-  it('returns a message that is on its way', async () => {
+  it('returns a message that is in flight', async () => {
     const { bus, prefix, waiting, info } = await setUp();
     const options = { ackWaitMs: 600_000, handle: async (): Promise<Verdict> => ({ kind: 'ack' }) };
     const consumption = consumeRevisions(bus, prefix, options);

@@ -74,7 +74,7 @@ describe('a server that is killed under load', { timeout }, () => {
   });
 });
 
-describe('a handler that ends during an outage', { timeout }, () => {
+describe('a handler that finishes during an outage', { timeout }, () => {
   it('has its acknowledgement sent after the outage', async () => {
     const server = await ownNats();
     const bus = await openBus(server.url);
@@ -104,7 +104,7 @@ describe('a handler that ends during an outage', { timeout }, () => {
 });
 
 describe('the consumer', () => {
-  it('is created again if somebody deletes it', async () => {
+  it('is created again if it is deleted', async () => {
     const { bus, prefix } = await testStack();
     const stream = streamName(prefix, StreamKind.Revisions);
     const handled = new Set<string>();
@@ -121,8 +121,8 @@ describe('the consumer', () => {
     }
     await publishMany(bus, wakes(prefix, 1_000, 50));
     await eventually(() => expect(handled.size).toBe(200));
-    // For any reason: if a request arrives during the deletion, the server never answers it. A new
-    // consumer can also meet the end of the deletion.
+    // The reason varies: the server never responds to a request that arrives during the deletion,
+    // and a new consumer can race with the deletion.
     const restarts = (await bus.metrics.text()).matchAll(/_consumer_restarts_total\{.*\} (\d+)/g);
     expect([...restarts].reduce((sum, [, count]) => sum + Number(count), 0)).toBeGreaterThanOrEqual(
       3,
@@ -192,7 +192,7 @@ describe('the consumer', () => {
     await ensureStreams(bus, workerStreams(prefix, 1));
     await publishMany(bus, wakes(prefix, 0, 10));
     await eventually(() => expect(handled).toBe(10));
-    // The problem is logged once, after any number of tries.
+    // The problem is logged once, after any number of attempts.
     expect(bus.logged('nats_consumer_interrupted')).toHaveLength(1);
   });
 });

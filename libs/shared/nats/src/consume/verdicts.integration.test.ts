@@ -61,7 +61,7 @@ describe('retry', () => {
       handle: async (_message, context) => {
         times.push(performance.now());
         expect(context.delivery).toBe(times.length);
-        return { kind: 'retry', reason: 'the API server is away' };
+        return { kind: 'retry', reason: 'the API server is down' };
       },
       onDeadLetter: bury,
     });
@@ -76,7 +76,7 @@ describe('retry', () => {
       identifier: 'web',
       revision: 7n,
       attempts: 5,
-      reason: 'given up after 5 deliveries: the API server is away',
+      reason: 'given up after 5 deliveries: the API server is down',
     });
   });
 
@@ -97,12 +97,12 @@ describe('retry', () => {
 });
 
 describe('dead', () => {
-  it('keeps the message as a dead letter before it removes it', async () => {
+  it('stores the message as a dead letter before it removes it', async () => {
     const { bus, prefix, stream, deadLetters, letter, isEmpty, bury } = await setUp();
     await publish(bus, wake(prefix, 'web', 3));
     const states: number[] = [];
     consumeRevisions(bus, prefix, {
-      handle: async () => ({ kind: 'dead', reason: 'the spec is refused' }),
+      handle: async () => ({ kind: 'dead', reason: 'the spec is rejected' }),
       onDeadLetter: async (message, reason) => {
         await bury(message, reason);
         states.push((await streamState(bus, deadLetters)).messages);
@@ -117,7 +117,7 @@ describe('dead', () => {
       consumer: 'worker',
       streamSequence: 1n,
       subject: subjects.revision(prefix, 'web'),
-      reason: 'the spec is refused',
+      reason: 'the spec is rejected',
       identifier: 'web',
       revision: 3n,
     });
@@ -129,7 +129,7 @@ describe('dead', () => {
     ).toMatchObject({ ok: true, value: { identifier: 'web' } });
   });
 
-  it('does not remove the message while its dead letter can not be kept', async () => {
+  it('does not remove the message while its dead letter can not be stored', async () => {
     const { bus, prefix, stream, isEmpty, bury } = await setUp();
     await publish(bus, wake(prefix, 'web'));
     const present: number[] = [];
@@ -137,7 +137,7 @@ describe('dead', () => {
       handle: async () => ({ kind: 'dead', reason: 'no' }),
       onDeadLetter: async (message, reason) => {
         present.push((await streamState(bus, stream)).messages);
-        if (present.length < 3) throw new Error('the database is away');
+        if (present.length < 3) throw new Error('the database is down');
         await bury(message, reason);
       },
     });
@@ -146,7 +146,7 @@ describe('dead', () => {
     expect(bus.logged('nats_dead_letter_failed')).toHaveLength(2);
   });
 
-  it('keeps a letter once, however often it is published', async () => {
+  it('stores a dead letter once, however often it is published', async () => {
     const { bus, prefix, deadLetters } = await setUp();
     const message = { stream: 'S', consumer: 'c', sequence: 9, subject: 's', deliveries: 1 };
     const received: ReceivedMessage = {
@@ -172,12 +172,12 @@ describe('dead', () => {
 });
 
 describe('messages that can not be read', () => {
-  it('become dead letters at once, and do not delay others', async () => {
+  it('become dead letters immediately, and do not delay others', async () => {
     const { bus, prefix, deadLetters, isEmpty, letter, bury } = await setUp();
     const good = wake(prefix, 'good');
     await publish(bus, { ...wake(prefix, 'bytes'), payload: Uint8Array.of(0x0a, 0xff, 0x01) });
     await publish(bus, { ...wake(prefix, 'type'), type: 'windlass.deployment.v9.Unheard' });
-    // The client refuses to send such a name, and throws when it reads one.
+    // The client won't send such a name, and throws when it reads one.
     const odd = Object.assign(newHeaders(), {
       encode: () => new TextEncoder().encode('NATS/1.0\r\nWindlass-Tüpe: x\r\n\r\n'),
     });

@@ -83,7 +83,7 @@ describe('publishAtomic', () => {
           subject: stream.replace('_RECORDS', `.records.${shard}`).toLowerCase(),
           lastSequence: 0,
           messages: messages(shard * 1_000, shard * 1_000 + 100),
-          // The batches share the server's 50 places.
+          // The batches share the server's 50 slots.
           deadlineMs: 45_000,
         }),
       ),
@@ -100,7 +100,7 @@ describe('publishAtomic', () => {
     expect((await streamState(bus, stream)).messages).toBe(atomicMessagesMax);
   });
 
-  it('refuses a batch that does not fit, and keeps the stored messages', async () => {
+  it('rejects a batch that does not fit, and keeps the stored messages', async () => {
     const { bus, stream, subject } = await atomicStream({ maxBytes: 4_000 });
     const outcome = await publishAtomic(bus, {
       subject,
@@ -111,13 +111,13 @@ describe('publishAtomic', () => {
     expect((await streamState(bus, stream)).messages).toBe(0);
   });
 
-  it('ends at its deadline also where its stream is missing and can’t be made', async () => {
+  it('times out even if its stream is missing and can not be created', async () => {
     const { url, prefix } = await testPrefix();
     const bus = await openBus(url);
     const endless = new Promise<void>(() => undefined);
     vi.spyOn(bus.internal.streams, 'restore').mockReturnValue(endless);
     // Enough to learn that no stream captures the subject, even on a busy machine.
-    const batch = { subject: `${prefix}.nobody`, lastSequence: 0, messages: messages(0, 3) };
+    const batch = { subject: `${prefix}.uncaptured`, lastSequence: 0, messages: messages(0, 3) };
     const outcome = await publishAtomic(bus, { ...batch, deadlineMs: 3_000 });
     expect(outcome).toMatchObject({ ok: false, error: { kind: 'unavailable' } });
   });
@@ -134,7 +134,7 @@ describe('publishAtomic', () => {
     expect(await fetchLastOnSubject(bus, stream, subject)).toEqual({ ok: true, value: null });
   });
 
-  it('refuses a message that is too large for the server', async () => {
+  it('rejects a message that is too large for the server', async () => {
     const { bus, stream, subject } = await atomicStream();
     const large = { type: 'type', id: 'large', payload: new Uint8Array(13 * 1024 * 1024) };
     const [before, after] = [messages(0, 2), messages(2, 4)];

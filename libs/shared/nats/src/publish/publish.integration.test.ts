@@ -59,7 +59,7 @@ describe('publish', () => {
     expect(messages).toBe(999);
   });
 
-  it('refuses instead of dropping older wake-ups when REVISIONS is full', async () => {
+  it('rejects new wake-ups instead of dropping older ones when REVISIONS is full', async () => {
     const { bus, prefix } = await testStack();
     const stream = streamName(prefix, StreamKind.Revisions);
     await bus.internal.link.clients!.manager.streams.update(stream, { max_bytes: 2_000 });

@@ -5,7 +5,7 @@ const enterMany = (window: PublishWindow, count: number, deadlineMs = 60_000) =>
   Array.from({ length: count }, () => window.enter(deadlineMs));
 
 describe('PublishWindow', () => {
-  it('lets 256 in at once, and the next when one leaves, in order', async () => {
+  it('admits 256 at a time, and the next when one leaves, in order', async () => {
     const window = new PublishWindow();
     await Promise.all(enterMany(window, 256));
     const order: number[] = [];
@@ -21,7 +21,7 @@ describe('PublishWindow', () => {
     expect(order).toEqual([1, 2, 3]);
   });
 
-  it('refuses messages if too many are waiting', async () => {
+  it('rejects messages if too many are waiting', async () => {
     const window = new PublishWindow();
     const entered = enterMany(window, 256 + 4_096);
     expect(await window.enter(60_000)).toBe('full');
@@ -29,7 +29,7 @@ describe('PublishWindow', () => {
     expect(new Set(await Promise.all(entered))).toEqual(new Set(['entered']));
   });
 
-  it('ends each wait at its deadline, without taking a place', async () => {
+  it('ends each wait at its deadline, without taking a slot', async () => {
     const window = new PublishWindow();
     await Promise.all(enterMany(window, 256));
     expect(await window.enter(5)).toBe('late');

@@ -52,7 +52,7 @@ describe('the position that all consumers have acknowledged', () => {
     ['windlass.records.>', true],
     ['windlass.records.orders.shard-1.>', false],
     ['windlass.records.*', false],
-  ])('goes by filters: %s', (filter, isRead) => {
+  ])('respects filters: %s', (filter, isRead) => {
     const one = reader({ filter_subjects: ['another', filter] });
     expect(computeAckFloor(subject, [one], 100)).toBe(isRead ? 40 : null);
   });

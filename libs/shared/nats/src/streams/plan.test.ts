@@ -89,7 +89,7 @@ describe('planStream', () => {
     ['storage', 'memory'],
     ['discard', 'old'],
     ['max_msgs_per_subject', 5],
-  ])('refuses another %s', (field, value) => {
+  ])('rejects another %s', (field, value) => {
     const plan = planStream(revisions, present({ [field]: value }));
     expect(plan).toMatchObject({
       kind: 'conflict',

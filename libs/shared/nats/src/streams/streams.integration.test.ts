@@ -5,7 +5,7 @@ import { workerStreams } from './definitions.ts';
 import { ensureStreams } from './ensure.ts';
 
 describe('ensureStreams', () => {
-  it('is safe when many processes start at once', async () => {
+  it('is safe when many processes start concurrently', async () => {
     const { url, prefix } = await testPrefix();
     const buses = await Promise.all(Array.from({ length: 8 }, () => openBus(url)));
     const definitions = workerStreams(prefix, 1);
@@ -34,7 +34,7 @@ describe('ensureStreams', () => {
     ]);
   });
 
-  it('refuses an incompatible stream, and does not change it', async () => {
+  it('rejects an incompatible stream, and does not change it', async () => {
     const { url, prefix } = await testPrefix();
     const bus = await openBus(url);
     const definitions = workerStreams(prefix, 1);
@@ -48,7 +48,7 @@ describe('ensureStreams', () => {
     expect((await streamState(bus, name)).config.retention).toBe('limits');
   });
 
-  it('refuses a server without batches if the stream needs them', async () => {
+  it('rejects a server without batches if the stream needs them', async () => {
     const { url, prefix } = await testPrefix();
     const bus = await openBus(url);
     const { streams } = await getManager(bus);

@@ -42,7 +42,7 @@ export type TestBus = Bus & {
   readonly metrics: Metrics;
 };
 
-/** A bus that keeps its log, and is closed after the test. */
+/** A bus that records its log, and is closed after the test. */
 export async function openBus(
   url: string,
   options: Partial<ConnectOptions> = {},

@@ -95,7 +95,7 @@ describe('relayOutbox', () => {
     const relay = async (store: (typeof stores)[number]) => {
       for (;;) {
         const { locked } = await store.relayOutbox(16, async (rows) => {
-          // The others look for rows while this one holds its own.
+          // The other relays poll for rows while this one holds its own.
           await delay(2);
           published.push(...listIds(rows));
           return listIds(rows);

@@ -53,8 +53,8 @@ describe('our migrations', () => {
   });
 
   it('are marked by their first line', () => {
-    const marked = describeMigration('-- destructive: nobody reads it\nDROP TABLE a;\n');
-    expect(marked.destructiveReason).toBe('nobody reads it');
+    const marked = describeMigration('-- destructive: no longer read\nDROP TABLE a;\n');
+    expect(marked.destructiveReason).toBe('no longer read');
     expect(describeMigration('\n-- destructive: late\n').destructiveReason).toBeNull();
     expect(describeMigration('-- destructive:\nDROP TABLE a;\n').destructiveReason).toBeNull();
   });

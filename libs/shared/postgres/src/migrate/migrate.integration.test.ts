@@ -72,7 +72,7 @@ describe('migrate', { timeout }, () => {
     expect(await rows('SELECT * FROM audit_log')).toEqual([]);
   });
 
-  it('is safe when four processes start at once', async () => {
+  it('is safe when four processes start concurrently', async () => {
     const outcomes = await Promise.all(
       Array.from({ length: 4 }, () =>
         promisify(execFile)(process.execPath, [command], {
@@ -95,24 +95,24 @@ describe('migrate', { timeout }, () => {
     ]);
   });
 
-  it('refuses a destructive migration unless allowed, before it changes anything', async () => {
+  it('rejects a destructive migration unless allowed, before it changes anything', async () => {
     const path = await directory({
       ...first,
-      '20260102000000_second': `-- destructive: nobody reads it
+      '20260102000000_second': `-- destructive: no longer read
 DROP TABLE first;
 `,
     });
     const rejected = run({ directory: path });
     await expect(rejected).rejects.toMatchObject({
       code: 'conflict',
-      message: expect.stringMatching(/20260102000000_second is destructive \(nobody reads it\)/),
+      message: expect.stringMatching(/20260102000000_second is destructive \(no longer read\)/),
     });
     expect(await rows(`SELECT to_regclass('first') AS found`)).toEqual([{ found: null }]);
     const { applied } = await run({ directory: path, allowDestructive: true });
     expect(applied).toEqual(['20260101000000_first', '20260102000000_second']);
   });
 
-  it('rolls back a failed migration, and refuses to continue until somebody has checked it', async () => {
+  it('rolls back a failed migration, and blocks further ones until an admin has checked it', async () => {
     const path = await directory({
       ...first,
       '20260102000000_second': `CREATE TABLE second (id int);
@@ -152,7 +152,7 @@ $$;
     expect(await rows('SELECT two()')).toEqual([{ two: 2 }]);
   });
 
-  it('refuses migrations that were changed after they were applied, or that were added too late', async () => {
+  it('rejects migrations that were changed after they were applied, or that were added too late', async () => {
     const path = await directory(first);
     await run({ directory: path });
     const file = join(path, '20260101000000_first', 'migration.sql');

@@ -1,4 +1,4 @@
-/** For the integration tests of the journal and the stores: a migrated database of their own. */
+/** For the integration tests of the journal and the stores: a separate, migrated database. */
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually, testPostgres } from '@windlass/testkit';
 import type { QueryResultRow } from 'pg';
