@@ -65,10 +65,13 @@ it.each([
   ["the API service of an operator's requests", 'ops.kubedb.com', ['cloudnative-pg']],
   ['the API service of the other operator', 'postgresql.cnpg.io', ['kubedb']],
   ['the whole cluster', '', []],
-])('repairs the databases it can read without %s, and counts the rest', async (_what, down, repaired) => {
-  const { fixed, unseen } = await reconcileWithout((group) => down === '' || group === down);
-  expect({ fixed, unseen }).toEqual({ fixed: repaired, unseen: 2 - repaired.length });
-});
+])(
+  'repairs the databases it can read without %s, and counts the rest',
+  async (_what, down, repaired) => {
+    const { fixed, unseen } = await reconcileWithout((group) => down === '' || group === down);
+    expect({ fixed, unseen }).toEqual({ fixed: repaired, unseen: 2 - repaired.length });
+  },
+);
 
 it('continues after a database that it fails to repair, and counts it', async () => {
   const found = await reconcileWithout(() => false, 'kubedb');

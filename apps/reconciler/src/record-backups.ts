@@ -1,6 +1,4 @@
-/**
- * Records the latest successful backup of each database, so that missing backups can be noticed.
- */
+/** Records the latest successful backup of each database, to detect missing backups. */
 import { type BackupDriver, type Driver, drivers } from '@windlass/database-model';
 import type { LastBackup, ReconcilerStore } from '@windlass/database-store';
 import { type KubeClient, KubeError } from '@windlass/kube';

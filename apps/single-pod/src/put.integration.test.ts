@@ -144,7 +144,7 @@ describe('a PUT', { timeout: 240_000 }, () => {
     expect((await liveSpec('undone')).template.spec.containers).toMatchObject([{ args: ['-v'] }]);
   });
 
-  it("keeps the replica count of an autoscaler", async () => {
+  it('keeps the replica count of an autoscaler', async () => {
     await deploy('scaled', web);
     await kubectl('autoscale deployment scaled --min=2 --max=5');
     // Like the autoscaler, this uses the scale subresource.
@@ -172,7 +172,9 @@ describe('a PUT', { timeout: 240_000 }, () => {
   });
 });
 
-describe('invariant 6: 50 concurrent identical PUTs create one revision', { timeout: 240_000 }, () => {
+describe('invariant 6: 50 concurrent identical PUTs create one revision', {
+  timeout: 240_000,
+}, () => {
   it.each([
     { what: 'a creation', image: 'nginx:1.27', revision: 1 },
     { what: 'an update', image: 'nginx:1.28', revision: 2 },

@@ -76,7 +76,7 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     | 'retryMaxMs'
     | 'claimLeaseMs'
     | 'sweepIntervalMs'
-    | 'standingStillMs'
+    | 'stalledAfterMs'
     | 'shutdownGraceMs'
     | 'operationWorkers'
     | 'statusSyncIntervalSeconds'
@@ -101,9 +101,8 @@ const syncConsumer = 'worker-sync';
 const ackWaitMs = 15_000;
 
 /**
- * Limits deliveries that fail before an attempt starts, for example during an outage of PostgreSQL.
- * At the longest delay, this is about eight hours. Attempts of a revision are counted in
- * PostgreSQL.
+ * Limits deliveries that fail before an attempt starts, for example in a PostgreSQL outage. At the
+ * longest delay, this is about eight hours. Attempts are counted separately, in PostgreSQL.
  */
 const deliveriesMax = 500;
 
@@ -154,7 +153,7 @@ export function startWorker(givenDeps: WorkerDeps): void {
         await sweep({
           revisions,
           log,
-          standingStillMs: settings.standingStillMs,
+          stalledAfterMs: settings.stalledAfterMs,
           wakeRevision: (identifier) => wakeRevision(bus, prefix, identifier),
         });
         await pause(settings.sweepIntervalMs, signal);
@@ -305,7 +304,7 @@ async function postponeOnOutage(log: Log, read: () => Promise<Verdict>): Promise
   try {
     return await read();
   } catch (error) {
-    if (!(error instanceof KubeError) || classifyKubeError(error) !== 'passing') throw error;
+    if (!(error instanceof KubeError) || classifyKubeError(error) !== 'transient') throw error;
     log.warn('sync_postponed', { reason: error.message });
     return { kind: 'retry', reason: error.message };
   }

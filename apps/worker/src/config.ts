@@ -71,7 +71,7 @@ export const settings = defineSettings(
       max: 600_000,
       description: 'How often the worker looks for revisions that are stuck.',
     }),
-    standingStillMs: setting.durationMs({
+    stalledAfterMs: setting.durationMs({
       env: 'WORKER_STANDING_STILL_MS',
       default: 60_000,
       min: 100,

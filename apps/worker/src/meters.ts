@@ -1,10 +1,7 @@
 /** All metrics of the worker. */
 import type { Metrics } from '@windlass/telemetry';
 
-/**
- * Time from accepting a request to its completion: normally milliseconds, but hours after an
- * outage.
- */
+/** Time to complete an accepted request: normally milliseconds, but hours after an outage. */
 const revisionBucketsSeconds = [0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 5, 30, 300, 3_600];
 
 /** Time from the watcher's event to the updated row. The goal is 1 s at p99. */

@@ -45,14 +45,14 @@ export function clusterFailure(error: unknown): unknown {
   switch (kind) {
     case 'not-found':
       return new WindlassError('not-found', 'The cluster has no such object.', { cause: error });
-    case 'final':
+    case 'permanent':
     case 'already-exists':
       return new WindlassError('conflict', `The cluster rejected the request: ${error.message}`, {
         cause: error,
       });
     case 'conflict':
     case 'gone':
-    case 'passing':
+    case 'transient':
       return new WindlassError('unavailable', 'The cluster is not available.', {
         cause: error,
         retryAfterMs: error.retryAfterMs ?? clusterRetryAfterMs,

@@ -155,7 +155,7 @@ function isOwnedByAnotherUser(
 
 /** The problems in the cluster's own words. Throws if the cluster is unavailable or busy. */
 function toClusterProblems(error: unknown): DryRunProblem[] {
-  if (!(error instanceof KubeError) || classifyKubeError(error) === 'passing') {
+  if (!(error instanceof KubeError) || classifyKubeError(error) === 'transient') {
     throw clusterFailure(error);
   }
   const code = error.reason === '' ? String(error.status) : error.reason;

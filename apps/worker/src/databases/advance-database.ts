@@ -125,7 +125,7 @@ async function handleError(
 ): Promise<DatabaseUpdate> {
   if (!(error instanceof KubeError)) throw error;
   // A 404 comes from a reachable cluster: the database's operator is no longer installed.
-  const isReachable = classifyKubeError(error) !== 'passing' || error.status === 404;
+  const isReachable = classifyKubeError(error) !== 'transient' || error.status === 404;
   return updateAfterError(await setClock(deps, lease, isReachable), error.message);
 }
 

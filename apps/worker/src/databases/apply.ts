@@ -64,7 +64,7 @@ export async function applyStep(
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
     const kind = classifyKubeError(error);
-    if (kind === 'final') return toFailure(`Kubernetes rejected the change: ${error.message}`);
+    if (kind === 'permanent') return toFailure(`Kubernetes rejected the change: ${error.message}`);
     // Both mean that an earlier attempt made the write, but couldn't record it.
     if (kind !== 'already-exists' && kind !== 'not-found') throw error;
   }

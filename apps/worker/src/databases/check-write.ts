@@ -106,7 +106,11 @@ async function checkExpansion(
     }
     return null;
   } catch (error) {
-    if (!(error instanceof KubeError) || isDenied(error) || classifyKubeError(error) !== 'final')
+    if (
+      !(error instanceof KubeError) ||
+      isDenied(error) ||
+      classifyKubeError(error) !== 'permanent'
+    )
       throw error;
     return `The volumes can't be expanded: ${error.message}`;
   }

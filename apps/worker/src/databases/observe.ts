@@ -36,9 +36,7 @@ const logDeadlineMs = 5_000;
 
 export type Cluster = { readonly kube: KubeClient; readonly signal: AbortSignal };
 
-/**
- * A leased database with an operation, and its objects in the cluster. Missing objects are null.
- */
+/** A leased database with an operation, and its objects in the cluster. Null if missing. */
 export type OperationContext = Omit<DatabaseLease, 'operation'> & {
   readonly operation: DatabaseOperation;
   readonly driver: Driver;

@@ -9,9 +9,7 @@ import type { Deployment } from '@windlass/kube';
 import { type AttemptOutcome, FailureCode, nothingToDo } from './outcome.ts';
 
 export type RecordChecks = {
-  /**
-   * Finishes the claimed revision, and records the live spec instead. False if the claim is lost.
-   */
+  /** Finishes the claimed revision, and records the live spec instead. False without the claim. */
   readonly catchUp: (object: Deployment) => Promise<boolean>;
   /** Whether there is no record of the request that wrote the object. */
   readonly isUnknown: (object: Deployment) => Promise<boolean>;
@@ -56,5 +54,5 @@ export async function checkRecords(
 }
 
 function toFailure(code: string, message: string): AttemptOutcome {
-  return { kind: 'final', error: { code, message } };
+  return { kind: 'permanent', error: { code, message } };
 }

@@ -2,12 +2,12 @@
  * Handles a wake-up for a deployment: claims the oldest open revision, applies it, finishes it, and
  * continues with the next one.
  *
- *     wake → claim ─┬─ idle ─────────────────────────────→ ack
- *                   ├─ waiting (claimed, or resting) ────→ again after the delay
- *                   ├─ exhausted → dead letter → end ──┐
- *                   └─ claimed → try ─┬─ done ─→ end ──┼─→ more? claim again : ack
- *                                     ├─ final → end ──┘
- *                                     └─ passing → release → again after the back-off
+ *     wake → claim ─┬─ idle ──────────────────────────────────────→ ack
+ *                   ├─ waiting (claimed, or backing off) ─────────→ requeue
+ *                   ├─ exhausted → dead letter ────────→ finish ─┐
+ *                   └─ claimed → attempt ─┬─ done ─────→ finish ─┼→ claim the next one, or ack
+ *                                         ├─ permanent → finish ─┘
+ *                                         └─ transient → release ─→ requeue with back-off
  */
 import { type BackoffPolicy, backoffDelayMs, formatCount, systemRandom } from '@windlass/base';
 import type {
@@ -63,6 +63,9 @@ const retryAfterMaxMs = 30_000;
 /** The claim is renewed this many times per lease. */
 const renewalsPerLease = 3;
 
+/** The label `outcome` of `revision_tries_total`. Its values are public, and must not change. */
+const outcomeLabels = { done: 'done', permanent: 'final', transient: 'passing' } as const;
+
 export async function handleWake(deps: HandleWakeDeps, identifier: string): Promise<Verdict> {
   for (let done = 0; done < revisionsPerWakeMax; done += 1) {
     const isLeased = watchLease(deps.claimLeaseMs);
@@ -110,7 +113,7 @@ async function runAttempt(
       () => withClaimRenewal(deps, claim, () => deps.attemptRevision(claim, isLeased)),
     ),
   );
-  deps.metrics.attempts.inc({ operation: claim.operation, outcome: outcome.kind });
+  deps.metrics.attempts.inc({ operation: claim.operation, outcome: outcomeLabels[outcome.kind] });
   const fields = {
     identifier: claim.identifier,
     revision: claim.revision,
@@ -126,7 +129,7 @@ async function runAttempt(
       ]);
       return verdict;
     }
-    case 'final': {
+    case 'permanent': {
       deps.log.warn('revision_failed', { ...fields, ...outcome.error });
       return finishRevision(deps, claim, {
         kind: 'failure',
@@ -134,7 +137,7 @@ async function runAttempt(
         deadLetter: null,
       });
     }
-    case 'passing': {
+    case 'transient': {
       const delayMs = computeRetryDelayMs(claim, outcome, deps.backoff);
       deps.log.warn('revision_try_failed', { ...fields, ...outcome.error, delay_ms: delayMs });
       const isOurs = await deps.revisions.releaseRevision(
@@ -156,7 +159,7 @@ async function runAttempt(
 /** Delays after an outage are shorter than after a failure, so that work resumes soon. */
 function computeRetryDelayMs(
   { attempt }: ClaimedRevision,
-  { retryAfterMs, counts }: Extract<AttemptOutcome, { readonly kind: 'passing' }>,
+  { retryAfterMs, counts }: Extract<AttemptOutcome, { readonly kind: 'transient' }>,
   backoff: BackoffPolicy,
 ): number {
   const maxMs = counts ? backoff.maxMs : Math.min(backoff.maxMs, uncountedDelayMaxMs);
@@ -194,7 +197,7 @@ async function giveUp(
   deps.log.error('revision_dead_lettered', {
     identifier: claim.identifier,
     revision: claim.revision,
-    attempts: attempts,
+    attempts,
     ...error,
   });
   await finishRevision(deps, claim, {

@@ -7,10 +7,10 @@ export type AttemptOutcome =
   /** The cluster matches the revision. `written` is the object, if this attempt wrote it. */
   | { readonly kind: 'done'; readonly written: Deployment | null }
   /** Retries can't help. The error has Kubernetes' message, or names the conflicting object. */
-  | { readonly kind: 'final'; readonly error: Failure }
+  | { readonly kind: 'permanent'; readonly error: Failure }
   /** A retry may help. */
   | {
-      readonly kind: 'passing';
+      readonly kind: 'transient';
       readonly error: Failure;
       readonly retryAfterMs: number | null;
       /** False for outages, which don't use up attempts. */
@@ -58,18 +58,18 @@ export function toObstacleOutcome({
 }: Extract<Plan, { readonly kind: 'obstacle' }>): AttemptOutcome {
   switch (obstacle) {
     case Obstacle.Foreign:
-      return { kind: 'final', error: { code: FailureCode.ForeignObject, message } };
+      return { kind: 'permanent', error: { code: FailureCode.ForeignObject, message } };
     case Obstacle.Missing:
-      return { kind: 'final', error: { code: FailureCode.ObjectMissing, message } };
+      return { kind: 'permanent', error: { code: FailureCode.ObjectMissing, message } };
     case Obstacle.Unchecked:
-      return { kind: 'final', error: { code: FailureCode.ObjectChanged, message } };
+      return { kind: 'permanent', error: { code: FailureCode.ObjectChanged, message } };
     case Obstacle.Autoscaled:
-      return { kind: 'final', error: { code: FailureCode.Autoscaled, message } };
+      return { kind: 'permanent', error: { code: FailureCode.Autoscaled, message } };
     case Obstacle.NodeAccess:
-      return { kind: 'final', error: { code: FailureCode.PolicyViolation, message } };
+      return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
     case Obstacle.Terminating:
       return {
-        kind: 'passing',
+        kind: 'transient',
         error: { code: FailureCode.Terminating, message },
         retryAfterMs: terminatingRetryMs,
         counts: false,
@@ -82,15 +82,15 @@ export function toObstacleOutcome({
 export function toErrorOutcome(error: KubeError): AttemptOutcome {
   const kind = classifyKubeError(error);
   switch (kind) {
-    case 'final':
+    case 'permanent':
     case 'not-found':
-      return { kind: 'final', error: { code: FailureCode.Rejected, message: error.message } };
+      return { kind: 'permanent', error: { code: FailureCode.Rejected, message: error.message } };
     case 'already-exists':
     case 'conflict':
     case 'gone':
-    case 'passing':
+    case 'transient':
       return {
-        kind: 'passing',
+        kind: 'transient',
         error: { code: FailureCode.Unavailable, message: error.message },
         retryAfterMs: error.retryAfterMs,
         counts: !outageStatuses.has(error.status),

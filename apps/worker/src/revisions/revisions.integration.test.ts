@@ -245,7 +245,7 @@ describe('a revision', () => {
         spec: { ...claim.spec, service: { ports: [{ port: 81 }] } },
       });
     expect(await retry()).toMatchObject({
-      kind: 'passing',
+      kind: 'transient',
       error: { code: 'object-terminating' },
     });
     await held([]);
@@ -303,7 +303,7 @@ it('rejects the Secret that encrypts the backups, whatever the API allows', asyn
   const env = [{ name: 'KEY', secretKeyRef: { name: 'backups', key: 'RESTIC_PASSWORD' } }];
   const reading = { ...update, spec: { ...update.spec, env }, patch: { env } };
   const outcome = await attemptAs(fixture.kube, () => true, reading);
-  expect(outcome).toMatchObject({ kind: 'final', error: { code: 'policy-violation' } });
+  expect(outcome).toMatchObject({ kind: 'permanent', error: { code: 'policy-violation' } });
   const envFrom = [{ secretRef: { name: 'backups' } }];
   for (const patch of [{ envFrom }, { initContainers: [{ name: 'i', image: 'a', envFrom }] }]) {
     const claim = { ...update, spec: { ...update.spec, ...patch }, patch };
@@ -318,7 +318,7 @@ it('rejects the Secret that encrypts the backups, whatever the API allows', asyn
     patch: { image: 'nginx:1.28' },
     applied: null,
   };
-  expect(await attemptAs(fixture.kube, () => true, second)).toMatchObject({ kind: 'final' });
+  expect(await attemptAs(fixture.kube, () => true, second)).toMatchObject({ kind: 'permanent' });
   expect(await fixture.find('curious-2')).toBeNull();
 });
 
@@ -330,7 +330,7 @@ it('rejects a change that mounts the volume of a failed one, because others may 
   const patch = { initContainers: [{ name: 'i', image: 'a', volumeMounts }] };
   const claim = { ...update, spec: { ...update.spec, ...patch }, patch };
   const outcome = await attemptAs(fixture.kube, () => true, claim);
-  expect(outcome).toMatchObject({ kind: 'final', error: { code: 'earlier-change-failed' } });
+  expect(outcome).toMatchObject({ kind: 'permanent', error: { code: 'earlier-change-failed' } });
 });
 
 describe('an older revision never overwrites a newer one (invariant 3)', () => {

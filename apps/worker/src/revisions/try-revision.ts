@@ -74,7 +74,7 @@ export async function attemptRevision(
   const [problem] = isRemoval ? [] : dependencyProblems(claim.spec);
   if (problem !== undefined) {
     const message = `This change needs an earlier one, which has failed: ${problem.field} ${problem.message}.`;
-    return { kind: 'final', error: { code: FailureCode.EarlierChangeFailed, message } };
+    return { kind: 'permanent', error: { code: FailureCode.EarlierChangeFailed, message } };
   }
   try {
     for (let reread = 0; reread < conflictRereadsMax; reread += 1) {
@@ -83,7 +83,7 @@ export async function attemptRevision(
     }
     const message = `The object was changed by others during ${conflictRereadsMax} attempts in a row.`;
     const error = { code: FailureCode.Contended, message };
-    return { kind: 'passing', error, retryAfterMs: null, counts: true };
+    return { kind: 'transient', error, retryAfterMs: null, counts: true };
   } catch (error) {
     if (error instanceof KubeError) return toErrorOutcome(error);
     throw error;
@@ -92,7 +92,7 @@ export async function attemptRevision(
 
 function rejectBackupSecret({ backupSecret }: AttemptDeps): AttemptOutcome {
   const message = `No deployment may use the Secret ${backupSecret}, which encrypts the backups of all databases.`;
-  return { kind: 'final', error: { code: FailureCode.PolicyViolation, message } };
+  return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
 }
 
 /**
@@ -143,7 +143,7 @@ async function checkHost(
   const [violation] = hostViolations(spec, { namespace, team, present });
   if (violation === undefined) return null;
   const message = `The Ingress is no longer allowed: ${violation.field} ${violation.message}.`;
-  return { kind: 'final', error: { code: FailureCode.PolicyViolation, message } };
+  return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
 }
 
 async function applyOnce(

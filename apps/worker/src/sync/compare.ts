@@ -99,7 +99,7 @@ async function syncIfPossible(
     await syncPresent(deps, target, object);
   } catch (error) {
     if (deps.signal.aborted || (!(error instanceof KubeError) && isTransient(error))) throw error;
-    if (error instanceof KubeError && classifyKubeError(error) === 'passing') {
+    if (error instanceof KubeError && classifyKubeError(error) === 'transient') {
       unavailable.set(namespace, error);
     } else deps.log.warn('deployment_not_compared', { namespace, identifier, error });
   }

@@ -85,7 +85,7 @@ export const testSettings = {
   retryMaxMs: 200,
   claimLeaseMs: 60_000,
   sweepIntervalMs: 200,
-  standingStillMs: 1_000,
+  stalledAfterMs: 1_000,
   shutdownGraceMs: 20_000,
   operationWorkers: 3,
   otherInstallations: [],

@@ -39,7 +39,7 @@ function formatRows(): string[] {
         entry.status,
         entry.grpcStatus,
         ExitCode[entry.exitCode],
-        entry.passing ? 'yes' : 'no',
+        entry.transient ? 'yes' : 'no',
         entry.title,
         entry.description,
       ];

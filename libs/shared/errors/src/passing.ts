@@ -37,7 +37,7 @@ export function isTransient(error: unknown): boolean {
 
 function isTransientAt(error: unknown, depth: number): boolean {
   if (depth >= causeDepthMax || !(error instanceof Error)) return false;
-  if (error instanceof WindlassError) return getErrorEntry(error.code).passing;
+  if (error instanceof WindlassError) return getErrorEntry(error.code).transient;
   if (error.name === 'TimeoutError') return true;
   const code: unknown = 'code' in error ? error.code : undefined;
   if (typeof code === 'string' && transientSystemCodes.has(code)) return true;

@@ -16,7 +16,7 @@ export type ErrorEntry = {
   readonly grpcStatus: keyof typeof GrpcStatus;
   readonly exitCode: keyof typeof ExitCode;
   /** True if the same request may succeed later without any change by the caller. */
-  readonly passing: boolean;
+  readonly transient: boolean;
   /** When the error occurs, and what the caller can do. One paragraph of Markdown. */
   readonly description: string;
 };
@@ -27,7 +27,7 @@ export const errorRegistry = {
     title: 'The request is not valid',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description:
       'Fields, parameters or headers are not valid. `errors` lists all of them, with their limits.',
   },
@@ -36,7 +36,7 @@ export const errorRegistry = {
     title: 'The body could not be read',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The body is not valid JSON, not valid UTF-8, or has the wrong length.',
   },
   'malformed-request': {
@@ -44,7 +44,7 @@ export const errorRegistry = {
     title: 'The request is malformed',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The request is not valid HTTP/1.1.',
   },
   'invalid-cursor': {
@@ -52,7 +52,7 @@ export const errorRegistry = {
     title: 'The cursor is not valid',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The cursor is not from this list, or was changed. Start again without a cursor.',
   },
   'cursor-filter-mismatch': {
@@ -60,7 +60,7 @@ export const errorRegistry = {
     title: 'The cursor belongs to other filters',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description:
       'The cursor was created with other filters. Send the same filters, or start again without a cursor.',
   },
@@ -69,7 +69,7 @@ export const errorRegistry = {
     title: 'No valid user',
     grpcStatus: 'UNAUTHENTICATED',
     exitCode: 'Refused',
-    passing: false,
+    transient: false,
     description: 'The request has no user ID, or its token is missing, expired or not valid.',
   },
   forbidden: {
@@ -77,7 +77,7 @@ export const errorRegistry = {
     title: 'Not allowed',
     grpcStatus: 'PERMISSION_DENIED',
     exitCode: 'Refused',
-    passing: false,
+    transient: false,
     description: 'The user is not allowed to do this.',
   },
   'quota-exceeded': {
@@ -85,7 +85,7 @@ export const errorRegistry = {
     title: 'Quota exceeded',
     grpcStatus: 'RESOURCE_EXHAUSTED',
     exitCode: 'Refused',
-    passing: false,
+    transient: false,
     description:
       'The request would exceed a quota of the user. `errors` has the quota and its limit.',
   },
@@ -94,7 +94,7 @@ export const errorRegistry = {
     title: 'Not found',
     grpcStatus: 'NOT_FOUND',
     exitCode: 'Refused',
-    passing: false,
+    transient: false,
     description: 'The resource does not exist, or belongs to another user.',
   },
   'method-not-allowed': {
@@ -102,7 +102,7 @@ export const errorRegistry = {
     title: 'The method is not allowed',
     grpcStatus: 'UNIMPLEMENTED',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'This path does not support the method. `Allow` lists the supported ones.',
   },
   'not-acceptable': {
@@ -110,7 +110,7 @@ export const errorRegistry = {
     title: 'No acceptable media type',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The API supports none of the media types in `Accept`.',
   },
   'request-timeout': {
@@ -118,7 +118,7 @@ export const errorRegistry = {
     title: 'The request took too long to arrive',
     grpcStatus: 'DEADLINE_EXCEEDED',
     exitCode: 'TryAgain',
-    passing: true,
+    transient: true,
     description: 'The client did not send the whole request in time. Nothing was changed.',
   },
   conflict: {
@@ -126,7 +126,7 @@ export const errorRegistry = {
     title: 'Not possible in the current state',
     grpcStatus: 'FAILED_PRECONDITION',
     exitCode: 'Refused',
-    passing: false,
+    transient: false,
     description: 'The operation is not possible in the current state of the resource.',
   },
   'identifier-taken': {
@@ -134,7 +134,7 @@ export const errorRegistry = {
     title: 'The identifier is taken',
     grpcStatus: 'ALREADY_EXISTS',
     exitCode: 'Refused',
-    passing: false,
+    transient: false,
     description: 'Identifiers are unique among all users. Choose another one.',
   },
   'deletion-in-progress': {
@@ -142,7 +142,7 @@ export const errorRegistry = {
     title: 'The resource is deleted or being deleted',
     grpcStatus: 'FAILED_PRECONDITION',
     exitCode: 'Refused',
-    passing: false,
+    transient: false,
     description: 'The resource was deleted, or is being deleted. It accepts no other changes.',
   },
   'queue-full': {
@@ -150,7 +150,7 @@ export const errorRegistry = {
     title: 'Too many changes are waiting',
     grpcStatus: 'RESOURCE_EXHAUSTED',
     exitCode: 'TryAgain',
-    passing: true,
+    transient: true,
     description:
       'Too many changes of this resource are waiting. Retry after the time in `Retry-After`.',
   },
@@ -159,7 +159,7 @@ export const errorRegistry = {
     title: 'The resource has changed',
     grpcStatus: 'ABORTED',
     exitCode: 'Refused',
-    passing: false,
+    transient: false,
     description:
       'The resource has changed, so `If-Match` does not match. Read it again, then decide.',
   },
@@ -168,7 +168,7 @@ export const errorRegistry = {
     title: 'The body is too large',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The body is longer than the limit in `errors`, in bytes.',
   },
   'uri-too-long': {
@@ -176,7 +176,7 @@ export const errorRegistry = {
     title: 'The URL is too long',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The path with the query, or one path parameter, is too long.',
   },
   'unsupported-media-type': {
@@ -184,7 +184,7 @@ export const errorRegistry = {
     title: 'The media type is not supported',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The body must be `application/json` in UTF-8, without a content encoding.',
   },
   'expectation-failed': {
@@ -192,7 +192,7 @@ export const errorRegistry = {
     title: 'The expectation is not supported',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: '`Expect` only supports `100-continue`.',
   },
   'idempotency-payload-mismatch': {
@@ -200,7 +200,7 @@ export const errorRegistry = {
     title: 'The request ID was used with another payload',
     grpcStatus: 'FAILED_PRECONDITION',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description:
       'This `X-Request-ID` or `Idempotency-Key` was used before with another payload. Use a new ID for a new request.',
   },
@@ -209,7 +209,7 @@ export const errorRegistry = {
     title: 'Not allowed by the policy',
     grpcStatus: 'FAILED_PRECONDITION',
     exitCode: 'Refused',
-    passing: false,
+    transient: false,
     description:
       "The spec violates the operator's policy for namespaces, images, Secrets, metadata, Services or Pod Security. `errors` has each field and rule.",
   },
@@ -218,7 +218,7 @@ export const errorRegistry = {
     title: 'Too many requests',
     grpcStatus: 'RESOURCE_EXHAUSTED',
     exitCode: 'TryAgain',
-    passing: true,
+    transient: true,
     description:
       'The user or the address sends too many requests. Retry after the time in `Retry-After`.',
   },
@@ -227,7 +227,7 @@ export const errorRegistry = {
     title: 'The headers are too large',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The headers and the request line together are too long.',
   },
   internal: {
@@ -235,7 +235,7 @@ export const errorRegistry = {
     title: 'Internal error',
     grpcStatus: 'INTERNAL',
     exitCode: 'Failure',
-    passing: false,
+    transient: false,
     description: 'A bug in Windlass. The log has the details.',
   },
   unavailable: {
@@ -243,7 +243,7 @@ export const errorRegistry = {
     title: 'Temporarily unavailable',
     grpcStatus: 'UNAVAILABLE',
     exitCode: 'TryAgain',
-    passing: true,
+    transient: true,
     description:
       'The process is overloaded or shutting down, or can not reach another system. Retry after the time in `Retry-After`.',
   },
@@ -252,7 +252,7 @@ export const errorRegistry = {
     title: 'Timed out',
     grpcStatus: 'DEADLINE_EXCEEDED',
     exitCode: 'TryAgain',
-    passing: true,
+    transient: true,
     description:
       'Another system did not answer in time. The request may have been carried out: retry with the same request ID.',
   },

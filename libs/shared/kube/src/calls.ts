@@ -41,9 +41,7 @@ export type WriteOptions = {
 
 export type DeleteOptions = {
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
-  /**
-   * Default: Background, which deletes the object immediately, and the objects that it owns later.
-   */
+  /** Default: Background, which deletes the object immediately, and its dependents later. */
   readonly propagationPolicy?: 'Foreground' | 'Background' | 'Orphan';
   readonly dryRun?: boolean;
 };

@@ -35,17 +35,22 @@ const about = (kind: string, name = 'web') => ({ details: { name, kind } });
 
 /** Row, situation, error, and the expected kind. Every row has at least one case. */
 const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = [
-  ['aborted', 'the caller stopped it', noResponseError(NoResponse.Aborted), 'passing'],
+  ['aborted', 'the caller stopped it', noResponseError(NoResponse.Aborted), 'transient'],
   [
     'response-too-large',
     'a response over the limit',
     noResponseError(NoResponse.ResponseTooLarge),
-    'final',
+    'permanent',
   ],
-  ['no-response', 'the deadline', noResponseError(NoResponse.DeadlineExceeded), 'passing'],
-  ['no-response', 'truncated JSON', noResponseError(NoResponse.MalformedResponse), 'passing'],
-  ['no-response', 'an older list', noResponseError(NoResponse.StaleResponse), 'passing'],
-  ['no-response', 'a plugin that failed', noResponseError(NoResponse.CredentialsFailed), 'passing'],
+  ['no-response', 'the deadline', noResponseError(NoResponse.DeadlineExceeded), 'transient'],
+  ['no-response', 'truncated JSON', noResponseError(NoResponse.MalformedResponse), 'transient'],
+  ['no-response', 'an older list', noResponseError(NoResponse.StaleResponse), 'transient'],
+  [
+    'no-response',
+    'a plugin that failed',
+    noResponseError(NoResponse.CredentialsFailed),
+    'transient',
+  ],
   ...[
     'ECONNREFUSED',
     'ECONNRESET',
@@ -59,9 +64,14 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
     'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
   ].map(
     (code) =>
-      ['no-response', code, noResponseError(NoResponse.ConnectionFailed, code), 'passing'] as const,
+      [
+        'no-response',
+        code,
+        noResponseError(NoResponse.ConnectionFailed, code),
+        'transient',
+      ] as const,
   ),
-  ['unauthenticated', '401', statusError(401, { reason: 'Unauthorized' }), 'passing'],
+  ['unauthenticated', '401', statusError(401, { reason: 'Unauthorized' }), 'transient'],
   [
     'admission-warming-up',
     'an API server that just started',
@@ -69,7 +79,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
       reason: 'Forbidden',
       message: 'deployments.apps "web" is forbidden: not yet ready to handle request',
     }),
-    'passing',
+    'transient',
   ],
   [
     'quota-warming-up',
@@ -79,7 +89,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
       message:
         'deployments.apps "web" is forbidden: status unknown for quota: q, resources: count/deployments.apps',
     }),
-    'passing',
+    'transient',
   ],
   [
     'rbac-warming-up',
@@ -89,9 +99,9 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
       message:
         'deployments.apps "web" is forbidden: User "w" cannot patch resource "deployments" in API group "apps" in the namespace "a": RBAC: clusterrole.rbac.authorization.k8s.io "w" not found',
     }),
-    'passing',
+    'transient',
   ],
-  ['forbidden', 'no permission', statusError(403, { reason: 'Forbidden' }), 'final'],
+  ['forbidden', 'no permission', statusError(403, { reason: 'Forbidden' }), 'permanent'],
   [
     'forbidden',
     'over quota',
@@ -99,7 +109,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
       reason: 'Forbidden',
       message: 'deployments.apps "web" is forbidden: exceeded quota: q, requested: count=1',
     }),
-    'final',
+    'permanent',
   ],
   [
     'forbidden',
@@ -109,7 +119,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
       message:
         'deployments.apps "web" is forbidden: unable to create new content in namespace a because it is being terminated',
     }),
-    'final',
+    'permanent',
   ],
   [
     'object-not-found',
@@ -121,10 +131,10 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
     'something-else-not-found',
     'no such namespace',
     statusError(404, { reason: 'NotFound', ...about('namespaces', 'a') }),
-    'final',
+    'permanent',
   ],
-  ['path-not-found', 'no such resource', page(404, '404 page not found\n'), 'passing'],
-  ['path-not-found', "a proxy's page", page(404), 'passing'],
+  ['path-not-found', 'no such resource', page(404, '404 page not found\n'), 'transient'],
+  ['path-not-found', "a proxy's page", page(404), 'transient'],
   [
     'already-exists',
     'a POST of what is there',
@@ -135,7 +145,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
     'conflict-about-something-else',
     'a race for one quota',
     statusError(409, { reason: 'Conflict', ...about('resourcequotas', 'q') }),
-    'passing',
+    'transient',
   ],
   [
     'conflict',
@@ -160,14 +170,14 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   ],
   ['gone', 'an expired continue token', statusError(410, { reason: 'Expired' }), 'gone'],
   ['gone', 'a compacted version', statusError(410, { reason: 'Gone' }), 'gone'],
-  ['request-timeout', '408', page(408), 'passing'],
-  ['too-early', '425', page(425), 'passing'],
-  ['too-many-requests', '429', statusError(429, { reason: 'TooManyRequests' }), 'passing'],
+  ['request-timeout', '408', page(408), 'transient'],
+  ['too-early', '425', page(425), 'transient'],
+  ['too-many-requests', '429', statusError(429, { reason: 'TooManyRequests' }), 'transient'],
   [
     'too-large-for-etcd',
     "etcd's limit on a request",
     statusError(500, { message: 'etcdserver: request is too large' }),
-    'final',
+    'permanent',
   ],
   [
     'too-large-for-etcd',
@@ -176,7 +186,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
       message:
         'rpc error: code = ResourceExhausted desc = trying to send message larger than max (3000000 vs. 2097152)',
     }),
-    'final',
+    'permanent',
   ],
   [
     'unknown-field-in-apply',
@@ -185,37 +195,37 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
       message:
         'failed to create typed patch object (a/web; apps/v1, Kind=Deployment): .nope: field not declared in schema',
     }),
-    'final',
+    'permanent',
   ],
   [
     'webhook-failed',
-    "a webhook is down",
+    'a webhook is down',
     statusError(500, {
       reason: 'InternalError',
       message: 'Internal error occurred: failed calling webhook "w.example": connection refused',
     }),
-    'passing',
+    'transient',
   ],
-  ['server-error', '500', statusError(500, { reason: 'InternalError' }), 'passing'],
+  ['server-error', '500', statusError(500, { reason: 'InternalError' }), 'transient'],
   [
     'server-error',
     'no leader',
     statusError(500, { message: 'etcdserver: leader changed' }),
-    'passing',
+    'transient',
   ],
   [
     'server-error',
     'a slow etcd',
     statusError(500, { message: 'etcdserver: request timed out' }),
-    'passing',
+    'transient',
   ],
-  ['server-error', '502', page(502), 'passing'],
-  ['server-error', '503', statusError(503, { reason: 'ServiceUnavailable' }), 'passing'],
-  ['server-error', '504', statusError(504, { reason: 'Timeout' }), 'passing'],
+  ['server-error', '502', page(502), 'transient'],
+  ['server-error', '503', statusError(503, { reason: 'ServiceUnavailable' }), 'transient'],
+  ['server-error', '504', statusError(504, { reason: 'Timeout' }), 'transient'],
   ...[400, 405, 406, 413, 415, 422].map(
-    (code) => ['client-error', String(code), statusError(code), 'final'] as const,
+    (code) => ['client-error', String(code), statusError(code), 'permanent'] as const,
   ),
-  ['not-kubernetes', 'a redirect to a login', page(302), 'passing'],
+  ['not-kubernetes', 'a redirect to a login', page(302), 'transient'],
 ];
 
 describe('the error table', () => {

@@ -15,9 +15,9 @@ export const KubeErrorKind = {
   /** The resource version or continue token is too old, so list again. */
   Gone: 'gone',
   /** The same request would fail again. Give up, and report the message from Kubernetes. */
-  Permanent: 'final',
+  Permanent: 'permanent',
   /** A retry may succeed, possibly after an admin has fixed the cause. */
-  Transient: 'passing',
+  Transient: 'transient',
 } as const;
 export type KubeErrorKind = (typeof KubeErrorKind)[keyof typeof KubeErrorKind];
 
@@ -38,27 +38,27 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'aborted',
     status: 0,
     reason: NoResponse.Aborted,
-    kind: 'passing',
+    kind: 'transient',
     because: 'the process is stopping; the work is repeated later',
   },
   {
     name: 'response-too-large',
     status: 0,
     reason: NoResponse.ResponseTooLarge,
-    kind: 'final',
+    kind: 'permanent',
     because: 'a retry gets the same response',
   },
   {
     name: 'no-response',
     status: 0,
-    kind: 'passing',
+    kind: 'transient',
     because:
       'connection refused or reset (even in the TLS handshake), timed out, malformed, or no credentials: Kubernetes has not rejected the request',
   },
   {
     name: 'unauthenticated',
     status: 401,
-    kind: 'passing',
+    kind: 'transient',
     because:
       'our credentials have expired or are rotating (they are loaded again); the request itself was not checked, so it must not fail',
   },
@@ -66,7 +66,7 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'admission-warming-up',
     status: 403,
     message: /not yet ready to handle request/,
-    kind: 'passing',
+    kind: 'transient',
     because:
       'after a start of the API server, admission plugins return 403 until their caches are filled',
   },
@@ -74,21 +74,21 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'quota-warming-up',
     status: 403,
     message: /status unknown for quota/,
-    kind: 'passing',
+    kind: 'transient',
     because: 'a new quota has no status yet',
   },
   {
     name: 'rbac-warming-up',
     status: 403,
     message: /RBAC: .*not found/,
-    kind: 'passing',
+    kind: 'transient',
     because:
       'the API server knows a binding but not its role yet: it is starting, or roles are being applied',
   },
   {
     name: 'forbidden',
     status: 403,
-    kind: 'final',
+    kind: 'permanent',
     because: 'not allowed, over quota, rejected by admission, or the namespace is being deleted',
   },
   {
@@ -104,13 +104,13 @@ export const errorTable: readonly ErrorRow[] = [
     status: 404,
     reason: 'NotFound',
     about: 'other',
-    kind: 'final',
+    kind: 'permanent',
     because: 'something that it belongs to is missing, usually the namespace',
   },
   {
     name: 'path-not-found',
     status: 404,
-    kind: 'passing',
+    kind: 'transient',
     because:
       "no such path: a custom resource that is not installed yet, or a proxy's page. Never means that the object does not exist",
   },
@@ -125,7 +125,7 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'conflict-about-something-else',
     status: 409,
     about: 'other',
-    kind: 'passing',
+    kind: 'transient',
     because: 'for example, two creations raced for one quota; the object itself has no conflict',
   },
   {
@@ -143,60 +143,59 @@ export const errorTable: readonly ErrorRow[] = [
   {
     name: 'request-timeout',
     status: 408,
-    kind: 'passing',
+    kind: 'transient',
     because: 'the server stopped reading the request',
   },
   {
     name: 'too-early',
     status: 425,
-    kind: 'passing',
+    kind: 'transient',
     because: 'a proxy wants a retry after the TLS handshake',
   },
   {
     name: 'too-many-requests',
     status: 429,
-    kind: 'passing',
+    kind: 'transient',
     because: 'priority and fairness, or a budget; Retry-After has the delay',
   },
   {
     name: 'too-large-for-etcd',
     status: 500,
     message: /request is too large|message larger than max/,
-    kind: 'final',
+    kind: 'permanent',
     because: 'etcd never accepts an object of this size',
   },
   {
     name: 'unknown-field-in-apply',
     status: 500,
     message: /field not declared in schema/,
-    kind: 'final',
+    kind: 'permanent',
     because: 'server-side apply returns 500 for an unknown top-level field',
   },
   {
     name: 'webhook-failed',
     status: 500,
     message: /failed calling webhook/,
-    kind: 'passing',
+    kind: 'transient',
     because: 'an admission webhook is down',
   },
   {
     name: 'server-error',
     status: { from: 500, to: 599 },
-    kind: 'passing',
+    kind: 'transient',
     because: 'etcd has no leader, the server is overloaded or stopping, or a proxy has no server',
   },
   {
     name: 'client-error',
     status: { from: 400, to: 499 },
-    kind: 'final',
+    kind: 'permanent',
     because:
       '400, 405, 406, 413, 415, 422 and similar: the request is invalid, and a retry does not help',
   },
   {
     name: 'not-kubernetes',
-    kind: 'passing',
-    because:
-      'redirects and similar come from a proxy, and do not mean that the request is invalid',
+    kind: 'transient',
+    because: 'redirects and similar come from a proxy, and do not mean that the request is invalid',
   },
 ];
 

@@ -52,7 +52,7 @@ describe('missing and incomplete responses', () => {
       proxied.client.get(deployments, { ...absent(), deadlineMs: 200 }),
     );
     expect(error).toMatchObject({ status: 0, reason: 'DeadlineExceeded' });
-    expect(classifyKubeError(error)).toBe('passing');
+    expect(classifyKubeError(error)).toBe('transient');
     expect(performance.now() - startMs).toBeLessThan(callDeadlineDefaultMs);
     await eventually(() => expect(proxy.openSockets()).toBe(0));
   });
@@ -60,7 +60,7 @@ describe('missing and incomplete responses', () => {
   it('includes the whole response in the deadline', async () => {
     const list = 'x'.repeat(100);
     proxy.fault = () => ({
-      kind: 'answer',
+      kind: 'respond',
       status: 200,
       body: list,
       headers: { 'content-length': '1000' },
@@ -83,7 +83,7 @@ describe('missing and incomplete responses', () => {
     ]) {
       const error = await catchKubeError(aborted);
       expect(error).toMatchObject({ status: 0, reason: 'Aborted' });
-      expect(classifyKubeError(error)).toBe('passing');
+      expect(classifyKubeError(error)).toBe('transient');
     }
     await eventually(() => expect(proxy.openSockets()).toBe(0));
     expect(proxy.requests.length).toBe(1);
@@ -104,7 +104,7 @@ describe('missing and incomplete responses', () => {
     const create = proxied.client.create(deployments, deployment(namespace, 'web'), windlass);
     const error = await catchKubeError(create);
     expect(error).toMatchObject({ reason: 'ConnectionFailed', code: 'ECONNRESET' });
-    expect(classifyKubeError(error)).toBe('passing');
+    expect(classifyKubeError(error)).toBe('transient');
     expect(proxy.requests.length).toBe(4);
     // On a new connection, a reset doesn't mean a stale socket, so nothing is repeated.
     proxied.client.close();
@@ -131,23 +131,23 @@ describe('missing and incomplete responses', () => {
     ['no object', 'null'],
     ['an object without metadata', '{"kind":"Deployment"}'],
   ])('treats %s with status 200 as transient', async (_name, body) => {
-    proxy.fault = () => ({ kind: 'answer', status: 200, body });
+    proxy.fault = () => ({ kind: 'respond', status: 200, body });
     const error = await catchKubeError(proxied.client.get(deployments, absent()));
     expect(error).toMatchObject({ status: 0, reason: 'MalformedAnswer' });
-    expect(classifyKubeError(error)).toBe('passing');
+    expect(classifyKubeError(error)).toBe('transient');
   });
 
   it('treats a truncated response as transient', async () => {
     await client.create(deployments, deployment(namespace, 'web'), windlass);
-    proxy.fault = () => ({ kind: 'cut', bytes: 50 });
+    proxy.fault = () => ({ kind: 'truncate', bytes: 50 });
     const error = await catchKubeError(proxied.client.get(deployments, { namespace, name: 'web' }));
     expect(error).toMatchObject({ status: 0, reason: 'ConnectionFailed' });
-    expect(classifyKubeError(error)).toBe('passing');
+    expect(classifyKubeError(error)).toBe('transient');
   });
 
   it('limits the bytes of logs', async () => {
     const body = 'x'.repeat(2_000);
-    proxy.fault = () => ({ kind: 'answer', status: 200, body });
+    proxy.fault = () => ({ kind: 'respond', status: 200, body });
     const error = await catchKubeError(proxied.client.podLogs({ ...absent(), limitBytes: 1_000 }));
     expect(error).toMatchObject({ status: 0, reason: 'AnswerTooLarge' });
   });
@@ -158,7 +158,7 @@ describe('missing and incomplete responses', () => {
     expect(await catchKubeError(follow())).toMatchObject({ status: 404 });
     expect(proxy.requests.at(-1)?.url.search).toBe('?follow=true');
 
-    proxy.fault = () => ({ kind: 'answer', status: 200, body: 'größer\n', staysOpen: true });
+    proxy.fault = () => ({ kind: 'respond', status: 200, body: 'größer\n', staysOpen: true });
     const leaving = new AbortController();
     const aborted = await follow(leaving.signal);
     expect((await aborted.next()).value).toBe('größer\n');
@@ -175,7 +175,7 @@ describe('missing and incomplete responses', () => {
 
   it('returns Retry-After', async () => {
     const headers = { 'retry-after': '7' };
-    proxy.fault = () => ({ kind: 'answer', status: 429, body: '', headers });
+    proxy.fault = () => ({ kind: 'respond', status: 429, body: '', headers });
     const error = await catchKubeError(proxied.client.get(deployments, absent()));
     expect(error.retryAfterMs).toBe(7_000);
   });
@@ -191,9 +191,9 @@ describe('missing and incomplete responses', () => {
     proxy.fault = (request) =>
       request.headers.authorization === 'Bearer new'
         ? null
-        : { kind: 'answer', status: 401, body: '' };
+        : { kind: 'respond', status: 401, body: '' };
     await writeFile(tokenFile, 'new\n');
-    expect(classifyKubeError(await catchKubeError(rotating.client.version()))).toBe('passing');
+    expect(classifyKubeError(await catchKubeError(rotating.client.version()))).toBe('transient');
     await rotating.client.version();
   });
 
@@ -205,11 +205,11 @@ describe('missing and incomplete responses', () => {
     const file = await writeKubeconfig(folder, port, {}, 'https');
     const cut = await openTestClient(file);
     cluster.onClose(async () => cut.client.close());
-    expect(classifyKubeError(await catchKubeError(cut.client.version()))).toBe('passing');
+    expect(classifyKubeError(await catchKubeError(cut.client.version()))).toBe('transient');
     await new Promise((resolve) => server.close(resolve));
     const error = await catchKubeError(cut.client.version());
     expect(error.code).toBe('ECONNREFUSED');
-    expect(classifyKubeError(error)).toBe('passing');
+    expect(classifyKubeError(error)).toBe('transient');
   });
 
   it('loses only one call to silently dropped connections, not one per connection', async () => {

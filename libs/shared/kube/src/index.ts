@@ -1,6 +1,4 @@
-/**
- * Kubernetes: API calls, error classes, list-and-watch. Read next: kube-client.ts, error-table.ts.
- */
+/** The Kubernetes client, with list-and-watch. Read next: kube-client.ts, error-table.ts. */
 export type * from '@windlass/kube-types';
 export type {
   LogOptions,

@@ -112,14 +112,14 @@ describe('calls on a real API server', () => {
     proxy.fault = (request) => {
       if (!request.url.searchParams.has('continue')) return null;
       expired += 1;
-      return expired > 1 ? null : { kind: 'answer', status: 410, body: '' };
+      return expired > 1 ? null : { kind: 'respond', status: 410, body: '' };
     };
     const labelSelector = 'windlass.test/selected=yes';
     const all = await proxied.client.listAll(configMaps, { namespace, labelSelector });
     expect(all.items.length).toBe(510);
     expect(expired).toBe(2);
     proxy.fault = (request) =>
-      request.url.searchParams.has('continue') ? { kind: 'answer', status: 410, body: '' } : null;
+      request.url.searchParams.has('continue') ? { kind: 'respond', status: 410, body: '' } : null;
     const never = proxied.client.listAll(configMaps, { namespace, labelSelector });
     expect(classifyKubeError(await catchKubeError(never))).toBe('gone');
   });
@@ -276,7 +276,7 @@ describe('errors of a real API server', () => {
     };
     for (const call of [client.create, client.apply]) {
       const error = await catchKubeError(call(deployments, elsewhere, windlass));
-      expect(classifyKubeError(error)).toBe('final');
+      expect(classifyKubeError(error)).toBe('permanent');
       expect(error.message).toBe('namespaces "absent" not found');
     }
   });
@@ -284,7 +284,7 @@ describe('errors of a real API server', () => {
   it('permanent: an invalid object, with all invalid fields', async () => {
     const object = { metadata: { name: 'Bad_Name', namespace }, spec: {} };
     const error = await catchKubeError(client.create(deployments, object, windlass));
-    expect(classifyKubeError(error)).toBe('final');
+    expect(classifyKubeError(error)).toBe('permanent');
     expect(error.causes.map((cause) => cause.field)).toContain('metadata.name');
     expect(error.causes.length).toBeGreaterThan(2);
   });
@@ -292,21 +292,24 @@ describe('errors of a real API server', () => {
   it.each([
     ['inside', { spec: { replicas: 1, nope: 1 } }],
     ['at the top', { nope: 1 }],
-  ])('permanent: an unknown field %s, by name, for create and for apply', async (_where, fields) => {
-    const object = { ...deployment(namespace, 'web'), ...fields };
-    for (const call of [client.create, client.apply]) {
-      const error = await catchKubeError(call(deployments, object, windlass));
-      expect(classifyKubeError(error)).toBe('final');
-      expect(error.message).toContain('nope');
-    }
-  });
+  ])(
+    'permanent: an unknown field %s, by name, for create and for apply',
+    async (_where, fields) => {
+      const object = { ...deployment(namespace, 'web'), ...fields };
+      for (const call of [client.create, client.apply]) {
+        const error = await catchKubeError(call(deployments, object, windlass));
+        expect(classifyKubeError(error)).toBe('permanent');
+        expect(error.message).toContain('nope');
+      }
+    },
+  );
 
   it('permanent: an object over the limit', async () => {
     // Just above 3 MiB. If a body is much too long, the API server stops reading, and may reset the
     // connection before the client has read the response.
     const object = configMap(namespace, 'big', 'x'.repeat(3 * 1024 * 1024));
     const error = await catchKubeError(client.create(configMaps, object, windlass));
-    expect(classifyKubeError(error)).toBe('final');
+    expect(classifyKubeError(error)).toBe('permanent');
   });
 
   it('conflict with another manager', async () => {
@@ -331,11 +334,11 @@ describe('errors of a real API server', () => {
     };
     const error = await catchKubeError(client.get(absent, { namespace, name: 'a' }));
     expect(error.status).toBe(404);
-    expect(classifyKubeError(error)).toBe('passing');
+    expect(classifyKubeError(error)).toBe('transient');
   });
 
   it('permanent: a broken continue token', async () => {
     const error = await catchKubeError(client.list(pods, { namespace, continue: 'broken' }));
-    expect(classifyKubeError(error)).toBe('final');
+    expect(classifyKubeError(error)).toBe('permanent');
   });
 });

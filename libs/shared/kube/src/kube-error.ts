@@ -5,7 +5,7 @@
 import type { KubeStatus } from '@windlass/kube-types';
 import { errorCausesMax, errorMessageCharactersMax } from './limits.ts';
 
-/** Our own reasons, in addition to Kubernetes' (NotFound, Conflict, …): no usable response. */
+/** Our own reasons, for calls without a usable response. The values are metric labels. */
 export const NoResponse = {
   /** The connection was refused or reset, or couldn't be opened. */
   ConnectionFailed: 'ConnectionFailed',

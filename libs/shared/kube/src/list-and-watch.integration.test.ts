@@ -169,13 +169,13 @@ describe('list and watch, through faults', () => {
   });
 
   it.each([
-    ['HTTP 500', { kind: 'answer', status: 500, body: status(500, 'InternalError') }],
-    ['HTTP 503 without a Status', { kind: 'answer', status: 503, body: '<html>no server</html>' }],
-    ['HTTP 401', { kind: 'answer', status: 401, body: status(401, 'Unauthorized') }],
-    ['HTTP 403', { kind: 'answer', status: 403, body: status(403, 'Forbidden') }],
-    ['an HTML page', { kind: 'answer', status: 200, body: '<html>log in</html>\n' }],
+    ['HTTP 500', { kind: 'respond', status: 500, body: status(500, 'InternalError') }],
+    ['HTTP 503 without a Status', { kind: 'respond', status: 503, body: '<html>no server</html>' }],
+    ['HTTP 401', { kind: 'respond', status: 401, body: status(401, 'Unauthorized') }],
+    ['HTTP 403', { kind: 'respond', status: 403, body: status(403, 'Forbidden') }],
+    ['an HTML page', { kind: 'respond', status: 200, body: '<html>log in</html>\n' }],
     ['resets', { kind: 'reset' }],
-    ['truncated responses', { kind: 'cut', bytes: 40 }],
+    ['truncated responses', { kind: 'truncate', bytes: 40 }],
   ] as const)('continues after %s to every list and watch for a while', async (_name, fault) => {
     const watching = await watchingMirror();
     let faults = 0;
@@ -197,7 +197,7 @@ describe('list and watch, through faults', () => {
     proxy.fault = (request) => {
       if (!request.isWatch || !asStatus) return null;
       proxy.fault = () => null;
-      return { kind: 'answer', status: 410, body: status(410, 'Expired') };
+      return { kind: 'respond', status: 410, body: status(410, 'Expired') };
     };
     if (asStatus) proxy.resetAll();
     else proxy.writeToWatches(`{"type":"ERROR","object":${status(410, 'Expired')}}\n`);
@@ -212,7 +212,7 @@ describe('list and watch, through faults', () => {
     proxy.fault = (request) => {
       if (!request.url.searchParams.has('continue') || expired > 0) return null;
       expired += 1;
-      return { kind: 'answer', status: 410, body: status(410, 'Expired') };
+      return { kind: 'respond', status: 410, body: status(410, 'Expired') };
     };
     mirror = start();
     await mirror.synced;
@@ -229,7 +229,7 @@ describe('list and watch, through faults', () => {
     proxy.fault = () => {
       if (rejectedAtMs === 0) {
         rejectedAtMs = performance.now();
-        return { kind: 'answer', status: 429, body: status(429, 'TooManyRequests'), headers };
+        return { kind: 'respond', status: 429, body: status(429, 'TooManyRequests'), headers };
       }
       backAtMs ||= performance.now();
       return null;
@@ -242,17 +242,17 @@ describe('list and watch, through faults', () => {
 
   it('finds changes and deletions during an outage of the API server', async () => {
     const watching = await watchingMirror();
-    proxy.refusing = true;
+    proxy.resetsConnections = true;
     proxy.resetAll();
     await churn(direct, namespace, changes);
     await eventually(async () => expect(await restarts('failed')).toBeGreaterThan(4));
     // Also if the history was compacted meanwhile.
     proxy.fault = (request) =>
       request.isWatch && request.url.searchParams.get('resourceVersion') === resumedAt
-        ? { kind: 'answer', status: 410, body: status(410, 'Expired') }
+        ? { kind: 'respond', status: 410, body: status(410, 'Expired') }
         : null;
     const resumedAt = proxy.requests.at(-1)?.url.searchParams.get('resourceVersion');
-    proxy.refusing = false;
+    proxy.resetsConnections = false;
     await convergence(watching, direct, namespace, recoveryMs);
     expect(watching.changes.at(-1)?.type).toBeDefined();
     expect(proxied.lines.filter((line) => line.includes('"level":"warn"')).length).toBeLessThan(4);
@@ -322,7 +322,7 @@ describe('list and watch, through faults', () => {
       // After more than five in a row, the client would accept the old history.
       if (oldLists === 4) return null;
       oldLists += 1;
-      return { kind: 'answer', status: 200, body: JSON.stringify(old) };
+      return { kind: 'respond', status: 200, body: JSON.stringify(old) };
     };
     await eventually(() => expect(oldLists).toBe(4));
     expect(watching.known.size).toBe(3);
@@ -339,7 +339,7 @@ describe('list and watch, through faults', () => {
     proxy.fault = (request) =>
       request.isWatch
         ? { kind: 'hang' }
-        : { kind: 'answer', status: 200, body: JSON.stringify(old) };
+        : { kind: 'respond', status: 200, body: JSON.stringify(old) };
     await eventually(() => expect([...watching.known]).toEqual([['restored', '2']]));
     const deleted = watching.changes.filter((change) => change.type === 'deleted');
     expect(deleted.map((change) => `${change.name} ${change.resourceVersion}`)).toEqual([
@@ -397,7 +397,7 @@ describe('list and watch, stopped', () => {
 
   it('while it pauses after a failed list', async () => {
     await make('kept', 'changed');
-    proxy.fault = () => ({ kind: 'answer', status: 500, body: status(500, 'InternalError') });
+    proxy.fault = () => ({ kind: 'respond', status: 500, body: status(500, 'InternalError') });
     mirror = start();
     await eventually(() => expect(proxy.requests.length).toBeGreaterThan(3));
     await expectNothingLeft(mirror);

@@ -12,9 +12,7 @@ export type Scope = {
    * component has started. If a hook fails, the error is logged, and the other hooks still run.
    */
   readonly onStop: (name: string, hook: StopHook) => void;
-  /**
-   * Reports that an essential component has failed. The process then shuts down, and exits with 1.
-   */
+  /** Reports that an essential component has failed. The process shuts down with exit code 1. */
   readonly fail: (error: unknown) => void;
 };
 

@@ -1,12 +1,11 @@
 /** Classifies the errors of JetStream and of the client, all in one place. */
 import { ErrorCode, NatsError } from 'nats';
 
+/** The values of `kind` are metric labels, and must not change. */
 export type ApiFailure = {
   readonly kind: /** No connection or response, or a transient error. Outcome unknown. */
     | 'unavailable'
-    /**
-     * The subject has no listener: no stream captures it, or JetStream isn't running. No effect.
-     */
+    /** No stream captures the subject, or JetStream isn't running. No effect. */
     | 'no-responders'
     | 'stream-not-found'
     | 'consumer-not-found'
@@ -17,7 +16,7 @@ export type ApiFailure = {
     | 'consumer-exists'
     /** The stream is full and doesn't delete old messages. No effect. */
     | 'full'
-    /** Rejected: a retry would fail too. No effect. These kinds are metric labels. */
+    /** Rejected: a retry would fail too. No effect. */
     | 'refused';
   readonly message: string;
   readonly error: unknown;

@@ -9,7 +9,7 @@ export type WaitFailure =
  * Returns the promise's value if it arrives before the deadline. After that, the promise is
  * ignored, even if it rejects.
  */
-export function withDeadline<Value>(
+export function settleWithin<Value>(
   promise: Promise<Value>,
   deadlineMs: number,
 ): Promise<Result<Value, WaitFailure>> {

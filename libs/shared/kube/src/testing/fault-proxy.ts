@@ -15,7 +15,7 @@ import { assert, required } from '@windlass/base';
 type Fault =
   /** Responds instead of the API server. */
   | {
-      readonly kind: 'answer';
+      readonly kind: 'respond';
       readonly status: number;
       readonly body: string;
       readonly headers?: Readonly<Record<string, string>>;
@@ -27,7 +27,7 @@ type Fault =
   /** Never responds. */
   | { readonly kind: 'hang' }
   /** Passes on this many bytes of the response body, then sends RST. */
-  | { readonly kind: 'cut'; readonly bytes: number };
+  | { readonly kind: 'truncate'; readonly bytes: number };
 
 type ProxiedRequest = {
   readonly method: string;
@@ -57,7 +57,7 @@ export type FaultProxy = {
   /** Writes bytes to all open watches. */
   readonly writeToWatches: (bytes: string) => void;
   /** While true, new connections are reset. */
-  refusing: boolean;
+  resetsConnections: boolean;
   readonly close: () => Promise<void>;
 };
 
@@ -81,7 +81,7 @@ export async function startFaultProxy(kubeconfigPath: string): Promise<FaultProx
       case 'reset':
         request.socket.resetAndDestroy();
         return;
-      case 'answer':
+      case 'respond':
         response.writeHead(fault.status, { 'content-type': 'application/json', ...fault.headers });
         if (fault.staysOpen === true) response.write(fault.body);
         else response.end(fault.body);
@@ -108,7 +108,7 @@ export async function startFaultProxy(kubeconfigPath: string): Promise<FaultProx
     request.pipe(outgoing);
   });
   server.on('connection', (socket) => {
-    if (proxy.refusing) {
+    if (proxy.resetsConnections) {
       socket.resetAndDestroy();
       return;
     }
@@ -126,7 +126,7 @@ export async function startFaultProxy(kubeconfigPath: string): Promise<FaultProx
     port,
     requests: [],
     fault: () => null,
-    refusing: false,
+    resetsConnections: false,
     openSockets: () => sockets.size,
     openWatches: () => watches.size,
     resetAll: () => {

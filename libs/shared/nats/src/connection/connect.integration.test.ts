@@ -174,31 +174,34 @@ describe('credentials', () => {
       'user: "worker", password: "s3cret-word"',
       { kind: 'password', user: 'worker', password: 's3cret-word' },
     ],
-  ] as const)('are sent as %s, never logged, and fail immediately if they are wrong', async (...row) => {
-    const [, authorization, credentials] = row;
-    const server = await ownNats();
-    const bus = await openBus(server.url, { credentials });
-    await requireCredentials(server.current(), authorization);
-    await eventually(() =>
-      expect(openBus(server.url)).rejects.toMatchObject({ code: 'unavailable' }),
-    );
-    await eventually(() => bus.ping());
-    const wrong = { ...credentials, token: 'wrong', password: 'wrong' };
-    const rejected = await openBus(server.url, { credentials: wrong }).catch((error) => error);
-    expect(rejected).toMatchObject({ cause: { code: 'AUTHORIZATION_VIOLATION' } });
-    const url = new URL(server.url);
-    url.username = credentials.kind === 'token' ? credentials.token : credentials.user;
-    if (credentials.kind === 'password') url.password = credentials.password;
-    const byUrl = await openBus(url.toString());
-    await byUrl.ping();
-    const output = JSON.stringify([
-      bus.lines,
-      byUrl.lines,
-      String(rejected),
-      String(rejected.cause),
-    ]);
-    expect(output).not.toMatch(/s3cret/);
-  });
+  ] as const)(
+    'are sent as %s, never logged, and fail immediately if they are wrong',
+    async (...row) => {
+      const [, authorization, credentials] = row;
+      const server = await ownNats();
+      const bus = await openBus(server.url, { credentials });
+      await requireCredentials(server.current(), authorization);
+      await eventually(() =>
+        expect(openBus(server.url)).rejects.toMatchObject({ code: 'unavailable' }),
+      );
+      await eventually(() => bus.ping());
+      const wrong = { ...credentials, token: 'wrong', password: 'wrong' };
+      const rejected = await openBus(server.url, { credentials: wrong }).catch((error) => error);
+      expect(rejected).toMatchObject({ cause: { code: 'AUTHORIZATION_VIOLATION' } });
+      const url = new URL(server.url);
+      url.username = credentials.kind === 'token' ? credentials.token : credentials.user;
+      if (credentials.kind === 'password') url.password = credentials.password;
+      const byUrl = await openBus(url.toString());
+      await byUrl.ping();
+      const output = JSON.stringify([
+        bus.lines,
+        byUrl.lines,
+        String(rejected),
+        String(rejected.cause),
+      ]);
+      expect(output).not.toMatch(/s3cret/);
+    },
+  );
 
   it('are read from a file for each connection, and a missing one fails immediately', async () => {
     const server = await ownNats();

@@ -18,7 +18,7 @@ import { WindlassError } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
 import { DebugEvents, Events, type Status } from 'nats';
 import type { ConnectionMetrics } from '../meters.ts';
-import { withDeadline } from '../waiting.ts';
+import { settleWithin } from '../waiting.ts';
 import type { DialFailure, NatsClients } from './dial.ts';
 import { Faults } from './faults.ts';
 
@@ -121,7 +121,7 @@ export class Link {
     // When its connection ends, the client leaves a flush pending forever.
     const stopListening = this.onChange(() => lost.resolve('lost'));
     const flushed = connection.flush().then(() => 'flushed' as const);
-    const outcome = await withDeadline(Promise.race([flushed, lost.promise]), deadlineMs);
+    const outcome = await settleWithin(Promise.race([flushed, lost.promise]), deadlineMs);
     stopListening();
     if (outcome.ok) return outcome.value;
     return outcome.error.kind === 'deadline' ? 'late' : 'lost';
@@ -132,10 +132,10 @@ export class Link {
     if (this.closed.aborted) return;
     const clients = this.#clients;
     this.#closing.abort();
-    await withDeadline(this.#reconnecting ?? Promise.resolve(), deadlineMs);
+    await settleWithin(this.#reconnecting ?? Promise.resolve(), deadlineMs);
     if (clients === null) return;
     const { connection } = clients;
-    const drained = await withDeadline(connection.drain(), deadlineMs);
+    const drained = await settleWithin(connection.drain(), deadlineMs);
     if (!drained.ok) {
       this.#options.log.warn('nats_drain_incomplete', { deadline_ms: deadlineMs });
       await connection.close();

@@ -31,7 +31,7 @@ import type { Bus } from '../connection/bus.ts';
 import type { NatsClients } from '../connection/dial.ts';
 import type { ReceivedMessage } from '../message.ts';
 import type { ConsumerMetrics } from '../meters.ts';
-import { withDeadline } from '../waiting.ts';
+import { settleWithin } from '../waiting.ts';
 import { Acknowledger } from './delivery.ts';
 import { type HandlerContext, Handlers } from './handlers.ts';
 import { pull } from './pull.ts';
@@ -135,7 +135,7 @@ export function consume(bus: Bus, options: ConsumeOptions): Consumption {
     stopping.abort();
     await handlers.stop(deadlineMs);
     // The loop may still wait for a response about its consumer. It stops when that arrives.
-    await withDeadline(loop, loopStopDeadlineMs);
+    await settleWithin(loop, loopStopDeadlineMs);
     await link.flush(flushDeadlineMs);
   };
   return {

@@ -9,7 +9,7 @@ import { isTransient } from '@windlass/errors';
 import { type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { ReceivedMessage } from '../message.ts';
 import type { ConsumerMetrics } from '../meters.ts';
-import { withDeadline } from '../waiting.ts';
+import { settleWithin } from '../waiting.ts';
 import type { Acknowledger, Delivery } from './delivery.ts';
 import { decide, type RetryPolicy, type Verdict } from './verdict.ts';
 
@@ -125,9 +125,9 @@ export class Handlers {
     this.#isStopping = true;
     const unstarted = this.#waiting.splice(0);
     await Promise.all(unstarted.map(({ delivery }) => this.#acknowledger.retry(delivery, 0)));
-    await withDeadline(this.#idle(), deadlineMs);
+    await settleWithin(this.#idle(), deadlineMs);
     for (const { abort } of this.#running) abort.abort(new Error('the process is stopping'));
-    await withDeadline(this.#idle(), abortGraceMs);
+    await settleWithin(this.#idle(), abortGraceMs);
     clearInterval(this.#working);
     const abandoned = [...this.#running];
     this.#running.clear();
@@ -272,7 +272,7 @@ export class Handlers {
   /** Removes the message only after its dead letter is stored. */
   async #deadLetter(delivery: Delivery, reason: string): Promise<void> {
     const { message } = delivery;
-    const stored = await withDeadline(
+    const stored = await settleWithin(
       runWithTraceparent(message.traceparent, () => this.#storeDeadLetter(message, reason)),
       deadLetterDeadlineMs,
     );

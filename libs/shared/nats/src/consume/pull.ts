@@ -13,7 +13,7 @@ import {
   type Subscription,
 } from 'nats';
 import type { NatsClients } from '../connection/dial.ts';
-import { withDeadline } from '../waiting.ts';
+import { settleWithin } from '../waiting.ts';
 import { toDelivery } from './delivery.ts';
 import type { Handlers } from './handlers.ts';
 
@@ -70,6 +70,6 @@ async function failOnMissedHeartbeats(messages: ConsumerMessages): Promise<void>
 /** `close` alone drops messages that are in flight. They would have to wait for ack_wait. */
 async function drain(messages: ConsumerMessages & { readonly sub?: Subscription }): Promise<void> {
   assert(messages.sub !== undefined, "the client's type only hides the subscription");
-  await withDeadline(messages.sub.drain(), drainDeadlineMs);
+  await settleWithin(messages.sub.drain(), drainDeadlineMs);
   await messages.close();
 }

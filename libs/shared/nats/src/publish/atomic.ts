@@ -22,7 +22,7 @@ import type { JetStreamManager, NatsConnection } from 'nats';
 import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
 import { messageHeaders } from '../message.ts';
-import { withDeadline } from '../waiting.ts';
+import { settleWithin } from '../waiting.ts';
 
 /** The server's default limit for a batch. */
 export const atomicMessagesMax = 1_000;
@@ -86,7 +86,7 @@ export async function publishAtomic(
     const clients = await link.whenConnected(remainingMs());
     if (clients === null) break;
     outcome = await publishOnce(clients.connection, batch, Math.max(attemptMsMin, remainingMs()));
-    if (outcome === noStream) await withDeadline(streams.restore(), remainingMs());
+    if (outcome === noStream) await settleWithin(streams.restore(), remainingMs());
     if (outcome.ok || outcome.error.kind !== 'unavailable') break;
     const pauseMs = backoffDelayMs(attempts, retryBackoff, systemRandom);
     await pause(Math.min(pauseMs, remainingMs()), link.closed);
@@ -117,7 +117,7 @@ export async function fetchLastOnSubject(
   const { manager } = clients;
   const last = await fetchLast(manager, stream, subject);
   if (last.ok || last.error.kind !== 'stream-not-found') return last;
-  const restored = await withDeadline(streams.restore(), deadlineAtMs - performance.now());
+  const restored = await settleWithin(streams.restore(), deadlineAtMs - performance.now());
   return restored.ok ? fetchLast(manager, stream, subject) : last;
 }
 

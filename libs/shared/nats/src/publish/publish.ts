@@ -12,7 +12,7 @@ import { currentTraceparent } from '@windlass/telemetry';
 import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
 import { messageHeaders } from '../message.ts';
-import { withDeadline } from '../waiting.ts';
+import { settleWithin } from '../waiting.ts';
 import type { Entry } from './window.ts';
 
 /** A restart of the server takes 1 to 2 s. A caller with an open request can't wait long. */
@@ -114,7 +114,7 @@ async function publishInWindow(
     last = result.error;
     if (last.kind === 'refused') return failure('refused', last);
     if (last.kind === 'full') return failure('full', last);
-    if (last.kind === 'no-responders') await withDeadline(streams.restore(), remainingMs());
+    if (last.kind === 'no-responders') await settleWithin(streams.restore(), remainingMs());
     const pauseMs = backoffDelayMs(attempt, retryBackoff, systemRandom);
     await pause(Math.max(0, Math.min(pauseMs, remainingMs())), link.closed);
   }

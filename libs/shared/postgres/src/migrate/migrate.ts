@@ -38,10 +38,7 @@ export type MigrateResult = {
 
 /** Longer than any migration that can run in one transaction during live traffic. */
 const lockDeadlineMsDefault = 300_000;
-/**
- * Interval between attempts. Waiting inside PostgreSQL would hold a snapshot that blocks
- * migrations.
- */
+/** Poll interval. Waiting inside PostgreSQL would hold a snapshot that blocks migrations. */
 const lockPollMs = 200;
 /** Arbitrary, but Windlass must not use the same advisory lock for anything else. */
 const migrationLockKey = 7_300_217_401;
