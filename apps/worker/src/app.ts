@@ -9,7 +9,7 @@
  *     a restore        → runRecoveryLoop → PostgreSQL
  *
  * You can run any number of workers: claims in PostgreSQL keep them from doing the same work twice.
- * Read next: revisions/handle-wake.ts, revisions/try-revision.ts, sync/handle-sync.ts,
+ * Read next: revisions/handle-wake.ts, revisions/attempt-revision.ts, sync/handle-sync.ts,
  * databases/advance-database.ts.
  */
 import { timestampMs } from '@bufbuild/protobuf/wkt';
@@ -46,11 +46,11 @@ import type { WorkerSettings } from './config.ts';
 import { startDatabaseConsumer, wakeChangedDatabases } from './databases/consumer.ts';
 import { createDeadLetterWriter, type DeadLetterWriter } from './dead-letters.ts';
 import { withDeletedNamespaces } from './deleted-namespaces.ts';
-import { createWorkerMetrics } from './meters.ts';
+import { createWorkerMetrics } from './metrics.ts';
 import { runRecoveryLoop } from './recovery/check-loop.ts';
+import { type AttemptDeps, attemptRevision } from './revisions/attempt-revision.ts';
 import { handleWake } from './revisions/handle-wake.ts';
 import { sweep } from './revisions/sweep.ts';
-import { type AttemptDeps, attemptRevision } from './revisions/try-revision.ts';
 import { getReadingValidMs, readDeployments } from './sync/cluster-reading.ts';
 import { compareWithCluster } from './sync/compare.ts';
 import {

@@ -1,7 +1,7 @@
 import type { ClaimedRevision, ClaimOutcome } from '@windlass/deployment-store';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it, vi } from 'vitest';
-import { createWorkerMetrics } from '../meters.ts';
+import { createWorkerMetrics } from '../metrics.ts';
 import { type HandleWakeDeps, handleWake } from './handle-wake.ts';
 
 /** The sixth claim: three attempts, and two workers that crashed while dead-lettering it. */

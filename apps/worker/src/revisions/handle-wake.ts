@@ -20,7 +20,7 @@ import type { Deployment } from '@windlass/kube';
 import type { Verdict } from '@windlass/nats';
 import type { Failure } from '@windlass/postgres';
 import { currentTraceparent, type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
-import type { WorkerMetrics } from '../meters.ts';
+import type { WorkerMetrics } from '../metrics.ts';
 import { watchLease } from './lease-watch.ts';
 import { type AttemptOutcome, FailureCode } from './outcome.ts';
 

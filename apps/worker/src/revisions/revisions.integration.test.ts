@@ -4,8 +4,8 @@ import { deployments, horizontalPodAutoscalers, type KubeClient, services } from
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { accept, type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
+import { attemptRevision } from './attempt-revision.ts';
 import type { AttemptOutcome } from './outcome.ts';
-import { attemptRevision } from './try-revision.ts';
 
 let fixture: WorkerFixture;
 let stop: () => Promise<void>;

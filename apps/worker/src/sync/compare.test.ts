@@ -1,7 +1,7 @@
 import { type Deployment, KubeError } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
-import { createWorkerMetrics } from '../meters.ts';
+import { createWorkerMetrics } from '../metrics.ts';
 import { compareWithCluster } from './compare.ts';
 import { handleSync, type SyncDeps } from './handle-sync.ts';
 import { recheckDue } from './rechecks.ts';

@@ -3,7 +3,7 @@ import { annotationNames } from '@windlass/deployment-model';
 import { type Deployment, fieldManager } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
-import { createWorkerMetrics } from '../meters.ts';
+import { createWorkerMetrics } from '../metrics.ts';
 import { type SyncDeps, syncPresent } from './handle-sync.ts';
 import { createRecordedVersions } from './recorded-versions.ts';
 

@@ -14,7 +14,7 @@ import { computePodHash, isWindlassRevision, readRunningSpec } from '@windlass/d
 import { type Deployment, deployments, findObject, type KubeClient } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
-import type { WorkerMetrics } from '../meters.ts';
+import type { WorkerMetrics } from '../metrics.ts';
 import { toObservedDeployment } from './observe.ts';
 import {
   type HealthAssessment,

@@ -7,7 +7,7 @@ import { RelistWakeSchema } from '@windlass/proto/deployment/v1';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { createWorkerMetrics } from '../meters.ts';
+import { createWorkerMetrics } from '../metrics.ts';
 import { type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 import { syncPresent } from './handle-sync.ts';
 import { createRecordedVersions } from './recorded-versions.ts';

@@ -1,7 +1,7 @@
 /** Observes all requests: duration, log entry, span, and trace context. */
 import { type Log, type Metrics, startSpan } from '@windlass/telemetry';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { getUrlPath } from './raw-answers.ts';
+import { getUrlPath } from './raw-responses.ts';
 
 /** Routes that probes and scrapers call every few seconds: logged at debug, without spans. */
 const probePaths: ReadonlySet<string> = new Set([

@@ -3,7 +3,7 @@ import { type FieldProblem, WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { type RequestPart, requestParts, toFieldProblems } from './field-problems.ts';
 import type { HttpLimits } from './limits.ts';
-import { findUnsafeValues, isTooDeep } from './unsafe-parts.ts';
+import { findUnsafeValues, isTooDeep } from './unsafe-values.ts';
 
 /**
  * Problems that don't depend on a schema, because no route accepts such values. If there are any,

@@ -29,7 +29,7 @@ import {
   sendOnResponse,
   sendOnSocket,
   toConnectionProblem,
-} from './raw-answers.ts';
+} from './raw-responses.ts';
 import { checkUnsafeValues } from './request-problems.ts';
 import { securityHeaders } from './security-headers.ts';
 import { createSerializerCompiler } from './serializers.ts';

@@ -1,13 +1,13 @@
 /** Startup, shutdown, health and deadlines. Read next: boot-app.ts, run-app.ts, batcher.ts. */
 export { type Batcher, createBatcher } from './batcher.ts';
 export { type AppContext, type BootSettings, bootApp } from './boot-app.ts';
+export { startComponent } from './component.ts';
 export { withDeadline } from './deadline.ts';
 export {
   createHealth,
   type Health,
   type HealthReport,
 } from './health.ts';
-export { startComponent } from './part.ts';
 
 export type { Scope, StopHook } from './scope.ts';
 export { superviseLoop } from './supervise.ts';

@@ -6,7 +6,7 @@ import { assert } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { JetStreamClient, NatsConnection } from 'nats';
-import { createNatsMetrics, type NatsMetrics } from '../meters.ts';
+import { createNatsMetrics, type NatsMetrics } from '../metrics.ts';
 import { PublishWindow } from '../publish/window.ts';
 import { StreamKeeper } from '../streams/keeper.ts';
 import { dial, type NatsClients } from './dial.ts';

@@ -17,7 +17,7 @@ import {
 import { WindlassError } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
 import { DebugEvents, Events, type Status } from 'nats';
-import type { ConnectionMetrics } from '../meters.ts';
+import type { ConnectionMetrics } from '../metrics.ts';
 import { settleWithin } from '../waiting.ts';
 import type { DialFailure, NatsClients } from './dial.ts';
 import { Faults } from './faults.ts';

@@ -30,7 +30,7 @@ import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
 import type { NatsClients } from '../connection/dial.ts';
 import type { ReceivedMessage } from '../message.ts';
-import type { ConsumerMetrics } from '../meters.ts';
+import type { ConsumerMetrics } from '../metrics.ts';
 import { settleWithin } from '../waiting.ts';
 import { Acknowledger } from './delivery.ts';
 import { type HandlerContext, Handlers } from './handlers.ts';

@@ -8,7 +8,7 @@ import { systemRandom } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 import { type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { ReceivedMessage } from '../message.ts';
-import type { ConsumerMetrics } from '../meters.ts';
+import type { ConsumerMetrics } from '../metrics.ts';
 import { settleWithin } from '../waiting.ts';
 import type { Acknowledger, Delivery } from './delivery.ts';
 import { decide, type RetryPolicy, type Verdict } from './verdict.ts';

@@ -1,7 +1,7 @@
 import { createLog } from '@windlass/telemetry';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { startComponent } from './component.ts';
 import { createHealth } from './health.ts';
-import { startComponent } from './part.ts';
 import type { Scope } from './scope.ts';
 
 const log = createLog({

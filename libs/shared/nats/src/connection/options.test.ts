@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { toNatsOptions } from './options-of.ts';
+import { toNatsOptions } from './options.ts';
 
 const settings = {
   natsUrl: 'nats://a:1',

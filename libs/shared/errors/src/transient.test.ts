@@ -1,6 +1,6 @@
 import net from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { isTransient } from './passing.ts';
+import { isTransient } from './transient.ts';
 import { WindlassError } from './windlass-error.ts';
 
 const withCode = (code: string) => Object.assign(new Error(code), { code });
