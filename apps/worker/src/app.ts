@@ -50,18 +50,17 @@ import { createWorkerMetrics } from './metrics.ts';
 import { runRecoveryLoop } from './recovery/check-loop.ts';
 import { type AttemptDeps, attemptRevision } from './revisions/attempt-revision.ts';
 import { handleWake } from './revisions/handle-wake.ts';
-import { sweep } from './revisions/sweep.ts';
 import { getReadingValidMs, readDeployments } from './sync/cluster-reading.ts';
 import { compareWithCluster } from './sync/compare.ts';
 import {
   catchUp,
   compareWithRecords,
   handleSync,
+  recheckDue,
   recordFound,
   recordWritten,
   type SyncDeps,
 } from './sync/handle-sync.ts';
-import { recheckDue } from './sync/rechecks.ts';
 import { createRecordedVersions } from './sync/recorded-versions.ts';
 import { runTeamSyncLoop } from './teams/copy-teams.ts';
 
@@ -108,6 +107,9 @@ const deliveriesMax = 500;
 
 const redeliveryBackoff = { initialMs: 200, maxMs: 60_000 };
 
+/** Identifiers per sweep. The next sweep finds the rest. */
+const sweepBatchMax = 500;
+
 /** How often unsettled rollouts are checked. */
 const recheckIntervalMs = 500;
 
@@ -116,13 +118,12 @@ const stopShare = 0.5;
 
 export function startWorker(givenDeps: WorkerDeps): void {
   const deps = { ...givenDeps, kube: withDeletedNamespaces(givenDeps.kube) };
-  const { settings, bus, revisions, observed, kube, log, scope } = deps;
+  const { settings, bus, observed, kube, log, scope } = deps;
   const prefix = settings.natsSubjectPrefix;
   const metrics = createWorkerMetrics(deps.metrics);
   const activity = createActivityPublisher(bus, prefix);
   scope.onStop('activity publisher', activity.stop);
   const deadLetterWriter = createDeadLetterWriter(bus, prefix, deps.deadLetters);
-  const stopping = scope.signal;
 
   const recorded = createRecordedVersions();
   const wakeActivity = activity.wake;
@@ -136,7 +137,7 @@ export function startWorker(givenDeps: WorkerDeps): void {
   };
   const databaseDeps = { ...deps, store: deps.databases, deadLetterWriter, wakeActivity };
   const consumptions = [
-    consumeRevisions(deps, { deadLetterWriter, metrics, wakeActivity, sync }),
+    consumeRevisions(deps, deadLetterWriter, sync),
     consumeSyncs(deps, deadLetterWriter, sync),
     startDatabaseConsumer(databaseDeps),
     watchMaxDeliveries(bus, { prefix, onDeadLetter: deadLetterWriter.message }),
@@ -146,48 +147,30 @@ export function startWorker(givenDeps: WorkerDeps): void {
     await Promise.all(consumptions.map((consumption) => consumption.stop(stopDeadlineMs)));
   });
 
-  const sweeper = superviseLoop(
-    'sweeper',
-    async (signal) => {
-      while (!signal.aborted) {
-        await sweep({
-          revisions,
-          log,
-          stalledAfterMs: settings.stalledAfterMs,
-          wakeRevision: (identifier) => wakeRevision(bus, prefix, identifier),
-        });
-        await pause(settings.sweepIntervalMs, signal);
-      }
-    },
-    { signal: stopping, log, backoff: { initialMs: 500, maxMs: 30_000 } },
+  const runEvery = (
+    name: string,
+    { intervalMs, backoffMaxMs = 30_000 }: { intervalMs: number; backoffMaxMs?: number },
+    run: (signal: AbortSignal) => Promise<void>,
+  ) => {
+    const loop = superviseLoop(
+      name,
+      async (signal) => {
+        for (; !signal.aborted; await pause(intervalMs, signal)) await run(signal);
+      },
+      { signal: scope.signal, log, backoff: { initialMs: 500, maxMs: backoffMaxMs } },
+    );
+    scope.onStop(name, () => loop);
+  };
+  runEvery('sweeper', { intervalMs: settings.sweepIntervalMs }, () => sweep(deps));
+  runEvery('rechecks', { intervalMs: recheckIntervalMs }, (signal) =>
+    recheckDue({ ...sync, signal }, settings.syncConcurrency),
   );
-  scope.onStop('sweeper', () => sweeper);
-
-  const rechecks = superviseLoop(
-    'rechecks',
-    async (signal) => {
-      while (!signal.aborted) {
-        await recheckDue({ ...sync, signal }, settings.syncConcurrency);
-        await pause(recheckIntervalMs, signal);
-      }
-    },
-    { signal: stopping, log, backoff: { initialMs: 500, maxMs: 30_000 } },
+  const intervalMs = settings.statusSyncIntervalSeconds * 1_000;
+  runEvery('cluster readings', { intervalMs, backoffMaxMs: 5_000 }, (signal) =>
+    readDeployments(kube, observed, getReadingValidMs(settings), signal),
   );
-  scope.onStop('rechecks', () => rechecks);
 
-  const readings = superviseLoop(
-    'cluster readings',
-    async (signal) => {
-      while (!signal.aborted) {
-        await readDeployments(kube, observed, getReadingValidMs(settings), signal);
-        await pause(settings.statusSyncIntervalSeconds * 1_000, signal);
-      }
-    },
-    { signal: stopping, log, backoff: { initialMs: 500, maxMs: 5_000 } },
-  );
-  scope.onStop('cluster readings', () => readings);
-
-  const teams = runTeamSyncLoop(deps, stopping);
+  const teams = runTeamSyncLoop(deps, scope.signal);
   scope.onStop('teams', () => teams);
 
   const records = runRecoveryLoop(deps, async (signal) => {
@@ -201,14 +184,10 @@ export function startWorker(givenDeps: WorkerDeps): void {
 
 function consumeRevisions(
   { settings, bus, revisions, recovery, teams, kube, log }: WorkerDeps,
-  shared: {
-    readonly deadLetterWriter: DeadLetterWriter;
-    readonly metrics: ReturnType<typeof createWorkerMetrics>;
-    readonly wakeActivity: (identifier: string) => void;
-    readonly sync: Omit<SyncDeps, 'signal'>;
-  },
+  deadLetterWriter: DeadLetterWriter,
+  syncDeps: Omit<SyncDeps, 'signal'>,
 ): Consumption {
-  const { deadLetterWriter, metrics, wakeActivity } = shared;
+  const { metrics, wakeActivity } = syncDeps;
   const workerId = newUuid();
   const concurrency = settings.revisionConcurrency;
   const { findNamespace } = revisions;
@@ -238,7 +217,7 @@ function consumeRevisions(
               attempting(claim.namespace);
               const holdsClaim = async () =>
                 isLeased() || revisions.renewClaim(claim, settings.claimLeaseMs);
-              const sync = { ...shared.sync, signal };
+              const sync = { ...syncDeps, signal };
               const deps: AttemptDeps = {
                 kube,
                 signal,
@@ -253,8 +232,7 @@ function consumeRevisions(
               };
               return attemptRevision(deps, claim);
             },
-            recordWritten: (claim, object) =>
-              recordWritten({ ...shared.sync, signal }, claim, object),
+            recordWritten: (claim, object) => recordWritten({ ...syncDeps, signal }, claim, object),
           },
           identifier,
         ),
@@ -310,10 +288,15 @@ async function postponeOnOutage(log: Log, read: () => Promise<Verdict>): Promise
   }
 }
 
-async function wakeRevision(bus: Bus, prefix: string, identifier: string): Promise<void> {
-  await publishOrThrow(bus, {
-    subject: subjects.revision(prefix, identifier),
-    id: `sweep:${newUuid()}`,
-    ...encodeMessage(RevisionWakeSchema, { identifier }),
-  });
+/** Wakes open revisions whose message was lost, or whose worker has crashed. */
+async function sweep({ settings, revisions, bus, log }: WorkerDeps): Promise<void> {
+  const identifiers = await revisions.findStalled(settings.stalledAfterMs, sweepBatchMax);
+  for (const identifier of identifiers) {
+    await publishOrThrow(bus, {
+      subject: subjects.revision(settings.natsSubjectPrefix, identifier),
+      id: `sweep:${newUuid()}`,
+      ...encodeMessage(RevisionWakeSchema, { identifier }),
+    });
+  }
+  if (identifiers.length > 0) log.warn('revisions_woken_by_sweep', { count: identifiers.length });
 }

@@ -8,6 +8,7 @@
  * read.
  */
 import {
+  type DeploymentIdentity,
   dependencyProblems,
   hostViolations,
   type PlannedCall,
@@ -26,10 +27,10 @@ import {
   type KubeClient,
   KubeError,
   type KubeObject,
+  toUserLabel,
 } from '@windlass/kube';
 import type { TeamStore } from '@windlass/postgres';
 import { checkRecords, type RecordChecks } from './check-records.ts';
-import { toIdentity } from './identity.ts';
 import {
   type AttemptOutcome,
   FailureCode,
@@ -217,4 +218,17 @@ async function send(
 
 function isDeployment(object: KubeObject): object is Deployment {
   return object.kind === deployments.kind;
+}
+
+function toIdentity(claim: ClaimedRevision): DeploymentIdentity {
+  return {
+    identifier: claim.identifier,
+    adopted: claim.adopted,
+    namespace: claim.namespace,
+    userId: claim.userId,
+    userLabel: toUserLabel(claim.userId),
+    requestId: claim.request,
+    installation: claim.installation,
+    revision: claim.revision,
+  };
 }

@@ -21,7 +21,6 @@ import type { Verdict } from '@windlass/nats';
 import type { Failure } from '@windlass/postgres';
 import { currentTraceparent, type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { WorkerMetrics } from '../metrics.ts';
-import { watchLease } from './lease-watch.ts';
 import { type AttemptOutcome, FailureCode } from './outcome.ts';
 
 export type HandleWakeDeps = {
@@ -262,4 +261,18 @@ async function withClaimRenewal<Value>(
   } finally {
     clearInterval(timer);
   }
+}
+
+/** Safety margin, because the clocks of two machines run at slightly different speeds. */
+const safeShare = 0.8;
+
+/**
+ * Tracks how long a claim is certainly valid, without a query. Call it before claiming.
+ *
+ * @returns whether the lease is still valid. Uses the clock that has advanced further: the
+ *   monotonic one stops while a machine is suspended, and the wall clock can be set.
+ */
+function watchLease(leaseMs: number): () => boolean {
+  const [monotonic, wall] = [performance.now(), Date.now()];
+  return () => Math.max(performance.now() - monotonic, Date.now() - wall) < leaseMs * safeShare;
 }

@@ -3,8 +3,7 @@ import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
 import { createWorkerMetrics } from '../metrics.ts';
 import { compareWithCluster } from './compare.ts';
-import { handleSync, type SyncDeps } from './handle-sync.ts';
-import { recheckDue } from './rechecks.ts';
+import { handleSync, recheckDue, type SyncDeps } from './handle-sync.ts';
 import { createRecordedVersions } from './recorded-versions.ts';
 
 const deployment = (namespace: string): Deployment => ({

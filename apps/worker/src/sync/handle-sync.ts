@@ -11,7 +11,14 @@ import type {
   RevisionComparison,
 } from '@windlass/deployment-store';
 import { computePodHash, isWindlassRevision, readRunningSpec } from '@windlass/deployment-store';
-import { type Deployment, deployments, findObject, type KubeClient } from '@windlass/kube';
+import { isTransient } from '@windlass/errors';
+import {
+  type Deployment,
+  deployments,
+  findObject,
+  type KubeClient,
+  KubeError,
+} from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import type { WorkerMetrics } from '../metrics.ts';
@@ -62,8 +69,28 @@ export function matchesDeployment(target: DeploymentName, { metadata }: Deployme
   return isManaged(metadata) && isObjectOf(metadata, target);
 }
 
+/** Rechecks unsettled rollouts until none is due. PostgreSQL gives each one to a single worker. */
+export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<void> {
+  for (;;) {
+    const due = await deps.store.takeDueRechecks(concurrency);
+    await Promise.all(due.map((each) => recheckIfPossible(deps, each)));
+    if (due.length < concurrency || deps.signal.aborted) return;
+  }
+}
+
+/** Only throws for a PostgreSQL outage. Other failures are logged, and retried later. */
+async function recheckIfPossible(deps: SyncDeps, name: DeploymentName): Promise<void> {
+  try {
+    await recheck(deps, name);
+  } catch (error) {
+    if (!(error instanceof KubeError) && isTransient(error)) throw error;
+    const { namespace, identifier } = name;
+    deps.log.warn('look_failed', { namespace, identifier, error });
+  }
+}
+
 /** Checks an unsettled rollout again, because its pods can change without its Deployment. */
-export async function recheck(deps: SyncDeps, target: DeploymentName): Promise<void> {
+async function recheck(deps: SyncDeps, target: DeploymentName): Promise<void> {
   const object = await find(deps, target);
   if (object === null) await syncAbsent(deps, target);
   else await syncPresent(deps, target, object);

@@ -2,8 +2,16 @@
  * An HTTP server with everything that our servers share. Every request gets a valid response, and
  * an invalid request never causes a server error.
  */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import {
+  type Options,
+  type RouteDefinition,
+  type Serializer,
+  type SerializerCompiler,
+  SerializerSelector,
+} from '@fastify/fast-json-stringify-compiler';
 import { assert } from '@windlass/base';
 import { problemMediaType, toProblem, WindlassError } from '@windlass/errors';
 import type { Health } from '@windlass/lifecycle';
@@ -32,7 +40,6 @@ import {
 } from './raw-responses.ts';
 import { checkUnsafeValues } from './request-problems.ts';
 import { securityHeaders } from './security-headers.ts';
-import { createSerializerCompiler } from './serializers.ts';
 import { createValidatorCompiler, type SchemaOptions, type SharedSchemas } from './validators.ts';
 
 export type HttpServerOptions = {
@@ -238,4 +245,20 @@ function logFailure(log: Log, error: WindlassError, request: FastifyRequest): vo
   const about = { code: error.code, method: request.method, path: getUrlPath(request.url) };
   if (error.code !== 'internal') log.warn('http_request_failed', { ...about, error });
   else log.error('http_request_failed', { ...about, error: error.cause ?? error });
+}
+
+/**
+ * Creates a serializer compiler for Fastify, with the schemas that the app shared with addSchema.
+ * Each schema is compiled only once. Most responses are the same problem document, and compiling it
+ * for every route added a second of CPU time to the API's start.
+ */
+function createSerializerCompiler(sharedSchemas: unknown, options?: Options): SerializerCompiler {
+  const compile = SerializerSelector()(sharedSchemas, options);
+  const compiled = new Map<string, Serializer>();
+  return (route: RouteDefinition) => {
+    const text = JSON.stringify(route.schema);
+    const serializer = compiled.get(text) ?? compile(route);
+    compiled.set(text, serializer);
+    return serializer;
+  };
 }

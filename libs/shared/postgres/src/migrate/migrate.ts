@@ -12,9 +12,8 @@ import { type PostgresTls, readConnectionOptions } from '../connection-options.t
 import { convertError, toUnavailable } from '../errors.ts';
 import { findProblem, type Problem, problems } from '../problems.ts';
 import { beginReadCommitted } from '../session.ts';
-import { readHistory } from './history.ts';
 import { type MigrationFile, readMigrations } from './migration-files.ts';
-import { planMigrations } from './plan.ts';
+import { type AppliedMigration, planMigrations } from './plan.ts';
 import { applyMigrations } from './schema-engine.ts';
 
 export type MigrateOptions = {
@@ -151,4 +150,19 @@ async function verify(pool: Pool, known: readonly string[]): Promise<void> {
   if (missing.length > 0) {
     throw new WindlassError('internal', `these migrations were not applied: ${missing.join(', ')}`);
   }
+}
+
+/** The applied migrations, sorted by name. Empty before the first one. */
+async function readHistory(pool: Pool): Promise<readonly AppliedMigration[]> {
+  const { rows: tables } = await pool.query<{ readonly present: boolean }>(
+    `SELECT to_regclass('_prisma_migrations') IS NOT NULL AS present`,
+  );
+  if (tables[0]?.present !== true) return [];
+  const { rows } = await pool.query<AppliedMigration>(
+    `SELECT migration_name AS name, checksum, finished_at IS NOT NULL AS finished
+       FROM _prisma_migrations
+      WHERE rolled_back_at IS NULL
+      ORDER BY migration_name`,
+  );
+  return rows;
 }

@@ -1,8 +1,15 @@
 /** Decides which migrations to apply, before anything is changed. Pure. */
 import { fail, ok, type Result } from '@windlass/base';
 import { findDestructive } from './destructive.ts';
-import type { AppliedMigration } from './history.ts';
 import type { MigrationFile } from './migration-files.ts';
+
+/** A row of `_prisma_migrations`. */
+export type AppliedMigration = {
+  readonly name: string;
+  readonly checksum: string;
+  /** False: it started but never finished, so an admin must check it. */
+  readonly finished: boolean;
+};
 
 export type MigrationPlan = {
   /** Not applied yet, in order. */
