@@ -6,8 +6,8 @@ import { type ErrorEntry, ExitCode, errorRegistry } from '@windlass/errors';
 const ownCodes: Readonly<Record<string, ExitCode>> = {
   usage: ExitCode.Usage,
   'change-failed': ExitCode.Failure,
-  superseded: ExitCode.Refused,
-  'lock-held': ExitCode.Refused,
+  superseded: ExitCode.Rejected,
+  'lock-held': ExitCode.Rejected,
   unreachable: ExitCode.TryAgain,
   timeout: ExitCode.TryAgain,
 };

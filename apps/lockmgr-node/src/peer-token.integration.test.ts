@@ -163,7 +163,7 @@ describe('a cluster with PEER_TOKEN', () => {
 
 it('makes backups with the settings of a node, as in a pod, but not without them', async () => {
   const args = ['backup', '--file', '-', '--address', cluster().addresses[0] ?? ''];
-  expect(await runCommand(args)).toMatchObject({ exitCode: ExitCode.Refused });
+  expect(await runCommand(args)).toMatchObject({ exitCode: ExitCode.Rejected });
   const env = { PEER_TOKEN: peerToken, GRPC_HOST: '0.0.0.0' };
   expect(await runCommand(args, env)).toMatchObject({ exitCode: 0 });
 });

@@ -29,9 +29,9 @@ export async function runCommand(command: Command, settings: ReconcilerSettings)
         print(await describeLeader(store));
         break;
       case '--clear-leader':
-        print(`was: ${await describeLeader(store)}`);
+        print(await describeLeader(store));
         await store.depose();
-        print('cleared; a new leader takes over within a second');
+        print('The leadership was cleared. A new leader takes over within a second.');
         break;
       case '--dry-run': {
         const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
@@ -53,8 +53,8 @@ export async function runCommand(command: Command, settings: ReconcilerSettings)
 
 async function describeLeader(store: ReturnType<typeof createReconcilerStore>): Promise<string> {
   const { instanceId, term, leasedUntil } = await store.leader();
-  if (instanceId === null) return `no leader; the last term was ${term}`;
-  return `${instanceId} is the leader in term ${term}, until ${leasedUntil?.toISOString()}`;
+  if (instanceId === null) return `There is no leader. The last term was ${term}.`;
+  return `${instanceId} is the leader in term ${term}, until ${leasedUntil?.toISOString()}.`;
 }
 
 function print(line: string): void {

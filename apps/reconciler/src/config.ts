@@ -32,7 +32,7 @@ export const settings = defineSettings(
       default: 3_600_000,
       min: 1_000,
       max: 604_800_000,
-      description: 'Longest time for a repair. After that, it ends as `deadline`.',
+      description: 'Timeout of a repair. After that, its status is `deadline`.',
     }),
     instanceId: setting.string({
       env: 'HOSTNAME',

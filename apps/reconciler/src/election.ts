@@ -129,10 +129,10 @@ async function keepLease(
       throw new Error('the lease could not be renewed in time', { cause: problem });
     }
     try {
-      if (!(await store.renew(id, leaseMs))) throw new Error('another one leads');
+      if (!(await store.renew(id, leaseMs))) throw new Error('another process is the leader');
       heldSinceMs = nowMs;
     } catch (error) {
-      if (error instanceof Error && error.message === 'another one leads') throw error;
+      if (error instanceof Error && error.message === 'another process is the leader') throw error;
       problem = error;
     }
   }

@@ -5,7 +5,14 @@
  * databases.ts.
  */
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
-import { labelNames, managerName, newUuid, pause, systemRandom } from '@windlass/base';
+import {
+  formatDuration,
+  labelNames,
+  managerName,
+  newUuid,
+  pause,
+  systemRandom,
+} from '@windlass/base';
 import { deployments, listAndWatch, type ObjectChange } from '@windlass/kube';
 import { superviseLoop } from '@windlass/lifecycle';
 import { encodeMessage, publishOrThrow, subjects } from '@windlass/nats';
@@ -49,7 +56,11 @@ export function startWatcher(deps: WatcherDeps): void {
     [],
     (gauge) => gauge.set(announcer.waiting()),
   );
-  const published = deps.metrics.counter('watcher_changes_total', 'Changes seen.', ['type']);
+  const published = deps.metrics.counter(
+    'watcher_changes_total',
+    'Changes of Deployments that the watcher has seen, by type.',
+    ['type'],
+  );
   const watch = listAndWatch({
     client: kube,
     resource: deployments,
@@ -65,10 +76,10 @@ export function startWatcher(deps: WatcherDeps): void {
   scope.onStop('list-and-watch', () => watch.stopped);
   watch.stopped.catch(scope.fail);
   deps.health.readiness('kubernetes-watch', () => {
-    if (!watch.isSynced()) throw new Error('the first list is not complete');
+    if (!watch.isSynced()) throw new Error('the initial list is not complete');
     const eventAgeMs = watch.signalAgeMs();
     if (eventAgeMs > eventAgeMsMax)
-      throw new Error(`no event from Kubernetes for ${Math.round(eventAgeMs)} ms`);
+      throw new Error(`no event from Kubernetes for ${formatDuration(eventAgeMs)}`);
   });
   const relists = superviseLoop(
     'relist announcements',

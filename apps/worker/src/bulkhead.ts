@@ -83,7 +83,7 @@ export function createBulkhead(options: BulkheadOptions): Bulkhead {
       if (work.group !== null && isFull(work.group, slowGroups)) {
         if (deliveries >= postponementsMax) return { kind: 'ack' };
         const delayMs = backoffDelayMs(deliveries, postponeBackoff, systemRandom);
-        return { kind: 'retry', delayMs, reason: `slow work in ${work.group} is at its limit` };
+        return { kind: 'retry', delayMs, reason: `too many slow attempts in ${work.group}` };
       }
     }
     running.add(work);

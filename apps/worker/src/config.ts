@@ -40,7 +40,7 @@ export const settings = defineSettings(
       default: 15,
       min: 1,
       max: 100,
-      description: 'Attempts to apply a revision before it goes to the dead letters.',
+      description: 'Attempts to apply a revision before it is dead-lettered.',
     }),
     retryInitialMs: setting.durationMs({
       env: 'WORKER_RETRY_INITIAL_MS',
@@ -69,7 +69,7 @@ export const settings = defineSettings(
       default: 10_000,
       min: 100,
       max: 600_000,
-      description: 'How often the worker looks for revisions that are stuck.',
+      description: 'How often the worker checks for stalled revisions.',
     }),
     stalledAfterMs: setting.durationMs({
       env: 'WORKER_STANDING_STILL_MS',
@@ -77,7 +77,7 @@ export const settings = defineSettings(
       min: 100,
       max: 3_600_000,
       description:
-        'An open revision without progress for this long counts as stuck, and is tried again.',
+        'An open revision without progress for this long counts as stalled, and is retried.',
     }),
     operationWorkers: setting.integer({
       env: 'NUM_OPERATION_WORKERS',
@@ -94,7 +94,7 @@ export const settings = defineSettings(
       pattern: /^[a-z0-9-]+\/[a-z0-9.-]+$/,
       form: 'namespace/name of a Secret',
       description:
-        'Secret with the key RESTIC_PASSWORD, which encrypts backups of databases. Without it, there are no backups.',
+        'Secret with the key RESTIC_PASSWORD, which encrypts backups of databases. Unset: backups are disabled.',
     }),
     otherInstallations: setting.list({
       env: 'OTHER_INSTALLATIONS',

@@ -17,7 +17,7 @@ export function createWorkerMetrics(metrics: Metrics) {
     ]),
     revisionSeconds: metrics.histogram(
       'revision_seconds',
-      'Time from the acceptance of a revision to its end.',
+      'Time from the acceptance of a revision to its completion.',
       ['operation', 'outcome'],
       revisionBucketsSeconds,
     ),

@@ -63,7 +63,7 @@ export async function logs(session: Session, text: string, options: LogsOptions)
       io.stdout(`${start}${line}\n`);
     } else if (event.reason !== 'finished') {
       out.note(event.message);
-      return event.reason === 'access-lost' ? ExitCode.Refused : ExitCode.TryAgain;
+      return event.reason === 'access-lost' ? ExitCode.Rejected : ExitCode.TryAgain;
     } else if (!options.previous) {
       out.note('The log has ended. If the container restarts, run the command again.');
     }

@@ -73,7 +73,7 @@ async function backup(
   } catch (error) {
     print(`backup failed: ${error instanceof Error ? error.message : String(error)}`);
     if (!(error instanceof GrpcError)) return ExitCode.Failure;
-    return permanentStatuses.includes(error.code) ? ExitCode.Refused : ExitCode.TryAgain;
+    return permanentStatuses.includes(error.code) ? ExitCode.Rejected : ExitCode.TryAgain;
   }
 }
 
@@ -97,7 +97,7 @@ async function restore(file: string, settings: LockmgrSettings): Promise<number>
   });
   if (!restored.ok) {
     print(`restore failed, nothing was changed: ${restored.error}`);
-    return ExitCode.Refused;
+    return ExitCode.Rejected;
   }
   const { clusterId, nodeId, sessions, locks, waiters, tokenAfter, tokenBefore } = restored.value;
   print(`${dataFolder} now contains a new cluster (${clusterId}) with one node: ${nodeName} (${nodeId}) at ${address}.
@@ -120,7 +120,7 @@ async function replace(file: string | null, settings: LockmgrSettings): Promise<
     const replaced = await replaceRegions(settings, file, print);
     if (!replaced.ok) {
       print(`nothing was changed: ${replaced.error}`);
-      return ExitCode.Refused;
+      return ExitCode.Rejected;
     }
     const { locks = 0, sessions = 0 } = replaced.value ?? {};
     print(`${settings.nodeName} replaces its GLOBAL locks when it restarts. The new state has ${sessions} sessions

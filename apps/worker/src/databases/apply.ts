@@ -137,7 +137,10 @@ async function prepareRequest(
   const { reading } = notReady;
   if (reading?.state === 'failed') return toFailure(`The operator failed: ${reading.message}`);
   if (reading === null) await applyBackupObjects(deps, context);
-  return { kind: 'starting', reason: reading?.message ?? 'The operator is preparing it.' };
+  return {
+    kind: 'starting',
+    reason: reading?.message ?? 'The operator is preparing the backup configuration.',
+  };
 }
 
 async function makeRequest({ kube, signal }: Cluster, context: OperationContext): Promise<void> {
@@ -193,7 +196,7 @@ async function applyBackupObjects(
       identity: toIdentity(database),
       spec: { ...spec, ...operation.change },
       owner: required(resource, 'the resource'),
-      encryptionSecret: required(backupSecret, 'the Secret of backups'),
+      encryptionSecret: required(backupSecret, 'the backup Secret'),
     });
     await kube.apply(kind, manifest, { fieldManager, signal, force: true });
   }

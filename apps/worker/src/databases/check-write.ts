@@ -155,10 +155,10 @@ async function checkBackups(
 ): Promise<string | null> {
   for (const { kind } of backupObjects) {
     if (!(await kube.serves(kind, { namespace, signal }))) {
-      return 'The cluster has no KubeStash, which is needed for backups.';
+      return 'Backups require KubeStash, which is not installed in the cluster.';
     }
   }
   return backupObjects.length > 0 && backupSecret === null
-    ? 'Backups are not set up: set BACKUP_ENCRYPTION_SECRET of the worker to namespace/name of a Secret.'
+    ? 'Backups are not configured. Set BACKUP_ENCRYPTION_SECRET on the worker to the namespace/name of a Secret.'
     : null;
 }

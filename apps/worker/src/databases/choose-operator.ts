@@ -41,5 +41,5 @@ async function choose(
     if (version !== null || driver.choosesVersion)
       return ok({ driver, spec: { ...spec, version } });
   }
-  return fail(`The cluster has no operator that offers ${engine}.`);
+  return fail(`No operator for ${engine} is installed in the cluster.`);
 }

@@ -80,7 +80,7 @@ export function updateWithoutOperator(lease: DatabaseLease, message: string): Da
     resourceVersion: '0',
   } as const;
   if (operation?.isCancelled === true && operation.step === 'starting') {
-    const reason = 'It was cancelled before it began.';
+    const reason = 'The operation was cancelled before it started.';
     return {
       ...toEmptyUpdate(database),
       reading,
@@ -106,7 +106,7 @@ function toProgress(operation: DatabaseOperation, outcome: StepOutcome): Operati
   const recheckMs = computeRecheckDelayMs(operation);
   if (outcome.kind === 'report-deadline') {
     const reason =
-      'The deadline has passed. The operator is still working on it, and may still finish.';
+      'The operation exceeded its deadline. The operator is still working, and may finish later.';
     return { kind: 'overdue', reason, recheckMs };
   }
   const reason = outcome.kind === 'starting' ? outcome.reason : '';
@@ -122,7 +122,7 @@ function toBlockedProgress(
   if (operation.endedAt === null && isPastDeadline(operation)) {
     return {
       kind: 'overdue',
-      reason: `The deadline has passed: ${reason}`,
+      reason: `The operation exceeded its deadline: ${reason}`,
       recheckMs: recheckMsMax,
     };
   }
@@ -166,7 +166,7 @@ function toReading(
   if (operation?.type === OperationType.Delete) return missing('Deleted', '');
   if (database.healthReason === notCreated) return missing(notCreated, database.healthMessage);
   if (database.status !== 'present') return missing('Deleted', '');
-  return missing('NotFound', 'The cluster does not have this resource.');
+  return missing('NotFound', 'The resource does not exist in the cluster.');
 }
 
 export function logProgress(log: Log, lease: DatabaseLease, update: DatabaseUpdate): void {

@@ -1,7 +1,7 @@
 /**
  * One attempt to apply a revision: reads the cluster's state, then sends the missing changes, as
- * planned by libs/deployments/deployment-model. It is safe to repeat after a crash at any point, because
- * the state in the cluster shows how far the last attempt got.
+ * planned by deployment-model. It is safe to repeat after a crash at any point, because the state
+ * in the cluster shows how far the last attempt got.
  *
  * Two checks protect against a worker that was paused between its claim and its write. It confirms
  * the claim between reading and writing, and each write contains the resource version that was
@@ -74,7 +74,7 @@ export async function attemptRevision(
   const isRemoval = claim.operation === 'DELETE' || claim.operation === 'UNADOPT';
   const [problem] = isRemoval ? [] : dependencyProblems(claim.spec);
   if (problem !== undefined) {
-    const message = `This change needs an earlier one, which has failed: ${problem.field} ${problem.message}.`;
+    const message = `This change depends on an earlier one that failed: ${problem.field} ${problem.message}.`;
     return { kind: 'permanent', error: { code: FailureCode.EarlierChangeFailed, message } };
   }
   try {
@@ -82,7 +82,7 @@ export async function attemptRevision(
       const outcome = await applyOnce(deps, claim, reread);
       if (outcome !== 'read-again') return outcome;
     }
-    const message = `The object was changed by others during ${conflictRereadsMax} attempts in a row.`;
+    const message = `The update conflicted with concurrent changes ${conflictRereadsMax} times in a row.`;
     const error = { code: FailureCode.Contended, message };
     return { kind: 'transient', error, retryAfterMs: null, counts: true };
   } catch (error) {
@@ -92,7 +92,7 @@ export async function attemptRevision(
 }
 
 function rejectBackupSecret({ backupSecret }: AttemptDeps): AttemptOutcome {
-  const message = `No deployment may use the Secret ${backupSecret}, which encrypts the backups of all databases.`;
+  const message = `Deployments can't use the Secret ${backupSecret}, because it encrypts the database backups.`;
   return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
 }
 

@@ -34,7 +34,7 @@ export async function checkRecords(
   if (isGone && !isRemoval && applied !== null && (await checks.mayBeFromBackup())) {
     return toFailure(
       FailureCode.ObjectMissing,
-      'The Deployment was deleted or unadopted, and this change is from before a restore or restart of PostgreSQL. If you still want it, send it again.',
+      'The Deployment was deleted or unadopted, and this change was accepted before PostgreSQL was restored or restarted. If you still need the change, send it again.',
     );
   }
   if (live === null || !isRevisionOurs || isMadeElsewhere(live.metadata, claim)) return null;

@@ -57,7 +57,7 @@ it('counts attempts in the dead letter, not claims', async () => {
     'web',
   );
   expect(verdict).toEqual({ kind: 'ack' });
-  const reason = 'Given up after 3 attempts. connection refused';
+  const reason = 'The change failed after 3 attempts. connection refused';
   expect(publishDeadLetter).toHaveBeenCalledWith(revision, reason, 3);
   expect(endRevision.mock.lastCall?.[0].outcome).toMatchObject({
     kind: 'failure',

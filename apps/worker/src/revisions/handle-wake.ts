@@ -190,7 +190,7 @@ async function giveUp(
 ): Promise<void> {
   const error: Failure = {
     code: lastError?.code ?? FailureCode.AttemptsExhausted,
-    message: `Given up after ${formatCount(attempts, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
+    message: `The change failed after ${formatCount(attempts, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
   };
   await deps.publishDeadLetter(claim, error.message, attempts);
   deps.log.error('revision_dead_lettered', {

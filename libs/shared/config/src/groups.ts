@@ -9,7 +9,7 @@ export function httpSettings(options: { readonly port: number }) {
       env: 'HTTP_HOST',
       default: '127.0.0.1',
       maxLength: 255,
-      description: 'Address that the HTTP server listens on; 0.0.0.0: all addresses.',
+      description: 'Address that the HTTP server listens on. Use 0.0.0.0 for all addresses.',
     }),
     httpPort: setting.integer({
       env: 'HTTP_PORT',
@@ -48,7 +48,7 @@ export const postgresSettings = {
   databaseTlsCaFile: setting.string({
     env: 'DATABASE_TLS_CA_FILE',
     optional: true,
-    description: "PEM file of the authority that signs PostgreSQL's certificate. Enables TLS.",
+    description: "PEM file of the CA that signs PostgreSQL's certificate. Enables TLS.",
   }),
   databaseTlsCertFile: setting.string({
     env: 'DATABASE_TLS_CERT_FILE',
@@ -88,7 +88,7 @@ export const natsSettings = {
   natsTlsCaFile: setting.string({
     env: 'NATS_TLS_CA_FILE',
     optional: true,
-    description: "PEM file of the authority that signs NATS' certificate. Enables TLS.",
+    description: "PEM file of the CA that signs NATS' certificate. Enables TLS.",
   }),
   natsTlsCertFile: setting.string({
     env: 'NATS_TLS_CERT_FILE',

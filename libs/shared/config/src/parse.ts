@@ -157,7 +157,7 @@ function readSecret(
   // of the secret.
   const value = content.value.replace(/\r?\n$/, '');
   return value === ''
-    ? fail({ env: fileVariable, message: `names a file that is empty: ${path}` })
+    ? fail({ env: fileVariable, message: `points to an empty file: ${path}` })
     : ok(value);
 }
 
@@ -165,11 +165,11 @@ function readSmallFile(path: string): Result<string, string> {
   try {
     const { size } = statSync(path);
     if (size > fileBytesMax) {
-      return fail(`names a file of ${size} bytes; at most ${fileBytesMax} are read: ${path}`);
+      return fail(`points to a file of ${size} bytes, but the limit is ${fileBytesMax}: ${path}`);
     }
     return ok(decodeText(readFileSync(path)));
   } catch (error) {
     const reason = error instanceof Error && 'code' in error ? String(error.code) : 'unknown';
-    return fail(`names a file that can't be read (${reason}): ${path}`);
+    return fail(`points to a file that can't be read (${reason}): ${path}`);
   }
 }

@@ -55,8 +55,8 @@ it('follows a rotated file, and keeps the last good value', () => {
   expect(settings.token).toBe('third');
   expect(log.info).toHaveBeenCalledTimes(2);
   expect(log.error.mock.calls.map(([, { reason }]) => reason)).toEqual([
-    expect.stringContaining("TOKEN_FILE names a file that can't be read"),
-    expect.stringContaining('TOKEN_FILE names a file that is empty'),
+    expect.stringContaining("TOKEN_FILE points to a file that can't be read"),
+    expect.stringContaining('TOKEN_FILE points to an empty file'),
     expect.stringContaining('TOKEN must have 4 to'),
     'TOKEN must have no spaces',
   ]);

@@ -33,7 +33,7 @@ export function followSecretFiles(settings: Settings, log: Log): () => void {
         const reason = `${outcome.error.env} ${outcome.error.message}`;
         if (problems.get(setting) === reason) continue;
         problems.set(setting, reason);
-        log.error('secret_not_reloaded', { setting, reason, hint: 'the last value stays in use' });
+        log.error('secret_not_reloaded', { setting, reason, hint: 'the old value stays in use' });
       }
     }
   }, rereadIntervalMs).unref();

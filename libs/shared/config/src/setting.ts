@@ -292,7 +292,7 @@ function findUrlMistake(text: string, protocols: readonly string[]): string | nu
   const parsed = URL.parse(text);
   const hosts = /^[^/]*\/\/(?:[^/]*@)?([^/?#]*)/.exec(text)?.[1] ?? '';
   if (`${hosts}${parsed?.searchParams.get('host') ?? ''}`.includes(',')) {
-    return 'must have only one host. For failover, use an address that leads to the active server';
+    return 'must have only one host. For failover, use an address that points to the active server';
   }
   // A password with one of these ends the host too early, and the rest may still be a valid URL.
   const isCutOff = /^[^/]*\/\/[^/?#@]*:[^/?#@]*[/?#][^=]*@/.test(text);

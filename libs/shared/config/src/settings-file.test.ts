@@ -127,7 +127,7 @@ config.file: other.yaml
       'lock.yaml:2 raft.electionTimeoutMs must be a number, without quotes',
       'lock.yaml:3 raft.heartbeatMs is not a known setting',
       'lock.yaml:4 region.id must be a string',
-      'lock.yaml:5 raft.heartbeat-interval-ms is not a known setting; raft.heartbeatIntervalMs is',
+      'lock.yaml:5 raft.heartbeat-interval-ms is not a known setting. Did you mean raft.heartbeatIntervalMs?',
       'lock.yaml:6 shutdown.graceMs must be a number of milliseconds, or a string such as 90s',
       'lock.yaml:7 grpc.tlsStrict must be true or false, without quotes',
       'lock.yaml:8 lockmgr.peers must be a list of strings, or a string with commas',

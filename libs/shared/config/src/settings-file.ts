@@ -137,7 +137,7 @@ class FileReader {
     const meant = [...this.#entries.keys()].find(
       (known) => normalizeName(known) === normalizeName(name),
     );
-    return meant === undefined ? '' : `; ${meant} is`;
+    return meant === undefined ? '' : `. Did you mean ${meant}?`;
   }
 }
 

@@ -13,7 +13,7 @@ Exit codes of commands: ${formatExitCodes()}.
 
 This page is generated from \`libs/shared/errors/src/registry.ts\`. After a change there, run its tests with \`UPDATE=1\`.
 
-| code | HTTP | gRPC | exit | try again | title | when, and what to do |
+| code | HTTP | gRPC | exit | retryable | title | when, and what to do |
 |---|---|---|---|---|---|---|
 ${formatRows().join('\n')}
 `;
@@ -23,8 +23,8 @@ function formatExitCodes(): string {
   const meanings = [
     [ExitCode.Failure, 'a bug, or the process could not start'],
     [ExitCode.Usage, 'invalid input'],
-    [ExitCode.Refused, 'not allowed, or not possible in the current state'],
-    [ExitCode.TryAgain, 'another system was unavailable, full or slow: retry'],
+    [ExitCode.Rejected, 'not allowed, or not possible in the current state'],
+    [ExitCode.TryAgain, 'a transient failure, so retry'],
   ] as const;
   return meanings.map(([code, meaning]) => `${code} ${meaning}`).join('; ');
 }

@@ -5,7 +5,7 @@ export const ExitCode = {
   /** The input is wrong. Retrying with the same input fails again. */
   Usage: 2,
   /** Valid, but rejected because of the caller or the current state. */
-  Refused: 3,
+  Rejected: 3,
   /** Something was unavailable, full or slow. A retry may succeed. */
   TryAgain: 4,
 } as const;

@@ -38,7 +38,7 @@ export function toProblem(
     type: `${problemTypeBase}${code}`,
     title,
     status,
-    detail: known?.detail ?? 'Something went wrong on our side; it has been logged.',
+    detail: known?.detail ?? 'An internal error occurred. The server log has the details.',
     instance,
     code,
     errors: known?.fields ?? [],

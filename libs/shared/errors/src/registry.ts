@@ -57,34 +57,34 @@ export const errorRegistry = {
   },
   'cursor-filter-mismatch': {
     status: 400,
-    title: 'The cursor belongs to other filters',
+    title: 'The cursor does not match the filters',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
     transient: false,
     description:
-      'The cursor was created with other filters. Send the same filters, or start again without a cursor.',
+      'The cursor was created with different filters. Send the same filters, or start again without a cursor.',
   },
   unauthenticated: {
     status: 401,
-    title: 'No valid user',
+    title: 'Authentication required',
     grpcStatus: 'UNAUTHENTICATED',
-    exitCode: 'Refused',
+    exitCode: 'Rejected',
     transient: false,
     description: 'The request has no user ID, or its token is missing, expired or not valid.',
   },
   forbidden: {
     status: 403,
-    title: 'Not allowed',
+    title: 'Permission denied',
     grpcStatus: 'PERMISSION_DENIED',
-    exitCode: 'Refused',
+    exitCode: 'Rejected',
     transient: false,
-    description: 'The user is not allowed to do this.',
+    description: 'The user does not have permission for this action.',
   },
   'quota-exceeded': {
     status: 403,
     title: 'Quota exceeded',
     grpcStatus: 'RESOURCE_EXHAUSTED',
-    exitCode: 'Refused',
+    exitCode: 'Rejected',
     transient: false,
     description:
       'The request would exceed a quota of the user. `errors` has the quota and its limit.',
@@ -93,7 +93,7 @@ export const errorRegistry = {
     status: 404,
     title: 'Not found',
     grpcStatus: 'NOT_FOUND',
-    exitCode: 'Refused',
+    exitCode: 'Rejected',
     transient: false,
     description: 'The resource does not exist, or belongs to another user.',
   },
@@ -115,7 +115,7 @@ export const errorRegistry = {
   },
   'request-timeout': {
     status: 408,
-    title: 'The request took too long to arrive',
+    title: 'The request timed out',
     grpcStatus: 'DEADLINE_EXCEEDED',
     exitCode: 'TryAgain',
     transient: true,
@@ -123,9 +123,9 @@ export const errorRegistry = {
   },
   conflict: {
     status: 409,
-    title: 'Not possible in the current state',
+    title: 'The request conflicts with the current state',
     grpcStatus: 'FAILED_PRECONDITION',
-    exitCode: 'Refused',
+    exitCode: 'Rejected',
     transient: false,
     description: 'The operation is not possible in the current state of the resource.',
   },
@@ -133,7 +133,7 @@ export const errorRegistry = {
     status: 409,
     title: 'The identifier is taken',
     grpcStatus: 'ALREADY_EXISTS',
-    exitCode: 'Refused',
+    exitCode: 'Rejected',
     transient: false,
     description: 'Identifiers are unique among all users. Choose another one.',
   },
@@ -141,27 +141,27 @@ export const errorRegistry = {
     status: 409,
     title: 'The resource is deleted or being deleted',
     grpcStatus: 'FAILED_PRECONDITION',
-    exitCode: 'Refused',
+    exitCode: 'Rejected',
     transient: false,
     description: 'The resource was deleted, or is being deleted. It accepts no other changes.',
   },
   'queue-full': {
     status: 409,
-    title: 'Too many changes are waiting',
+    title: 'Too many pending changes',
     grpcStatus: 'RESOURCE_EXHAUSTED',
     exitCode: 'TryAgain',
     transient: true,
     description:
-      'Too many changes of this resource are waiting. Retry after the time in `Retry-After`.',
+      'This resource has too many pending changes. Retry after the time in `Retry-After`.',
   },
   'version-mismatch': {
     status: 412,
     title: 'The resource has changed',
     grpcStatus: 'ABORTED',
-    exitCode: 'Refused',
+    exitCode: 'Rejected',
     transient: false,
     description:
-      'The resource has changed, so `If-Match` does not match. Read it again, then decide.',
+      'The resource has changed, so `If-Match` does not match. Read it again before you retry.',
   },
   'body-too-large': {
     status: 413,
@@ -197,18 +197,18 @@ export const errorRegistry = {
   },
   'idempotency-payload-mismatch': {
     status: 422,
-    title: 'The request ID was used with another payload',
+    title: 'The request ID was used with a different payload',
     grpcStatus: 'FAILED_PRECONDITION',
     exitCode: 'Usage',
     transient: false,
     description:
-      'This `X-Request-ID` or `Idempotency-Key` was used before with another payload. Use a new ID for a new request.',
+      'This `X-Request-ID` or `Idempotency-Key` was used before with a different payload. Use a new ID for a new request.',
   },
   'policy-violation': {
     status: 422,
-    title: 'Not allowed by the policy',
+    title: 'Policy violation',
     grpcStatus: 'FAILED_PRECONDITION',
-    exitCode: 'Refused',
+    exitCode: 'Rejected',
     transient: false,
     description:
       "The spec violates the operator's policy for namespaces, images, Secrets, metadata, Services or Pod Security. `errors` has each field and rule.",
@@ -220,7 +220,7 @@ export const errorRegistry = {
     exitCode: 'TryAgain',
     transient: true,
     description:
-      'The user or the address sends too many requests. Retry after the time in `Retry-After`.',
+      'The user or the IP address has exceeded the rate limit. Retry after the time in `Retry-After`.',
   },
   'headers-too-large': {
     status: 431,
@@ -236,7 +236,7 @@ export const errorRegistry = {
     grpcStatus: 'INTERNAL',
     exitCode: 'Failure',
     transient: false,
-    description: 'A bug in Windlass. The log has the details.',
+    description: 'Windlass hit a bug. The server log has the details.',
   },
   unavailable: {
     status: 503,
@@ -245,7 +245,7 @@ export const errorRegistry = {
     exitCode: 'TryAgain',
     transient: true,
     description:
-      'The process is overloaded or shutting down, or can not reach another system. Retry after the time in `Retry-After`.',
+      'The process is overloaded or shutting down, or cannot reach a dependency. Retry after the time in `Retry-After`.',
   },
   deadline: {
     status: 504,
@@ -254,7 +254,7 @@ export const errorRegistry = {
     exitCode: 'TryAgain',
     transient: true,
     description:
-      'Another system did not answer in time. The request may have been carried out: retry with the same request ID.',
+      'A dependency timed out. The request may have succeeded: retry with the same request ID.',
   },
 } as const satisfies Record<string, ErrorEntry>;
 

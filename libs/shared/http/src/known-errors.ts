@@ -24,7 +24,7 @@ const frameworkErrors: Readonly<Record<string, Known>> = {
     code: 'unsupported-media-type',
     detail: 'Bodies must be application/json.',
   },
-  FST_ERR_NOT_FOUND: { code: 'not-found', detail: 'There is no such resource.' },
+  FST_ERR_NOT_FOUND: { code: 'not-found', detail: 'The resource does not exist.' },
 };
 
 /** The code for a 4xx status if nothing else is known about the error. */
@@ -63,14 +63,18 @@ export function toWindlassError(
     const status = error.statusCode ?? 500;
     if (status >= 400 && status < 500) {
       const code = codeByStatus[status] ?? 'malformed-request';
-      return new WindlassError(code, 'The request was refused.', { cause: error });
+      return new WindlassError(code, 'The request was rejected.', { cause: error });
     }
   }
   if (isTransient(error)) {
-    return new WindlassError('unavailable', 'A required system is not available.', {
-      cause: error,
-      retryAfterMs: retryAfterMsDefault,
-    });
+    return new WindlassError(
+      'unavailable',
+      'A service that Windlass depends on is unavailable. Try again later.',
+      {
+        cause: error,
+        retryAfterMs: retryAfterMsDefault,
+      },
+    );
   }
   return new WindlassError('internal', 'unexpected error', { cause: error });
 }
@@ -84,15 +88,11 @@ function toLimitError(error: FastifyError, limits: HttpLimits): WindlassError | 
   }
   if (error.code === 'FST_ERR_MAX_PARAM_LENGTH') {
     const limit = limits.paramLengthMax;
-    return new WindlassError(
-      'uri-too-long',
-      `A part of the path is longer than ${limit} characters.`,
-      {
-        fields: [
-          { field: 'path', message: `must have parts of at most ${limit} characters`, limit },
-        ],
-      },
-    );
+    return new WindlassError('uri-too-long', `A path segment is longer than ${limit} characters.`, {
+      fields: [
+        { field: 'path', message: `must have segments of at most ${limit} characters`, limit },
+      ],
+    });
   }
   return null;
 }

@@ -22,7 +22,7 @@ export function checkUnsafeValues(
     ...findUnsafeValues(request.query, requestParts.querystring, jsonDepthMax, fieldProblemsMax),
   ];
   if (unsafe.length === 0) return null;
-  // Validators are recursive, so values that are nested too deep must not reach them.
+  // Validators are recursive, so values that are nested too deeply must not reach them.
   const invalid = unsafe.some(isTooDeep) ? [] : listSchemaProblems(request, limits);
   const named = new Set(unsafe.map(({ field }) => field));
   return toValidationError(

@@ -149,7 +149,7 @@ describe('validation', () => {
     expect(Object(body).errors).toEqual(
       expect.arrayContaining([
         { field: 'image', message: 'must not contain the NUL character' },
-        { field: 'labels.a', message: 'must not contain half of a surrogate pair' },
+        { field: 'labels.a', message: 'must not contain an unpaired surrogate' },
         { field: 'labels.__proto__', message: 'is not a known field' },
         { field: 'foo', message: 'is not a known field' },
         { field: 'query.limit', message: 'must be at least 1', limit: 1 },

@@ -6,7 +6,7 @@
 import type { FieldProblem } from '@windlass/errors';
 import { childPath } from './field-path.ts';
 
-const tooDeepMessage = 'is nested too deep';
+const tooDeepMessage = 'is nested too deeply';
 
 type PendingValue = { readonly value: unknown; readonly path: string; readonly depth: number };
 
@@ -48,7 +48,7 @@ export function findUnsafeValues(
   return problems;
 }
 
-/** True if the value is nested too deep for recursive code. */
+/** True if the value is nested too deeply for recursive code. */
 export function isTooDeep({ message }: FieldProblem): boolean {
   return message === tooDeepMessage;
 }
@@ -69,5 +69,5 @@ function checkValue(value: unknown): string | null {
   if (typeof value === 'number') return Number.isFinite(value) ? null : 'is too large a number';
   if (typeof value !== 'string') return null;
   if (value.includes('\0')) return 'must not contain the NUL character';
-  return value.isWellFormed() ? null : 'must not contain half of a surrogate pair';
+  return value.isWellFormed() ? null : 'must not contain an unpaired surrogate';
 }

@@ -129,7 +129,7 @@ describe('a kubeconfig', () => {
   it.each([
     ['a missing file', () => path.join(folder, 'absent'), null, /can't be read/],
     ['no path', () => '', null, /is empty/],
-    ['an unknown context', () => writeConfig(), 'nope', /no context "nope".*it has: one/],
+    ['an unknown context', () => writeConfig(), 'nope', /no context "nope".*available: one/],
     ['impersonation', () => writeConfig({ user: { as: 'root' } }), null, /impersonation/],
     ['a SOCKS proxy', () => writeConfig({ cluster: { 'proxy-url': 'socks5://p' } }), null, /proxy/],
     ['no cluster around it', () => null, null, /KUBECONFIG is not set/],

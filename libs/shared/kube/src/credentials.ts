@@ -4,7 +4,7 @@
  * more than the request, so the result is cached for a few seconds.
  */
 import type { RequestOptions } from 'node:https';
-import { type Clock, raceDeadline } from '@windlass/base';
+import { type Clock, formatDuration, raceDeadline } from '@windlass/base';
 import { type Connections, createConnections } from './connections.ts';
 import type { KubeconfigSource } from './kubeconfig-source.ts';
 import { credentialsDeadlineMs, credentialsMaxAgeMs, credentialsReloadMs } from './limits.ts';
@@ -84,7 +84,9 @@ export async function openCredentials(
 async function authenticate({ config }: ClusterLogin): Promise<RequestOptions> {
   const options: RequestOptions = {};
   await raceDeadline(config.applyToHTTPSOptions(options), credentialsDeadlineMs, () => {
-    throw new Error(`no credentials within ${credentialsDeadlineMs} ms`);
+    throw new Error(
+      `loading the credentials timed out after ${formatDuration(credentialsDeadlineMs)}`,
+    );
   });
   return options;
 }

@@ -1,5 +1,7 @@
 /** The limits of one request, in time and in bytes, and the errors of its connection. */
+
 import { setImmediate } from 'node:timers/promises';
+import { formatDuration } from '@windlass/base';
 import type { Limits } from './calls.ts';
 import { type CallSubject, errorWithoutResponse, KubeError, NoResponse } from './kube-error.ts';
 
@@ -26,7 +28,7 @@ export function startDeadline(subject: CallSubject, limits: Limits): Deadline {
   const restart = (deadlineMs: number | null) => {
     clearTimeout(timer);
     if (deadlineMs === null) return;
-    const message = `no response within ${deadlineMs} ms`;
+    const message = `timed out after ${formatDuration(deadlineMs)}`;
     timer = setTimeout(() => abort(NoResponse.DeadlineExceeded, message), deadlineMs);
   };
   const onAbort = () => abort(NoResponse.Aborted, 'aborted', limits.signal?.reason);

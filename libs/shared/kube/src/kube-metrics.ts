@@ -33,7 +33,7 @@ function createKubeMetrics(metrics: Metrics): KubeMetrics {
   const readings = new Set<WatchReading>();
   const requests = metrics.histogram(
     'kube_request_duration_seconds',
-    'Duration of calls to the API server, until the last byte of the response.',
+    'Duration of requests to the API server, until the last byte of the response.',
     ['verb', 'resource', 'code'],
   );
   const restarts = metrics.counter(

@@ -27,7 +27,7 @@ export function loadLogin(source: KubeconfigSource, podRoot: string): ClusterLog
   if (!name || config.getContextObject(name) === null) {
     const known = config.getContexts().map((each) => each.name);
     throw new KubeconfigError(
-      `no context ${JSON.stringify(name ?? '')} in the kubeconfig (it has: ${known.join(', ')})`,
+      `the kubeconfig has no context ${JSON.stringify(name ?? '')} (available: ${known.join(', ')})`,
     );
   }
   const cluster = config.getCurrentCluster();

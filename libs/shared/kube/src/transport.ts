@@ -65,7 +65,12 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
   ): Promise<Attempt> => {
     const access = await race(Promise.resolve(credentials.access())).catch((error: unknown) => {
       signal.throwIfAborted();
-      throw errorWithoutResponse(subject, NoResponse.CredentialsFailed, 'no credentials', error);
+      throw errorWithoutResponse(
+        subject,
+        NoResponse.CredentialsFailed,
+        'could not load the credentials',
+        error,
+      );
     });
     signal.throwIfAborted();
     const traceparent = currentTraceparent();

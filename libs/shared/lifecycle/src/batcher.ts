@@ -75,9 +75,11 @@ export function createBatcher<In, Out>(options: BatcherOptions<In, Out>): Batche
   };
   return {
     add: (item) => {
-      if (closing) return Promise.reject(unavailable(`${name}: the process is stopping`));
+      if (closing) return Promise.reject(unavailable(`The server is shutting down (${name}).`));
       if (queue.length >= queueMax) {
-        return Promise.reject(unavailable(`${name}: ${queueMax} are already waiting`));
+        return Promise.reject(
+          unavailable(`The server is overloaded: the queue of ${name} is full.`),
+        );
       }
       const { promise, resolve, reject } = Promise.withResolvers<Out>();
       queue.push({ item, resolve, reject });

@@ -12,9 +12,9 @@ describe('withDeadline', () => {
   });
 
   it('fails with a deadline error that names the work and the time', async () => {
-    await expect(withDeadline(never, 5, 'the ping')).rejects.toMatchObject({
+    await expect(withDeadline(never, 100, 'the ping')).rejects.toMatchObject({
       code: 'deadline',
-      detail: 'the ping took longer than 5 ms',
+      detail: 'the ping timed out after 0.1 s',
     });
   });
 

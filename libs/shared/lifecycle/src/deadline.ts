@@ -1,5 +1,5 @@
 /** Limits how long a caller waits for a result. */
-import { raceDeadline } from '@windlass/base';
+import { formatDuration, raceDeadline } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 
 /**
@@ -8,7 +8,7 @@ import { WindlassError } from '@windlass/errors';
  *
  * @param work a promise, or a function that gets a signal which aborts at the deadline
  * @param deadlineMs whole milliseconds, more than 0
- * @param what name of the work in the error: `the ping of PostgreSQL`
+ * @param what name of the work in the error: `the PostgreSQL ping`
  */
 export async function withDeadline<Value>(
   work: Promise<Value> | ((signal: AbortSignal) => Promise<Value>),
@@ -18,7 +18,10 @@ export async function withDeadline<Value>(
   const controller = new AbortController();
   const started = typeof work === 'function' ? work(controller.signal) : work;
   return raceDeadline(started, deadlineMs, () => {
-    const error = new WindlassError('deadline', `${what} took longer than ${deadlineMs} ms`);
+    const error = new WindlassError(
+      'deadline',
+      `${what} timed out after ${formatDuration(deadlineMs)}`,
+    );
     controller.abort(error);
     throw error;
   });

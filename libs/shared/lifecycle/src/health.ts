@@ -112,7 +112,7 @@ async function report(checks: Checks): Promise<HealthReport> {
 
 async function runCheck(name: string, run: () => Promise<unknown>): Promise<ComponentHealth> {
   try {
-    await withDeadline(run(), healthCheckDeadlineMs, `the health check of ${name}`);
+    await withDeadline(run(), healthCheckDeadlineMs, `the ${name} health check`);
     return { ok: true };
   } catch (error) {
     return { ok: false, error };

@@ -82,7 +82,7 @@ describe('watchMaxDeliveries', () => {
         identifier: 'web',
         revision: 5n,
         attempts: 3,
-        reason: 'no verdict after 3 deliveries',
+        reason: 'not acknowledged after 3 deliveries',
       },
     });
   });
@@ -104,7 +104,9 @@ describe('watchMaxDeliveries', () => {
     const seen: string[] = [];
     watch(async ({ subject }, reason) => void seen.push(`${subject}: ${reason}`));
     await eventually(async () => expect(await messages('REVISIONS')).toBe(0));
-    expect(seen).toEqual([`${prefix}.deployments.revisions.web: no verdict after 2 deliveries`]);
+    expect(seen).toEqual([
+      `${prefix}.deployments.revisions.web: not acknowledged after 2 deliveries`,
+    ]);
   });
 
   it('keeps the message until its dead letter is stored', async () => {

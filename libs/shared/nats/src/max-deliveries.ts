@@ -70,7 +70,7 @@ export function watchMaxDeliveries(
       // The message was acknowledged or replaced meanwhile, so there is nothing to do.
       if (stored === null) return { kind: 'ack' };
       const message = toReceivedMessage(stored, advisory.value);
-      const reason = `no verdict after ${deliveries} deliveries`;
+      const reason = `not acknowledged after ${deliveries} deliveries`;
       await options.onDeadLetter(message, reason, deliveries);
       await removeMessage(manager, stream, sequence);
       log.error('nats_message_dead', { stream, sequence, subject: message.subject, reason });

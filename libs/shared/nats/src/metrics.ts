@@ -73,7 +73,7 @@ function createConsumerMetrics(metrics: Metrics): NatsMetrics['consumer'] {
   const pending = metrics.gauge('nats_pending', 'Messages that are waiting in the stream.', names);
   const unacknowledged = metrics.gauge(
     'nats_unacknowledged',
-    'Messages that were delivered to any process, but have no verdict yet.',
+    'Messages that were delivered to any process, but are not acknowledged yet.',
     names,
   );
   const restarts = metrics.counter(

@@ -98,7 +98,7 @@ export async function connectPostgres(options: ConnectOptions): Promise<Postgres
 
 async function ping(prisma: PrismaClient): Promise<void> {
   try {
-    await withDeadline(checkUsable(prisma), pingDeadlineMs, 'the ping of PostgreSQL');
+    await withDeadline(checkUsable(prisma), pingDeadlineMs, 'the PostgreSQL ping');
   } catch (error) {
     throw convertError(error);
   }
@@ -117,7 +117,7 @@ function watchPool(pool: Pool, poolMax: number, metrics: Metrics): void {
   );
   metrics.gauge(
     'postgres_pool_waiting',
-    'Calls that wait for a connection to PostgreSQL.',
+    'Queries that are waiting for a connection to PostgreSQL.',
     [],
     (gauge) => gauge.set(pool.waitingCount),
   );

@@ -118,7 +118,7 @@ async function readPem(file: string | null, setting: string): Promise<string | u
   try {
     return await readFile(file, 'utf8');
   } catch (cause) {
-    const detail = `${setting} names a file that can't be read: ${file}`;
+    const detail = `${setting} points to a file that can't be read: ${file}`;
     throw new WindlassError('validation-failed', detail, { cause });
   }
 }

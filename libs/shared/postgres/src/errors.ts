@@ -91,7 +91,7 @@ const retryAfterMs = 1_000;
 export function createUnstorableTextError(cause?: unknown): WindlassError {
   return new WindlassError(
     'validation-failed',
-    'text must not contain NUL characters or unpaired surrogates',
+    'Text must not contain NUL characters or unpaired surrogates.',
     cause === undefined ? {} : { cause },
   );
 }

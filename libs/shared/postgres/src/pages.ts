@@ -35,5 +35,5 @@ export function afterNumber({ after }: PageInput): bigint | null {
 }
 
 function invalidCursor(): WindlassError {
-  return new WindlassError('invalid-cursor', 'the cursor does not belong to this list');
+  return new WindlassError('invalid-cursor', 'The cursor does not belong to this list.');
 }

@@ -5,7 +5,7 @@
 
 export const problems = {
   readOnly:
-    'PostgreSQL is read-only: it is a standby, or default_transaction_read_only is on. DATABASE_URL must lead to the primary.',
+    'PostgreSQL is read-only: it is a standby, or default_transaction_read_only is on. DATABASE_URL must point to the primary.',
   notMigrated:
     'PostgreSQL lacks tables or columns that this version needs. Run the migrations with the same DATABASE_URL.',
   notPermitted:
@@ -18,9 +18,9 @@ export const problems = {
     'PostgreSQL denies this login. Check the user in DATABASE_URL, pg_hba.conf, and DATABASE_TLS_CERT_FILE if it requires a client certificate.',
   noDatabase: "The database in DATABASE_URL doesn't exist. Create it, or correct its name.",
   tlsRequired:
-    "PostgreSQL accepts no unencrypted connection from here. Set DATABASE_TLS_CA_FILE, or add sslmode=verify-full to DATABASE_URL if its CA is public. If it doesn't use TLS, check pg_hba.conf.",
+    "PostgreSQL rejects unencrypted connections from this host. Set DATABASE_TLS_CA_FILE, or add sslmode=verify-full to DATABASE_URL if its CA is public. If it doesn't use TLS, check pg_hba.conf.",
   tlsUnsupported:
-    "PostgreSQL doesn't offer TLS. Turn it on in the server, or remove DATABASE_TLS_CA_FILE and the sslmode in DATABASE_URL.",
+    "PostgreSQL doesn't support TLS. Enable it on the server, or remove DATABASE_TLS_CA_FILE and the sslmode in DATABASE_URL.",
   unknownCa:
     "PostgreSQL's certificate is signed by an unknown CA. Set DATABASE_TLS_CA_FILE to the certificate of that CA. Unlike psql, Windlass also verifies it with sslmode=require.",
   wrongHost:
@@ -31,7 +31,7 @@ export const problems = {
   startupParameter:
     "PostgreSQL's pooler rejects a parameter of DATABASE_URL, such as options. Remove it, and use ALTER ROLE … SET instead.",
   statementMode:
-    "PostgreSQL's pooler allows no transactions. Set its pool_mode to transaction or session.",
+    "PostgreSQL's pooler does not support transactions. Set its pool_mode to transaction or session.",
 } as const;
 
 export type Problem = (typeof problems)[keyof typeof problems];

@@ -120,6 +120,6 @@ export function requireClients(link: Link): NatsClients {
 async function ping(link: Link): Promise<void> {
   const outcome = await link.flush(pingDeadlineMs);
   if (outcome === 'flushed') return;
-  const detail = outcome === 'late' ? 'NATS did not answer in time' : 'no connection to NATS';
+  const detail = outcome === 'late' ? 'NATS did not respond in time' : 'no connection to NATS';
   throw new WindlassError('unavailable', detail);
 }

@@ -171,9 +171,7 @@ export class Link {
       if (shouldGiveUp(failure)) return failure;
       await pause(backoffDelayMs(failures, reconnectBackoff, systemRandom), signal);
     }
-    return (
-      failure ?? { isPermanent: false, error: new Error('the wait ended before the first try') }
-    );
+    return failure ?? { isPermanent: false, error: new Error('aborted before the first attempt') };
   }
 
   #attach(clients: NatsClients): void {

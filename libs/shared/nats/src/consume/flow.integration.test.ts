@@ -181,7 +181,7 @@ describe('a long handler', () => {
       },
     });
     await eventually(async () => expect(await waiting()).toBe(0));
-    expect(reasons).toEqual(['Error: the handler took longer than 300 ms']);
+    expect(reasons).toEqual(['Error: the handler timed out after 0.3 s']);
   });
 
   it('loses its message to another process when it ignores its deadline', async () => {

@@ -4,7 +4,7 @@
  * acknowledgement.
  */
 import { addAbortListener } from 'node:events';
-import { systemRandom } from '@windlass/base';
+import { formatDuration, systemRandom } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 import { type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { ReceivedMessage } from '../message.ts';
@@ -241,7 +241,7 @@ export class Handlers {
       ...toLogFields(held.delivery),
       deadline_ms: handlerDeadlineMs,
     });
-    held.abort.abort(new Error(`the handler took longer than ${handlerDeadlineMs} ms`));
+    held.abort.abort(new Error(`the handler timed out after ${formatDuration(handlerDeadlineMs)}`));
   }
 
   async #settle(held: Held, verdict: Verdict): Promise<void> {
@@ -281,7 +281,7 @@ export class Handlers {
       this.#count(await this.#acknowledger.terminate(delivery), 'dead');
       return;
     }
-    const error = stored.error.kind === 'rejected' ? stored.error.error : 'the deadline passed';
+    const error = stored.error.kind === 'rejected' ? stored.error.error : 'timed out';
     this.#log.error('nats_dead_letter_failed', { ...toLogFields(delivery), reason, error });
     // After the last delivery, the server sends an advisory, and watchMaxDeliveries retries.
     const again = decide(

@@ -29,7 +29,7 @@ describe('decide', () => {
     for (const deliveries of [4, 5]) {
       expect(decide({ kind: 'retry', reason: 'later' }, deliveries, policy, random)).toEqual({
         kind: 'dead',
-        reason: `given up after ${deliveries} deliveries: later`,
+        reason: `failed after ${deliveries} deliveries: later`,
       });
     }
   });

@@ -40,7 +40,7 @@ export function decide(
       if (deliveries >= policy.deliveriesMax) {
         return {
           kind: 'dead',
-          reason: `given up after ${deliveries} deliveries: ${verdict.reason}`,
+          reason: `failed after ${deliveries} deliveries: ${verdict.reason}`,
         };
       }
       const delayMs = verdict.delayMs ?? backoffDelayMs(deliveries, policy.backoff, random);

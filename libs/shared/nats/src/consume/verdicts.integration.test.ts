@@ -76,7 +76,7 @@ describe('retry', () => {
       identifier: 'web',
       revision: 7n,
       attempts: 5,
-      reason: 'given up after 5 deliveries: the API server is down',
+      reason: 'failed after 5 deliveries: the API server is down',
     });
   });
 

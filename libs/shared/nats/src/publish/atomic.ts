@@ -221,7 +221,8 @@ const kinds: ReadonlyMap<number, AtomicFailure['kind']> = new Map([
 function parsePubAck(text: string): Result<number, AtomicFailure> {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- defined by the protocol
   const { duplicate, error, seq } = JSON.parse(text) as PubAck;
-  if (duplicate === true) return fail({ kind: 'duplicate', reason: 'its id', cause: null });
+  if (duplicate === true)
+    return fail({ kind: 'duplicate', reason: 'duplicate message ID', cause: null });
   if (error === undefined) {
     assert(seq !== undefined, 'an acknowledgement has a sequence');
     return ok(seq);

@@ -89,7 +89,7 @@ export async function publish(bus: Bus, publication: Publication): Promise<Publi
 
 const notEntered: Readonly<Record<Exclude<Entry, 'entered'>, PublishFailure>> = {
   full: { kind: 'full', reason: 'too many messages are waiting in this process', cause: null },
-  late: { kind: 'unavailable', reason: 'too many other messages were waiting', cause: null },
+  late: { kind: 'unavailable', reason: 'timed out behind other messages', cause: null },
 };
 
 async function publishInWindow(

@@ -124,7 +124,7 @@ export function workerStreams(prefix: string, replicas: number): readonly Stream
     },
     {
       name: streamName(prefix, StreamKind.DeadLetters),
-      description: 'Work that was given up, with the reason.',
+      description: 'Work that has failed and is no longer retried, with the reason.',
       subjects: [patterns.deadLetters(prefix)],
       retention: 'limits',
       discard: 'old',
@@ -137,7 +137,7 @@ export function workerStreams(prefix: string, replicas: number): readonly Stream
     },
     {
       name: streamName(prefix, StreamKind.Advisories),
-      description: "The server's notices of messages that were delivered as often as they may be.",
+      description: 'Advisories for messages that have reached their delivery limit.',
       subjects: [revisions, sync, databases].map(patterns.maxDeliveries),
       retention: 'workqueue',
       discard: 'old',

@@ -19,7 +19,7 @@ const allowDestructiveFlag = '--allow-destructive';
 
 const settingsDefinition = defineSettings(
   'windlass-migrate',
-  `migrates the database to this release's schema (${allowDestructiveFlag}: even if it deletes data)`,
+  `Migrates the database to this release's schema. ${allowDestructiveFlag} also allows migrations that delete data.`,
   {
     databaseUrl: postgresSettings.databaseUrl,
     databaseTlsCaFile: postgresSettings.databaseTlsCaFile,

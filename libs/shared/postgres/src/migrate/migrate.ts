@@ -4,7 +4,7 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { required } from '@windlass/base';
+import { formatAge, required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
 import { Client, Pool } from 'pg';
@@ -135,7 +135,7 @@ async function lock(holder: Client, options: MigrateOptions): Promise<void> {
     if (performance.now() - startedMs >= deadlineMs) {
       throw new WindlassError(
         'deadline',
-        `another migration of this database took longer than ${deadlineMs} ms`,
+        `timed out after ${formatAge(deadlineMs)} while waiting for another migration of this database`,
       );
     }
     await delay(lockPollMs);

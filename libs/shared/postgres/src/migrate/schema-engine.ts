@@ -102,7 +102,8 @@ function adapterFactory(
     provider: factory.provider,
     adapterName: factory.adapterName,
     connect,
-    connectToShadowDb: () => Promise.reject(new Error('applying migrations needs no shadow')),
+    connectToShadowDb: () =>
+      Promise.reject(new Error('applying migrations needs no shadow database')),
   };
 }
 
