@@ -79,8 +79,8 @@ it('knows the request behind each change, even if it finishes while the cluster 
     objects.set('a', postgres('a', 2, 5));
     requests[0] = request('Successful');
   });
-  const ended = await createClusterReader(kube)(signal);
-  expect(ended.resources.get('a')).toMatchObject({
+  const finished = await createClusterReader(kube)(signal);
+  expect(finished.resources.get('a')).toMatchObject({
     reading: { isPaused: false, spec: { replicas: 3 } },
     requests: [{ name: 'autoscaler-1', change: { replicas: 5 } }],
   });

@@ -37,7 +37,7 @@ beforeAll(async () => {
   stops.push(
     () => {
       pod.signal('SIGTERM');
-      return pod.ended;
+      return pod.exited;
     },
     nats.drop,
     database.drop,

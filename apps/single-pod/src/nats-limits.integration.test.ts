@@ -17,7 +17,7 @@ it('reports a NATS account limit that is too low, and recovers when it is raised
   const pod = startPod('limited', { database, nats, cluster });
   onTestFinished(async () => {
     pod.signal('SIGTERM');
-    await pod.ended;
+    await pod.exited;
     await Promise.all([nats.drop(), cluster.drop(), database.drop()]);
   });
   const url = await pod.url();

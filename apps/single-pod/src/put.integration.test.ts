@@ -47,7 +47,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   pod.signal('SIGTERM');
-  await Promise.all([pod.ended, kubectl('delete -f webhook.json')]);
+  await Promise.all([pod.exited, kubectl('delete -f webhook.json')]);
   webhook.close();
   await Promise.all(Object.values(servers).map((server) => server.drop()));
   folder.remove();
@@ -69,8 +69,8 @@ async function call(method: string, path: string, body?: object) {
     headers: { 'x-user-id': 'alice', 'content-type': 'application/json' },
     ...(body && { body: JSON.stringify(body) }),
   });
-  const answer: Json = await response.json();
-  return { status: response.status, body: answer };
+  const parsed: Json = await response.json();
+  return { status: response.status, body: parsed };
 }
 
 /** Like a pipeline, retries after a lost response or a 503. Returns the status and revision. */
@@ -184,7 +184,7 @@ describe('invariant 6: 50 concurrent identical PUTs create one revision', {
       const killed = pod;
       killed.signal('SIGKILL');
       pod = startPod(`after-${revision}`, servers, quickTakeover);
-      return killed.ended;
+      return killed.exited;
     });
     // The API dies too, so all clients retry, without a request ID.
     const responses = await Promise.all(Array.from({ length: 50 }, () => deploy('raced', body)));

@@ -90,7 +90,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   pod.signal('SIGTERM');
-  await Promise.all([pod.ended, sql.end()]);
+  await Promise.all([pod.exited, sql.end()]);
   kube.close();
   await Promise.all(Object.values(servers).map((server) => server.drop()));
 });

@@ -48,14 +48,14 @@ beforeAll(async () => {
 
 afterAll(async () => {
   for (const pod of pods) pod.signal('SIGTERM');
-  await Promise.all(pods.map((pod) => pod.ended));
+  await Promise.all(pods.map((pod) => pod.exited));
   kube.close();
   await Promise.all([nats.drop(), cluster.drop(), database.drop()]);
   folder.remove();
 });
 
 async function call(method: string, path: string, body?: unknown, user = 'alice') {
-  const running = pods.find((pod) => !ended.has(pod)) ?? pods[0];
+  const running = pods.find((pod) => !killed.has(pod)) ?? pods[0];
   const url = await running?.url();
   const response = await fetch(`${url}/api/v1${path}`, {
     method,
@@ -68,7 +68,7 @@ async function call(method: string, path: string, body?: unknown, user = 'alice'
   return { status: response.status, body: parsed, text };
 }
 
-const ended = new Set<Pod>();
+const killed = new Set<Pod>();
 
 function done(id: string) {
   return eventually(async () => {
@@ -88,7 +88,7 @@ async function createDatabase(name: string): Promise<void> {
 /** The pods that claim to be the leader, in the order of their start. */
 function leaders(): readonly Pod[] {
   return pods.filter(
-    (pod) => !ended.has(pod) && count(pod, 'leadership_acquired') > count(pod, 'leadership_ended'),
+    (pod) => !killed.has(pod) && count(pod, 'leadership_acquired') > count(pod, 'leadership_ended'),
   );
 }
 
@@ -123,7 +123,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
     const pod = startPod('pod-no-cluster', { database, nats, cluster }, { KUBECONFIG: movedPath });
     onTestFinished(async () => {
       pod.signal('SIGTERM');
-      await pod.ended;
+      await pod.exited;
     });
     const url = await pod.url();
     await eventually(async () => {
@@ -355,10 +355,10 @@ describe('two single pods', { timeout: 240_000 }, () => {
       return found;
     }, patiently);
     leader.signal('SIGSTOP');
-    ended.add(leader);
+    killed.add(leader);
     await eventually(() => expect(leaders()).toHaveLength(1), patiently);
     leader.signal('SIGCONT');
-    ended.delete(leader);
+    killed.delete(leader);
     // The paused leader notices that its term has ended, and changes nothing before that.
     await eventually(() => expect(leaders()).toHaveLength(1), patiently);
     expect(await repairs()).toHaveLength(1);

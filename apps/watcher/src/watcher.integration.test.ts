@@ -59,8 +59,8 @@ describe('the watcher', () => {
 
   it('requests a comparison when its first list is complete', async () => {
     watcher();
-    const asked = await eventually(() => newest(`${nats.prefix}.deployments.sync._all._all`));
-    expect(asked.header.get('Windlass-Type')).toBe(RelistWakeSchema.typeName);
+    const requested = await eventually(() => newest(`${nats.prefix}.deployments.sync._all._all`));
+    expect(requested.header.get('Windlass-Type')).toBe(RelistWakeSchema.typeName);
   });
 
   it('publishes a deletion', async () => {
@@ -89,16 +89,16 @@ describe('the watcher', () => {
   });
 
   it('discovers all kinds of databases while the API service of one is down', async () => {
-    const asked = new Set<string>();
+    const requested = new Set<string>();
     watcher({
       ...kube,
       serves: async ({ group, plural }) => {
-        asked.add(group);
+        requested.add(group);
         if (plural !== 'postgreses') return false;
         throw new KubeError({ operation: 'list', status: 503, reason: '', message: 'unavailable' });
       },
     });
-    await eventually(() => expect(asked).toContain('postgresql.cnpg.io'));
+    await eventually(() => expect(requested).toContain('postgresql.cnpg.io'));
   });
 });
 

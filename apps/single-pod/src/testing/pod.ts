@@ -15,7 +15,7 @@ const startDeadline = { deadlineMs: 90_000 };
 export type Pod = {
   readonly name: string;
   readonly output: () => string;
-  readonly ended: Promise<number | null>;
+  readonly exited: Promise<number | null>;
   readonly signal: (signal: NodeJS.Signals) => void;
   readonly url: () => Promise<string>;
 };
@@ -57,7 +57,7 @@ export function startPod(
   return {
     name,
     output: () => output,
-    ended: new Promise((resolve) => child.once('exit', resolve)),
+    exited: new Promise((resolve) => child.once('exit', resolve)),
     signal: (signal) => void child.kill(signal),
     url: () =>
       eventually(() => {

@@ -82,7 +82,7 @@ function checkStorage({ operation, driver, resource }: OperationContext): string
 }
 
 /**
- * Tries the expansion as a dry run. If Kubernetes rejects it later, CloudNativePG retries forever,
+ * Sends the expansion as a dry run. If Kubernetes rejects it later, CloudNativePG retries forever,
  * does nothing else for the database, and doesn't accept the old size any more.
  */
 async function checkExpansion(

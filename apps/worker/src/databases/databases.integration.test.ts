@@ -50,7 +50,7 @@ describe('a database', { timeout: 120_000 }, () => {
       await databases.start('orders', 'resume', { halted: false }),
     ];
     for (const operation of operations)
-      expect((await databases.ended(operation)).status).toBe('done');
+      expect((await databases.finished(operation)).status).toBe('done');
     expect(driver.read(await fetchResource(database)).spec).toMatchObject({
       replicas: 3,
       storage: '2Gi',
@@ -64,17 +64,21 @@ describe('a database', { timeout: 120_000 }, () => {
     const edit = [{ op: 'replace', path, value: '9Gi' }] as const;
     await fixture.kube.jsonPatch(driver.resource, key, edit, { fieldManager: 'test' });
     const smaller = await databases.start('orders', 'grow', { storage: '5Gi' });
-    expect(await databases.ended(smaller)).toMatchObject({
+    expect(await databases.finished(smaller)).toMatchObject({
       status: 'failed',
       reason: "The resource already has 9Gi, and volumes can't shrink.",
     });
-    expect((await databases.ended(await databases.start('orders', 'delete'))).status).toBe('done');
+    expect((await databases.finished(await databases.start('orders', 'delete'))).status).toBe(
+      'done',
+    );
     expect((await fixture.databases.getDatabase(databases.scope, 'orders'))?.status).toBe(
       'deleted',
     );
     expect(await listDataObjects(database)).not.toEqual([]);
     expect(
-      await databases.ended(await databases.start('orders', 'delete', {}, { removesData: true })),
+      await databases.finished(
+        await databases.start('orders', 'delete', {}, { removesData: true }),
+      ),
     ).toMatchObject({
       status: 'done',
     });
@@ -101,7 +105,7 @@ describe('a deletion', { timeout: 120_000 }, () => {
       });
     });
     await edit('/metadata/finalizers', []);
-    expect(await databases.ended(deletion)).toMatchObject({ status: 'done' });
+    expect(await databases.finished(deletion)).toMatchObject({ status: 'done' });
     // Creating it again restores its old spec, not the defaults.
     const again = await databases.healthy('kept');
     expect(again).toMatchObject({ id: database.id, spec: { replicas: 2, storage: '2Gi' } });
@@ -128,14 +132,14 @@ describe('a database whose volumes are lost', { timeout: 120_000 }, () => {
     };
     const lost = { status: 'failed', reason: expect.stringContaining('data is lost') };
     const halt = await databases.start('hollowed', 'halt', { halted: true });
-    expect(await databases.ended(halt)).toMatchObject({ status: 'done' });
+    expect(await databases.finished(halt)).toMatchObject({ status: 'done' });
     await loseVolumes();
     const resume = await databases.start('hollowed', 'resume', { halted: false });
-    expect(await databases.ended(resume)).toMatchObject(lost);
+    expect(await databases.finished(resume)).toMatchObject(lost);
     const deletion = await databases.start('hollowed', 'delete');
-    expect(await databases.ended(deletion)).toMatchObject({ status: 'done' });
+    expect(await databases.finished(deletion)).toMatchObject({ status: 'done' });
     const again = await databases.create('hollowed');
-    expect(await databases.ended(await databases.lastOperation(again))).toMatchObject(lost);
+    expect(await databases.finished(await databases.lastOperation(again))).toMatchObject(lost);
     expect(await fixture.databases.getDatabase(databases.scope, 'hollowed')).toMatchObject({
       health: 'missing',
       healthMessage: lost.reason,
@@ -151,7 +155,7 @@ describe('a backup', { timeout: 120_000 }, () => {
       await databases.start('ledger', 'backup'),
       await databases.start('ledger', 'schedule-backups', schedule),
     ]) {
-      const { type, status, reason } = await databases.ended(operation);
+      const { type, status, reason } = await databases.finished(operation);
       expect({ type, status, reason }).toEqual({ type, status: 'done', reason: '' });
     }
     expect(await fixture.databases.getDatabase(databases.scope, 'ledger')).toMatchObject({
@@ -176,7 +180,7 @@ describe('a backup', { timeout: 120_000 }, () => {
       expect(seen?.health).toBe('missing');
     });
     await fixture.kube.delete(kubeStashKinds.configurations, key).catch(() => undefined);
-    expect((await databases.ended(await databases.start('ledger', 'recreate'))).status).toBe(
+    expect((await databases.finished(await databases.start('ledger', 'recreate'))).status).toBe(
       'done',
     );
     expect(await fixture.kube.get(kubeStashKinds.configurations, key)).toMatchObject({
@@ -184,7 +188,7 @@ describe('a backup', { timeout: 120_000 }, () => {
     });
     for (const type of ['halt', 'resume'] as const) {
       const halted = type === 'halt';
-      await databases.ended(await databases.start('ledger', type, { halted }));
+      await databases.finished(await databases.start('ledger', type, { halted }));
       expect(await fixture.kube.get(kubeStashKinds.configurations, key)).toMatchObject({
         spec: { paused: halted },
       });
@@ -198,7 +202,7 @@ describe('a backup', { timeout: 120_000 }, () => {
   it("that doesn't exist fails the database that needs it", async () => {
     const restoredFrom = { namespace: fixture.namespace, repository: 'none', name: 'none' };
     const database = await databases.create('hollow', { restoredFrom });
-    expect(await databases.ended(await databases.lastOperation(database))).toMatchObject({
+    expect(await databases.finished(await databases.lastOperation(database))).toMatchObject({
       status: 'failed',
       reason: expect.stringContaining('no snapshot'),
     });
@@ -224,7 +228,7 @@ describe('an operation that', { timeout: 120_000 }, () => {
   ])('%s finishes with its reason', async (what, fault, status, reason) => {
     const database = await databases.healthy(`ops-${what.split(' ').at(-1)}`);
     await annotate(database, fault);
-    const operation = await databases.ended(await databases.start(database.name, 'restart'));
+    const operation = await databases.finished(await databases.start(database.name, 'restart'));
     expect(operation).toMatchObject({ status, reason: expect.stringContaining(reason) });
   });
 
@@ -243,7 +247,7 @@ describe('an operation that', { timeout: 120_000 }, () => {
       expect(driver.read(await fetchResource(database)).spec.halted).toBe(false);
     });
     await annotate(database, '');
-    expect(await databases.ended(operation)).toMatchObject({ status: 'done' });
+    expect(await databases.finished(operation)).toMatchObject({ status: 'done' });
   });
 
   it('hangs times out, and then still blocks all operations except a deletion', async () => {
@@ -257,13 +261,16 @@ describe('an operation that', { timeout: 120_000 }, () => {
       { replicas: 2 },
       { deadlineMs: 12_000 },
     );
-    expect(await databases.ended(hanging)).toMatchObject({ status: 'deadline', isSettled: false });
+    expect(await databases.finished(hanging)).toMatchObject({
+      status: 'deadline',
+      isSettled: false,
+    });
     const deletion = await databases.start('stuck', 'delete');
     // Its deadline only starts to run now.
-    expect(await databases.ended(waiting)).toMatchObject({
+    expect(await databases.finished(waiting)).toMatchObject({
       status: 'deadline',
       startedAt: expect.any(Date),
     });
-    expect(await databases.ended(deletion)).toMatchObject({ status: 'done' });
+    expect(await databases.finished(deletion)).toMatchObject({ status: 'done' });
   });
 });

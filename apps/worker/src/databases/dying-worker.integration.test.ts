@@ -53,7 +53,7 @@ it('repeats no step that has an effect, and completes every operation (invariant
   const controller = new AbortController();
   const database = await databases.create('fragile');
   const working = work(database, controller.signal);
-  expect(await databases.ended(await databases.lastOperation(database))).toMatchObject({
+  expect(await databases.finished(await databases.lastOperation(database))).toMatchObject({
     status: 'done',
   });
   for (const [type, change] of [
@@ -61,7 +61,7 @@ it('repeats no step that has an effect, and completes every operation (invariant
     ['halt', { halted: true }],
     ['resume', { halted: false }],
   ] as const) {
-    expect(await databases.ended(await databases.start('fragile', type, change))).toMatchObject({
+    expect(await databases.finished(await databases.start('fragile', type, change))).toMatchObject({
       status: 'done',
     });
   }

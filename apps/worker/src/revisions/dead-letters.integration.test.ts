@@ -24,9 +24,9 @@ afterAll(async () => {
 describe('a revision without attempts left', () => {
   it('is kept in the dead-letter stream, listed, and applied again by a replay', async () => {
     const request = await fixture.create('unlucky');
-    const ended = await fixture.ended(request);
-    expect(ended).toMatchObject({ status: 'FAILURE', deadLettered: true });
-    expect(ended.error?.message).toContain('webhook failed');
+    const finished = await fixture.finished(request);
+    expect(finished).toMatchObject({ status: 'FAILURE', deadLettered: true });
+    expect(finished.error?.message).toContain('webhook failed');
 
     const letter = await readLetter();
     expect(letter).toMatchObject({ identifier: 'unlucky', requestId: request.id });
@@ -52,7 +52,10 @@ describe('a revision without attempts left', () => {
     );
     expect(replayed.kind).toBe('replayed');
     await fixture.wakeRevision('unlucky');
-    expect(await fixture.ended(request)).toMatchObject({ status: 'SUCCESS', deadLettered: false });
+    expect(await fixture.finished(request)).toMatchObject({
+      status: 'SUCCESS',
+      deadLettered: false,
+    });
     expect(await fixture.find('unlucky')).not.toBeNull();
   });
 });
@@ -77,7 +80,7 @@ describe('a malformed message', () => {
     expect(rows).toHaveLength(1);
     expect(rows[0]?.payload).toEqual(payload);
     const request = await fixture.create('after-poison');
-    expect(await fixture.ended(request)).toMatchObject({ status: 'SUCCESS' });
+    expect(await fixture.finished(request)).toMatchObject({ status: 'SUCCESS' });
   });
 });
 

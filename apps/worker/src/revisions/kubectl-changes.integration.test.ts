@@ -20,12 +20,12 @@ describe('changes with kubectl are kept', () => {
   it('an undo, even after the next restart', async () => {
     const { namespace } = fixture;
     const identifier = 'undone';
-    await fixture.ended(await fixture.create(identifier, { image: 'nginx:good' }));
+    await fixture.finished(await fixture.create(identifier, { image: 'nginx:good' }));
     const bad = await fixture.change(identifier, 'UPDATE', (spec) => ({
       ...spec,
       image: 'nginx:bad',
     }));
-    await fixture.ended(bad);
+    await fixture.finished(bad);
     await undoRollout(fixture, identifier);
     expect(await fetchImage(identifier)).toBe('nginx:good');
     await fixture.wakeSync(identifier);
@@ -38,7 +38,7 @@ describe('changes with kubectl are kept', () => {
       ...spec,
       restartedAt: new Date().toISOString(),
     }));
-    expect(await fixture.ended(restarted)).toMatchObject({ status: 'SUCCESS' });
+    expect(await fixture.finished(restarted)).toMatchObject({ status: 'SUCCESS' });
     expect(restarted.revision).toBe(bad.revision + 1);
     const live = await fixture.kube.get(deployments, { namespace, name: identifier });
     expect(live.spec?.template?.metadata?.annotations).toHaveProperty('windlass.dev/restarted-at');
@@ -48,7 +48,7 @@ describe('changes with kubectl are kept', () => {
   it('a rollback restores them with the settings from the API', async () => {
     const { namespace, kube } = fixture;
     const identifier = 'restored';
-    await fixture.ended(await fixture.create(identifier, { image: 'nginx:1.27' }));
+    await fixture.finished(await fixture.create(identifier, { image: 'nginx:1.27' }));
     const path = '/spec/template/spec/containers/0/image';
     const edit = [{ op: 'replace', path, value: 'nginx:1.28' }] as const;
     await kube.jsonPatch(deployments, { namespace, name: identifier }, edit, {
@@ -56,17 +56,17 @@ describe('changes with kubectl are kept', () => {
     });
     const env = [{ name: 'MODE', value: 'fast' }];
     const changed = await fixture.change(identifier, 'UPDATE', (spec) => ({ ...spec, env }));
-    await fixture.ended(changed);
+    await fixture.finished(changed);
     await eventually(async () => {
       await fixture.wakeSync(identifier);
       const row = await fixture.requests.getDeployment({ userId: 'ada' }, identifier);
       expect(row).toMatchObject({ revision: changed.revision, health: 'Healthy' });
     });
     const broken = { image: 'nginx:bad', env: [] };
-    await fixture.ended(
+    await fixture.finished(
       await fixture.change(identifier, 'UPDATE', (spec) => ({ ...spec, ...broken })),
     );
-    await fixture.ended(await fixture.change(identifier, 'ROLLBACK'));
+    await fixture.finished(await fixture.change(identifier, 'ROLLBACK'));
     const live = await fixture.find(identifier);
     expect(live?.spec?.template?.spec?.containers).toMatchObject([{ image: 'nginx:1.28', env }]);
   });
@@ -74,7 +74,7 @@ describe('changes with kubectl are kept', () => {
   it('a rollback restores settings that only kubectl can make, like an undo', async () => {
     const identifier = 'exact';
     const env = [{ name: 'ADDRESS', value: 'fixed' }];
-    await fixture.ended(await fixture.create(identifier, { image: 'nginx:good', env }));
+    await fixture.finished(await fixture.create(identifier, { image: 'nginx:good', env }));
     const source = { valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'status.podIP' } } };
     const edit = [
       { op: 'add', path: '/spec/template/spec/enableServiceLinks', value: false },
@@ -97,17 +97,17 @@ describe('changes with kubectl are kept', () => {
       expect(row?.health).toBe('Healthy');
     });
     const good = (await fixture.find(identifier))?.spec?.template;
-    await fixture.ended(
+    await fixture.finished(
       await fixture.change(identifier, 'UPDATE', (spec) => ({ ...spec, env, image: 'nginx:bad' })),
     );
-    await fixture.ended(await fixture.change(identifier, 'ROLLBACK'));
+    await fixture.finished(await fixture.change(identifier, 'ROLLBACK'));
     expect((await fixture.find(identifier))?.spec?.template).toEqual(good);
   });
 
   it('a rollback restores them even if the watcher had no time to report them', async () => {
     const { namespace, kube } = fixture;
     const identifier = 'hasty';
-    await fixture.ended(await fixture.create(identifier, { image: 'nginx:good' }));
+    await fixture.finished(await fixture.create(identifier, { image: 'nginx:good' }));
     const path = '/spec/template/spec/terminationGracePeriodSeconds';
     const edit = [{ op: 'add', path, value: 61 }] as const;
     await kube.jsonPatch(deployments, { namespace, name: identifier }, edit, {
@@ -122,10 +122,10 @@ describe('changes with kubectl are kept', () => {
         availableReplicas: 1,
       });
     });
-    await fixture.ended(
+    await fixture.finished(
       await fixture.change(identifier, 'UPDATE', (spec) => ({ ...spec, image: 'nginx:bad' })),
     );
-    await fixture.ended(await fixture.change(identifier, 'ROLLBACK'));
+    await fixture.finished(await fixture.change(identifier, 'ROLLBACK'));
     const { template } = (await fixture.find(identifier))?.spec ?? {};
     expect(template?.spec).toMatchObject({
       terminationGracePeriodSeconds: 61,
@@ -141,16 +141,16 @@ describe('changes with kubectl are kept', () => {
         const row = await fixture.requests.getDeployment({ userId: 'ada' }, identifier);
         expect(row).toMatchObject({ image, health: 'Healthy' });
       });
-    await fixture.ended(await fixture.create(identifier, { image: 'nginx:good' }));
+    await fixture.finished(await fixture.create(identifier, { image: 'nginx:good' }));
     await shows('nginx:good');
     const broken = { image: 'nginx:bad', labels: { canary: 'yes' } };
-    await fixture.ended(
+    await fixture.finished(
       await fixture.change(identifier, 'UPDATE', (spec) => ({ ...spec, ...broken })),
     );
-    await fixture.ended(await fixture.change(identifier, 'ROLLBACK'));
+    await fixture.finished(await fixture.change(identifier, 'ROLLBACK'));
     await undoRollout(fixture, identifier, 'nginx:bad');
     await shows('nginx:bad');
-    await fixture.ended(await fixture.change(identifier, 'ROLLBACK'));
+    await fixture.finished(await fixture.change(identifier, 'ROLLBACK'));
     const { template } = (await fixture.find(identifier))?.spec ?? {};
     expect(template?.spec?.containers).toMatchObject([{ image: 'nginx:good' }]);
     expect(template?.metadata?.labels).not.toHaveProperty('canary');

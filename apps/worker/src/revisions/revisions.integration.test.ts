@@ -23,7 +23,7 @@ afterAll(async () => {
 describe('a revision', () => {
   it('creates the Deployment, with our labels and its revision', async () => {
     const request = await fixture.create('web', { replicas: 2, env: [{ name: 'A', value: '1' }] });
-    expect(await fixture.ended(request)).toMatchObject({ status: 'SUCCESS', error: null });
+    expect(await fixture.finished(request)).toMatchObject({ status: 'SUCCESS', error: null });
     const live = await fixture.find('web');
     expect(live?.metadata.labels).toMatchObject({ 'app.kubernetes.io/managed-by': 'windlass' });
     expect(live?.metadata.annotations).toMatchObject({
@@ -39,7 +39,7 @@ describe('a revision', () => {
   });
 
   it("changes it, and removes fields that the new spec doesn't have", async () => {
-    await fixture.ended(
+    await fixture.finished(
       await fixture.create('env', {
         env: [
           { name: 'A', value: '1' },
@@ -52,7 +52,7 @@ describe('a revision', () => {
       image: 'nginx:1.28',
       env: [{ name: 'B', value: '3' }],
     }));
-    expect(await fixture.ended(changed)).toMatchObject({ status: 'SUCCESS', type: 'UPDATE' });
+    expect(await fixture.finished(changed)).toMatchObject({ status: 'SUCCESS', type: 'UPDATE' });
     const live = await fixture.find('env');
     const container = live?.spec?.template?.spec?.containers[0];
     expect(container?.image).toBe('nginx:1.28');
@@ -60,14 +60,14 @@ describe('a revision', () => {
   });
 
   it('deletes it, and frees its identifier', async () => {
-    await fixture.ended(await fixture.create('gone'));
+    await fixture.finished(await fixture.create('gone'));
     const deleted = await fixture.change('gone', 'DELETE');
-    expect(await fixture.ended(deleted)).toMatchObject({ status: 'SUCCESS', type: 'DELETE' });
+    expect(await fixture.finished(deleted)).toMatchObject({ status: 'SUCCESS', type: 'DELETE' });
     expect(await fixture.find('gone')).toBeNull();
     expect(await fixture.requests.getDeployment({ userId: 'ada' }, 'gone')).toBeNull();
     const again = await fixture.create('gone');
     expect(again.revision).toBeGreaterThan(deleted.revision);
-    expect(await fixture.ended(again)).toMatchObject({ status: 'SUCCESS' });
+    expect(await fixture.finished(again)).toMatchObject({ status: 'SUCCESS' });
   });
 
   it('never takes over a foreign Deployment, and reports it', async () => {
@@ -97,34 +97,34 @@ describe('a revision', () => {
       },
       { fieldManager: 'other-tool' },
     );
-    const ended = await fixture.ended(await fixture.create('theirs'));
-    expect(ended).toMatchObject({ status: 'FAILURE', error: { code: 'foreign-object' } });
+    const finished = await fixture.finished(await fixture.create('theirs'));
+    expect(finished).toMatchObject({ status: 'FAILURE', error: { code: 'foreign-object' } });
     const live = await fixture.find('theirs');
     expect(live?.spec?.template?.spec?.containers[0]?.image).toBe('foreign:1');
-    const deleted = await fixture.ended(await fixture.change('theirs', 'DELETE'));
+    const deleted = await fixture.finished(await fixture.change('theirs', 'DELETE'));
     expect(deleted.status).toBe('SUCCESS');
     expect(await fixture.find('theirs')).not.toBeNull();
   });
 
   it("fails immediately with Kubernetes' message if it is rejected", async () => {
-    const ended = await fixture.ended(
+    const finished = await fixture.finished(
       await fixture.create('bad', { resources: { limits: { 'not a resource': '1' } } }),
     );
-    expect(ended).toMatchObject({ status: 'FAILURE', attempts: 1, deadLettered: false });
-    expect(ended.error?.message).toContain('not a resource');
+    expect(finished).toMatchObject({ status: 'FAILURE', attempts: 1, deadLettered: false });
+    expect(finished.error?.message).toContain('not a resource');
   });
 
   it('fails immediately if the namespace is missing', async () => {
     const request = await accept(fixture.requests, 'no-such-namespace', 'nowhere');
     await fixture.wakeRevision('nowhere');
-    const ended = await fixture.ended(request);
-    expect(ended).toMatchObject({ status: 'FAILURE', attempts: 1 });
-    expect(ended.error?.message).toContain('no-such-namespace');
+    const finished = await fixture.finished(request);
+    expect(finished).toMatchObject({ status: 'FAILURE', attempts: 1 });
+    expect(finished.error?.message).toContain('no-such-namespace');
   });
 
   it("doesn't change the replicas if an autoscaler sets them", async () => {
     const { kube, namespace } = fixture;
-    await fixture.ended(await fixture.create('scaled', { replicas: 2 }));
+    await fixture.finished(await fixture.create('scaled', { replicas: 2 }));
     await kube.create(
       horizontalPodAutoscalers,
       {
@@ -146,12 +146,12 @@ describe('a revision', () => {
       ...spec,
       image: 'nginx:1.28',
     }));
-    expect((await fixture.ended(changed)).status).toBe('SUCCESS');
+    expect((await fixture.finished(changed)).status).toBe('SUCCESS');
     const live = await fixture.find('scaled');
     expect(live?.spec?.replicas).toBe(4);
     expect(live?.spec?.template?.spec?.containers[0]?.image).toBe('nginx:1.28');
     const scaling = await fixture.change('scaled', 'SCALE', (spec) => ({ ...spec, replicas: 9 }));
-    expect(await fixture.ended(scaling)).toMatchObject({
+    expect(await fixture.finished(scaling)).toMatchObject({
       status: 'FAILURE',
       error: {
         code: 'autoscaled',
@@ -163,12 +163,12 @@ describe('a revision', () => {
   it('changes nothing if one of its objects is rejected', async () => {
     const { kube, namespace } = fixture;
     const ports = [{ port: 80 }];
-    await fixture.ended(await fixture.create('whole', { service: { ports } }));
+    await fixture.finished(await fixture.create('whole', { service: { ports } }));
     const rejected = await fixture.change('whole', 'UPDATE', ({ service: _service, ...spec }) => ({
       ...spec,
       resources: { limits: { 'not a resource': '1' } },
     }));
-    expect(await fixture.ended(rejected)).toMatchObject({ status: 'FAILURE' });
+    expect(await fixture.finished(rejected)).toMatchObject({ status: 'FAILURE' });
     expect(await kube.get(services, { namespace, name: 'whole' })).toBeDefined();
     // The Deployment alone would be accepted, but the Service is rejected.
     const other = await fixture.change('whole', 'UPDATE', (spec) => ({
@@ -176,14 +176,14 @@ describe('a revision', () => {
       image: 'nginx:new',
       service: { ports: [{ port: 80, name: 'Not a name' }] },
     }));
-    expect(await fixture.ended(other)).toMatchObject({ status: 'FAILURE' });
+    expect(await fixture.finished(other)).toMatchObject({ status: 'FAILURE' });
     const live = await fixture.find('whole');
     expect(live?.spec?.template?.spec?.containers[0]?.image).toBe('nginx:1.27');
   });
 
   it('is only deleted when it is gone from the cluster, and reports what blocks it', async () => {
     const { kube, namespace } = fixture;
-    await fixture.ended(await fixture.create('held'));
+    await fixture.finished(await fixture.create('held'));
     const hold = (finalizers: readonly string[] | null) =>
       kube.mergePatch(
         deployments,
@@ -204,18 +204,18 @@ describe('a revision', () => {
     const request = await fixture.requests.getRequest({ userId: 'ada' }, deleted.id);
     expect(request?.status).toBe('CREATED');
     await hold(null);
-    expect(await fixture.ended(deleted)).toMatchObject({ status: 'SUCCESS' });
+    expect(await fixture.finished(deleted)).toMatchObject({ status: 'SUCCESS' });
   });
 
   it('creates a Service if the spec has one, and removes it with the field', async () => {
     const { kube, namespace } = fixture;
     const ports = [{ port: 80, targetPort: 8080 }];
-    await fixture.ended(
+    await fixture.finished(
       await fixture.create('fronted', { ports: [{ containerPort: 8080 }], service: { ports } }),
     );
     const service = await kube.get(services, { namespace, name: 'fronted' });
     expect(service.metadata.ownerReferences?.[0]).toMatchObject({ kind: 'Deployment' });
-    await fixture.ended(
+    await fixture.finished(
       await fixture.change('fronted', 'UPDATE', ({ service: _service, ...spec }) => spec),
     );
     await expect(kube.get(services, { namespace, name: 'fronted' })).rejects.toMatchObject({
@@ -234,7 +234,7 @@ describe('a revision', () => {
         { fieldManager: 'other-tool' },
       );
     const request = await fixture.create('leaving', { service: { ports: [{ port: 80 }] } });
-    await fixture.ended(request);
+    await fixture.finished(request);
     // Load balancers have such a finalizer until the cloud has removed them.
     await held(['example.com/load-balancer']);
     await kube.delete(services, key);
@@ -270,12 +270,12 @@ describe('a revision', () => {
   ])(
     'changes to another kind of %s, even after other changes',
     async (identifier, before, after) => {
-      await fixture.ended(await fixture.create(identifier, before));
-      await fixture.ended(
+      await fixture.finished(await fixture.create(identifier, before));
+      await fixture.finished(
         await fixture.change(identifier, 'UPDATE', (spec) => ({ ...spec, image: 'nginx:1.28' })),
       );
       const changed = await fixture.change(identifier, 'UPDATE', (spec) => ({ ...spec, ...after }));
-      expect(await fixture.ended(changed)).toMatchObject({ status: 'SUCCESS', error: null });
+      expect(await fixture.finished(changed)).toMatchObject({ status: 'SUCCESS', error: null });
     },
   );
 
@@ -284,7 +284,7 @@ describe('a revision', () => {
     for (let replicas = 2; replicas <= 6; replicas += 1) {
       await fixture.change('queue', 'SCALE', (spec) => ({ ...spec, replicas }));
     }
-    await fixture.ended(request);
+    await fixture.finished(request);
     expect((await fixture.find('queue'))?.spec?.replicas).toBe(6);
     const { items } = await fixture.requests.listRevisions({ userId: 'ada' }, 'queue', {
       limit: 50,
@@ -298,7 +298,7 @@ describe('a revision', () => {
 
 it('rejects the Secret that encrypts the backups, whatever the API allows', async () => {
   const request = await fixture.create('curious');
-  await fixture.ended(request);
+  await fixture.finished(request);
   const update = buildClaim(fixture, request.id, 'curious', request.revision + 1, 'nginx:1.28');
   const env = [{ name: 'KEY', secretKeyRef: { name: 'backups', key: 'RESTIC_PASSWORD' } }];
   const reading = { ...update, spec: { ...update.spec, env }, patch: { env } };
@@ -324,7 +324,7 @@ it('rejects the Secret that encrypts the backups, whatever the API allows', asyn
 
 it('rejects a change that mounts the volume of a failed one, because others may have one with this name', async () => {
   const request = await fixture.create('dangling');
-  await fixture.ended(request);
+  await fixture.finished(request);
   const update = buildClaim(fixture, request.id, 'dangling', request.revision + 1, 'nginx:1.27');
   const volumeMounts = [{ name: 'host', mountPath: '/host' }];
   const patch = { initContainers: [{ name: 'i', image: 'a', volumeMounts }] };
@@ -336,7 +336,7 @@ it('rejects a change that mounts the volume of a failed one, because others may 
 describe('an older revision never overwrites a newer one (invariant 3)', () => {
   it('when its worker was paused before reading, and kubectl has restored an older one since', async () => {
     const request = await fixture.create('paused');
-    await fixture.ended(request);
+    await fixture.finished(request);
     const late = buildClaim(fixture, request.id, 'paused', request.revision + 1, 'nginx:late');
     expect(await attemptAs(fixture.kube, () => false, late)).toEqual({
       kind: 'done',
@@ -348,7 +348,7 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
 
   it('when its worker reads the object before the newer write, and writes after it', async () => {
     const request = await fixture.create('between');
-    await fixture.ended(request);
+    await fixture.finished(request);
     const claim = buildClaim(fixture, request.id, 'between', request.revision + 1, 'nginx:old');
     const newest = buildClaim(fixture, request.id, 'between', request.revision + 2, 'nginx:new');
     let isPaused = false;
@@ -370,8 +370,8 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
 
   it('when it creates a deleted object again: the deletion is repeated', async () => {
     const request = await fixture.create('undead');
-    await fixture.ended(request);
-    await fixture.ended(await fixture.change('undead', 'DELETE'));
+    await fixture.finished(request);
+    await fixture.finished(await fixture.change('undead', 'DELETE'));
     await attemptAs(
       fixture.kube,
       () => true,
@@ -390,7 +390,7 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
 describe('after PostgreSQL has lost its latest changes, in a failover or a restore', () => {
   it.each([1, 5])('a change of the outdated spec fails: %i revisions lost', async (lost) => {
     const name = `restored-${lost}`;
-    const { id, revision } = await fixture.ended(await fixture.create(name));
+    const { id, revision } = await fixture.finished(await fixture.create(name));
     const metadata = { annotations: { 'windlass.dev/revision': String(revision + lost) } };
     const key = { namespace: fixture.namespace, name };
     await fixture.kube.mergePatch(deployments, key, { metadata }, { fieldManager: 'windlass' });
@@ -403,7 +403,7 @@ describe('after PostgreSQL has lost its latest changes, in a failover or a resto
       expect(await fixture.requests.getRequest({ userId: null }, id)).toMatchObject(adopted);
     });
     expect(await running()).toMatchObject({ image: 'nginx:1.27' });
-    await fixture.ended(await setImage());
+    await fixture.finished(await setImage());
     expect(await running()).toMatchObject({ image });
   });
 });
@@ -413,14 +413,14 @@ describe('a message', () => {
     const request = await fixture.create('twice');
     await fixture.wakeRevision('twice');
     await fixture.wakeRevision('twice');
-    await fixture.ended(request);
+    await fixture.finished(request);
     const live = await fixture.find('twice');
     for (let repeat = 0; repeat < 5; repeat += 1) {
       await fixture.wakeRevision('twice');
       await fixture.wakeSync('twice');
     }
     const scaled = await fixture.change('twice', 'SCALE', (spec) => ({ ...spec, replicas: 3 }));
-    await fixture.ended(scaled);
+    await fixture.finished(scaled);
     const { items } = await fixture.requests.listRevisions({ userId: 'ada' }, 'twice', {
       limit: 50,
       after: null,
@@ -433,7 +433,7 @@ describe('a message', () => {
 
   it('that was lost is replaced by the sweeper', async () => {
     const request = await accept(fixture.requests, fixture.namespace, 'lost');
-    expect(await fixture.ended(request)).toMatchObject({ status: 'SUCCESS' });
+    expect(await fixture.finished(request)).toMatchObject({ status: 'SUCCESS' });
   });
 });
 
@@ -442,7 +442,7 @@ describe('the worker', () => {
     await stop();
     const request = await fixture.create('handed-over');
     fixture.start();
-    expect(await fixture.ended(request)).toMatchObject({ status: 'SUCCESS' });
+    expect(await fixture.finished(request)).toMatchObject({ status: 'SUCCESS' });
   });
 });
 

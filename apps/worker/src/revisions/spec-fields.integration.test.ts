@@ -17,7 +17,7 @@ afterAll(async () => {
 });
 
 async function update(identifier: string, change: (spec: DeploymentSpec) => DeploymentSpec) {
-  return fixture.ended(await fixture.change(identifier, 'UPDATE', change));
+  return fixture.finished(await fixture.change(identifier, 'UPDATE', change));
 }
 
 it('sets, changes and restores envFrom, init containers, the node selector and tolerations', async () => {
@@ -35,7 +35,7 @@ it('sets, changes and restores envFrom, init containers, the node selector and t
   };
   const envFrom = [{ configMapRef: { name: 'settings', optional: true } }];
   const volumes = [{ name: 'data', mountPath: '/data', emptyDir: {} }];
-  await fixture.ended(
+  await fixture.finished(
     await fixture.create(name, { ...ofPod, envFrom, volumes, initContainers: [migrate] }),
   );
   const fetchPodSpec = async () => (await fixture.find(name))?.spec?.template?.spec;
@@ -61,7 +61,7 @@ it('sets, changes and restores envFrom, init containers, the node selector and t
   expect(changed).toMatchObject({ initContainers: [{ image: 'migrate:2', workingDir: '/app' }] });
   expect(JSON.stringify(changed)).not.toMatch(/envFrom|nodeSelector|tolerations/);
 
-  await fixture.ended(await fixture.change(name, 'ROLLBACK'));
+  await fixture.finished(await fixture.change(name, 'ROLLBACK'));
   expect(await fetchPodSpec()).toEqual(good);
 });
 
@@ -71,7 +71,7 @@ it("doesn't roll back to a sidecar that reads the backup Secret", async () => {
   const edit = (patch: Parameters<typeof kube.jsonPatch>[2]) =>
     kube.jsonPatch(deployments, { namespace, name }, patch, { fieldManager: 'kubectl-patch' });
   const path = '/spec/template/spec/containers/1';
-  await fixture.ended(await fixture.create(name));
+  await fixture.finished(await fixture.create(name));
   const value = { name: 'debug', image: 'debug:1', envFrom: [{ secretRef: { name: 'backups' } }] };
   await edit([{ op: 'add', path, value }]);
   await eventually(async () => {
@@ -81,7 +81,7 @@ it("doesn't roll back to a sidecar that reads the backup Secret", async () => {
   });
   await update(name, (spec) => ({ ...spec, image: 'other:2' }));
   await edit([{ op: 'remove', path }]);
-  const request = await fixture.ended(await fixture.change(name, 'ROLLBACK'));
+  const request = await fixture.finished(await fixture.change(name, 'ROLLBACK'));
   expect(request).toMatchObject({ status: 'FAILURE', error: { code: 'policy-violation' } });
 });
 
@@ -92,7 +92,7 @@ const findIngress = (name: string) =>
 
 it('creates, changes and removes the Ingress, which belongs to the Deployment', async () => {
   const name = 'published';
-  await fixture.ended(await fixture.create(name, { service, ingress }));
+  await fixture.finished(await fixture.create(name, { service, ingress }));
   const uid = (await fixture.find(name))?.metadata.uid;
   expect(await findIngress(name)).toMatchObject({
     metadata: { ownerReferences: [{ kind: 'Deployment', uid }] },
@@ -116,7 +116,7 @@ it('creates, changes and removes the Ingress, which belongs to the Deployment', 
 
   await update(name, (spec) => ({ ...spec, ingress }));
   expect(await findIngress(name)).not.toBeNull();
-  await fixture.ended(await fixture.change(name, 'DELETE'));
+  await fixture.finished(await fixture.change(name, 'DELETE'));
   await eventually(async () => expect(await findIngress(name)).toBeNull());
 });
 
@@ -130,14 +130,14 @@ it('writes nothing if an unmanaged Ingress has the same name', async () => {
     spec: { rules: [{ host: 'theirs.example.com' }] },
   };
   const theirs = await kube.create(ingresses, object, { fieldManager: 'kubectl-create' });
-  const request = await fixture.ended(await fixture.create(name, { service, ingress }));
+  const request = await fixture.finished(await fixture.create(name, { service, ingress }));
   expect(request).toMatchObject({ status: 'FAILURE', error: { code: 'foreign-object' } });
   expect(await fixture.find(name)).toBeNull();
   expect(await findIngress(name)).toEqual(theirs);
 });
 
 it('gives no Ingress a host that the team has lost since the change was accepted', async () => {
-  await fixture.ended(
+  await fixture.finished(
     await fixture.create('moved', { service, ingress: { host: 'a.example.com' } }),
   );
   await fixture.kube.jsonPatch(
@@ -154,7 +154,7 @@ it('gives no Ingress a host that the team has lost since the change was accepted
     );
   });
   const late = { service, ingress: { host: 'late.example.com' } };
-  const request = await fixture.ended(await fixture.create('late', late));
+  const request = await fixture.finished(await fixture.create('late', late));
   expect(request).toMatchObject({ status: 'FAILURE', error: { code: 'policy-violation' } });
   expect(await findIngress('late')).toBeNull();
   const changed = await update('moved', (spec) => ({

@@ -60,7 +60,7 @@ function syncDeps(failure: Error = createForbiddenError('pods')) {
     wakeActivity: () => undefined,
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is used
-  return { deps: deps as unknown as SyncDeps, asked: requested, recorded };
+  return { deps: deps as unknown as SyncDeps, requested, recorded };
 }
 
 it('continues with the other namespaces if one denies access', async () => {
@@ -84,8 +84,8 @@ it('continues after an object that causes an unexpected error', async () => {
 });
 
 it('never reads objects of other installations', async () => {
-  const { deps, asked } = syncDeps();
+  const { deps, requested } = syncDeps();
   await compareWithCluster(deps);
   await handleSync(deps, { namespace: 'foreign', name: 'web', resourceVersion: '' });
-  expect([...asked]).toEqual([null, 'closed', 'open']);
+  expect([...requested]).toEqual([null, 'closed', 'open']);
 });

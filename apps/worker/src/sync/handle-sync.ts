@@ -222,15 +222,19 @@ async function syncAbsent(deps: SyncDeps, target: DeploymentName): Promise<void>
  * paused worker, or a restored backup. A newer revision may have been applied after the object was
  * read, so the object is read again to confirm this.
  */
-async function reopenIfOlder(deps: SyncDeps, target: DeploymentName, ended: number): Promise<void> {
+async function reopenIfOlder(
+  deps: SyncDeps,
+  target: DeploymentName,
+  finished: number,
+): Promise<void> {
   const { identifier } = target;
   const again = await find(deps, target);
   if (again === null || !isWindlassRevision(again)) return;
   if (again.metadata.deletionTimestamp !== undefined) return;
   const shown = readOwnership(again.metadata).revision;
-  if (shown >= ended || !(await deps.store.reopenRevision(identifier, ended, shown))) return;
+  if (shown >= finished || !(await deps.store.reopenRevision(identifier, finished, shown))) return;
   deps.metrics.reopened.inc();
-  deps.log.warn('older_revision_in_cluster', { identifier, revision: shown, newest: ended });
+  deps.log.warn('older_revision_in_cluster', { identifier, revision: shown, newest: finished });
 }
 
 /** Null if the cluster has no such object, or it isn't this deployment's. */

@@ -29,13 +29,13 @@ afterAll(async () => {
 
 describe('the state of the cluster', { timeout }, () => {
   it('reaches the row: a rollout becomes Healthy', async () => {
-    await fixture.ended(await fixture.create('healthy', { replicas: 2 }));
+    await fixture.finished(await fixture.create('healthy', { replicas: 2 }));
     const row = await rowWhen('healthy', ({ health }) => health === 'Healthy');
     expect(row).toMatchObject({ readyReplicas: 2, updatedReplicas: 2, availableReplicas: 2 });
   });
 
   it('is known again as soon as a worker reads the cluster', async () => {
-    await fixture.ended(await fixture.create('read-again'));
+    await fixture.finished(await fixture.create('read-again'));
     await rowWhen('read-again', ({ unreadSince }) => unreadSince === null);
     await fixture.observed.recordReading(1);
     await eventually(async () => expect((await findRow('read-again'))?.unreadSince).not.toBeNull());
@@ -45,7 +45,7 @@ describe('the state of the cluster', { timeout }, () => {
   });
 
   it('shows why pods crash', async () => {
-    await fixture.ended(
+    await fixture.finished(
       await fixture.create('crashing', {
         labels: { 'pod-crash-loop.stage.kwok.x-k8s.io': 'true' },
       }),
@@ -59,7 +59,7 @@ describe('the state of the cluster', { timeout }, () => {
   });
 
   it("shows why an image can't be pulled", async () => {
-    await fixture.ended(
+    await fixture.finished(
       await fixture.create('no-image', {
         labels: { 'pod-image-pull-failure.stage.kwok.x-k8s.io': 'true' },
       }),
@@ -70,14 +70,14 @@ describe('the state of the cluster', { timeout }, () => {
   });
 
   it('shows a rollout whose pods never become ready as Progressing, then as Degraded', async () => {
-    await fixture.ended(
+    await fixture.finished(
       await fixture.create('never-ready', {
         labels: { 'pod-never-ready.stage.kwok.x-k8s.io': 'true' },
       }),
     );
     await rowWhen('never-ready', ({ health }) => health === 'Progressing');
     // Set only now. Otherwise, a busy machine could miss Progressing.
-    await fixture.ended(
+    await fixture.finished(
       await fixture.change('never-ready', 'UPDATE', (spec) => ({
         ...spec,
         progressDeadlineSeconds: 5,
@@ -88,8 +88,8 @@ describe('the state of the cluster', { timeout }, () => {
   });
 
   it('shows a paused rollout as Suspended', async () => {
-    await fixture.ended(await fixture.create('held'));
-    await fixture.ended(
+    await fixture.finished(await fixture.create('held'));
+    await fixture.finished(
       await fixture.change('held', 'PAUSE', (spec) => ({ ...spec, paused: true })),
     );
     const row = await rowWhen('held', ({ health }) => health === 'Suspended');
@@ -100,10 +100,10 @@ describe('the state of the cluster', { timeout }, () => {
 describe('an outdated read', () => {
   it("doesn't reopen a finished revision", async () => {
     const request = await fixture.create('overtaken');
-    await fixture.ended(request);
+    await fixture.finished(request);
     const older = required(await fixture.find('overtaken'), 'the object');
     const scaled = await fixture.change('overtaken', 'SCALE', (spec) => ({ ...spec, replicas: 2 }));
-    const ended = await fixture.ended(scaled);
+    const finished = await fixture.finished(scaled);
     const { kube, observed, requests } = fixture;
     await syncPresent(
       {
@@ -119,20 +119,20 @@ describe('an outdated read', () => {
       older,
     );
     const after = await requests.getRequest({ userId: 'ada' }, request.id);
-    expect(after).toMatchObject({ status: 'SUCCESS', revision: ended.revision });
+    expect(after).toMatchObject({ status: 'SUCCESS', revision: finished.revision });
   });
 });
 
 describe('a deletion outside of Windlass', { timeout }, () => {
   it('sets the row to Missing', async () => {
-    await fixture.ended(await fixture.create('by-hand'));
+    await fixture.finished(await fixture.create('by-hand'));
     await fixture.kube.delete(deployments, { namespace: fixture.namespace, name: 'by-hand' });
     const row = await rowWhen('by-hand', ({ health }) => health === 'Missing');
     expect(row.readyReplicas).toBe(0);
   });
 
   it('is found by a comparison if there was no event', async () => {
-    await fixture.ended(await fixture.create('unseen'));
+    await fixture.finished(await fixture.create('unseen'));
     await rowWhen('unseen', ({ health }) => health === 'Healthy');
     const { kube, namespace } = fixture;
     await kube.delete(
@@ -154,7 +154,7 @@ describe('a deletion outside of Windlass', { timeout }, () => {
 
 describe('a cluster that was created again or restored from a backup', () => {
   it('is synced, although its resource versions are lower than the recorded ones', async () => {
-    await fixture.ended(await fixture.create('moved'));
+    await fixture.finished(await fixture.create('moved'));
     const row = await rowWhen('moved', ({ health }) => health === 'Healthy');
     const former = '999999999999999';
     await fixture.observed.recordObserved({

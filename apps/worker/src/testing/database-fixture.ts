@@ -42,7 +42,7 @@ export type DatabaseFixture = {
     change?: SpecChange,
     more?: { readonly removesData?: boolean; readonly deadlineMs?: number },
   ) => Promise<DatabaseOperation>;
-  readonly ended: (operation: Pick<DatabaseOperation, 'id'>) => Promise<DatabaseOperation>;
+  readonly finished: (operation: Pick<DatabaseOperation, 'id'>) => Promise<DatabaseOperation>;
   readonly lastOperation: (database: DatabaseRecord) => Promise<DatabaseOperation>;
 };
 
@@ -70,7 +70,7 @@ export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
     await wake(outcome.database);
     return outcome.database;
   };
-  const ended: DatabaseFixture['ended'] = ({ id }) =>
+  const finished: DatabaseFixture['finished'] = ({ id }) =>
     eventually(async () => {
       const operation = await databases.getOperation(scope, id);
       if (operation === null || operation.endedAt === null) {
@@ -87,11 +87,11 @@ export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
   return {
     scope,
     create,
-    ended,
+    finished,
     lastOperation,
     healthy: async (name, spec) => {
       const database = await create(name, spec);
-      const { status, reason } = await ended(await lastOperation(database));
+      const { status, reason } = await finished(await lastOperation(database));
       if (status !== 'done') throw new Error(`${name}: ${status} ${reason}`);
       return database;
     },

@@ -62,7 +62,7 @@ export type WorkerFixture = DeploymentStores & {
   readonly wakeRevision: (identifier: string) => Promise<void>;
   readonly wakeSync: (name: string) => Promise<void>;
   /** Waits until the request isn't CREATED any more. */
-  readonly ended: (request: RequestRecord) => Promise<RequestRecord>;
+  readonly finished: (request: RequestRecord) => Promise<RequestRecord>;
   readonly find: (name: string) => Promise<Deployment | null>;
   readonly close: () => Promise<void>;
 };
@@ -199,7 +199,7 @@ export async function workerFixture(
         ...encodeMessage(DeploymentWakeSchema, { namespace, name }),
       });
     },
-    ended: (request) =>
+    finished: (request) =>
       eventually(
         async () => {
           const now = await stores.requests.getRequest(scope, request.id);

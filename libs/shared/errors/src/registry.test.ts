@@ -23,7 +23,7 @@ describe('the registry', () => {
 
   it('marks an error as transient exactly if its exit code allows a retry', () => {
     const tryAgain = entries.filter(([, { exitCode }]) => exitCode === 'TryAgain');
-    expect(tryAgain).toEqual(entries.filter(([, { transient }]) => passing));
+    expect(tryAgain).toEqual(entries.filter(([, { transient }]) => transient));
   });
 
   it("doesn't rename codes or change statuses, because both are public", () => {

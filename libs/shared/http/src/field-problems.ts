@@ -97,17 +97,17 @@ function describeError(error: ErrorObject, part: RequestPart): string {
     case 'multipleOf':
       return `must be a multiple of ${String(params['multipleOf'])}`;
     case 'minLength':
-      return `must have at least ${counted(limit, 'character')}`;
+      return `must have at least ${pluralize(limit, 'character')}`;
     case 'maxLength':
-      return `must have at most ${counted(limit, 'character')}`;
+      return `must have at most ${pluralize(limit, 'character')}`;
     case 'minItems':
-      return `must have at least ${counted(limit, 'item')}`;
+      return `must have at least ${pluralize(limit, 'item')}`;
     case 'maxItems':
-      return `must have at most ${counted(limit, 'item')}`;
+      return `must have at most ${pluralize(limit, 'item')}`;
     case 'minProperties':
-      return `must have at least ${counted(limit, 'field')}`;
+      return `must have at least ${pluralize(limit, 'field')}`;
     case 'maxProperties':
-      return `must have at most ${counted(limit, 'field')}`;
+      return `must have at most ${pluralize(limit, 'field')}`;
     case 'uniqueItems':
       return `must not repeat items (${String(params['j'])} and ${String(params['i'])} are the same)`;
     case 'enum':
@@ -207,7 +207,7 @@ function formatTypes(types: unknown): string {
     .join(' or ');
 }
 
-function counted(count: string, noun: string): string {
+function pluralize(count: string, noun: string): string {
   return count === '1' ? `1 ${noun}` : `${count} ${noun}s`;
 }
 

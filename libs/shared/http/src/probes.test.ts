@@ -102,9 +102,9 @@ describe('/metrics and /info', () => {
 
   it.each(['/info', '/actuator/info', '/actuator/health/liveness', '/actuator/health/readiness'])(
     "are logged at debug, like %s, so that probes don't fill the log",
-    async (asked) => {
-      await get(asked);
-      const [line] = demo.entries.filter(({ path }) => path === asked);
+    async (requested) => {
+      await get(requested);
+      const [line] = demo.entries.filter(({ path }) => path === requested);
       expect(line).toMatchObject({ level: 'debug', msg: 'http_request' });
     },
   );

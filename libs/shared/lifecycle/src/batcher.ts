@@ -7,7 +7,7 @@ import { WindlassError } from '@windlass/errors';
 import { runWithTraceparent } from '@windlass/telemetry';
 
 export type BatcherOptions<In, Out> = {
-  /** Name of the items, for errors: `accepted requests`. */
+  /** Name of the queue, for errors, such as `accept`. */
   readonly name: string;
   /**
    * Processes a batch, and returns one result per item, in the same order. If items can fail
@@ -75,11 +75,9 @@ export function createBatcher<In, Out>(options: BatcherOptions<In, Out>): Batche
   };
   return {
     add: (item) => {
-      if (closing) return Promise.reject(unavailable(`The server is shutting down (${name}).`));
+      if (closing) return Promise.reject(unavailable('The server is shutting down.'));
       if (queue.length >= queueMax) {
-        return Promise.reject(
-          unavailable(`The server is overloaded: the queue of ${name} is full.`),
-        );
+        return Promise.reject(unavailable(`The server is overloaded: its ${name} queue is full.`));
       }
       const { promise, resolve, reject } = Promise.withResolvers<Out>();
       queue.push({ item, resolve, reject });

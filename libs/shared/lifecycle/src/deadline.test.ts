@@ -34,14 +34,14 @@ describe('withDeadline', () => {
   });
 
   it("doesn't abort finished work", async () => {
-    let ended: AbortSignal | null = null;
+    let workSignal: AbortSignal | null = null;
     const work = (signal: AbortSignal) => {
-      ended = signal;
+      workSignal = signal;
       return Promise.resolve('done');
     };
     await withDeadline(work, 5, 'the read');
     await pause(15, new AbortController().signal);
-    expect(ended).toMatchObject({ aborted: false });
+    expect(workSignal).toMatchObject({ aborted: false });
   });
 
   it('passes on the error of a function that throws synchronously', async () => {

@@ -1,7 +1,7 @@
 import { DeploymentWakeSchema, RevisionWakeSchema } from '@windlass/proto/deployment/v1';
 import { headers } from 'nats';
 import { describe, expect, it } from 'vitest';
-import { decodeMessage, encodeMessage, messageHeaders, readHeaders } from './message.ts';
+import { buildHeaders, decodeMessage, encodeMessage, readHeaders } from './message.ts';
 
 describe('messages', () => {
   it('come back as they were sent', () => {
@@ -35,12 +35,12 @@ describe('messages', () => {
 
 describe('headers', () => {
   it('carry type, id and trace context', () => {
-    const written = messageHeaders('T', 'id-1', '00-a-b-01');
+    const written = buildHeaders('T', 'id-1', '00-a-b-01');
     expect(readHeaders(() => written)).toEqual({
       fields: { type: 'T', id: 'id-1', traceparent: '00-a-b-01' },
       defect: null,
     });
-    expect(readHeaders(() => messageHeaders('T', null, null)).fields).toEqual({
+    expect(readHeaders(() => buildHeaders('T', null, null)).fields).toEqual({
       type: 'T',
       id: '',
       traceparent: null,

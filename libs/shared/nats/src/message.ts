@@ -84,11 +84,7 @@ export function decodeMessage<Schema extends DescMessage>(
 }
 
 /** @param id null for core NATS, which doesn't de-duplicate */
-export function messageHeaders(
-  type: string,
-  id: string | null,
-  traceparent: string | null,
-): MsgHdrs {
+export function buildHeaders(type: string, id: string | null, traceparent: string | null): MsgHdrs {
   const headers = newHeaders();
   headers.set(Header.Type, type);
   headers.set(Header.ContentType, contentType);

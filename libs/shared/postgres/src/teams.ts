@@ -56,7 +56,7 @@ WITH swapped AS (
 ), labelled AS (
   SELECT * FROM jsonb_to_recordset($2)
       AS (namespace text, team text, groups text[], users text[], hosts text[])
-), wanted AS (
+), desired AS (
   SELECT * FROM labelled
    UNION ALL
   SELECT namespace, NULL, '{}', '{}', '{}'
@@ -64,7 +64,7 @@ WITH swapped AS (
 )
 INSERT INTO team_namespaces (namespace, team, groups, users, hosts)
 SELECT * FROM (
-  SELECT * FROM wanted EXCEPT SELECT namespace, team, groups, users, hosts FROM team_namespaces
+  SELECT * FROM desired EXCEPT SELECT namespace, team, groups, users, hosts FROM team_namespaces
 ) AS changed
  WHERE EXISTS (SELECT FROM swapped)
     ON CONFLICT (namespace) DO UPDATE

@@ -1,6 +1,6 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { isSecretKey, plainFields, redacted, sanitizeText } from './fields.ts';
+import { isSecretKey, redacted, sanitizeText, toPlainFields } from './fields.ts';
 
 describe('secrets', () => {
   it.each([
@@ -23,13 +23,13 @@ describe('secrets', () => {
     'DATABASE_URL',
   ])('%s is never logged, at any depth', (key) => {
     const fields = { [key]: 'hunter2', list: [{ inner: { [key]: { deep: 'hunter2' } } }] };
-    const plain = plainFields(fields);
+    const plain = toPlainFields(fields);
     expect(plain[key]).toBe(redacted);
     expect(JSON.stringify(plain)).not.toContain('hunter2');
   });
 
   it('shows that a secret is absent', () => {
-    expect(plainFields({ token: null, secret: undefined })).toEqual({ token: null });
+    expect(toPlainFields({ token: null, secret: undefined })).toEqual({ token: null });
   });
 
   it.each(['fencing_token', 'fencingToken', 'compass', 'user_id', 'key', 'author'])(
@@ -50,7 +50,7 @@ describe('secrets', () => {
   it('are taken out of the messages, causes and stacks of errors too', () => {
     const cause = new Error('refused: postgres://u:hunter2@db/w');
     const error = Object.assign(new Error('nats://u:hunter2@n', { cause }), { code: 'X1' });
-    const plain = plainFields({ error });
+    const plain = toPlainFields({ error });
     expect(JSON.stringify(plain)).not.toContain('hunter2');
     expect(plain).toMatchObject({ error: { name: 'Error', code: 'X1', cause: { name: 'Error' } } });
   });
@@ -59,7 +59,7 @@ describe('secrets', () => {
 describe("values that JSON doesn't have", () => {
   it('are logged as readable text', () => {
     expect(
-      plainFields({
+      toPlainFields({
         big: 2n ** 64n,
         nan: Number.NaN,
         date: new Date(0),
@@ -92,7 +92,7 @@ describe('size', () => {
     const error = new Error('first');
     error.cause = error;
     const wide = Object.fromEntries(Array.from({ length: 500 }, (_, n) => [`k${n}`, n]));
-    const plain = plainFields({
+    const plain = toPlainFields({
       text: 'x'.repeat(100_000),
       list: Array.from({ length: 500 }, (_, n) => n),
       wide,
@@ -133,7 +133,7 @@ describe('size', () => {
       }
     };
     for (let round = 0; round < 500; round += 1) {
-      expect(() => JSON.stringify(plainFields({ value: value(0) }))).not.toThrow();
+      expect(() => JSON.stringify(toPlainFields({ value: value(0) }))).not.toThrow();
     }
   });
 });

@@ -60,11 +60,11 @@ export function sanitizeText(text: string): string {
 }
 
 /** A plain copy of the fields, with limits, and without secrets. */
-export function plainFields(fields: LogFields): Record<string, Plain> {
-  return plainObject(fields, 0);
+export function toPlainFields(fields: LogFields): Record<string, Plain> {
+  return toPlainObject(fields, 0);
 }
 
-function plainValue(value: unknown, depth: number): Plain {
+function toPlainValue(value: unknown, depth: number): Plain {
   switch (typeof value) {
     case 'string':
       return sanitizeText(value);
@@ -75,7 +75,7 @@ function plainValue(value: unknown, depth: number): Plain {
     case 'bigint':
       return value.toString();
     case 'object':
-      return value === null ? null : plainReference(value, depth);
+      return value === null ? null : toPlainReference(value, depth);
     case 'undefined':
       return null;
     default:
@@ -83,27 +83,27 @@ function plainValue(value: unknown, depth: number): Plain {
   }
 }
 
-function plainReference(value: object, depth: number): Plain {
+function toPlainReference(value: object, depth: number): Plain {
   if (depth >= depthMax) return '[deeper]';
-  if (value instanceof Error) return plainError(value, depth, causesMax);
+  if (value instanceof Error) return toPlainError(value, depth, causesMax);
   if (value instanceof Date) {
     return Number.isNaN(value.getTime()) ? 'invalid date' : value.toISOString();
   }
   if (ArrayBuffer.isView(value)) return `[${value.byteLength} bytes]`;
-  if (Array.isArray(value)) return plainList(value, depth);
-  if (value instanceof Set) return plainList([...value], depth);
-  if (value instanceof Map) return plainObject(Object.fromEntries(value), depth);
+  if (Array.isArray(value)) return toPlainList(value, depth);
+  if (value instanceof Set) return toPlainList([...value], depth);
+  if (value instanceof Map) return toPlainObject(Object.fromEntries(value), depth);
   if (value instanceof URL) return sanitizeText(value.href);
-  return plainObject(value, depth);
+  return toPlainObject(value, depth);
 }
 
-function plainList(items: readonly unknown[], depth: number): Plain {
-  const kept = items.slice(0, itemsMax).map((item) => plainValue(item, depth + 1));
+function toPlainList(items: readonly unknown[], depth: number): Plain {
+  const kept = items.slice(0, itemsMax).map((item) => toPlainValue(item, depth + 1));
   const left = items.length - kept.length;
   return left === 0 ? kept : [...kept, `[${left} more]`];
 }
 
-function plainObject(object: object, depth: number): Record<string, Plain> {
+function toPlainObject(object: object, depth: number): Record<string, Plain> {
   const plain: Record<string, Plain> = {};
   let keys = 0;
   const entries: readonly (readonly [string, unknown])[] = Object.entries(object);
@@ -111,13 +111,13 @@ function plainObject(object: object, depth: number): Record<string, Plain> {
     if (value === undefined) continue;
     keys += 1;
     if (keys > keysMax) break;
-    plain[key] = value !== null && isSecretKey(key) ? redacted : plainValue(value, depth + 1);
+    plain[key] = value !== null && isSecretKey(key) ? redacted : toPlainValue(value, depth + 1);
   }
   return plain;
 }
 
 /** Errors are logged in full, with their causes. */
-function plainError(error: Error, depth: number, causesLeft: number): Record<string, Plain> {
+function toPlainError(error: Error, depth: number, causesLeft: number): Record<string, Plain> {
   const plain: Record<string, Plain> = {
     name: error.name,
     message: sanitizeText(error.message),
@@ -125,15 +125,15 @@ function plainError(error: Error, depth: number, causesLeft: number): Record<str
   };
   for (const key of errorDetailKeys) {
     const value: unknown = Reflect.get(error, key);
-    if (value !== undefined && value !== null) plain[key] = plainValue(value, depth + 1);
+    if (value !== undefined && value !== null) plain[key] = toPlainValue(value, depth + 1);
   }
-  if (error instanceof AggregateError) plain['errors'] = plainValue(error.errors, depth + 1);
+  if (error instanceof AggregateError) plain['errors'] = toPlainValue(error.errors, depth + 1);
   if (error.cause === undefined || error.cause === null) return plain;
   if (causesLeft === 0) return { ...plain, cause: '[deeper]' };
   plain['cause'] =
     error.cause instanceof Error
-      ? plainError(error.cause, depth, causesLeft - 1)
-      : plainValue(error.cause, depth + 1);
+      ? toPlainError(error.cause, depth, causesLeft - 1)
+      : toPlainValue(error.cause, depth + 1);
   return plain;
 }
 

@@ -2,7 +2,7 @@
 import { isatty } from 'node:tty';
 import { escapeControls } from '@windlass/base';
 import { pino } from 'pino';
-import { type LogFields, type Plain, plainFields } from './fields.ts';
+import { type LogFields, type Plain, toPlainFields } from './fields.ts';
 import { createLineOutput, type LineOutput } from './standard-output.ts';
 import { formatTextLine } from './text-line.ts';
 import { currentTraceparent } from './trace-context.ts';
@@ -44,7 +44,7 @@ const batchMs = 100;
 const fullWaitMs = 500;
 
 /** Reserved keys. Fields with these names get a trailing underscore. */
-const ownKeys: ReadonlySet<string> = new Set(['level', 'time', 'app', 'msg', 'trace_id']);
+const reservedKeys: ReadonlySet<string> = new Set(['level', 'time', 'app', 'msg', 'trace_id']);
 
 /**
  * Creates the log of an app. Lines are written in order, and buffered for at most 100 ms. Errors,
@@ -54,7 +54,7 @@ export function createLog(options: LogOptions): Log {
   const format = options.format ?? (isatty(1) ? 'text' : 'json');
   const output =
     options.destination === undefined
-      ? standardOutput(format)
+      ? openStandardOutput(format)
       : { write: options.destination.write, flush: () => undefined };
   // Users control many fields, and even JSON lines reach a terminal, with `kubectl logs`.
   const escaped = { write: (line: string) => output.write(escapeControls(line)) };
@@ -76,7 +76,7 @@ function bind(logger: pino.Logger, bound: Readonly<Record<string, Plain>>, flush
     (msg, fields) => {
       if (!logger.isLevelEnabled(level)) return;
       // The fields of the event come first, and override those of the log.
-      const own = ownFields(fields);
+      const own = escapeReservedKeys(fields);
       logger[level]({ ...traceField(), ...own, ...bound, ...own }, msg);
       if (level === LogLevel.Error) flush();
     };
@@ -85,17 +85,17 @@ function bind(logger: pino.Logger, bound: Readonly<Record<string, Plain>>, flush
     info: event(LogLevel.Info),
     warn: event(LogLevel.Warn),
     error: event(LogLevel.Error),
-    child: (fields) => bind(logger, { ...bound, ...ownFields(fields) }, flush),
+    child: (fields) => bind(logger, { ...bound, ...escapeReservedKeys(fields) }, flush),
     flush,
   };
 }
 
-function ownFields(fields: LogFields | undefined): Record<string, Plain> {
+function escapeReservedKeys(fields: LogFields | undefined): Record<string, Plain> {
   if (fields === undefined) return {};
-  const plain = plainFields(fields);
+  const plain = toPlainFields(fields);
   for (const key of Object.keys(plain)) {
     const value = plain[key];
-    if (!ownKeys.has(key) || value === undefined) continue;
+    if (!reservedKeys.has(key) || value === undefined) continue;
     plain[`${key}_`] = value;
     delete plain[key];
   }
@@ -107,7 +107,7 @@ function traceField(): { readonly trace_id?: string } {
   return traceparent === null ? {} : { trace_id: traceparent.slice(3, 35) };
 }
 
-function standardOutput(format: LogFormat): LineOutput {
+function openStandardOutput(format: LogFormat): LineOutput {
   const output = createLineOutput({
     batchBytes: format === 'text' ? 0 : batchBytes,
     batchMs,

@@ -60,11 +60,11 @@ export function createMetrics(app: string, build: BuildInfo = runningBuild): Met
   const metrics: Metrics = {
     build: { app, ...build },
     counter: (name, help, labelNames = []) =>
-      once(registry, name, labelNames, Counter, (full) => {
+      getOrCreate(registry, name, labelNames, Counter, (full) => {
         return new Counter({ name: full, help, labelNames, registers: [registry] });
       }),
     gauge: (name, help, labelNames = [], collect) => {
-      const gauge = once(registry, name, labelNames, Gauge, (full) => {
+      const gauge = getOrCreate(registry, name, labelNames, Gauge, (full) => {
         return new Gauge({
           name: full,
           help,
@@ -77,7 +77,7 @@ export function createMetrics(app: string, build: BuildInfo = runningBuild): Met
       return gauge;
     },
     histogram: (name, help, labelNames = [], bucketsSeconds = defaultBucketsSeconds) =>
-      once(registry, name, labelNames, Histogram, (full) => {
+      getOrCreate(registry, name, labelNames, Histogram, (full) => {
         const buckets = [...bucketsSeconds];
         return new Histogram({ name: full, help, labelNames, buckets, registers: [registry] });
       }),
@@ -91,7 +91,7 @@ export function createMetrics(app: string, build: BuildInfo = runningBuild): Met
 }
 
 /** Returns the metric with this name, or creates it. A different type or other labels are a bug. */
-function once<Metric extends object>(
+function getOrCreate<Metric extends object>(
   registry: Registry,
   name: string,
   labelNames: readonly string[],

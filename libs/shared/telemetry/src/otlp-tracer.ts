@@ -15,7 +15,7 @@ const batchSpansMax = 512;
 const exportTimeoutMs = 5_000;
 
 /** @param endpoint base URL of the collector */
-export function otlpTracer(
+export function createOtlpTracer(
   app: string,
   endpoint: string,
 ): { readonly tracer: Tracer; readonly shutdown: () => Promise<void> } {

@@ -57,9 +57,9 @@ export async function startTracing({
   otlpEndpoint,
 }: TracingOptions): Promise<{ readonly stop: () => Promise<void> }> {
   if (otlpEndpoint === null) return { stop: async () => undefined };
-  const { otlpTracer } = await import('./otlp-tracer.ts');
+  const { createOtlpTracer } = await import('./otlp-tracer.ts');
   assert(activeTracer === null, 'tracing is started twice in one process');
-  const { shutdown, tracer } = otlpTracer(app, otlpEndpoint);
+  const { shutdown, tracer } = createOtlpTracer(app, otlpEndpoint);
   activeTracer = tracer;
   return {
     stop: async () => {

@@ -1,4 +1,4 @@
-/** Tries to connect once. Read next: link.ts, which repeats it. */
+/** One attempt to connect. Read next: link.ts, which retries. */
 import { readFileSync } from 'node:fs';
 import type { PeerCertificate } from 'node:tls';
 import { fail, ok, type Result } from '@windlass/base';

@@ -21,7 +21,7 @@ import { currentTraceparent } from '@windlass/telemetry';
 import type { JetStreamManager, NatsConnection } from 'nats';
 import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
-import { messageHeaders } from '../message.ts';
+import { buildHeaders } from '../message.ts';
 import { settleWithin } from '../waiting.ts';
 
 /** The server's default limit for a batch. */
@@ -163,7 +163,7 @@ async function publishOnce(
   const isBatch = messages.length > 1;
   try {
     for (const [at, { id, payload, type }] of messages.entries()) {
-      const headers = messageHeaders(type, id, traceparent);
+      const headers = buildHeaders(type, id, traceparent);
       if (at === 0) headers.set(Header.LastSubjectSequence, String(lastSequence));
       if (isBatch) {
         headers.set(Header.BatchId, batchId);

@@ -4,7 +4,7 @@
  */
 import { currentTraceparent } from '@windlass/telemetry';
 import type { Bus } from '../connection/bus.ts';
-import { type CoreMessage, messageHeaders, readHeaders } from '../message.ts';
+import { buildHeaders, type CoreMessage, readHeaders } from '../message.ts';
 
 export type CorePublication = {
   readonly subject: string;
@@ -26,7 +26,7 @@ export function publishCore(bus: Bus, publication: CorePublication): boolean {
   const traceparent =
     publication.traceparent === undefined ? currentTraceparent() : publication.traceparent;
   try {
-    const headers = messageHeaders(type, null, traceparent);
+    const headers = buildHeaders(type, null, traceparent);
     clients.connection.publish(subject, payload, { headers });
     return true;
   } catch (error) {

@@ -11,7 +11,7 @@ import {
 import { currentTraceparent } from '@windlass/telemetry';
 import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
-import { messageHeaders } from '../message.ts';
+import { buildHeaders } from '../message.ts';
 import { settleWithin } from '../waiting.ts';
 import type { Entry } from './window.ts';
 
@@ -135,7 +135,7 @@ async function publishOnce(
 ): Promise<Result<Published, ApiFailure>> {
   const { subject, type, id, payload } = publication;
   try {
-    const headers = messageHeaders(type, id, traceparent);
+    const headers = buildHeaders(type, id, traceparent);
     const stored = await jetstream.publish(subject, payload, { headers, timeout: timeoutMs });
     return ok({ stream: stored.stream, sequence: stored.seq, duplicate: stored.duplicate });
   } catch (error) {

@@ -17,7 +17,7 @@ const retryBackoff: BackoffPolicy = { initialMs: 100, maxMs: 2_000 };
 /** Many processes notice a missing stream together. Each one retries at most this often. */
 const restoreIntervalMs = 2_000;
 
-/** If a restore takes longer, the next caller that misses its stream tries again. */
+/** If a restore takes longer, the next caller that misses its stream retries. */
 const restoreDeadlineMs = 10_000;
 
 export type StreamOutcome = 'created' | 'updated' | 'unchanged';

@@ -63,11 +63,11 @@ describe('relayOutbox', () => {
   it('survives the loss of its connection while it publishes', async () => {
     await acceptMany('cut', 3);
     const relaying = db.journal.relayOutbox(10, async (rows) => {
-      const ended = await db.rows(
+      const terminated = await db.rows(
         `SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity
           WHERE datname = current_database() AND state = 'idle in transaction'`,
       );
-      expect(ended).toHaveLength(1);
+      expect(terminated).toHaveLength(1);
       // The client notices this a moment later, while it is idle.
       await delay(50);
       return listIds(rows);

@@ -29,14 +29,14 @@ export function planMigrations(
   const pending = files.filter(({ name }) => !applied.has(name));
   const newestApplied = history.filter(({ name }) => known.has(name)).at(-1)?.name ?? '';
   const problems = [
-    ...history.filter(({ finished }) => !finished).map(({ name }) => unfinishedProblem(name)),
+    ...history.filter(({ finished }) => !finished).map(({ name }) => describeUnfinished(name)),
     ...files
       .filter(({ name, checksum }) => (applied.get(name)?.checksum ?? checksum) !== checksum)
       .map(({ name }) => `${name} was changed after it had been applied`),
     ...pending
       .filter(({ name }) => name < newestApplied)
       .map(({ name }) => `${name} is older than ${newestApplied}, which is already applied`),
-    ...pending.flatMap((migration) => destructiveProblem(migration, allowDestructive)),
+    ...pending.flatMap((migration) => checkDestructive(migration, allowDestructive)),
   ];
   if (problems.length > 0) return fail(problems);
   return ok({
@@ -45,7 +45,7 @@ export function planMigrations(
   });
 }
 
-function destructiveProblem(
+function checkDestructive(
   { name, sql, destructiveReason }: MigrationFile,
   allowDestructive: boolean,
 ): readonly string[] {
@@ -59,7 +59,7 @@ function destructiveProblem(
 }
 
 /** Each migration is one transaction, so an unfinished one has usually changed nothing. */
-function unfinishedProblem(name: string): string {
+function describeUnfinished(name: string): string {
   return (
     `${name} started but never finished. Check whether its changes are in the database. Then run ` +
     `UPDATE _prisma_migrations SET finished_at = now() (if they are) or rolled_back_at = now() ` +

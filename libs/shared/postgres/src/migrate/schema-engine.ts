@@ -44,7 +44,7 @@ export async function applyMigrations(
     const engine = await SchemaEngine.new(
       { datamodels: undefined },
       () => undefined,
-      bindMigrationAwareSqlAdapterFactory(adapterFactory(pool, schema, noteReason)),
+      bindMigrationAwareSqlAdapterFactory(createAdapterFactory(pool, schema, noteReason)),
     );
     const { appliedMigrationNames } = await engine.applyMigrations({
       migrationsList: {
@@ -74,7 +74,7 @@ export async function applyMigrations(
  * Prisma's adapter splits a script at every semicolon, even inside a function's body, and commits
  * each piece. Ours sends the whole script, which PostgreSQL runs as one transaction.
  */
-function adapterFactory(
+function createAdapterFactory(
   pool: Pool,
   schema: string,
   noteReason: (reason: unknown) => void,
