@@ -37,20 +37,20 @@ it.each(['PostgreSQL', 'the lock manager'])(
   'has one leader at a time, each with a new term: %s',
   async (elector) => {
     const lockmgrAddress = elector === 'PostgreSQL' ? [] : locks.addresses;
-    const stand = (instanceId: string, own = store) =>
+    const createCandidate = (instanceId: string, own = store) =>
       createElection({ settings: { instanceId, lockmgrAddress }, store: own, log });
     const { signal } = new AbortController();
 
     // Retried, because a pause of the machine for longer than the lease legitimately ends the term.
     const { first, waiting } = await eventually(async () => {
-      const over = new AbortController();
-      const term = await stand('pod-a').win(over.signal);
+      const stopping = new AbortController();
+      const term = await createCandidate('pod-a').win(stopping.signal);
       expect(await store.leader()).toMatchObject({ instanceId: 'pod-a', term: term?.id });
-      const others = stand('pod-b').win(over.signal);
+      const others = createCandidate('pod-b').win(stopping.signal);
       // Longer than the lease, to check that the leader renews it.
       const second = await Promise.race([others, sleep(3_000)]);
       if (second === undefined && !term?.signal.aborted) return { first: term, waiting: others };
-      over.abort();
+      stopping.abort();
       for (const each of [term, await others]) await each?.resign();
       throw new Error('the leader was replaced');
     });
@@ -63,15 +63,15 @@ it.each(['PostgreSQL', 'the lock manager'])(
     expect(await store.leader()).toMatchObject({ instanceId: null });
 
     const isDown = () => Promise.reject(new Error('PostgreSQL is down'));
-    const deposed = await stand('pod-c', { ...store, resign: isDown }).win(signal);
+    const deposed = await createCandidate('pod-c', { ...store, resign: isDown }).win(signal);
     await store.depose();
     await eventually(() => expect(deposed?.signal.aborted).toBe(true));
     await expect(deposed?.resign()).rejects.toThrow('PostgreSQL is down');
-    await (await stand('pod-d').win(signal))?.resign();
+    await (await createCandidate('pod-d').win(signal))?.resign();
 
     const stopping = new AbortController();
     stopping.abort();
-    expect(await stand('pod-e').win(stopping.signal)).toBeNull();
+    expect(await createCandidate('pod-e').win(stopping.signal)).toBeNull();
   },
   120_000,
 );

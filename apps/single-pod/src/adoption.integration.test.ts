@@ -17,7 +17,7 @@ import { startPod } from './testing/pod.ts';
 // oxlint-disable-next-line typescript/no-explicit-any -- tests read any response
 type Json = any;
 
-const patiently = { deadlineMs: 60_000 };
+const longWait = { deadlineMs: 60_000 };
 const testdata = new URL('./testdata', import.meta.url).pathname;
 const folder = temporaryFolder();
 const stops: (() => Promise<unknown>)[] = [];
@@ -114,7 +114,7 @@ function podUids(selector: string, count: number): Promise<readonly string[]> {
     const { items } = JSON.parse(await kubectl(`get pods -l ${selector} -o json`));
     expect(items.map((pod: Json) => pod.status.phase)).toEqual(Array(count).fill('Running'));
     return items.map((pod: Json) => pod.metadata.uid);
-  }, patiently);
+  }, longWait);
 }
 
 function withImage(before: Json, container: number, image: string): Json {
@@ -266,7 +266,7 @@ describe('an adopted Deployment', { timeout: 240_000 }, () => {
     await kubectl('delete deployment cart');
     await eventually(
       async () => expect((await call('GET', 'basket')).health).toBe('Missing'),
-      patiently,
+      longWait,
     );
     const scale = () => call('POST', 'basket/scale?wait=applied', { replicas: 2 });
     expect(await scale()).toMatchObject({ error: { code: 'object-missing' } });
@@ -290,7 +290,7 @@ describe('an adopted Deployment', { timeout: 240_000 }, () => {
     await rollOut('PATCH', `requests/${id}`, { service: { ports: [{ port: 80 }] } });
     expect(await kubectl('get service site -o jsonpath={.spec.selector.app}')).toBe('site');
     await kubectl(`scale deployment ${name} --replicas=2`);
-    await eventually(async () => expect((await call('GET', 'site')).replicas).toBe(2), patiently);
+    await eventually(async () => expect((await call('GET', 'site')).replicas).toBe(2), longWait);
   });
 
   it("can't use the backup Secret in any container", async () => {

@@ -17,7 +17,7 @@ import { type Pod, startPod } from './testing/pod.ts';
 // oxlint-disable-next-line typescript/no-explicit-any -- tests read any response
 type Json = any;
 
-const patiently = { deadlineMs: 90_000 };
+const longWait = { deadlineMs: 90_000 };
 /** So that a new worker soon takes over from a killed one. */
 const quickTakeover = {
   WORKER_CLAIM_LEASE_MS: '2s',
@@ -92,7 +92,7 @@ async function edit(name: string, command: string): Promise<void> {
   const generation = await kubectl(`get deployment ${name} -o jsonpath={.metadata.generation}`);
   await eventually(async () => {
     expect((await call('GET', name)).body.generation).toBeGreaterThanOrEqual(Number(generation));
-  }, patiently);
+  }, longWait);
 }
 
 describe('a PUT', { timeout: 240_000 }, () => {
@@ -133,10 +133,7 @@ describe('a PUT', { timeout: 240_000 }, () => {
       '200 3',
     ]);
     await kubectl('delete deployment undone');
-    await eventually(
-      async () => (await call('GET', 'undone')).body.health === 'Missing',
-      patiently,
-    );
+    await eventually(async () => (await call('GET', 'undone')).body.health === 'Missing', longWait);
     expect([await deploy('undone', body), await deploy('undone', body)]).toEqual([
       '202 4',
       '200 4',
@@ -160,7 +157,7 @@ describe('a PUT', { timeout: 240_000 }, () => {
     await eventually(async () => {
       const { body } = await call('PUT', 'rewritten?dryRun=server', mirrored);
       expect(JSON.stringify(body.diff)).toContain(mirror);
-    }, patiently);
+    }, longWait);
     expect(await deploy('rewritten', mirrored)).toBe('202 1');
     expect(await fetchImage()).toBe(`${mirror}${web.image}`);
     await edit('rewritten', 'set env deployment rewritten DEBUG=1');

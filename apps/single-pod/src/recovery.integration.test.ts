@@ -20,7 +20,7 @@ import { type Pod, startPod } from './testing/pod.ts';
 // oxlint-disable-next-line typescript/no-explicit-any -- tests read any response
 type Json = any;
 
-const patiently = { deadlineMs: 90_000 };
+const longWait = { deadlineMs: 90_000 };
 const settings = {
   ADMIN_USERS: 'admin',
   STATUS_SYNC_INTERVAL: '1',
@@ -65,7 +65,7 @@ beforeAll(async () => {
     { metadata },
     { fieldManager: 'test' },
   );
-  await eventually(async () => (await call('GET', 'me')).teams.includes('shop'), patiently);
+  await eventually(async () => (await call('GET', 'me')).teams.includes('shop'), longWait);
 
   await Promise.all([
     ...['web', 'queued', 'replaced', 'deleted'].map((name) => deploy(name, old)),
@@ -123,7 +123,7 @@ function settledOperations(name: string): Promise<Json[]> {
     const { items } = await call('GET', `databases/${name}/operations`);
     expect(items.filter(({ endedAt }: Json) => endedAt === null)).toEqual([]);
     return items;
-  }, patiently);
+  }, longWait);
 }
 
 async function forEachTable(statements: (table: string) => string): Promise<string> {
@@ -170,7 +170,7 @@ function requestBecomes(name: string, expected: object): Promise<void> {
   return eventually(async () => {
     const { items } = await call('GET', `deployments/requests?identifier=${name}`);
     expect(items[0]).toMatchObject(expected);
-  }, patiently);
+  }, longWait);
 }
 
 function databaseBecomes(name: string, expected: object): Promise<Json> {
@@ -178,7 +178,7 @@ function databaseBecomes(name: string, expected: object): Promise<Json> {
     const database = await call('GET', `databases/${name}`);
     expect(database).toMatchObject(expected);
     return kube.get(driver.resource, key(database.resourceName));
-  }, patiently);
+  }, longWait);
 }
 
 function becomesUnknown(identifier: string): Promise<void> {
@@ -186,7 +186,7 @@ function becomesUnknown(identifier: string): Promise<void> {
     const { items } = await call('GET', 'unknown-objects', undefined, 'admin');
     const { namespace } = servers.cluster;
     expect(items).toContainEqual(expect.objectContaining({ identifier, namespace }));
-  }, patiently);
+  }, longWait);
 }
 
 function takeOver(name: string, user: string, from = installation): Promise<Json> {
@@ -263,7 +263,7 @@ describe.concurrent('after a restore', { timeout: 120_000 }, () => {
     });
     await eventually(
       async () => (await settledOperations('orders'))[0].origin === 'drift',
-      patiently,
+      longWait,
     );
   });
 

@@ -21,7 +21,7 @@ import { Client } from 'pg';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type Pod, startPod } from './testing/pod.ts';
 
-const patiently = { deadlineMs: 60_000 };
+const longWait = { deadlineMs: 60_000 };
 
 const folder = temporaryFolder();
 let database: TestPostgres;
@@ -76,7 +76,7 @@ function done(id: string) {
     if (body.status === 'queued' || body.status === 'running')
       throw new Error(JSON.stringify(body));
     return body;
-  }, patiently);
+  }, longWait);
 }
 
 async function createDatabase(name: string): Promise<void> {
@@ -131,7 +131,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
       const { dependencies }: { dependencies: object } = JSON.parse(await response.text());
       expect(response.status).toBe(200);
       expect(dependencies).toMatchObject({ 'kubernetes-watch': 'unavailable' });
-    }, patiently);
+    }, longWait);
   });
 
   it.each([
@@ -188,13 +188,13 @@ describe('two single pods', { timeout: 240_000 }, () => {
       await eventually(async () => {
         const { body } = await call('GET', '/deployments', undefined, user);
         for (const { health } of body.items) expect(health).toBe('Healthy');
-      }, patiently);
+      }, longWait);
     }
     // The next test uses the name again.
     await eventually(async () => {
       await call('DELETE', '/databases/orders?data=delete', undefined, user);
       expect((await call('GET', '/databases/orders', undefined, user)).status).toBe(404);
-    }, patiently);
+    }, longWait);
   });
 
   it("follow the labels and annotations of teams' namespaces within 10 s", async () => {
@@ -344,7 +344,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
     await drift();
     await eventually(
       async () => expect(await repairs()).toMatchObject([{ status: 'done' }]),
-      patiently,
+      longWait,
     );
     expect((await call('GET', '/databases/ledger/drift')).body).toEqual({ items: [] });
 
@@ -353,21 +353,21 @@ describe('two single pods', { timeout: 240_000 }, () => {
       const [found] = leaders();
       if (found === undefined) throw new Error('there is no leader');
       return found;
-    }, patiently);
+    }, longWait);
     leader.signal('SIGSTOP');
     killed.add(leader);
-    await eventually(() => expect(leaders()).toHaveLength(1), patiently);
+    await eventually(() => expect(leaders()).toHaveLength(1), longWait);
     leader.signal('SIGCONT');
     killed.delete(leader);
     // The paused leader notices that its term has ended, and changes nothing before that.
-    await eventually(() => expect(leaders()).toHaveLength(1), patiently);
+    await eventually(() => expect(leaders()).toHaveLength(1), longWait);
     expect(await repairs()).toHaveLength(1);
     // Its last counts would keep alerts firing.
     await eventually(async () => {
       const text = await (await fetch(`${await leader.url()}/metrics`)).text();
       const leads = /^windlass_reconciler_leads\S* 1$/m.test(text);
       expect(text.includes('windlass_database_differences{')).toBe(leads);
-    }, patiently);
+    }, longWait);
   });
 });
 

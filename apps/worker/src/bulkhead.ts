@@ -1,6 +1,6 @@
 /**
- * Keeps work that hangs, for example in an admission webhook, from taking all handlers. Slow work is
- * sorted into groups, and all these groups together get half of the handlers. The rest is postponed.
+ * Keeps work that hangs, for example in an admission webhook, from taking all handlers. Slow work
+ * is grouped, and these groups share half of the handlers. The rest is postponed.
  *
  * Objects whose last attempt was slow form one group. The remaining objects of each affected
  * namespace form another. So a healthy object doesn't compete with the retries of its neighbours.

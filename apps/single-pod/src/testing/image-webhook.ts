@@ -1,4 +1,4 @@
-/** An admission webhook that moves the images of Deployments to a mirror, as many clusters have one. */
+/** An admission webhook that rewrites the images of Deployments to use a registry mirror. */
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
@@ -8,7 +8,7 @@ import { testAuthority } from '@windlass/testkit';
 export const mirror = 'mirror.example.com/';
 
 export type ImageWebhook = {
-  /** A MutatingWebhookConfiguration for the Deployments with the label `mirrored` in the namespace. */
+  /** A MutatingWebhookConfiguration for the namespace's Deployments with the label `mirrored`. */
   readonly configuration: object;
   /** Runs before the next write is admitted, while the writer waits for its response. */
   readonly beforeNextWrite: (action: () => Promise<unknown>) => void;

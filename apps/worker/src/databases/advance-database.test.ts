@@ -169,7 +169,7 @@ it.each([
   ['recreate', 'cloudnative-pg'],
   ['update', 'cloudnative-pg'],
 ] as const)(
-  "a %s with the operator %s needs a version that the operator offers, because the API couldn't check it",
+  "a %s with the operator %s fails with a version that the operator doesn't offer",
   async (type, operator) => {
     const images = [{ major: 17 }, { major: 18 }];
     const catalogue = {

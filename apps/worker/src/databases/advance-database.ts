@@ -117,7 +117,7 @@ async function explainAbsence(
   return { ...update, reading: { ...reading, reason: namespaceDeletedReason, message } };
 }
 
-/** The cluster is unavailable, or an object was changed after it was read. A later check retries. */
+/** The cluster is unavailable, or an object changed after it was read. A later check retries. */
 async function handleError(
   deps: AdvanceDeps,
   lease: DatabaseLease,

@@ -102,7 +102,7 @@ function toFailure(reason: string): StepOutcome {
 
 const writes: Record<Write, (deps: ApplyDeps, context: OperationContext) => Promise<unknown>> = {
   'make-request': makeRequest,
-  // Fails with a conflict if the operator has changed the request since, because it may have started.
+  // Fails with a conflict if the operator has changed the request, because it may have started.
   'withdraw-request': (deps, { driver, operation, request }) => {
     const { kind } = getRequestDriver(driver, operation.type);
     return deleteObject(deps, kind, required(request, 'the request'), { ifUnchanged: true });

@@ -57,7 +57,7 @@ function checkOperator(
     : null;
 }
 
-/** A user's version must be in the catalogue. CloudNativePG would take any other text as an image. */
+/** A user's version must be in the catalogue. CloudNativePG treats any other text as an image. */
 async function checkVersion(
   { kube, signal }: Cluster,
   { operation: { type, change, origin }, driver, spec, resource, wasCreated }: OperationContext,

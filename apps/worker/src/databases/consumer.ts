@@ -1,5 +1,5 @@
 /**
- * Receives the wake-ups for databases, and calls `advanceDatabase` for each. The API sends one for a
+ * Receives wake-ups for databases, and calls `advanceDatabase` for each. The API sends one for a
  * new or cancelled operation, and the watcher for a change in the cluster. Two loops send the rest:
  * for operations that are due for a check, and for changes that the watcher has missed.
  *
@@ -118,8 +118,8 @@ export async function wakeChangedDatabases(deps: ConsumerDeps): Promise<void> {
 
 /**
  * Finds databases whose resource has changed since the last check, in case the watcher missed it.
- * Lists each kind that the cluster has once, and records when: without these readings, the API shows
- * that the health is unknown.
+ * Lists each installed kind once, and records the time: without these readings, the API shows that
+ * the health is unknown.
  */
 async function findChanged(
   { settings, store, kube, log }: ConsumerDeps,

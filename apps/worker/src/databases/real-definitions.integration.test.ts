@@ -27,7 +27,7 @@ import { parse } from 'yaml';
 
 const repository = fileURLToPath(new URL('../../../..', import.meta.url));
 const folder = process.env['KUBEDB_CRDS'] ?? resolve(repository, '../shared/kubedb-crds');
-const isThere = existsSync(folder);
+const isAvailable = existsSync(folder);
 
 const definitions: Resource = {
   group: 'apiextensions.k8s.io',
@@ -73,96 +73,100 @@ const named = kubeDbDrivers.map(
 const restoredFrom = { namespace: 'default', repository: 'ledger-x7k2p', name: 'nightly' };
 const backedUp: DatabaseSpec = { ...usual, backupSchedule: '0 3 * * *', restoredFrom };
 
-describe.runIf(isThere)("KubeDB's real definitions, in KUBEDB_CRDS,", { timeout: 180_000 }, () => {
-  const files = temporaryFolder();
-  let kube: KubeClient;
-  let stop: () => Promise<void>;
+describe.runIf(isAvailable)(
+  "KubeDB's real definitions, in KUBEDB_CRDS,",
+  { timeout: 180_000 },
+  () => {
+    const files = temporaryFolder();
+    let kube: KubeClient;
+    let stop: () => Promise<void>;
 
-  beforeAll(async () => {
-    const server = await startKubernetes({
-      dataDir: join(files.path, 'kubernetes'),
-      logFile: join(files.path, 'logs', 'kubernetes.log'),
-      port: 0,
-      durable: false,
-      nodesCount: 1,
-    });
-    stop = server.stop;
-    const log = createLog({ app: 'test', level: 'error', format: 'text' });
-    const metrics = createMetrics('test');
-    kube = await connectKube({
-      kubeconfigPath: server.kubeconfigPath,
-      context: null,
-      log,
-      metrics,
-    });
-    const kinds = [
-      ...kubeDbDrivers.flatMap(({ resource, requests }) => [resource, requests.kind]),
-      ...Object.values(kubeStashKinds),
-    ];
-    const fileNames = new Set(kinds.map(({ group, plural }) => `${group}_${plural}.yaml`));
-    for (const file of readdirSync(folder).filter((name) => fileNames.has(name))) {
-      const definition: KubeInput = parse(readFileSync(join(folder, file), 'utf8'));
-      await kube.create(definitions, definition, { fieldManager: 'test' });
-    }
-    for (const kind of kinds) await eventually(() => kube.serves(kind), { deadlineMs: 60_000 });
-  }, 180_000);
-
-  afterAll(async () => {
-    kube.close();
-    await stop();
-    files.remove();
-  });
-
-  it.each(named)('accept every resource of %s', async (_name, driver) => {
-    for (const [what, change] of Object.entries(specs)) {
-      if (change.replicas !== undefined && driver.replicasProblem(change.replicas, 3) !== null)
-        continue;
-      const manifest = driver.toResource(identity, { ...usual, ...change });
-      const created = await kube.create(driver.resource, manifest, dryRun);
-      const read = driver.read(created);
-      expect({ what, ...read.spec }).toMatchObject({ what, replicas: change.replicas ?? 1 });
-      expect(read.health).toBe('provisioning');
-    }
-  });
-
-  it.each(named)('accept every request of %s, with all its changes', async (_name, driver) => {
-    const requests = Object.values(OperationType).filter(
-      (type) => driver.getMethod(type) === 'request' && type !== OperationType.Backup,
-    );
-    expect(requests).toHaveLength(7);
-    for (const type of requests) {
-      if (type === OperationType.Scale && driver.replicasProblem(5, 3) !== null) continue;
-      const change = changes[type] ?? {};
-      const { kind, getTargetName, getChange } = driver.requests;
-      const created = await kube.create(
-        kind,
-        driver.requests.make(buildInput(type, change)),
-        dryRun,
-      );
-      expect(getTargetName(created)).toBe(identity.resourceName);
-      const { config: _unread, ...readable } = change;
-      expect(getChange(created)).toEqual(readable);
-    }
-  });
-
-  it.each(named)('accept every object for backups of %s', async (_name, driver) => {
-    const backups = required(driver.backups, 'backups');
-    const session = backups.sessions.make(buildInput(OperationType.Backup, {}));
-    await kube.create(backups.sessions.kind, session, dryRun);
-    for (const type of [OperationType.ScheduleBackups, OperationType.Create]) {
-      const kind = required(backups.getObjectKinds({ type, spec: backedUp })[0], type);
-      const manifest = backups.toObject(kind, {
-        identity,
-        spec: backedUp,
-        owner,
-        encryptionSecret: { namespace: 'default', name: 'backups' },
+    beforeAll(async () => {
+      const server = await startKubernetes({
+        dataDir: join(files.path, 'kubernetes'),
+        logFile: join(files.path, 'logs', 'kubernetes.log'),
+        port: 0,
+        durable: false,
+        nodesCount: 1,
       });
-      const created = await kube.create(kind, manifest, dryRun);
-      expect(backups.readObject(created).state).toBe('working');
-    }
-    await kube.create(driver.resource, driver.toResource(identity, backedUp), dryRun);
-  });
-});
+      stop = server.stop;
+      const log = createLog({ app: 'test', level: 'error', format: 'text' });
+      const metrics = createMetrics('test');
+      kube = await connectKube({
+        kubeconfigPath: server.kubeconfigPath,
+        context: null,
+        log,
+        metrics,
+      });
+      const kinds = [
+        ...kubeDbDrivers.flatMap(({ resource, requests }) => [resource, requests.kind]),
+        ...Object.values(kubeStashKinds),
+      ];
+      const fileNames = new Set(kinds.map(({ group, plural }) => `${group}_${plural}.yaml`));
+      for (const file of readdirSync(folder).filter((name) => fileNames.has(name))) {
+        const definition: KubeInput = parse(readFileSync(join(folder, file), 'utf8'));
+        await kube.create(definitions, definition, { fieldManager: 'test' });
+      }
+      for (const kind of kinds) await eventually(() => kube.serves(kind), { deadlineMs: 60_000 });
+    }, 180_000);
+
+    afterAll(async () => {
+      kube.close();
+      await stop();
+      files.remove();
+    });
+
+    it.each(named)('accept every resource of %s', async (_name, driver) => {
+      for (const [what, change] of Object.entries(specs)) {
+        if (change.replicas !== undefined && driver.replicasProblem(change.replicas, 3) !== null)
+          continue;
+        const manifest = driver.toResource(identity, { ...usual, ...change });
+        const created = await kube.create(driver.resource, manifest, dryRun);
+        const read = driver.read(created);
+        expect({ what, ...read.spec }).toMatchObject({ what, replicas: change.replicas ?? 1 });
+        expect(read.health).toBe('provisioning');
+      }
+    });
+
+    it.each(named)('accept every request of %s, with all its changes', async (_name, driver) => {
+      const requests = Object.values(OperationType).filter(
+        (type) => driver.getMethod(type) === 'request' && type !== OperationType.Backup,
+      );
+      expect(requests).toHaveLength(7);
+      for (const type of requests) {
+        if (type === OperationType.Scale && driver.replicasProblem(5, 3) !== null) continue;
+        const change = changes[type] ?? {};
+        const { kind, getTargetName, getChange } = driver.requests;
+        const created = await kube.create(
+          kind,
+          driver.requests.make(buildInput(type, change)),
+          dryRun,
+        );
+        expect(getTargetName(created)).toBe(identity.resourceName);
+        const { config: _unread, ...readable } = change;
+        expect(getChange(created)).toEqual(readable);
+      }
+    });
+
+    it.each(named)('accept every object for backups of %s', async (_name, driver) => {
+      const backups = required(driver.backups, 'backups');
+      const session = backups.sessions.make(buildInput(OperationType.Backup, {}));
+      await kube.create(backups.sessions.kind, session, dryRun);
+      for (const type of [OperationType.ScheduleBackups, OperationType.Create]) {
+        const kind = required(backups.getObjectKinds({ type, spec: backedUp })[0], type);
+        const manifest = backups.toObject(kind, {
+          identity,
+          spec: backedUp,
+          owner,
+          encryptionSecret: { namespace: 'default', name: 'backups' },
+        });
+        const created = await kube.create(kind, manifest, dryRun);
+        expect(backups.readObject(created).state).toBe('working');
+      }
+      await kube.create(driver.resource, driver.toResource(identity, backedUp), dryRun);
+    });
+  },
+);
 
 const owner = { metadata: { uid: '6d3f2c0e-0000-4000-8000-000000000000' }, spec: {} };
 

@@ -4,8 +4,8 @@
  *
  *     open      It continues, and is checked again.
  *     overdue   The user sees `deadline`. It is still checked, and later operations still wait.
- *     settled   It isn't checked any more, and the next one starts. The user sees its status, unless
- *               it was overdue before. If it has succeeded, even late, its change goes into the spec.
+ *     settled   It isn't checked any more, and the next one starts. An overdue operation keeps the
+ *               status `deadline`. If it has succeeded, even late, its change goes into the spec.
  */
 import { type BackoffPolicy, backoffDelayMs, systemRandom } from '@windlass/base';
 import { type Driver, isCreation, OperationType } from '@windlass/database-model';

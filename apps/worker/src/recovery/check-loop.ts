@@ -1,6 +1,7 @@
 /**
- * Compares all records with the cluster as soon as PostgreSQL may have been restored. Nothing changes
- * in the cluster then, so the watcher sends no message. Also lists the objects that have no record.
+ * Compares all records with the cluster as soon as PostgreSQL may have been restored. A restore
+ * changes nothing in the cluster, so the watcher sends no message. Also lists the objects that have
+ * no record.
  */
 import { labelNames, managerName, pause } from '@windlass/base';
 import { drivers } from '@windlass/database-model';

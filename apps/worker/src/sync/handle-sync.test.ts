@@ -37,7 +37,7 @@ async function reopenedBy(first: Deployment, again: Deployment): Promise<readonl
     kube: { get: async () => again, list, listAll: list },
     store: {
       recordObserved: async () => true,
-      compareRevision: async () => ({ kind: 'older', ended: 2 }),
+      compareRevision: async () => ({ kind: 'older', finishedRevision: 2 }),
       reopenRevision: async (_identifier: string, revision: number) => {
         reopened.push(revision);
         return true;

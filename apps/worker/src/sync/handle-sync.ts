@@ -57,8 +57,8 @@ export async function handleSync(
     await syncAbsent(deps, target);
     return;
   }
-  // A rollout that has just progressed needs no reason yet. It is checked again soon. But Kubernetes
-  // also calls it progress when a crashing pod is ready for a moment.
+  // After recent progress, the pods are left to the next recheck. Degraded deployments are an
+  // exception: Kubernetes also reports progress when a crashing pod is briefly ready.
   const read =
     hasRecentProgress(object, Date.now()) && !target.isDegraded ? readHealthQuickly : readHealth;
   await syncAssessed(deps, target, object, await read(deps.kube, object, deps.signal));

@@ -17,7 +17,7 @@ import type { WorkerFixture } from './worker-fixture.ts';
 const alice = { userId: 'alice', role: 'user', remoteAddress: null } as const;
 const scope = { userId: 'alice' } as const;
 /** On an overloaded machine, an operation takes ten times as long. */
-const patiently = { deadlineMs: 90_000 };
+const longWait = { deadlineMs: 90_000 };
 
 const usual: DatabaseSpec = { ...defaultSpec, storage: '1Gi' };
 const accepting = {
@@ -77,7 +77,7 @@ export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
         throw new Error(`still ${operation?.status}, ${operation?.step}: ${operation?.reason}`);
       }
       return operation;
-    }, patiently);
+    }, longWait);
   const lastOperation: DatabaseFixture['lastOperation'] = async ({ id }) => {
     const { items } = await databases.listOperations(scope, id, {}, { limit: 1, after: null });
     const [operation] = items;

@@ -1,4 +1,4 @@
-/** JSON with sorted members, so that equal values have the same text. Undefined members are left out. */
+/** JSON with sorted keys, so that equal values have the same text. Omits undefined members. */
 export function canonicalJson(value: unknown): string {
   if (value === null || typeof value !== 'object') return JSON.stringify(value) ?? 'null';
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(',')}]`;

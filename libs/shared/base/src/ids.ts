@@ -9,8 +9,8 @@ export function newUuid(): string {
 }
 
 /**
- * Like `newUuid`, but the result sorts after another version 7 UUID: also within one millisecond, or
- * if that one comes from a clock that is ahead.
+ * Like `newUuid`, but the result sorts after another version 7 UUID, even within one millisecond,
+ * or if that one comes from a clock that is ahead.
  */
 export function newUuidAfter(earlier: string): string {
   const earlierMs = Number.parseInt(earlier.slice(0, 8) + earlier.slice(9, 13), 16);

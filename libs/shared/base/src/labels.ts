@@ -18,9 +18,9 @@ const hashedPrefix = 'sha256-';
 const hashedLength = 40;
 
 /**
- * A user ID as a label value. If it isn't a valid one, the result is `sha256-` and the first 40 hex
- * digits of its hash. IDs that start with `sha256-` are hashed too, so two users never have the same
- * value. The exact ID is in the annotation `windlass.dev/user-id`.
+ * A user ID as a label value. If it isn't valid as one, the result is `sha256-` and the first 40
+ * hex digits of its hash. IDs that start with `sha256-` are hashed too, so two users never have the
+ * same value. The exact ID is in the annotation `windlass.dev/user-id`.
  *
  * @param sha256Hex returns the SHA-256 of the text's UTF-8 bytes, in hex
  */

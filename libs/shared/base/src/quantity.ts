@@ -26,7 +26,7 @@ const binaryExponents: Readonly<Record<string, number>> = {
   Ei: 60,
 };
 
-/** Longer texts are rejected, to limit the cost of the arithmetic. Real quantities have at most 20 digits. */
+/** Limits the cost of the arithmetic. Real quantities have at most 20 digits. */
 const textLengthMax = 64;
 /** Kubernetes caps a quantity at 2^63 - 1, below 10^19, and rounds up to 10^-9. */
 const exponentMax = 18;

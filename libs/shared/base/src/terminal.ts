@@ -21,9 +21,9 @@ const colours = new RegExp(`^\u001b\\[(?:${style})(?:;(?:${style})){0,${styleCou
 const reset = '\u001b[0m';
 
 /**
- * Removes all escape sequences and control characters, except colours, tabs and line breaks. Colours
- * end with their line. A sequence that is split between two calls loses its first character, so it
- * has no effect.
+ * Removes all escape sequences and control characters, except colours, tabs and line breaks.
+ * Colours are reset at the end of each line. A sequence that is split between two calls loses its
+ * first character, so it has no effect.
  */
 export function keepOnlyColours(text: string): string {
   return text.replaceAll(/[^\n]+/g, (line) => {

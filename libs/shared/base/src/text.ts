@@ -29,7 +29,7 @@ export function formatDuration(durationMs: number): string {
   return `${Math.floor(hours / 24)} d ${hours % 24} h`;
 }
 
-/** For sentences, with less precision than `formatDuration`: `42 s`, `2 min`, `3 h 5 min`, `2 d`. */
+/** For sentences. Less precise than `formatDuration`: `42 s`, `2 min`, `3 h 5 min`, `2 d`. */
 export function formatAge(ageMs: number): string {
   const seconds = Math.floor(Math.max(0, ageMs) / 1_000);
   if (seconds < 120) return `${seconds} s`;

@@ -39,7 +39,7 @@ describe('resolveSettings', () => {
         argv: ['--foo', flag],
         env: { HTTP_PORT: 'x' },
       });
-      if (settled.ok) throw new Error('help is no settings');
+      if (settled.ok) throw new Error('expected the help');
       expect(settled.error).toMatchObject({ exitCode: 0, stream: 'stdout' });
       for (const { env: name } of Object.values(definition.settings)) {
         expect(settled.error.text).toContain(`  ${name}  (`);
@@ -52,7 +52,7 @@ describe('resolveSettings', () => {
   it('rejects unknown arguments together with all other problems', () => {
     const argv = ['--token=hunter4', 'start'];
     const settled = resolveSettings(definition, { argv, env: { LOG_LEVEL: 'loud' } });
-    if (settled.ok) throw new Error('these are no settings');
+    if (settled.ok) throw new Error('expected problems');
     expect(settled.error).toMatchObject({ exitCode: 1, stream: 'stderr' });
     expect(settled.error.text).toMatch(/^demo can't start: 4 problems with its settings\n/);
     expect(settled.error.text).toContain(

@@ -4,7 +4,7 @@
  */
 import type { SecretFile } from './parse.ts';
 
-/** The files are small and in memory. A watch would miss that Kubernetes swaps a symlink above them. */
+/** Polling is cheap. A file watch would miss updates, because Kubernetes swaps a symlink. */
 const rereadIntervalMs = 1_000;
 
 type Settings = Readonly<Record<string, unknown>>;

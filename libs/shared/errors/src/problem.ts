@@ -38,7 +38,7 @@ export function toProblem(
     type: `${problemTypeBase}${code}`,
     title,
     status,
-    detail: known?.detail ?? 'An internal error occurred. The server log has the details.',
+    detail: known?.detail ?? 'Internal server error. See the server log for details.',
     instance,
     code,
     errors: known?.fields ?? [],

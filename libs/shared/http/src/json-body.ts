@@ -26,7 +26,7 @@ export function readJsonBody(bytes: Uint8Array): Result<unknown, WindlassError> 
   return ok(value);
 }
 
-/** A copy of a body, with the JSON text of each scalar. Undefined if `readJsonBody` didn't return it. */
+/** A copy of a body, with the JSON text of each scalar. Only for results of `readJsonBody`. */
 export function readSourceTexts(body: unknown): unknown {
   const text = isObject(body) ? sources.get(body) : undefined;
   return text === undefined ? undefined : JSON.parse(text, toSource);

@@ -23,7 +23,7 @@ export type WithFields<Type, Field extends keyof Type> = Type & Required<Pick<Ty
 /** The models make `metadata` optional, but every object has it. */
 type Stored<Model extends k8s.KubernetesObject> = Json<Model> & { readonly metadata: ObjectMeta };
 
-/** `fieldsV1`, a tree of owned fields: `f:name` for a field, `k:{…}` or `v:…` for an item, `.` for itself. */
+/** `fieldsV1`, a tree of owned fields: `f:name` is a field, `k:…` or `v:…` an item, `.` itself. */
 export type FieldSet = { readonly [path: string]: FieldSet };
 
 export type KubeObject = Stored<k8s.KubernetesObject>;

@@ -1,7 +1,7 @@
 /**
  * Address and authorization for the next request. client-node supports many ways to authenticate
- * (certificates, tokens, rotating files, exec plugins, OIDC). Doing this for each request would cost
- * more than the request, so the result is cached for a few seconds.
+ * (certificates, tokens, rotating files, exec plugins, OIDC). Running them for each request would
+ * cost more than the request itself, so the result is cached for a few seconds.
  */
 import type { RequestOptions } from 'node:https';
 import { type Clock, formatDuration, raceDeadline } from '@windlass/base';

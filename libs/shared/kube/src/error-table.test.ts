@@ -113,7 +113,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   ],
   [
     'forbidden',
-    'a namespace on its way out',
+    'a terminating namespace',
     statusError(403, {
       reason: 'Forbidden',
       message:
@@ -137,7 +137,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   ['path-not-found', "a proxy's page", page(404), 'transient'],
   [
     'already-exists',
-    'a POST of what is there',
+    'a POST of an existing object',
     statusError(409, { reason: 'AlreadyExists', ...about('deployments') }),
     'already-exists',
   ],

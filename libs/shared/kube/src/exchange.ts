@@ -46,7 +46,7 @@ export function startDeadline(subject: CallSubject, limits: Limits): Deadline {
   };
 }
 
-/** undici frees a socket in the turn after its response. An earlier request would open another one. */
+/** undici frees a socket one turn after its response. An earlier request would open a new one. */
 export const untilSocketIsFree = setImmediate;
 
 /** Reads a complete response, up to a maximum size. */
@@ -69,7 +69,7 @@ export async function readBody(
   return Buffer.concat(chunks);
 }
 
-/** Converts errors of sockets, TLS, HTTP and JSON to KubeErrors. Anything else is a bug, and is thrown. */
+/** Converts socket, TLS, HTTP and JSON errors to KubeErrors. Rethrows anything else, as a bug. */
 export function asKubeError(subject: CallSubject, error: unknown): KubeError {
   if (error instanceof KubeError) return error;
   if (error instanceof SyntaxError) {

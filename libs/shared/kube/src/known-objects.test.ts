@@ -138,7 +138,7 @@ function simulate(random: Random, steps: number) {
   const known = createKnownObjects();
   const mirror = new Map<string, WatchedObject['resourceVersion']>();
   const last = new Map<string, string>();
-  const handOver = (change: ObjectChange | null) => {
+  const dispatch = (change: ObjectChange | null) => {
     if (change === null || random.chance(0.05)) return;
     const previous = last.get(change.name) ?? '0';
     expect(compareResourceVersions(change.resourceVersion, previous)).toBeGreaterThan(0);
@@ -163,7 +163,7 @@ function simulate(random: Random, steps: number) {
   let position = 0;
   const read = (count: number) => {
     for (const { type, object } of history.slice(position, position + count)) {
-      handOver(known.event(type, object));
+      dispatch(known.event(type, object));
       known.advance(object.resourceVersion);
     }
     position = Math.min(history.length, position + count);
@@ -174,9 +174,9 @@ function simulate(random: Random, steps: number) {
     for (const item of items) {
       if (random.chance(0.3)) change();
       if (random.chance(0.3)) read(random.integer(1, 3));
-      handOver(pass.item(item));
+      dispatch(pass.item(item));
     }
-    for (const deletion of pass.finish()) handOver(deletion);
+    for (const deletion of pass.finish()) dispatch(deletion);
   };
   list();
   for (let step = 0; step < steps; step += 1) {
@@ -198,8 +198,8 @@ function simulate(random: Random, steps: number) {
   read(history.length);
   for (let rounds = 0; rounds < 20; rounds += 1) {
     const pass = known.beginList(String(version));
-    for (const item of cluster.values()) handOver(pass.item(item));
-    for (const deletion of pass.finish()) handOver(deletion);
+    for (const item of cluster.values()) dispatch(pass.item(item));
+    for (const deletion of pass.finish()) dispatch(deletion);
   }
   const truth = new Map([...cluster].map(([name, object]) => [name, object.resourceVersion]));
   return { mirror, truth };

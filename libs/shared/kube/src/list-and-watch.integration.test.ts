@@ -279,7 +279,7 @@ describe('list and watch, through faults', () => {
 
   it.each([
     ['a truncated line', '{"type":"ADDED","object":{"metadata":{"name":"gh\n'],
-    ['a line that is no event', '{"hello":"world"}\n'],
+    ['a line that is not an event', '{"hello":"world"}\n'],
     ['an event without a version', '{"type":"ADDED","object":{"metadata":{"name":"ghost"}}}\n'],
     ['a line without an end', 'x'.repeat(5 * 1024 * 1024)],
   ])('continues after %s', async (_name, bytes) => {

@@ -1,5 +1,5 @@
 /**
- * Sends requests with client-node, and adds to each: credentials, a reused connection, limits, trace
+ * Sends requests with client-node, and adds credentials, a reused connection, limits, trace
  * context, span and metrics. Converts all failures to KubeErrors.
  */
 import {

@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { toApiFailure } from './api-failure.ts';
 
 const api = (code: number, errCode: number) => {
-  const error = new NatsError('said the server', `${code}`);
-  error.api_error = { code, err_code: errCode, description: 'said the server' };
+  const error = new NatsError('server message', `${code}`);
+  error.api_error = { code, err_code: errCode, description: 'server message' };
   return error;
 };
 
@@ -12,9 +12,9 @@ describe('toApiFailure', () => {
   it.each([
     ['a stream that is missing', api(404, 10059), 'stream-not-found'],
     ['a consumer that is missing', api(404, 10014), 'consumer-not-found'],
-    ['a consumer that is otherwise', api(400, 10148), 'consumer-exists'],
+    ['a consumer with other settings', api(400, 10148), 'consumer-exists'],
     ['a message that is gone', api(404, 10037), 'message-not-found'],
-    ['a stream made by another', api(400, 10058), 'stream-exists'],
+    ['a stream that another process created', api(400, 10058), 'stream-exists'],
     ['a full stream', api(503, 10077), 'full'],
     ['a cluster without a leader', api(503, 10008), 'unavailable'],
     ['a message that is too large', api(400, 10054), 'refused'],

@@ -18,7 +18,7 @@ describe('names', () => {
   });
 
   it.each(['', 'a.b', '*', '>', 'A', '-a', 'a'.repeat(64), 'a b', '_all'])(
-    'lets nothing else into a subject: %j',
+    'allows nothing else in a subject: %j',
     (name) => {
       expect(() => subjects.revision('windlass', name)).toThrow('RFC 1123');
       expect(() => subjects.sync('windlass', name, 'web')).toThrow('RFC 1123');

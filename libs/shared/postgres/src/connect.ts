@@ -35,7 +35,7 @@ export type Postgres = {
   readonly pool: Pool;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Resolves if changes can be saved. Throws `unavailable` with the reason, or `deadline` after 2 s. */
+  /** Resolves if writes work. Throws `unavailable` with the reason, or `deadline` after 2 s. */
   readonly ping: () => Promise<void>;
   /** Waits for the calls in flight, then closes all connections. Safe to call twice. */
   readonly close: () => Promise<void>;

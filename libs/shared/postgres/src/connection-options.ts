@@ -106,7 +106,7 @@ export async function readConnectionOptions(
   return { connectionString: target.href, ...common, ssl };
 }
 
-/** Also with `require`, which psql doesn't verify. `no-verify` and `uselibpqcompat` are `pg`'s own. */
+/** Unlike in psql, `require` verifies too. `no-verify` and `uselibpqcompat` come from `pg`. */
 function requestsVerifiedTls(parameters: URLSearchParams): boolean {
   const mode = parameters.get('sslmode');
   if (mode === null) return parameters.has('sslrootcert');

@@ -35,7 +35,7 @@ export type ScopedPage = {
   /** A part of the text, in any case. No character has a special meaning. */
   readonly contains?: Compared<string>;
   readonly atLeast?: Compared<unknown>;
-  /** Only rows with this value. They are read from the index on (column, key), whatever the scope. */
+  /** Only rows with this value. They are read from the index on (column, key), in any scope. */
   readonly indexed?: { readonly column: string; readonly value: string } | undefined;
   /** Only rows in these namespaces. */
   readonly namespaces?: readonly string[] | undefined;
@@ -60,7 +60,7 @@ function buildListStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
   const key = `${alias}.${list.key}`;
   const values = [...scopeValues(scope)];
   const parameter = (value: unknown) => `$${values.push(value)}`;
-  // PostgreSQL only reuses a plan if knowing the values gives no cheaper one. Planning would take as
+  // PostgreSQL reuses a plan unless the actual values give a cheaper one. Planning would take as
   // long as reading the page.
   const hidden = (value: unknown, type: string) => `(SELECT ${parameter(value)}::${type})`;
   const limit = hidden(page.limit, 'integer');
@@ -112,7 +112,7 @@ ${list.select}
   return { text, values };
 }
 
-/** Where the rows of a scope can be, if only those in the `requested` namespaces count. Null: anywhere. */
+/** Where to find the rows of a scope that are in the `requested` namespaces. Null: anywhere. */
 function findSources({ userId, teams }: Scope, requested: readonly string[] | undefined) {
   if (userId === null)
     return requested === undefined ? null : { ownRows: false, namespaces: requested };

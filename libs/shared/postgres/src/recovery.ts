@@ -1,6 +1,6 @@
 /**
- * Shows when this database may have been restored, and which objects of the cluster it has no record
- * of. Read next: docs/design-decisions/0050-the-cluster-wins-after-a-restore.md.
+ * Detects that this database may have been restored, and tracks the objects in the cluster that
+ * have no record. Read next: docs/design-decisions/0050-the-cluster-wins-after-a-restore.md.
  */
 import { createBinder } from './bind.ts';
 import type { Postgres } from './connect.ts';
@@ -102,8 +102,8 @@ const currentEpoch = `(
 const newEpochStatement = `SELECT ${currentEpoch} AS epoch FROM recovery WHERE singleton AND epoch <> ${currentEpoch}`;
 
 /**
- * A dump from another server has transaction IDs that this one hasn't reached yet. The activity feed
- * would send those rows as new events when it gets there.
+ * A dump from another server has transaction IDs that this one hasn't reached yet. The feed would
+ * send those rows as new events when it gets there.
  */
 const saveEpochStatement = `
 WITH forgotten AS (

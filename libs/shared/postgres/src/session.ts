@@ -71,7 +71,7 @@ export async function setUpSession(pool: Pool, client: ClientBase): Promise<void
   pool.options.maxLifetimeSeconds = isShortLived ? shortLifetimeSeconds : 0;
 }
 
-/** Makes the server plan each statement again at its next use, for the current size of the tables. */
+/** Makes the server replan each statement at its next use, for the current size of the tables. */
 export async function discardOldPlans(client: PoolClient): Promise<void> {
   const nowMs = performance.now();
   if (nowMs - (plannedAtMs.get(client) ?? nowMs) < planAgeMsMax) return;

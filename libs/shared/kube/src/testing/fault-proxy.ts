@@ -204,7 +204,7 @@ async function openUpstream(kubeconfigPath: string): Promise<Upstream> {
   const options: https.RequestOptions = {};
   await config.applyToHTTPSOptions(options);
   const server = new URL(required(config.getCurrentCluster(), 'cluster').server);
-  assert(server.protocol === 'https:', 'the proxy wants a real API server behind it');
+  assert(server.protocol === 'https:', 'the proxy needs a real API server behind it');
   const { ca, cert, key } = options;
   assert(cert !== undefined, 'the proxy authenticates by certificate');
   const agent = new https.Agent({ keepAlive: true, ca, cert, key });

@@ -53,7 +53,7 @@ describe('parseNatsUrls', () => {
     'nats://',
     'nats://a,ada:s3cret@b',
     'nats://ada:s3cret%@a',
-  ])('rejects %j, and quotes nothing of it', (text) => {
+  ])('rejects %j, without quoting it', (text) => {
     const parsed = parseNatsUrls(text);
     expect(parsed.ok).toBe(false);
     expect(JSON.stringify(parsed)).not.toMatch(/s3cret|ada/);

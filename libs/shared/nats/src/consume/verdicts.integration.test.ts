@@ -27,9 +27,9 @@ async function setUp() {
     if (!decoded.ok) throw new Error(decoded.error);
     return decoded.value;
   };
-  const bury = (message: ReceivedMessage, reason: string) =>
+  const storeDeadLetter = (message: ReceivedMessage, reason: string) =>
     publishDeadLetter(bus, prefix, toDeadLetter(message, reason, message.deliveries));
-  return { bus, prefix, stream, deadLetters, isEmpty, letter, bury };
+  return { bus, prefix, stream, deadLetters, isEmpty, letter, storeDeadLetter };
 }
 
 describe('ack', () => {
@@ -52,7 +52,7 @@ describe('ack', () => {
 
 describe('retry', () => {
   it('delivers again with growing delays, and gives up after the last delivery', async () => {
-    const { bus, prefix, letter, isEmpty, bury } = await setUp();
+    const { bus, prefix, letter, isEmpty, storeDeadLetter } = await setUp();
     await publish(bus, wake(prefix, 'web', 7));
     const times: number[] = [];
     consumeRevisions(bus, prefix, {
@@ -63,7 +63,7 @@ describe('retry', () => {
         expect(context.delivery).toBe(times.length);
         return { kind: 'retry', reason: 'the API server is down' };
       },
-      onDeadLetter: bury,
+      onDeadLetter: storeDeadLetter,
     });
     await isEmpty();
     const gaps = times.slice(1).map((time, index) => time - (times[index] ?? 0));
@@ -98,13 +98,13 @@ describe('retry', () => {
 
 describe('dead', () => {
   it('stores the message as a dead letter before it removes it', async () => {
-    const { bus, prefix, stream, deadLetters, letter, isEmpty, bury } = await setUp();
+    const { bus, prefix, stream, deadLetters, letter, isEmpty, storeDeadLetter } = await setUp();
     await publish(bus, wake(prefix, 'web', 3));
     const states: number[] = [];
     consumeRevisions(bus, prefix, {
       handle: async () => ({ kind: 'dead', reason: 'the spec is rejected' }),
       onDeadLetter: async (message, reason) => {
-        await bury(message, reason);
+        await storeDeadLetter(message, reason);
         states.push((await streamState(bus, deadLetters)).messages);
         states.push((await streamState(bus, stream)).messages);
       },
@@ -130,7 +130,7 @@ describe('dead', () => {
   });
 
   it('does not remove the message while its dead letter can not be stored', async () => {
-    const { bus, prefix, stream, isEmpty, bury } = await setUp();
+    const { bus, prefix, stream, isEmpty, storeDeadLetter } = await setUp();
     await publish(bus, wake(prefix, 'web'));
     const present: number[] = [];
     consumeRevisions(bus, prefix, {
@@ -138,7 +138,7 @@ describe('dead', () => {
       onDeadLetter: async (message, reason) => {
         present.push((await streamState(bus, stream)).messages);
         if (present.length < 3) throw new Error('the database is down');
-        await bury(message, reason);
+        await storeDeadLetter(message, reason);
       },
     });
     await isEmpty();
@@ -173,7 +173,7 @@ describe('dead', () => {
 
 describe('messages that can not be read', () => {
   it('become dead letters immediately, and do not delay others', async () => {
-    const { bus, prefix, deadLetters, isEmpty, letter, bury } = await setUp();
+    const { bus, prefix, deadLetters, isEmpty, letter, storeDeadLetter } = await setUp();
     const good = wake(prefix, 'good');
     await publish(bus, { ...wake(prefix, 'bytes'), payload: Uint8Array.of(0x0a, 0xff, 0x01) });
     await publish(bus, { ...wake(prefix, 'type'), type: 'windlass.deployment.v9.Unheard' });
@@ -190,7 +190,7 @@ describe('messages that can not be read', () => {
         handled.push(identifier);
         return { kind: 'ack' };
       }),
-      onDeadLetter: bury,
+      onDeadLetter: storeDeadLetter,
     });
     await isEmpty();
     expect(handled).toEqual(['good']);

@@ -29,7 +29,7 @@ export const atomicMessagesMax = 1_000;
 
 /** A batch of the maximum size takes a few hundred milliseconds on a busy disk with sync. */
 const deadlineMsDefault = 10_000;
-/** A shorter attempt would only end with an unknown outcome. The client rejects timeouts below 1 ms. */
+/** A shorter attempt would time out with an unknown outcome. The client needs at least 1 ms. */
 const attemptMsMin = 10;
 
 /** The server accepts 50 unfinished batches per stream. It rejects more, but a retry soon works. */

@@ -45,12 +45,13 @@ describe('readActivity', () => {
     const random = seededRandom('feed');
     let done = false;
     const write = async (writer: number) => {
-      const dice = random.child(`writer-${writer}`);
+      const writerRandom = random.child(`writer-${writer}`);
       for (let index = 0; index < perWriter; index += 1) {
         const client = await db.postgres.pool.connect();
         await client.query('BEGIN');
         await client.query(insert, [`writer-${writer}-${index}-a`]);
-        for (let wait = dice.integer(0, 4); wait > 0; wait -= 1) await client.query('SELECT 1');
+        for (let wait = writerRandom.integer(0, 4); wait > 0; wait -= 1)
+          await client.query('SELECT 1');
         await client.query(insert, [`writer-${writer}-${index}-b`]);
         await client.query('COMMIT');
         client.release();
