@@ -39,7 +39,7 @@ const pod = (change: DatabaseSpec, annotations = {}): ClusterObject => {
 const getImage = (major: number) => `images.example.com/postgresql:${major}`;
 const catalogue = {
   metadata: { name: 'postgresql-standard' },
-  spec: { snapshotQueue: [17, 18].map((major) => ({ major, image: getImage(major) })) },
+  spec: { images: [17, 18].map((major) => ({ major, image: getImage(major) })) },
 };
 const claim = (storage: string) => ({ metadata: {}, status: { capacity: { storage } } });
 
