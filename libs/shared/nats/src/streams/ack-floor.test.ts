@@ -40,11 +40,11 @@ describe('the position that all consumers have acknowledged', () => {
   });
 
   it('is null if no durable consumer reads the subject', () => {
-    const temporary = reader({});
-    delete temporary.config.durable_name;
+    const ephemeral = reader({});
+    delete ephemeral.config.durable_name;
     const others = reader({ filter_subject: 'windlass.records.orders.shard-2' });
     expect(computeAckFloor(subject, [], 100)).toBeNull();
-    expect(computeAckFloor(subject, [temporary, others], 100)).toBeNull();
+    expect(computeAckFloor(subject, [ephemeral, others], 100)).toBeNull();
   });
 
   it.each([
