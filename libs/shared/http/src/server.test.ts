@@ -52,16 +52,16 @@ beforeAll(async () => {
 });
 afterAll(() => closeHttpServer(demo.server, 1_000));
 
-type Response = { readonly status: number; readonly body: unknown; readonly headers: Headers };
+type TestResponse = { readonly status: number; readonly body: unknown; readonly headers: Headers };
 
-async function call(method: string, path: string, init: RequestInit = {}): Promise<Response> {
+async function call(method: string, path: string, init: RequestInit = {}): Promise<TestResponse> {
   const response = await fetch(`${demo.url}${path}`, { method, ...init });
   const text = await response.text();
   const body: unknown = text === '' ? null : JSON.parse(text);
   return { status: response.status, body, headers: response.headers };
 }
 
-function callJson(method: string, path: string, body: unknown): Promise<Response> {
+function callJson(method: string, path: string, body: unknown): Promise<TestResponse> {
   const headers = { 'content-type': 'application/json' };
   return call(method, path, { headers, body: JSON.stringify(body) });
 }
@@ -179,7 +179,7 @@ function post(
   body: string | Uint8Array<ArrayBuffer>,
   contentType = 'application/json',
   more: Readonly<Record<string, string>> = {},
-): Promise<Response> {
+): Promise<TestResponse> {
   return call('POST', '/open', { headers: { 'content-type': contentType, ...more }, body });
 }
 

@@ -33,7 +33,7 @@ export type AppContext<Settings extends BootSettings> = {
 };
 
 /**
- * Runs an app until it is stopped. Exits with the exit codes of `runApp`.
+ * Runs an app until it is stopped. See `runApp` for the exit codes.
  *
  * @param start connects and starts everything, and registers a stop function for each component.
  *   Resolves when the app is serving. Tracing stops after all components.
