@@ -63,7 +63,7 @@ it('reads only changed resources again, and forgets deleted ones', async () => {
   expect(read).toEqual(['b']);
 });
 
-it('knows the request behind each change, even if it ends while the cluster is read', async () => {
+it('knows the request behind each change, even if it finishes while the cluster is read', async () => {
   const { signal } = new AbortController();
   const request = (phase: string) => ({
     metadata: { name: 'autoscaler-1' },
@@ -79,8 +79,8 @@ it('knows the request behind each change, even if it ends while the cluster is r
     objects.set('a', postgres('a', 2, 5));
     requests[0] = request('Successful');
   });
-  const ended = await createClusterReader(kube)(signal);
-  expect(ended.resources.get('a')).toMatchObject({
+  const finished = await createClusterReader(kube)(signal);
+  expect(finished.resources.get('a')).toMatchObject({
     reading: { isPaused: false, spec: { replicas: 3 } },
     requests: [{ name: 'autoscaler-1', change: { replicas: 5 } }],
   });

@@ -1,4 +1,4 @@
-/** PUT of a deployment on a real API server, beside kubectl, an autoscaler and a webhook. */
+/** PUT of a deployment on a real API server, alongside kubectl, an autoscaler and a webhook. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -17,7 +17,7 @@ import { type Pod, startPod } from './testing/pod.ts';
 // oxlint-disable-next-line typescript/no-explicit-any -- tests read any response
 type Json = any;
 
-const patiently = { deadlineMs: 90_000 };
+const longWait = { deadlineMs: 90_000 };
 /** So that a new worker soon takes over from a killed one. */
 const quickTakeover = {
   WORKER_CLAIM_LEASE_MS: '2s',
@@ -47,7 +47,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   pod.signal('SIGTERM');
-  await Promise.all([pod.ended, kubectl('delete -f webhook.json')]);
+  await Promise.all([pod.exited, kubectl('delete -f webhook.json')]);
   webhook.close();
   await Promise.all(Object.values(servers).map((server) => server.drop()));
   folder.remove();
@@ -69,11 +69,11 @@ async function call(method: string, path: string, body?: object) {
     headers: { 'x-user-id': 'alice', 'content-type': 'application/json' },
     ...(body && { body: JSON.stringify(body) }),
   });
-  const answer: Json = await response.json();
-  return { status: response.status, body: answer };
+  const parsed: Json = await response.json();
+  return { status: response.status, body: parsed };
 }
 
-/** As a pipeline does it, with retries after no response or a 503. Returns the status and the revision. */
+/** Like a pipeline, retries after a lost response or a 503. Returns the status and revision. */
 async function deploy(name: string, spec: object): Promise<string> {
   const path = `${name}?wait=rollout&timeoutSeconds=90`;
   const put = async () => {
@@ -92,11 +92,11 @@ async function edit(name: string, command: string): Promise<void> {
   const generation = await kubectl(`get deployment ${name} -o jsonpath={.metadata.generation}`);
   await eventually(async () => {
     expect((await call('GET', name)).body.generation).toBeGreaterThanOrEqual(Number(generation));
-  }, patiently);
+  }, longWait);
 }
 
 describe('a PUT', { timeout: 240_000 }, () => {
-  it('undoes changes with kubectl in the fields of the body, and keeps the others', async () => {
+  it('undoes changes with kubectl in the fields of the body, and keeps other fields', async () => {
     const env = [{ name: 'MODE', value: 'fast' }];
     const body = { ...web, env, minReadySeconds: 0, resources: { limits: { cpu: '0.5' } } };
     expect((await call('PUT', 'edited?dryRun=server', body)).body).toMatchObject({
@@ -133,10 +133,7 @@ describe('a PUT', { timeout: 240_000 }, () => {
       '200 3',
     ]);
     await kubectl('delete deployment undone');
-    await eventually(
-      async () => (await call('GET', 'undone')).body.health === 'Missing',
-      patiently,
-    );
+    await eventually(async () => (await call('GET', 'undone')).body.health === 'Missing', longWait);
     expect([await deploy('undone', body), await deploy('undone', body)]).toEqual([
       '202 4',
       '200 4',
@@ -144,7 +141,7 @@ describe('a PUT', { timeout: 240_000 }, () => {
     expect((await liveSpec('undone')).template.spec.containers).toMatchObject([{ args: ['-v'] }]);
   });
 
-  it("leaves an autoscaler's number", async () => {
+  it('keeps the replica count of an autoscaler', async () => {
     await deploy('scaled', web);
     await kubectl('autoscale deployment scaled --min=2 --max=5');
     // Like the autoscaler, this uses the scale subresource.
@@ -154,13 +151,13 @@ describe('a PUT', { timeout: 240_000 }, () => {
     expect((await liveSpec('scaled')).replicas).toBe(3);
   });
 
-  it('changes nothing because a webhook has rewritten the image', async () => {
+  it('sees no difference if a webhook has rewritten the image', async () => {
     const fetchImage = async () => (await call('GET', 'rewritten')).body.image;
     // The API server needs a moment to load a webhook.
     await eventually(async () => {
       const { body } = await call('PUT', 'rewritten?dryRun=server', mirrored);
       expect(JSON.stringify(body.diff)).toContain(mirror);
-    }, patiently);
+    }, longWait);
     expect(await deploy('rewritten', mirrored)).toBe('202 1');
     expect(await fetchImage()).toBe(`${mirror}${web.image}`);
     await edit('rewritten', 'set env deployment rewritten DEBUG=1');
@@ -172,7 +169,9 @@ describe('a PUT', { timeout: 240_000 }, () => {
   });
 });
 
-describe('invariant 6: 50 equal PUTs at once make one revision', { timeout: 240_000 }, () => {
+describe('invariant 6: 50 concurrent identical PUTs create one revision', {
+  timeout: 240_000,
+}, () => {
   it.each([
     { what: 'a creation', image: 'nginx:1.27', revision: 1 },
     { what: 'an update', image: 'nginx:1.28', revision: 2 },
@@ -182,9 +181,9 @@ describe('invariant 6: 50 equal PUTs at once make one revision', { timeout: 240_
       const killed = pod;
       killed.signal('SIGKILL');
       pod = startPod(`after-${revision}`, servers, quickTakeover);
-      return killed.ended;
+      return killed.exited;
     });
-    // The API dies too, so all clients try again, without a request ID.
+    // The API dies too, so all clients retry, without a request ID.
     const responses = await Promise.all(Array.from({ length: 50 }, () => deploy('raced', body)));
     expect(new Set(responses)).toEqual(new Set([`200 ${revision}`]));
     const { items } = (await call('GET', 'raced/history')).body;

@@ -5,7 +5,14 @@
  * databases.ts.
  */
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
-import { labelNames, managerName, newUuid, pause, systemRandom } from '@windlass/base';
+import {
+  formatDuration,
+  labelNames,
+  managerName,
+  newUuid,
+  pause,
+  systemRandom,
+} from '@windlass/base';
 import { deployments, listAndWatch, type ObjectChange } from '@windlass/kube';
 import { superviseLoop } from '@windlass/lifecycle';
 import { encodeMessage, publishOrThrow, subjects } from '@windlass/nats';
@@ -14,13 +21,13 @@ import { type Change, createAnnouncer } from './announcer.ts';
 import { watchDatabases } from './databases.ts';
 import type { WatcherDeps } from './deps.ts';
 
-/** The worker records its own writes within this time. The goal is 1 s per change. */
+/** The worker records its own writes within this time. The latency target is 1 s. */
 const leadMs = 40;
 
 /** Messages in flight to NATS, which acknowledges thousands per second. */
 const inFlightMax = 64;
 
-/** During a NATS outage. Meanwhile, the names wait, with one entry per Deployment. */
+/** For NATS outages. Unpublished names stay in memory, one entry per Deployment. */
 const publishBackoff = { initialMs: 100, maxMs: 5_000 };
 
 /** If names are still waiting at shutdown, the next watcher finds them in its first list. */
@@ -49,7 +56,11 @@ export function startWatcher(deps: WatcherDeps): void {
     [],
     (gauge) => gauge.set(announcer.waiting()),
   );
-  const published = deps.metrics.counter('watcher_changes_total', 'Changes seen.', ['type']);
+  const published = deps.metrics.counter(
+    'watcher_changes_total',
+    'Changes of Deployments that the watcher has seen, by type.',
+    ['type'],
+  );
   const watch = listAndWatch({
     client: kube,
     resource: deployments,
@@ -65,10 +76,10 @@ export function startWatcher(deps: WatcherDeps): void {
   scope.onStop('list-and-watch', () => watch.stopped);
   watch.stopped.catch(scope.fail);
   deps.health.readiness('kubernetes-watch', () => {
-    if (!watch.isSynced()) throw new Error('the first list is not complete');
+    if (!watch.isSynced()) throw new Error('the initial list is not complete');
     const eventAgeMs = watch.signalAgeMs();
     if (eventAgeMs > eventAgeMsMax)
-      throw new Error(`no event from Kubernetes for ${Math.round(eventAgeMs)} ms`);
+      throw new Error(`no event from Kubernetes for ${formatDuration(eventAgeMs)}`);
   });
   const relists = superviseLoop(
     'relist announcements',
@@ -100,7 +111,7 @@ async function publishWake({ bus, settings }: WatcherDeps, change: Change): Prom
   });
 }
 
-/** Asks a worker to compare all rows with the cluster, to find deletions without an event. */
+/** Makes a worker compare all rows with the cluster, to find deletions without an event. */
 async function publishRelist({ bus, settings }: WatcherDeps): Promise<void> {
   await publishOrThrow(bus, {
     subject: subjects.relist(settings.natsSubjectPrefix),

@@ -49,9 +49,9 @@ afterAll(async () => {
 describe('the watcher', () => {
   it('publishes the name and version of a changed object', async () => {
     watcher();
-    const created = await deploy('told');
-    const wake = await eventually(() => fetchWake('told'));
-    expect(wake).toMatchObject({ namespace: cluster.namespace, name: 'told' });
+    const created = await deploy('changed');
+    const wake = await eventually(() => fetchWake('changed'));
+    expect(wake).toMatchObject({ namespace: cluster.namespace, name: 'changed' });
     expect(BigInt(wake.resourceVersion)).toBeGreaterThanOrEqual(
       BigInt(created.metadata.resourceVersion ?? '0'),
     );
@@ -59,8 +59,8 @@ describe('the watcher', () => {
 
   it('requests a comparison when its first list is complete', async () => {
     watcher();
-    const asked = await eventually(() => newest(`${nats.prefix}.deployments.sync._all._all`));
-    expect(asked.header.get('Windlass-Type')).toBe(RelistWakeSchema.typeName);
+    const requested = await eventually(() => newest(`${nats.prefix}.deployments.sync._all._all`));
+    expect(requested.header.get('Windlass-Type')).toBe(RelistWakeSchema.typeName);
   });
 
   it('publishes a deletion', async () => {
@@ -73,7 +73,7 @@ describe('the watcher', () => {
 
   it("ignores objects that Windlass didn't create", async () => {
     watcher();
-    await deploy('foreign', { 'app.kubernetes.io/managed-by': 'somebody' });
+    await deploy('foreign', { 'app.kubernetes.io/managed-by': 'other-tool' });
     await deploy('ours');
     await eventually(() => fetchWake('ours'));
     await expect(fetchWake('foreign')).rejects.toThrow('no message found');
@@ -88,17 +88,17 @@ describe('the watcher', () => {
     await eventually(async () => expect(await metrics.text()).toMatch(duplicates));
   });
 
-  it('looks for all kinds of databases while the API service of one is down', async () => {
-    const asked = new Set<string>();
+  it('discovers all kinds of databases while the API service of one is down', async () => {
+    const requested = new Set<string>();
     watcher({
       ...kube,
       serves: async ({ group, plural }) => {
-        asked.add(group);
+        requested.add(group);
         if (plural !== 'postgreses') return false;
         throw new KubeError({ operation: 'list', status: 503, reason: '', message: 'unavailable' });
       },
     });
-    await eventually(() => expect(asked).toContain('postgresql.cnpg.io'));
+    await eventually(() => expect(requested).toContain('postgresql.cnpg.io'));
   });
 });
 

@@ -169,12 +169,12 @@ it.each([
   ['recreate', 'cloudnative-pg'],
   ['update', 'cloudnative-pg'],
 ] as const)(
-  "a %s with the operator %s needs a version that the operator offers, because the API couldn't check it",
+  "a %s with the operator %s fails with a version that the operator doesn't offer",
   async (type, operator) => {
     const images = [{ major: 17 }, { major: 18 }];
     const catalogue = {
       metadata: { ...metadata, name: 'standard' },
-      spec: { snapshotQueue: images },
+      spec: { images },
     };
     const cluster = { metadata, spec: { imageCatalogRef: { name: 'standard', major: 17 } } };
     const clusters = type === 'update' ? [cluster] : [];
@@ -211,7 +211,7 @@ it('never restores a backup into a database that already has data', async () => 
   expect(first.writes).toEqual(['create postgreses', 'apply restoresessions']);
 });
 
-it('replaces no lost database with an empty one, but one that was deleted before it existed', async () => {
+it('never replaces a lost database with an empty one, unless it was never created', async () => {
   const database = databaseWith({});
   const offer = { metadata: { name: '17.2' }, spec: { version: '17.2' } };
   const objects = { postgresversions: [offer] };

@@ -1,5 +1,5 @@
 /**
- * Carries out one step of an operation in the cluster. Each write is checked, and renews the lease
+ * Executes one step of an operation in the cluster. Each write is checked, and renews the lease
  * first. All writes are idempotent: new objects are named after the operation or the database, and
  * deletions name the exact object that was read.
  */
@@ -35,7 +35,7 @@ type ApplyDeps = Cluster & {
   readonly backupSecret: SecretReference | null;
 };
 
-/** Where the operation stands after a step. */
+/** The state of the operation after a step. */
 export type StepOutcome =
   | Extract<Step, { readonly kind: 'report-deadline' | 'end' }>
   /** pending: the operator has the request, but hasn't started. */
@@ -64,8 +64,8 @@ export async function applyStep(
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
     const kind = classifyKubeError(error);
-    if (kind === 'final') return toFailure(`Kubernetes rejected the change: ${error.message}`);
-    // With these two, an earlier attempt has made the write, but couldn't record it.
+    if (kind === 'permanent') return toFailure(`Kubernetes rejected the change: ${error.message}`);
+    // Both mean that an earlier attempt made the write, but couldn't record it.
     if (kind !== 'already-exists' && kind !== 'not-found') throw error;
   }
   if (step.failure !== undefined) return toFailure(step.failure);
@@ -79,8 +79,8 @@ async function renewLease({ store, leaseMs }: ApplyDeps, context: OperationConte
 }
 
 /**
- * Pauses the backup schedule after a halt, and continues it after a resume. This is their last
- * step, because they write nothing if somebody has already made the change with kubectl.
+ * Pauses the backup schedule after a halt, and unpauses it after a resume. This runs when the
+ * operation completes, because it skips its write step if the change was already made with kubectl.
  */
 async function pauseBackups(deps: ApplyDeps, context: OperationContext): Promise<void> {
   const { database, operation, driver, spec } = context;
@@ -102,7 +102,7 @@ function toFailure(reason: string): StepOutcome {
 
 const writes: Record<Write, (deps: ApplyDeps, context: OperationContext) => Promise<unknown>> = {
   'make-request': makeRequest,
-  // Fails with a conflict if the operator has changed the request since, because it may have started.
+  // Fails with a conflict if the operator has changed the request, because it may have started.
   'withdraw-request': (deps, { driver, operation, request }) => {
     const { kind } = getRequestDriver(driver, operation.type);
     return deleteObject(deps, kind, required(request, 'the request'), { ifUnchanged: true });
@@ -137,7 +137,10 @@ async function prepareRequest(
   const { reading } = notReady;
   if (reading?.state === 'failed') return toFailure(`The operator failed: ${reading.message}`);
   if (reading === null) await applyBackupObjects(deps, context);
-  return { kind: 'starting', reason: reading?.message ?? 'The operator is preparing it.' };
+  return {
+    kind: 'starting',
+    reason: reading?.message ?? 'The operator is preparing the backup configuration.',
+  };
 }
 
 async function makeRequest({ kube, signal }: Cluster, context: OperationContext): Promise<void> {
@@ -193,7 +196,7 @@ async function applyBackupObjects(
       identity: toIdentity(database),
       spec: { ...spec, ...operation.change },
       owner: required(resource, 'the resource'),
-      encryptionSecret: required(backupSecret, 'the Secret of backups'),
+      encryptionSecret: required(backupSecret, 'the backup Secret'),
     });
     await kube.apply(kind, manifest, { fieldManager, signal, force: true });
   }

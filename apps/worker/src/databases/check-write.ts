@@ -1,7 +1,7 @@
 /**
- * Finds out why a write to the cluster must not happen, such as lost volumes. The operation then
- * fails with this reason. The API checks most of it too, but it accepts operations during an outage
- * of the cluster, and the cluster may have changed since.
+ * Checks the preconditions of a write, for example that the volumes still exist. If one isn't met,
+ * the operation fails with the reason. The API checks most of them too, but it accepts operations
+ * during a cluster outage, and the cluster may have changed since.
  */
 import {
   DatabaseHealth,
@@ -57,7 +57,7 @@ function checkOperator(
     : null;
 }
 
-/** A user's version must be in the catalogue. CloudNativePG would take any other text as an image. */
+/** A user's version must be in the catalogue. CloudNativePG treats any other text as an image. */
 async function checkVersion(
   { kube, signal }: Cluster,
   { operation: { type, change, origin }, driver, spec, resource, wasCreated }: OperationContext,
@@ -72,7 +72,7 @@ async function checkVersion(
   return problem === null ? null : `The version ${version} ${problem}.`;
 }
 
-/** Somebody else may have expanded the volumes in the meantime. */
+/** The volumes may have been expanded outside of Windlass in the meantime. */
 function checkStorage({ operation, driver, resource }: OperationContext): string | null {
   if (operation.change.storage === undefined || resource === null) return null;
   const { storage } = driver.read(resource).spec;
@@ -82,7 +82,7 @@ function checkStorage({ operation, driver, resource }: OperationContext): string
 }
 
 /**
- * Tries the expansion as a dry run. If Kubernetes rejects it later, CloudNativePG retries forever,
+ * Sends the expansion as a dry run. If Kubernetes rejects it later, CloudNativePG retries forever,
  * does nothing else for the database, and doesn't accept the old size any more.
  */
 async function checkExpansion(
@@ -106,7 +106,11 @@ async function checkExpansion(
     }
     return null;
   } catch (error) {
-    if (!(error instanceof KubeError) || isDenied(error) || classifyKubeError(error) !== 'final')
+    if (
+      !(error instanceof KubeError) ||
+      isDenied(error) ||
+      classifyKubeError(error) !== 'permanent'
+    )
       throw error;
     return `The volumes can't be expanded: ${error.message}`;
   }
@@ -151,10 +155,10 @@ async function checkBackups(
 ): Promise<string | null> {
   for (const { kind } of backupObjects) {
     if (!(await kube.serves(kind, { namespace, signal }))) {
-      return 'The cluster has no KubeStash, which is needed for backups.';
+      return 'Backups require KubeStash, which is not installed in the cluster.';
     }
   }
   return backupObjects.length > 0 && backupSecret === null
-    ? 'Backups are not set up: set BACKUP_ENCRYPTION_SECRET of the worker to namespace/name of a Secret.'
+    ? 'Backups are not configured. Set BACKUP_ENCRYPTION_SECRET on the worker to the namespace/name of a Secret.'
     : null;
 }

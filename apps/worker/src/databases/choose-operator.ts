@@ -18,7 +18,7 @@ type Choice = Result<{ readonly driver: Driver; readonly spec: DatabaseSpec }, s
 
 /** Returns the driver of the operator, and the spec with the chosen version. */
 export function chooseOperator(cluster: Cluster, database: DatabaseRecord): Promise<Choice> {
-  // Not thrown, so that the user can still cancel while the operation waits for the permission.
+  // A denial is returned, so that the user can cancel while the operation waits for the permission.
   return choose(cluster, database).catch((error: unknown) => {
     if (isDenied(error)) return fail(error.message);
     throw error;
@@ -41,5 +41,5 @@ async function choose(
     if (version !== null || driver.choosesVersion)
       return ok({ driver, spec: { ...spec, version } });
   }
-  return fail(`The cluster has no operator that offers ${engine}.`);
+  return fail(`No operator for ${engine} is installed in the cluster.`);
 }

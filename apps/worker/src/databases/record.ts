@@ -1,11 +1,11 @@
 /**
- * Works out what to record after a check: the new state of the database's row and of its operation.
+ * Computes what to record after a check: the new state of the database's row and of its operation.
  * The store writes both in one transaction. An operation is then one of these:
  *
  *     open      It continues, and is checked again.
  *     overdue   The user sees `deadline`. It is still checked, and later operations still wait.
- *     settled   It isn't checked any more, and the next one starts. The user sees its status, unless
- *               it was overdue before. If it has succeeded, even late, its change goes into the spec.
+ *     settled   It isn't checked any more, and the next one starts. An overdue operation keeps the
+ *               status `deadline`. If it has succeeded, even late, its change goes into the spec.
  */
 import { type BackoffPolicy, backoffDelayMs, systemRandom } from '@windlass/base';
 import { type Driver, isCreation, OperationType } from '@windlass/database-model';
@@ -23,8 +23,8 @@ import type { StepOutcome } from './apply.ts';
 import { isPastDeadline, type OperationContext } from './observe.ts';
 
 /**
- * Delay until the next check of an operation without news: half of its running time, within these
- * limits. Changes in the cluster wake a worker at once, unless they aren't watched yet.
+ * Delay until the next check of an operation without events: half of its running time, within these
+ * limits. Changes in the cluster wake a worker immediately, unless they aren't watched yet.
  */
 const recheckMsMin = 1_000;
 const recheckMsMax = 30_000;
@@ -32,7 +32,7 @@ const recheckMsMax = 30_000;
 /** After a failed check. Short, so that work resumes soon after an outage. */
 const failureBackoff: BackoffPolicy = { initialMs: 500, maxMs: 10_000 };
 
-/** The reason of a database whose creation has failed. Its message stays until somebody tries again. */
+/** The health reason after a failed creation. Its message stays until the user retries. */
 const notCreated = 'NotCreated';
 
 export function updateAfterStep(context: OperationContext, outcome: StepOutcome): DatabaseUpdate {
@@ -63,8 +63,8 @@ export function updateWithoutOperation(
 }
 
 /**
- * Waits for an operator, unless the user has cancelled. A database that never had one can be deleted
- * without, because nothing was created in the cluster.
+ * Waits for an operator, unless the user has cancelled. Deleting a database that never had one
+ * needs no operator, because nothing was created in the cluster.
  */
 export function updateWithoutOperator(lease: DatabaseLease, message: string): DatabaseUpdate {
   const { database, operation } = lease;
@@ -80,7 +80,7 @@ export function updateWithoutOperator(lease: DatabaseLease, message: string): Da
     resourceVersion: '0',
   } as const;
   if (operation?.isCancelled === true && operation.step === 'starting') {
-    const reason = 'It was cancelled before it began.';
+    const reason = 'The operation was cancelled before it started.';
     return {
       ...toEmptyUpdate(database),
       reading,
@@ -106,14 +106,14 @@ function toProgress(operation: DatabaseOperation, outcome: StepOutcome): Operati
   const recheckMs = computeRecheckDelayMs(operation);
   if (outcome.kind === 'report-deadline') {
     const reason =
-      'The deadline has passed. The operator is still working on it, and may still finish.';
+      'The operation exceeded its deadline. The operator is still working, and may finish later.';
     return { kind: 'overdue', reason, recheckMs };
   }
   const reason = outcome.kind === 'starting' ? outcome.reason : '';
   return { kind: 'open', step: outcome.kind, reason, recheckMs, hasFailed: false };
 }
 
-/** No step was possible. The operation is tried again, and becomes overdue at its deadline. */
+/** No step was possible. The operation is retried, and becomes overdue at its deadline. */
 function toBlockedProgress(
   operation: DatabaseOperation,
   reason: string,
@@ -122,7 +122,7 @@ function toBlockedProgress(
   if (operation.endedAt === null && isPastDeadline(operation)) {
     return {
       kind: 'overdue',
-      reason: `The deadline has passed: ${reason}`,
+      reason: `The operation exceeded its deadline: ${reason}`,
       recheckMs: recheckMsMax,
     };
   }
@@ -162,11 +162,11 @@ function toReading(
     if (progress?.kind === 'settled') return missing(notCreated, progress.reason);
     return { health: 'provisioning', reason: 'Creating', message: '', resourceVersion };
   }
-  // A deletion that is just ending has not changed the status yet.
+  // A deletion that completes in this check has not changed the status yet.
   if (operation?.type === OperationType.Delete) return missing('Deleted', '');
   if (database.healthReason === notCreated) return missing(notCreated, database.healthMessage);
   if (database.status !== 'present') return missing('Deleted', '');
-  return missing('NotFound', 'The cluster does not have this resource.');
+  return missing('NotFound', 'The resource does not exist in the cluster.');
 }
 
 export function logProgress(log: Log, lease: DatabaseLease, update: DatabaseUpdate): void {

@@ -1,6 +1,7 @@
 /**
- * Compares all records with the cluster as soon as PostgreSQL may have been restored. Nothing changes
- * in the cluster then, so the watcher sends no message. Also lists the objects that have no record.
+ * Compares all records with the cluster as soon as PostgreSQL may have been restored. A restore
+ * changes nothing in the cluster, so the watcher sends no message. Also lists the objects that have
+ * no record.
  */
 import { labelNames, managerName, pause } from '@windlass/base';
 import { drivers } from '@windlass/database-model';
@@ -19,7 +20,7 @@ type CheckDeps = {
   readonly scope: Scope;
 };
 
-/** Until the comparison, the API answers from outdated records. Each check reads one row. */
+/** Until the comparison, the API serves stale records. Each check reads one row. */
 const epochIntervalMs = 500;
 /** Without a restore, only another installation adds objects that have no record. */
 const listIntervalMs = 600_000;
@@ -41,7 +42,7 @@ export function runRecoveryLoop(
     }
     if (performance.now() < listAtMs) return;
     const unknown = await recovery.saveUnknown(await listMarked(deps, signal));
-    // Somebody is probably cleaning up, and waits for `status` to show it.
+    // An admin is probably cleaning up, and expects `status` to show the progress.
     const delayMs = unknown > 0 ? settings.statusSyncIntervalSeconds * 1_000 : listIntervalMs;
     listAtMs = performance.now() + delayMs;
   };

@@ -1,6 +1,6 @@
 /**
  * Stops a revision that would overwrite what PostgreSQL has lost in a restore or a failover. The
- * marks of the Deployment show this, so the usual case costs no query.
+ * annotations of the Deployment show this, so the usual case costs no query.
  */
 import { isManaged } from '@windlass/base';
 import { isMadeElsewhere, readOwnership } from '@windlass/deployment-model';
@@ -9,7 +9,7 @@ import type { Deployment } from '@windlass/kube';
 import { type AttemptOutcome, FailureCode, nothingToDo } from './outcome.ts';
 
 export type RecordChecks = {
-  /** Ends the claimed revision, and records what runs instead. False if the claim is lost. */
+  /** Finishes the claimed revision, and records the live spec instead. False without the claim. */
   readonly catchUp: (object: Deployment) => Promise<boolean>;
   /** Whether there is no record of the request that wrote the object. */
   readonly isUnknown: (object: Deployment) => Promise<boolean>;
@@ -34,7 +34,7 @@ export async function checkRecords(
   if (isGone && !isRemoval && applied !== null && (await checks.mayBeFromBackup())) {
     return toFailure(
       FailureCode.ObjectMissing,
-      'The Deployment was deleted or unadopted, and this change is from before a restore or restart of PostgreSQL. If you still want it, send it again.',
+      'The Deployment was deleted or unadopted, and this change was accepted before PostgreSQL was restored or restarted. If you still need the change, send it again.',
     );
   }
   if (live === null || !isRevisionOurs || isMadeElsewhere(live.metadata, claim)) return null;
@@ -54,5 +54,5 @@ export async function checkRecords(
 }
 
 function toFailure(code: string, message: string): AttemptOutcome {
-  return { kind: 'final', error: { code, message } };
+  return { kind: 'permanent', error: { code, message } };
 }

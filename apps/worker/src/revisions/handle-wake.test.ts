@@ -1,10 +1,10 @@
 import type { ClaimedRevision, ClaimOutcome } from '@windlass/deployment-store';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it, vi } from 'vitest';
-import { createWorkerMetrics } from '../meters.ts';
+import { createWorkerMetrics } from '../metrics.ts';
 import { type HandleWakeDeps, handleWake } from './handle-wake.ts';
 
-/** The sixth claim: three attempts, and two workers that crashed while they gave up. */
+/** The sixth claim: three attempts, and two workers that crashed while dead-lettering it. */
 const revision: ClaimedRevision = {
   identifier: 'web',
   namespace: 'default',
@@ -57,7 +57,7 @@ it('counts attempts in the dead letter, not claims', async () => {
     'web',
   );
   expect(verdict).toEqual({ kind: 'ack' });
-  const reason = 'Given up after 3 attempts. connection refused';
+  const reason = 'The change failed after 3 attempts. connection refused';
   expect(publishDeadLetter).toHaveBeenCalledWith(revision, reason, 3);
   expect(endRevision.mock.lastCall?.[0].outcome).toMatchObject({
     kind: 'failure',

@@ -1,13 +1,13 @@
 /**
- * Handles a wake-up for a deployment: claims the oldest open revision, applies it, ends it, and
+ * Handles a wake-up for a deployment: claims the oldest open revision, applies it, finishes it, and
  * continues with the next one.
  *
- *     wake → claim ─┬─ idle ─────────────────────────────→ ack
- *                   ├─ waiting (claimed, or resting) ────→ again after the delay
- *                   ├─ exhausted → dead letter → end ──┐
- *                   └─ claimed → try ─┬─ done ─→ end ──┼─→ more? claim again : ack
- *                                     ├─ final → end ──┘
- *                                     └─ passing → release → again after the back-off
+ *     wake → claim ─┬─ idle ──────────────────────────────────────→ ack
+ *                   ├─ waiting (claimed, or backing off) ─────────→ requeue
+ *                   ├─ exhausted → dead letter ────────→ finish ─┐
+ *                   └─ claimed → attempt ─┬─ done ─────→ finish ─┼→ claim the next one, or ack
+ *                                         ├─ permanent → finish ─┘
+ *                                         └─ transient → release ─→ requeue with back-off
  */
 import { type BackoffPolicy, backoffDelayMs, formatCount, systemRandom } from '@windlass/base';
 import type {
@@ -20,8 +20,7 @@ import type { Deployment } from '@windlass/kube';
 import type { Verdict } from '@windlass/nats';
 import type { Failure } from '@windlass/postgres';
 import { currentTraceparent, type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
-import type { WorkerMetrics } from '../meters.ts';
-import { watchLease } from './lease-watch.ts';
+import type { WorkerMetrics } from '../metrics.ts';
 import { type AttemptOutcome, FailureCode } from './outcome.ts';
 
 export type HandleWakeDeps = {
@@ -52,16 +51,19 @@ export type HandleWakeDeps = {
 /** Revisions per message, so that the long queue of one deployment doesn't block a slot. */
 const revisionsPerWakeMax = 16;
 
-/** A revision that is blocked for this long, by an outage or a finalizer, is given up. */
+/** A revision that is blocked for this long, by an outage or a finalizer, is dead-lettered. */
 const givenUpAfterMs = 24 * 3_600_000;
 const uncountedDelayMaxMs = 10_000;
 /** Deliveries of a message are limited. After this many, only the sweeper wakes the revision. */
 const redeliveriesMax = 50;
-/** Limits Retry-After, because an API server could ask for days. */
+/** Limits Retry-After, because an API server could send a delay of days. */
 const retryAfterMaxMs = 30_000;
 
 /** The claim is renewed this many times per lease. */
 const renewalsPerLease = 3;
+
+/** The label `outcome` of `revision_tries_total`. Its values are public, and must not change. */
+const outcomeLabels = { done: 'done', permanent: 'final', transient: 'passing' } as const;
 
 export async function handleWake(deps: HandleWakeDeps, identifier: string): Promise<Verdict> {
   for (let done = 0; done < revisionsPerWakeMax; done += 1) {
@@ -110,7 +112,7 @@ async function runAttempt(
       () => withClaimRenewal(deps, claim, () => deps.attemptRevision(claim, isLeased)),
     ),
   );
-  deps.metrics.attempts.inc({ operation: claim.operation, outcome: outcome.kind });
+  deps.metrics.attempts.inc({ operation: claim.operation, outcome: outcomeLabels[outcome.kind] });
   const fields = {
     identifier: claim.identifier,
     revision: claim.revision,
@@ -126,7 +128,7 @@ async function runAttempt(
       ]);
       return verdict;
     }
-    case 'final': {
+    case 'permanent': {
       deps.log.warn('revision_failed', { ...fields, ...outcome.error });
       return finishRevision(deps, claim, {
         kind: 'failure',
@@ -134,7 +136,7 @@ async function runAttempt(
         deadLetter: null,
       });
     }
-    case 'passing': {
+    case 'transient': {
       const delayMs = computeRetryDelayMs(claim, outcome, deps.backoff);
       deps.log.warn('revision_try_failed', { ...fields, ...outcome.error, delay_ms: delayMs });
       const isOurs = await deps.revisions.releaseRevision(
@@ -156,7 +158,7 @@ async function runAttempt(
 /** Delays after an outage are shorter than after a failure, so that work resumes soon. */
 function computeRetryDelayMs(
   { attempt }: ClaimedRevision,
-  { retryAfterMs, counts }: Extract<AttemptOutcome, { readonly kind: 'passing' }>,
+  { retryAfterMs, counts }: Extract<AttemptOutcome, { readonly kind: 'transient' }>,
   backoff: BackoffPolicy,
 ): number {
   const maxMs = counts ? backoff.maxMs : Math.min(backoff.maxMs, uncountedDelayMaxMs);
@@ -181,20 +183,20 @@ function getTraceId(traceparent: string): string {
   return traceparent.slice(3, 35);
 }
 
-/** The stream must acknowledge the dead letter before the revision ends. */
+/** The stream must acknowledge the dead letter before the revision finishes. */
 async function giveUp(
   deps: HandleWakeDeps,
   { revision: claim, attempts, lastError }: Extract<ClaimOutcome, { readonly kind: 'exhausted' }>,
 ): Promise<void> {
   const error: Failure = {
     code: lastError?.code ?? FailureCode.AttemptsExhausted,
-    message: `Given up after ${formatCount(attempts, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
+    message: `The change failed after ${formatCount(attempts, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
   };
   await deps.publishDeadLetter(claim, error.message, attempts);
   deps.log.error('revision_dead_lettered', {
     identifier: claim.identifier,
     revision: claim.revision,
-    attempts: attempts,
+    attempts,
     ...error,
   });
   await finishRevision(deps, claim, {
@@ -215,7 +217,7 @@ function toDeadLetterInput(claim: ClaimedRevision, reason: string, attempts: num
   };
 }
 
-/** The same for all attempts to give up a revision, so that the table stores it only once. */
+/** Stable across retries, so that the table stores the dead letter only once. */
 function toDeadLetterId(claim: Pick<ClaimedRevision, 'identifier' | 'revision'>): string {
   return `revision:${claim.identifier}:${claim.revision}`;
 }
@@ -243,7 +245,7 @@ function logLostClaim({ log }: HandleWakeDeps, { identifier, revision }: Claimed
   log.warn('claim_lost', { identifier, revision });
 }
 
-/** Renews the claim during the attempt. Ending the revision shows whether the claim was lost. */
+/** Renews the claim during the attempt. Finishing the revision shows whether the claim was lost. */
 async function withClaimRenewal<Value>(
   deps: HandleWakeDeps,
   claim: ClaimedRevision,
@@ -259,4 +261,18 @@ async function withClaimRenewal<Value>(
   } finally {
     clearInterval(timer);
   }
+}
+
+/** Safety margin, because the clocks of two machines run at slightly different speeds. */
+const safeShare = 0.8;
+
+/**
+ * Tracks how long a claim is certainly valid, without a query. Call it before claiming.
+ *
+ * @returns whether the lease is still valid. Uses the clock that has advanced further: the
+ *   monotonic one stops while a machine is suspended, and the wall clock can be set.
+ */
+function watchLease(leaseMs: number): () => boolean {
+  const [monotonic, wall] = [performance.now(), Date.now()];
+  return () => Math.max(performance.now() - monotonic, Date.now() - wall) < leaseMs * safeShare;
 }

@@ -6,11 +6,11 @@ import type { Failure } from '@windlass/postgres';
 export type AttemptOutcome =
   /** The cluster matches the revision. `written` is the object, if this attempt wrote it. */
   | { readonly kind: 'done'; readonly written: Deployment | null }
-  /** Retries can't help. The error has Kubernetes' message, or the object in the way. */
-  | { readonly kind: 'final'; readonly error: Failure }
+  /** Retries can't help. The error has Kubernetes' message, or names the conflicting object. */
+  | { readonly kind: 'permanent'; readonly error: Failure }
   /** A retry may help. */
   | {
-      readonly kind: 'passing';
+      readonly kind: 'transient';
       readonly error: Failure;
       readonly retryAfterMs: number | null;
       /** False for outages, which don't use up attempts. */
@@ -19,6 +19,7 @@ export type AttemptOutcome =
 
 export const nothingToDo: AttemptOutcome = { kind: 'done', written: null };
 
+/** The values are public, as `error.code` of a request. */
 export const FailureCode = {
   /** An object with this name exists, but wasn't created by Windlass. */
   ForeignObject: 'foreign-object',
@@ -30,26 +31,26 @@ export const FailureCode = {
   RecordsOutdated: 'records-outdated',
   /** An autoscaler sets the number of replicas. */
   Autoscaled: 'autoscaled',
-  /** No deployment may use this, whatever the API has accepted. */
+  /** The spec uses something that is forbidden, even though the API accepted it. */
   PolicyViolation: 'policy-violation',
   /** It was accepted on top of a change that has failed since, and is incomplete without it. */
   EarlierChangeFailed: 'earlier-change-failed',
   /** Kubernetes rejected it: invalid, forbidden, or not possible. */
   Rejected: 'refused-by-kubernetes',
-  /** Kubernetes is unavailable, or asks to retry later. */
+  /** Kubernetes is unavailable, or throttles requests. */
   Unavailable: 'kubernetes-unavailable',
   /** The object changes too often to be updated. */
   Contended: 'object-contended',
   /** The object is being deleted, and something blocks the deletion. */
   Terminating: 'object-terminating',
-  /** All attempts failed with temporary errors. */
+  /** All attempts failed with transient errors. */
   AttemptsExhausted: 'attempts-used-up',
 } as const;
 
 /** Delay until an object that is being deleted is checked again. */
 const terminatingRetryMs = 1_000;
 
-/** No response from the API server, or one that isn't about the request, such as expired credentials. */
+/** No response, or a failure that the request didn't cause, such as expired credentials. */
 const outageStatuses: ReadonlySet<number> = new Set([0, 401, 429, 502, 503, 504]);
 
 export function toObstacleOutcome({
@@ -58,18 +59,18 @@ export function toObstacleOutcome({
 }: Extract<Plan, { readonly kind: 'obstacle' }>): AttemptOutcome {
   switch (obstacle) {
     case Obstacle.Foreign:
-      return { kind: 'final', error: { code: FailureCode.ForeignObject, message } };
+      return { kind: 'permanent', error: { code: FailureCode.ForeignObject, message } };
     case Obstacle.Missing:
-      return { kind: 'final', error: { code: FailureCode.ObjectMissing, message } };
+      return { kind: 'permanent', error: { code: FailureCode.ObjectMissing, message } };
     case Obstacle.Unchecked:
-      return { kind: 'final', error: { code: FailureCode.ObjectChanged, message } };
+      return { kind: 'permanent', error: { code: FailureCode.ObjectChanged, message } };
     case Obstacle.Autoscaled:
-      return { kind: 'final', error: { code: FailureCode.Autoscaled, message } };
+      return { kind: 'permanent', error: { code: FailureCode.Autoscaled, message } };
     case Obstacle.NodeAccess:
-      return { kind: 'final', error: { code: FailureCode.PolicyViolation, message } };
+      return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
     case Obstacle.Terminating:
       return {
-        kind: 'passing',
+        kind: 'transient',
         error: { code: FailureCode.Terminating, message },
         retryAfterMs: terminatingRetryMs,
         counts: false,
@@ -82,15 +83,15 @@ export function toObstacleOutcome({
 export function toErrorOutcome(error: KubeError): AttemptOutcome {
   const kind = classifyKubeError(error);
   switch (kind) {
-    case 'final':
+    case 'permanent':
     case 'not-found':
-      return { kind: 'final', error: { code: FailureCode.Rejected, message: error.message } };
+      return { kind: 'permanent', error: { code: FailureCode.Rejected, message: error.message } };
     case 'already-exists':
     case 'conflict':
     case 'gone':
-    case 'passing':
+    case 'transient':
       return {
-        kind: 'passing',
+        kind: 'transient',
         error: { code: FailureCode.Unavailable, message: error.message },
         retryAfterMs: error.retryAfterMs,
         counts: !outageStatuses.has(error.status),

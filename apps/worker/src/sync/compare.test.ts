@@ -1,10 +1,9 @@
 import { type Deployment, KubeError } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
-import { createWorkerMetrics } from '../meters.ts';
+import { createWorkerMetrics } from '../metrics.ts';
 import { compareWithCluster } from './compare.ts';
-import { handleSync, type SyncDeps } from './handle-sync.ts';
-import { recheckDue } from './rechecks.ts';
+import { handleSync, recheckDue, type SyncDeps } from './handle-sync.ts';
 import { createRecordedVersions } from './recorded-versions.ts';
 
 const deployment = (namespace: string): Deployment => ({
@@ -61,7 +60,7 @@ function syncDeps(failure: Error = createForbiddenError('pods')) {
     wakeActivity: () => undefined,
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is used
-  return { deps: deps as unknown as SyncDeps, asked: requested, recorded };
+  return { deps: deps as unknown as SyncDeps, requested, recorded };
 }
 
 it('continues with the other namespaces if one denies access', async () => {
@@ -85,8 +84,8 @@ it('continues after an object that causes an unexpected error', async () => {
 });
 
 it('never reads objects of other installations', async () => {
-  const { deps, asked } = syncDeps();
+  const { deps, requested } = syncDeps();
   await compareWithCluster(deps);
   await handleSync(deps, { namespace: 'foreign', name: 'web', resourceVersion: '' });
-  expect([...asked]).toEqual([null, 'closed', 'open']);
+  expect([...requested]).toEqual([null, 'closed', 'open']);
 });

@@ -3,11 +3,11 @@ import { annotationNames } from '@windlass/deployment-model';
 import { type Deployment, fieldManager } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
-import { createWorkerMetrics } from '../meters.ts';
+import { createWorkerMetrics } from '../metrics.ts';
 import { type SyncDeps, syncPresent } from './handle-sync.ts';
 import { createRecordedVersions } from './recorded-versions.ts';
 
-/** A Deployment whose revision `manager` has set to 1, after revision 2 has ended. */
+/** A Deployment whose revision `manager` has set to 1, after revision 2 has finished. */
 function olderBy(manager: string): Deployment {
   const { revision } = annotationNames;
   return {
@@ -37,7 +37,7 @@ async function reopenedBy(first: Deployment, again: Deployment): Promise<readonl
     kube: { get: async () => again, list, listAll: list },
     store: {
       recordObserved: async () => true,
-      compareRevision: async () => ({ kind: 'older', ended: 2 }),
+      compareRevision: async () => ({ kind: 'older', finishedRevision: 2 }),
       reopenRevision: async (_identifier: string, revision: number) => {
         reopened.push(revision);
         return true;

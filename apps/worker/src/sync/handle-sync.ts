@@ -1,6 +1,6 @@
 /**
- * Copies the state of one Deployment from the cluster to PostgreSQL. The message only says that
- * there may be a change. The object is read here, and doesn't overwrite a newer row.
+ * Copies the state of one Deployment from the cluster to PostgreSQL. The message only signals a
+ * possible change. The object is read here, and doesn't overwrite a newer row.
  */
 import { isManaged } from '@windlass/base';
 import { isObjectOf, objectName, readOwnership } from '@windlass/deployment-model';
@@ -11,10 +11,17 @@ import type {
   RevisionComparison,
 } from '@windlass/deployment-store';
 import { computePodHash, isWindlassRevision, readRunningSpec } from '@windlass/deployment-store';
-import { type Deployment, deployments, findObject, type KubeClient } from '@windlass/kube';
+import { isTransient } from '@windlass/errors';
+import {
+  type Deployment,
+  deployments,
+  findObject,
+  type KubeClient,
+  KubeError,
+} from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
-import type { WorkerMetrics } from '../meters.ts';
+import type { WorkerMetrics } from '../metrics.ts';
 import { toObservedDeployment } from './observe.ts';
 import {
   type HealthAssessment,
@@ -50,8 +57,8 @@ export async function handleSync(
     await syncAbsent(deps, target);
     return;
   }
-  // A rollout that has just progressed needs no reason yet. It is checked again soon. But Kubernetes
-  // also calls it progress when a crashing pod is ready for a moment.
+  // After recent progress, the pods are left to the next recheck. Degraded deployments are an
+  // exception: Kubernetes also reports progress when a crashing pod is briefly ready.
   const read =
     hasRecentProgress(object, Date.now()) && !target.isDegraded ? readHealthQuickly : readHealth;
   await syncAssessed(deps, target, object, await read(deps.kube, object, deps.signal));
@@ -62,8 +69,28 @@ export function matchesDeployment(target: DeploymentName, { metadata }: Deployme
   return isManaged(metadata) && isObjectOf(metadata, target);
 }
 
+/** Rechecks unsettled rollouts until none is due. PostgreSQL gives each one to a single worker. */
+export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<void> {
+  for (;;) {
+    const due = await deps.store.takeDueRechecks(concurrency);
+    await Promise.all(due.map((each) => recheckIfPossible(deps, each)));
+    if (due.length < concurrency || deps.signal.aborted) return;
+  }
+}
+
+/** Only throws for a PostgreSQL outage. Other failures are logged, and retried later. */
+async function recheckIfPossible(deps: SyncDeps, name: DeploymentName): Promise<void> {
+  try {
+    await recheck(deps, name);
+  } catch (error) {
+    if (!(error instanceof KubeError) && isTransient(error)) throw error;
+    const { namespace, identifier } = name;
+    deps.log.warn('look_failed', { namespace, identifier, error });
+  }
+}
+
 /** Checks an unsettled rollout again, because its pods can change without its Deployment. */
-export async function recheck(deps: SyncDeps, target: DeploymentName): Promise<void> {
+async function recheck(deps: SyncDeps, target: DeploymentName): Promise<void> {
   const object = await find(deps, target);
   if (object === null) await syncAbsent(deps, target);
   else await syncPresent(deps, target, object);
@@ -117,13 +144,13 @@ async function syncAssessed(
   const { namespace, identifier } = target;
   const comparison = await compareWithRecords(deps, target, object);
   if (comparison.kind === 'unknown') {
-    // It has this name, but it may be another user's deployment.
+    // The name matches, but it may be another user's deployment.
     const { resourceVersion = '0' } = object.metadata;
     const changed = await deps.store.recordAbsent(namespace, identifier, resourceVersion);
     if (changed) deps.wakeActivity(identifier);
     return;
   }
-  // First, because an object whose version is recorded isn't compared again.
+  // This comes first, because an object whose version is recorded isn't compared again.
   if (comparison.kind === 'newer') await catchUp(deps, target, object, null);
   await recordAssessed(deps, target, object, assessment);
   if (comparison.kind === 'older') await reopenIfOlder(deps, target, comparison.finishedRevision);
@@ -134,12 +161,12 @@ export async function compareWithRecords(
   { namespace, identifier }: DeploymentName,
   object: Deployment,
 ): Promise<RevisionComparison> {
-  // Somebody else has restored an older revision on purpose.
+  // A user has restored an older revision on purpose.
   if (!isWindlassRevision(object)) return { kind: 'expected' };
   return store.compareRevision({ namespace, identifier, ...readOwnership(object.metadata) });
 }
 
-/** Keeps what runs, after PostgreSQL has lost the object's revision. False if nothing was lost. */
+/** Records the live spec after PostgreSQL has lost its revision. False if nothing was lost. */
 export async function catchUp(
   { kube, store, log, signal, wakeActivity }: SyncDeps,
   target: DeploymentName,
@@ -167,7 +194,7 @@ async function recordAssessed(
   deps.recorded.note(observed.namespace, objectName(target), observed.resourceVersion);
 }
 
-/** The resource version of a list without the object shows if the absence is newer than the row. */
+/** The resource version of a list without the object dates the absence, for the row. */
 async function syncAbsent(deps: SyncDeps, target: DeploymentName): Promise<void> {
   const { namespace, identifier } = target;
   const list = await deps.kube.list(deployments, {
@@ -195,15 +222,19 @@ async function syncAbsent(deps: SyncDeps, target: DeploymentName): Promise<void>
  * paused worker, or a restored backup. A newer revision may have been applied after the object was
  * read, so the object is read again to confirm this.
  */
-async function reopenIfOlder(deps: SyncDeps, target: DeploymentName, ended: number): Promise<void> {
+async function reopenIfOlder(
+  deps: SyncDeps,
+  target: DeploymentName,
+  finished: number,
+): Promise<void> {
   const { identifier } = target;
   const again = await find(deps, target);
   if (again === null || !isWindlassRevision(again)) return;
   if (again.metadata.deletionTimestamp !== undefined) return;
   const shown = readOwnership(again.metadata).revision;
-  if (shown >= ended || !(await deps.store.reopenRevision(identifier, ended, shown))) return;
+  if (shown >= finished || !(await deps.store.reopenRevision(identifier, finished, shown))) return;
   deps.metrics.reopened.inc();
-  deps.log.warn('older_revision_in_cluster', { identifier, revision: shown, newest: ended });
+  deps.log.warn('older_revision_in_cluster', { identifier, revision: shown, newest: finished });
 }
 
 /** Null if the cluster has no such object, or it isn't this deployment's. */

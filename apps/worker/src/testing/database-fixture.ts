@@ -1,4 +1,4 @@
-/** Helpers that request databases and operations like the API does, and wait for their end. */
+/** Helpers that request databases and operations like the API does, and wait for them. */
 import { newUuid, ok } from '@windlass/base';
 import {
   type DatabaseSpec,
@@ -17,7 +17,7 @@ import type { WorkerFixture } from './worker-fixture.ts';
 const alice = { userId: 'alice', role: 'user', remoteAddress: null } as const;
 const scope = { userId: 'alice' } as const;
 /** On an overloaded machine, an operation takes ten times as long. */
-const patiently = { deadlineMs: 90_000 };
+const longWait = { deadlineMs: 90_000 };
 
 const usual: DatabaseSpec = { ...defaultSpec, storage: '1Gi' };
 const accepting = {
@@ -42,7 +42,7 @@ export type DatabaseFixture = {
     change?: SpecChange,
     more?: { readonly removesData?: boolean; readonly deadlineMs?: number },
   ) => Promise<DatabaseOperation>;
-  readonly ended: (operation: Pick<DatabaseOperation, 'id'>) => Promise<DatabaseOperation>;
+  readonly finished: (operation: Pick<DatabaseOperation, 'id'>) => Promise<DatabaseOperation>;
   readonly lastOperation: (database: DatabaseRecord) => Promise<DatabaseOperation>;
 };
 
@@ -70,14 +70,14 @@ export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
     await wake(outcome.database);
     return outcome.database;
   };
-  const ended: DatabaseFixture['ended'] = ({ id }) =>
+  const finished: DatabaseFixture['finished'] = ({ id }) =>
     eventually(async () => {
       const operation = await databases.getOperation(scope, id);
       if (operation === null || operation.endedAt === null) {
         throw new Error(`still ${operation?.status}, ${operation?.step}: ${operation?.reason}`);
       }
       return operation;
-    }, patiently);
+    }, longWait);
   const lastOperation: DatabaseFixture['lastOperation'] = async ({ id }) => {
     const { items } = await databases.listOperations(scope, id, {}, { limit: 1, after: null });
     const [operation] = items;
@@ -87,11 +87,11 @@ export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
   return {
     scope,
     create,
-    ended,
+    finished,
     lastOperation,
     healthy: async (name, spec) => {
       const database = await create(name, spec);
-      const { status, reason } = await ended(await lastOperation(database));
+      const { status, reason } = await finished(await lastOperation(database));
       if (status !== 'done') throw new Error(`${name}: ${status} ${reason}`);
       return database;
     },

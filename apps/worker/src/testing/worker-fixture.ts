@@ -62,7 +62,7 @@ export type WorkerFixture = DeploymentStores & {
   readonly wakeRevision: (identifier: string) => Promise<void>;
   readonly wakeSync: (name: string) => Promise<void>;
   /** Waits until the request isn't CREATED any more. */
-  readonly ended: (request: RequestRecord) => Promise<RequestRecord>;
+  readonly finished: (request: RequestRecord) => Promise<RequestRecord>;
   readonly find: (name: string) => Promise<Deployment | null>;
   readonly close: () => Promise<void>;
 };
@@ -85,7 +85,7 @@ export const testSettings = {
   retryMaxMs: 200,
   claimLeaseMs: 60_000,
   sweepIntervalMs: 200,
-  standingStillMs: 1_000,
+  stalledAfterMs: 1_000,
   shutdownGraceMs: 20_000,
   operationWorkers: 3,
   otherInstallations: [],
@@ -199,7 +199,7 @@ export async function workerFixture(
         ...encodeMessage(DeploymentWakeSchema, { namespace, name }),
       });
     },
-    ended: (request) =>
+    finished: (request) =>
       eventually(
         async () => {
           const now = await stores.requests.getRequest(scope, request.id);

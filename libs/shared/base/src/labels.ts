@@ -14,13 +14,13 @@ export const namespaceDeletedReason = 'NamespaceDeleted';
 
 const labelValueLengthMax = 63;
 const hashedPrefix = 'sha256-';
-/** 160 bits, so that nobody can find two user IDs with the same label. */
+/** 160 bits, so that a collision between two user IDs is infeasible. */
 const hashedLength = 40;
 
 /**
- * A user ID as a label value. If it isn't a valid one, the result is `sha256-` and the first 40 hex
- * digits of its hash. IDs that start with `sha256-` are hashed too, so two users never have the same
- * value. The exact ID is in the annotation `windlass.dev/user-id`.
+ * A user ID as a label value. If it isn't valid as one, the result is `sha256-` and the first 40
+ * hex digits of its hash. IDs that start with `sha256-` are hashed too, so two users never have the
+ * same value. The exact ID is in the annotation `windlass.dev/user-id`.
  *
  * @param sha256Hex returns the SHA-256 of the text's UTF-8 bytes, in hex
  */

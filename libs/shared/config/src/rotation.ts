@@ -1,16 +1,16 @@
 /**
- * Keeps the secrets that come from files up to date, in the settings object itself. So read a secret
- * from that object each time that you need it. A copy, also one made with `...`, stays old.
+ * Keeps the secrets that come from files up to date, in the settings object itself. So read a
+ * secret from that object each time that you need it. A copy, also one made with `...`, goes stale.
  */
 import type { SecretFile } from './parse.ts';
 
-/** The files are small and in memory. A watch would miss that Kubernetes swaps a symlink above them. */
+/** Polling is cheap. A file watch would miss updates, because Kubernetes swaps a symlink. */
 const rereadIntervalMs = 1_000;
 
 type Settings = Readonly<Record<string, unknown>>;
 type Log = Record<'info' | 'error', (event: string, fields: Settings) => void>;
 
-/** `loadSettings` notes here where the secrets of its result came from. */
+/** `loadSettings` records here where the secrets of its result came from. */
 export const secretFiles = new WeakMap<Settings, ReadonlyMap<string, SecretFile>>();
 
 /**
@@ -33,7 +33,7 @@ export function followSecretFiles(settings: Settings, log: Log): () => void {
         const reason = `${outcome.error.env} ${outcome.error.message}`;
         if (problems.get(setting) === reason) continue;
         problems.set(setting, reason);
-        log.error('secret_not_reloaded', { setting, reason, hint: 'the last value stays in use' });
+        log.error('secret_not_reloaded', { setting, reason, hint: 'the old value stays in use' });
       }
     }
   }, rereadIntervalMs).unref();

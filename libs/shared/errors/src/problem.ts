@@ -38,7 +38,7 @@ export function toProblem(
     type: `${problemTypeBase}${code}`,
     title,
     status,
-    detail: known?.detail ?? 'Something went wrong on our side; it has been logged.',
+    detail: known?.detail ?? 'Internal server error. See the server log for details.',
     instance,
     code,
     errors: known?.fields ?? [],

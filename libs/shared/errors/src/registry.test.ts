@@ -21,9 +21,9 @@ describe('the registry', () => {
     expect(ours.toSorted()).toEqual(['deadline', 'internal', 'unavailable']);
   });
 
-  it('marks an error as passing exactly if its exit code allows a retry', () => {
+  it('marks an error as transient exactly if its exit code allows a retry', () => {
     const tryAgain = entries.filter(([, { exitCode }]) => exitCode === 'TryAgain');
-    expect(tryAgain).toEqual(entries.filter(([, { passing }]) => passing));
+    expect(tryAgain).toEqual(entries.filter(([, { transient }]) => transient));
   });
 
   it("doesn't rename codes or change statuses, because both are public", () => {

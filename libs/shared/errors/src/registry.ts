@@ -15,8 +15,8 @@ export type ErrorEntry = {
   readonly title: string;
   readonly grpcStatus: keyof typeof GrpcStatus;
   readonly exitCode: keyof typeof ExitCode;
-  /** True if the same call may succeed later without any change by the caller. */
-  readonly passing: boolean;
+  /** True if the same request may succeed later without any change by the caller. */
+  readonly transient: boolean;
   /** When the error occurs, and what the caller can do. One paragraph of Markdown. */
   readonly description: string;
 };
@@ -27,7 +27,7 @@ export const errorRegistry = {
     title: 'The request is not valid',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description:
       'Fields, parameters or headers are not valid. `errors` lists all of them, with their limits.',
   },
@@ -36,7 +36,7 @@ export const errorRegistry = {
     title: 'The body could not be read',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The body is not valid JSON, not valid UTF-8, or has the wrong length.',
   },
   'malformed-request': {
@@ -44,7 +44,7 @@ export const errorRegistry = {
     title: 'The request is malformed',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The request is not valid HTTP/1.1.',
   },
   'invalid-cursor': {
@@ -52,40 +52,40 @@ export const errorRegistry = {
     title: 'The cursor is not valid',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The cursor is not from this list, or was changed. Start again without a cursor.',
   },
   'cursor-filter-mismatch': {
     status: 400,
-    title: 'The cursor belongs to other filters',
+    title: 'The cursor does not match the filters',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description:
-      'The cursor was created with other filters. Send the same filters, or start again without a cursor.',
+      'The cursor was created with different filters. Send the same filters, or start again without a cursor.',
   },
   unauthenticated: {
     status: 401,
-    title: 'No valid user',
+    title: 'Authentication required',
     grpcStatus: 'UNAUTHENTICATED',
-    exitCode: 'Refused',
-    passing: false,
+    exitCode: 'Rejected',
+    transient: false,
     description: 'The request has no user ID, or its token is missing, expired or not valid.',
   },
   forbidden: {
     status: 403,
-    title: 'Not allowed',
+    title: 'Permission denied',
     grpcStatus: 'PERMISSION_DENIED',
-    exitCode: 'Refused',
-    passing: false,
-    description: 'The user is not allowed to do this.',
+    exitCode: 'Rejected',
+    transient: false,
+    description: 'The user does not have permission for this action.',
   },
   'quota-exceeded': {
     status: 403,
     title: 'Quota exceeded',
     grpcStatus: 'RESOURCE_EXHAUSTED',
-    exitCode: 'Refused',
-    passing: false,
+    exitCode: 'Rejected',
+    transient: false,
     description:
       'The request would exceed a quota of the user. `errors` has the quota and its limit.',
   },
@@ -93,8 +93,8 @@ export const errorRegistry = {
     status: 404,
     title: 'Not found',
     grpcStatus: 'NOT_FOUND',
-    exitCode: 'Refused',
-    passing: false,
+    exitCode: 'Rejected',
+    transient: false,
     description: 'The resource does not exist, or belongs to another user.',
   },
   'method-not-allowed': {
@@ -102,7 +102,7 @@ export const errorRegistry = {
     title: 'The method is not allowed',
     grpcStatus: 'UNIMPLEMENTED',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'This path does not support the method. `Allow` lists the supported ones.',
   },
   'not-acceptable': {
@@ -110,65 +110,65 @@ export const errorRegistry = {
     title: 'No acceptable media type',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The API supports none of the media types in `Accept`.',
   },
   'request-timeout': {
     status: 408,
-    title: 'The request took too long to arrive',
+    title: 'The request timed out',
     grpcStatus: 'DEADLINE_EXCEEDED',
     exitCode: 'TryAgain',
-    passing: true,
+    transient: true,
     description: 'The client did not send the whole request in time. Nothing was changed.',
   },
   conflict: {
     status: 409,
-    title: 'Not possible in the current state',
+    title: 'The request conflicts with the current state',
     grpcStatus: 'FAILED_PRECONDITION',
-    exitCode: 'Refused',
-    passing: false,
+    exitCode: 'Rejected',
+    transient: false,
     description: 'The operation is not possible in the current state of the resource.',
   },
   'identifier-taken': {
     status: 409,
     title: 'The identifier is taken',
     grpcStatus: 'ALREADY_EXISTS',
-    exitCode: 'Refused',
-    passing: false,
+    exitCode: 'Rejected',
+    transient: false,
     description: 'Identifiers are unique among all users. Choose another one.',
   },
   'deletion-in-progress': {
     status: 409,
     title: 'The resource is deleted or being deleted',
     grpcStatus: 'FAILED_PRECONDITION',
-    exitCode: 'Refused',
-    passing: false,
+    exitCode: 'Rejected',
+    transient: false,
     description: 'The resource was deleted, or is being deleted. It accepts no other changes.',
   },
   'queue-full': {
     status: 409,
-    title: 'Too many changes are waiting',
+    title: 'Too many pending changes',
     grpcStatus: 'RESOURCE_EXHAUSTED',
     exitCode: 'TryAgain',
-    passing: true,
+    transient: true,
     description:
-      'Too many changes of this resource are waiting. Retry after the time in `Retry-After`.',
+      'This resource has too many pending changes. Retry after the time in `Retry-After`.',
   },
   'version-mismatch': {
     status: 412,
     title: 'The resource has changed',
     grpcStatus: 'ABORTED',
-    exitCode: 'Refused',
-    passing: false,
+    exitCode: 'Rejected',
+    transient: false,
     description:
-      'The resource has changed, so `If-Match` does not match. Read it again, then decide.',
+      'The resource has changed, so `If-Match` does not match. Read it again before you retry.',
   },
   'body-too-large': {
     status: 413,
     title: 'The body is too large',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The body is longer than the limit in `errors`, in bytes.',
   },
   'uri-too-long': {
@@ -176,7 +176,7 @@ export const errorRegistry = {
     title: 'The URL is too long',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The path with the query, or one path parameter, is too long.',
   },
   'unsupported-media-type': {
@@ -184,7 +184,7 @@ export const errorRegistry = {
     title: 'The media type is not supported',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The body must be `application/json` in UTF-8, without a content encoding.',
   },
   'expectation-failed': {
@@ -192,24 +192,24 @@ export const errorRegistry = {
     title: 'The expectation is not supported',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: '`Expect` only supports `100-continue`.',
   },
   'idempotency-payload-mismatch': {
     status: 422,
-    title: 'The request ID was used with another payload',
+    title: 'The request ID was used with a different payload',
     grpcStatus: 'FAILED_PRECONDITION',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description:
-      'This `X-Request-ID` or `Idempotency-Key` was used before with another payload. Use a new ID for a new request.',
+      'This `X-Request-ID` or `Idempotency-Key` was used before with a different payload. Use a new ID for a new request.',
   },
   'policy-violation': {
     status: 422,
-    title: 'Not allowed by the policy',
+    title: 'Policy violation',
     grpcStatus: 'FAILED_PRECONDITION',
-    exitCode: 'Refused',
-    passing: false,
+    exitCode: 'Rejected',
+    transient: false,
     description:
       "The spec violates the operator's policy for namespaces, images, Secrets, metadata, Services or Pod Security. `errors` has each field and rule.",
   },
@@ -218,16 +218,16 @@ export const errorRegistry = {
     title: 'Too many requests',
     grpcStatus: 'RESOURCE_EXHAUSTED',
     exitCode: 'TryAgain',
-    passing: true,
+    transient: true,
     description:
-      'The user or the address sends too many requests. Retry after the time in `Retry-After`.',
+      'The user or the IP address has exceeded the rate limit. Retry after the time in `Retry-After`.',
   },
   'headers-too-large': {
     status: 431,
     title: 'The headers are too large',
     grpcStatus: 'INVALID_ARGUMENT',
     exitCode: 'Usage',
-    passing: false,
+    transient: false,
     description: 'The headers and the request line together are too long.',
   },
   internal: {
@@ -235,26 +235,26 @@ export const errorRegistry = {
     title: 'Internal error',
     grpcStatus: 'INTERNAL',
     exitCode: 'Failure',
-    passing: false,
-    description: 'A bug in Windlass. The log has the details.',
+    transient: false,
+    description: 'Windlass hit a bug. The server log has the details.',
   },
   unavailable: {
     status: 503,
     title: 'Temporarily unavailable',
     grpcStatus: 'UNAVAILABLE',
     exitCode: 'TryAgain',
-    passing: true,
+    transient: true,
     description:
-      'The process is overloaded or shutting down, or can not reach another system. Retry after the time in `Retry-After`.',
+      'The process is overloaded or shutting down, or cannot reach a dependency. Retry after the time in `Retry-After`.',
   },
   deadline: {
     status: 504,
     title: 'Timed out',
     grpcStatus: 'DEADLINE_EXCEEDED',
     exitCode: 'TryAgain',
-    passing: true,
+    transient: true,
     description:
-      'Another system did not answer in time. The request may have been carried out: retry with the same request ID.',
+      'A dependency timed out. The request may have succeeded: retry with the same request ID.',
   },
 } as const satisfies Record<string, ErrorEntry>;
 

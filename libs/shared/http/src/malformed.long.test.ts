@@ -35,16 +35,16 @@ describe('known kinds of malformed requests', () => {
     ['a target that is too long', get(`/${'a'.repeat(9_000)}`), 414],
     ['an invalid escape', get('/things/%'), 400],
     ['a relative target', get('things'), 400],
-    ['a length that is no number', post('{}', 'Content-Length: abc'), 400],
+    ['a length that is not a number', post('{}', 'Content-Length: abc'), 400],
     ['a negative length', post('{}', 'Content-Length: -1'), 400],
-    ['a length beyond any number', post('{}', 'Content-Length: 99999999999999999999'), 400],
+    ['a length that overflows', post('{}', 'Content-Length: 99999999999999999999'), 400],
     ['two lengths', post('{}', 'Content-Length: 2\r\nContent-Length: 3'), 400],
     [
       'a length and chunks',
       post('2\r\n{}\r\n0\r\n\r\n', 'Content-Length: 2\r\nTransfer-Encoding: chunked'),
       400,
     ],
-    ['a chunk size that is no number', post('zz\r\n{}\r\n', 'Transfer-Encoding: chunked'), 400],
+    ['a chunk size that is not a number', post('zz\r\n{}\r\n', 'Transfer-Encoding: chunked'), 400],
     ['an unknown transfer encoding', post('{}', 'Transfer-Encoding: gzip'), 400],
     ['a length above the limit', post('', 'Content-Length: 262145'), 413],
     [
@@ -59,7 +59,7 @@ describe('known kinds of malformed requests', () => {
     expect(parseResponse(received)).toEqual(rejection(status));
   });
 
-  it('responds to a valid request, and refuses the invalid one after it', async () => {
+  it('responds to a valid request, and rejects the invalid one after it', async () => {
     const received = await sendRaw(demo.port, `${get('/info', 'Host: x')}nonsense\r\n\r\n`);
     expect(statusesIn(received)[0]).toBe(200);
     expect(

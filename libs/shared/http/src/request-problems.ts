@@ -3,7 +3,7 @@ import { type FieldProblem, WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { type RequestPart, requestParts, toFieldProblems } from './field-problems.ts';
 import type { HttpLimits } from './limits.ts';
-import { findUnsafeValues, isTooDeep } from './unsafe-parts.ts';
+import { findUnsafeValues, isTooDeep } from './unsafe-values.ts';
 
 /**
  * Problems that don't depend on a schema, because no route accepts such values. If there are any,
@@ -22,7 +22,7 @@ export function checkUnsafeValues(
     ...findUnsafeValues(request.query, requestParts.querystring, jsonDepthMax, fieldProblemsMax),
   ];
   if (unsafe.length === 0) return null;
-  // Validators are recursive, so values that are nested too deep must not reach them.
+  // Validators are recursive, so values that are nested too deeply must not reach them.
   const invalid = unsafe.some(isTooDeep) ? [] : listSchemaProblems(request, limits);
   const named = new Set(unsafe.map(({ field }) => field));
   return toValidationError(

@@ -2,8 +2,16 @@
  * An HTTP server with everything that our servers share. Every request gets a valid response, and
  * an invalid request never causes a server error.
  */
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import {
+  type Options,
+  type RouteDefinition,
+  type Serializer,
+  type SerializerCompiler,
+  SerializerSelector,
+} from '@fastify/fast-json-stringify-compiler';
 import { assert } from '@windlass/base';
 import { problemMediaType, toProblem, WindlassError } from '@windlass/errors';
 import type { Health } from '@windlass/lifecycle';
@@ -29,10 +37,9 @@ import {
   sendOnResponse,
   sendOnSocket,
   toConnectionProblem,
-} from './raw-answers.ts';
+} from './raw-responses.ts';
 import { checkUnsafeValues } from './request-problems.ts';
 import { securityHeaders } from './security-headers.ts';
-import { createSerializerCompiler } from './serializers.ts';
 import { createValidatorCompiler, type SchemaOptions, type SharedSchemas } from './validators.ts';
 
 export type HttpServerOptions = {
@@ -137,7 +144,7 @@ function createFastify(options: HttpServerOptions, limits: HttpLimits): FastifyI
   });
 }
 
-/** Refuses invalid requests before their body is read. */
+/** Rejects invalid requests before their body is read. */
 function rejectEarly(
   server: FastifyInstance,
   limits: HttpLimits,
@@ -180,7 +187,7 @@ function readBodies(server: FastifyInstance): void {
   );
 }
 
-/** After curl, the shell's prompt then starts on a new line. Streams are sent unchanged. */
+/** Puts the shell's prompt on a new line after curl. Streams are sent unchanged. */
 function endJsonWithNewline(server: FastifyInstance): void {
   server.addHook('onSend', (_request, reply, payload, done) => {
     const isJson = String(reply.getHeader('content-type')).includes('json');
@@ -232,10 +239,26 @@ function uriTooLong(limit: number): WindlassError {
   });
 }
 
-/** The only place that logs the cause of a failed request. It doesn't log refusals. */
+/** The only place that logs the cause of a failed request. Client errors aren't logged. */
 function logFailure(log: Log, error: WindlassError, request: FastifyRequest): void {
   if (error.status < 500) return;
   const about = { code: error.code, method: request.method, path: getUrlPath(request.url) };
   if (error.code !== 'internal') log.warn('http_request_failed', { ...about, error });
   else log.error('http_request_failed', { ...about, error: error.cause ?? error });
+}
+
+/**
+ * Creates a serializer compiler for Fastify, with the schemas that the app shared with addSchema.
+ * Each schema is compiled only once. Most responses are the same problem document, and compiling it
+ * for every route added a second of CPU time to the API's start.
+ */
+function createSerializerCompiler(sharedSchemas: unknown, options?: Options): SerializerCompiler {
+  const compile = SerializerSelector()(sharedSchemas, options);
+  const compiled = new Map<string, Serializer>();
+  return (route: RouteDefinition) => {
+    const text = JSON.stringify(route.schema);
+    const serializer = compiled.get(text) ?? compile(route);
+    compiled.set(text, serializer);
+    return serializer;
+  };
 }

@@ -17,13 +17,13 @@ type Json<Model> = unknown extends Model
 
 type RealName<Key> = Key extends `_${infer Name}` ? Name : Key;
 
-/** The same type, but these fields are always there. */
+/** The same type, but these fields are required. */
 export type WithFields<Type, Field extends keyof Type> = Type & Required<Pick<Type, Field>>;
 
 /** The models make `metadata` optional, but every object has it. */
 type Stored<Model extends k8s.KubernetesObject> = Json<Model> & { readonly metadata: ObjectMeta };
 
-/** `fieldsV1`, a tree of owned fields: `f:name` for a field, `k:{…}` or `v:…` for an item, `.` for itself. */
+/** `fieldsV1`, a tree of owned fields: `f:name` is a field, `k:…` or `v:…` an item, `.` itself. */
 export type FieldSet = { readonly [path: string]: FieldSet };
 
 export type KubeObject = Stored<k8s.KubernetesObject>;
@@ -43,7 +43,7 @@ export type Service = Stored<k8s.V1Service>;
 export type StatefulSet = Stored<k8s.V1StatefulSet>;
 
 type EventTime = 'firstTimestamp' | 'lastTimestamp' | 'eventTime';
-/** An Event of v1 (not events.k8s.io). Its unset times are null, which the model doesn't say. */
+/** An Event of v1 (not events.k8s.io). Its unset times are null, unlike in the model. */
 export type KubeEvent = Omit<Stored<k8s.CoreV1Event>, EventTime> & {
   readonly [Time in EventTime]?: string | null;
 };

@@ -1,10 +1,10 @@
 /**
  * Address and authorization for the next request. client-node supports many ways to authenticate
- * (certificates, tokens, rotating files, exec plugins, OIDC). Doing this for each request would cost
- * more than the request, so the result is cached for a few seconds.
+ * (certificates, tokens, rotating files, exec plugins, OIDC). Running them for each request would
+ * cost more than the request itself, so the result is cached for a few seconds.
  */
 import type { RequestOptions } from 'node:https';
-import { type Clock, raceDeadline } from '@windlass/base';
+import { type Clock, formatDuration, raceDeadline } from '@windlass/base';
 import { type Connections, createConnections } from './connections.ts';
 import type { KubeconfigSource } from './kubeconfig-source.ts';
 import { credentialsDeadlineMs, credentialsMaxAgeMs, credentialsReloadMs } from './limits.ts';
@@ -20,9 +20,9 @@ export type Access = {
 export type Credentials = {
   /** Settles within credentialsDeadlineMs. */
   readonly access: () => Access | Promise<Access>;
-  /** The API server refused the credentials: loads them again before the next call. */
+  /** Call this after a 401, so that the credentials are reloaded before the next request. */
   readonly invalidate: () => void;
-  /** They use the certificates of the last `access`. */
+  /** These use the certificates of the last `access`. */
   readonly connections: Connections;
 };
 
@@ -45,7 +45,7 @@ export async function openCredentials(
   const load = async (): Promise<Access> => {
     const nowMs = clock.monotonicMs();
     // The login caches the result of a plugin or token endpoint, so it is only replaced after a
-    // refusal. Plain files are cheap to read again, and may have been replaced.
+    // 401. Plain files are cheap to read again, and may have been replaced.
     const reloadDue = wasRejected && nowMs - loginAtMs >= credentialsReloadMs;
     if (reloadDue || !login.keepsState) {
       login = loadLogin({ ...source, context }, podRoot);
@@ -80,11 +80,13 @@ export async function openCredentials(
   };
 }
 
-/** Doesn't stop a plugin that hangs. The next call asks again. */
+/** Doesn't stop a plugin that hangs. The next request runs it again. */
 async function authenticate({ config }: ClusterLogin): Promise<RequestOptions> {
   const options: RequestOptions = {};
   await raceDeadline(config.applyToHTTPSOptions(options), credentialsDeadlineMs, () => {
-    throw new Error(`no credentials within ${credentialsDeadlineMs} ms`);
+    throw new Error(
+      `loading the credentials timed out after ${formatDuration(credentialsDeadlineMs)}`,
+    );
   });
   return options;
 }

@@ -1,7 +1,7 @@
 /**
- * Defines what each failure of a call means for the caller. This is the only place where errors of
- * Kubernetes are sorted. The first row that matches decides. A test covers every row, if possible
- * with the responses of a real API server.
+ * Defines what each failure of an API call means for the caller. This is the only place that
+ * classifies Kubernetes errors. The first row that matches decides. A test covers every row, if
+ * possible with the responses of a real API server.
  */
 import { KubeError, NoResponse } from './kube-error.ts';
 
@@ -14,10 +14,10 @@ export const KubeErrorKind = {
   Conflict: 'conflict',
   /** The resource version or continue token is too old, so list again. */
   Gone: 'gone',
-  /** The same call would fail again. Give up, and report the message from Kubernetes. */
-  Permanent: 'final',
-  /** Temporary: time, a retry or an operator solves it. */
-  Transient: 'passing',
+  /** The same request would fail again. Give up, and report the message from Kubernetes. */
+  Permanent: 'permanent',
+  /** A retry may succeed, possibly after an admin has fixed the cause. */
+  Transient: 'transient',
 } as const;
 export type KubeErrorKind = (typeof KubeErrorKind)[keyof typeof KubeErrorKind];
 
@@ -38,27 +38,27 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'aborted',
     status: 0,
     reason: NoResponse.Aborted,
-    kind: 'passing',
+    kind: 'transient',
     because: 'the process is stopping; the work is repeated later',
   },
   {
-    name: 'answer-too-large',
+    name: 'response-too-large',
     status: 0,
     reason: NoResponse.ResponseTooLarge,
-    kind: 'final',
+    kind: 'permanent',
     because: 'a retry gets the same response',
   },
   {
-    name: 'no-answer',
+    name: 'no-response',
     status: 0,
-    kind: 'passing',
+    kind: 'transient',
     because:
-      'refused, cut (even in the TLS handshake), timed out, malformed, or no credentials: Kubernetes has not rejected the request',
+      'connection refused or reset (even in the TLS handshake), timed out, malformed, or no credentials: Kubernetes has not rejected the request',
   },
   {
     name: 'unauthenticated',
     status: 401,
-    kind: 'passing',
+    kind: 'transient',
     because:
       'our credentials have expired or are rotating (they are loaded again); the request itself was not checked, so it must not fail',
   },
@@ -66,7 +66,7 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'admission-warming-up',
     status: 403,
     message: /not yet ready to handle request/,
-    kind: 'passing',
+    kind: 'transient',
     because:
       'after a start of the API server, admission plugins return 403 until their caches are filled',
   },
@@ -74,22 +74,22 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'quota-warming-up',
     status: 403,
     message: /status unknown for quota/,
-    kind: 'passing',
+    kind: 'transient',
     because: 'a new quota has no status yet',
   },
   {
     name: 'rbac-warming-up',
     status: 403,
     message: /RBAC: .*not found/,
-    kind: 'passing',
+    kind: 'transient',
     because:
       'the API server knows a binding but not its role yet: it is starting, or roles are being applied',
   },
   {
     name: 'forbidden',
     status: 403,
-    kind: 'final',
-    because: 'not allowed, over quota, refused by admission, or the namespace is being deleted',
+    kind: 'permanent',
+    because: 'not allowed, over quota, rejected by admission, or the namespace is being deleted',
   },
   {
     name: 'object-not-found',
@@ -97,20 +97,20 @@ export const errorTable: readonly ErrorRow[] = [
     reason: 'NotFound',
     about: 'object',
     kind: 'not-found',
-    because: 'Kubernetes says that this object does not exist',
+    because: 'Kubernetes reports that this object does not exist',
   },
   {
     name: 'something-else-not-found',
     status: 404,
     reason: 'NotFound',
     about: 'other',
-    kind: 'final',
+    kind: 'permanent',
     because: 'something that it belongs to is missing, usually the namespace',
   },
   {
     name: 'path-not-found',
     status: 404,
-    kind: 'passing',
+    kind: 'transient',
     because:
       "no such path: a custom resource that is not installed yet, or a proxy's page. Never means that the object does not exist",
   },
@@ -125,7 +125,7 @@ export const errorTable: readonly ErrorRow[] = [
     name: 'conflict-about-something-else',
     status: 409,
     about: 'other',
-    kind: 'passing',
+    kind: 'transient',
     because: 'for example, two creations raced for one quota; the object itself has no conflict',
   },
   {
@@ -143,64 +143,63 @@ export const errorTable: readonly ErrorRow[] = [
   {
     name: 'request-timeout',
     status: 408,
-    kind: 'passing',
+    kind: 'transient',
     because: 'the server stopped reading the request',
   },
   {
     name: 'too-early',
     status: 425,
-    kind: 'passing',
+    kind: 'transient',
     because: 'a proxy wants a retry after the TLS handshake',
   },
   {
     name: 'too-many-requests',
     status: 429,
-    kind: 'passing',
-    because: 'priority and fairness, or a budget; Retry-After says when to retry',
+    kind: 'transient',
+    because: 'priority and fairness, or a budget; Retry-After has the delay',
   },
   {
     name: 'too-large-for-etcd',
     status: 500,
     message: /request is too large|message larger than max/,
-    kind: 'final',
+    kind: 'permanent',
     because: 'etcd never accepts an object of this size',
   },
   {
     name: 'unknown-field-in-apply',
     status: 500,
     message: /field not declared in schema/,
-    kind: 'final',
+    kind: 'permanent',
     because: 'server-side apply returns 500 for an unknown top-level field',
   },
   {
     name: 'webhook-failed',
     status: 500,
     message: /failed calling webhook/,
-    kind: 'passing',
+    kind: 'transient',
     because: 'an admission webhook is down',
   },
   {
     name: 'server-error',
     status: { from: 500, to: 599 },
-    kind: 'passing',
+    kind: 'transient',
     because: 'etcd has no leader, the server is overloaded or stopping, or a proxy has no server',
   },
   {
-    name: 'refused',
+    name: 'client-error',
     status: { from: 400, to: 499 },
-    kind: 'final',
+    kind: 'permanent',
     because:
       '400, 405, 406, 413, 415, 422 and similar: the request is invalid, and a retry does not help',
   },
   {
     name: 'not-kubernetes',
-    kind: 'passing',
-    because:
-      'redirects and similar come from something in between, and do not mean that the request is invalid',
+    kind: 'transient',
+    because: 'redirects and similar come from a proxy, and do not mean that the request is invalid',
   },
 ];
 
-/** Sorts the error of a call. Anything except a KubeError is a bug, and is thrown again. */
+/** Classifies the error of an API call. Anything except a KubeError is a bug, and is rethrown. */
 export function classifyKubeError(error: unknown): KubeErrorKind {
   return findErrorRow(error).kind;
 }
@@ -209,7 +208,7 @@ export function classifyKubeError(error: unknown): KubeErrorKind {
 export function findErrorRow(error: unknown): ErrorRow {
   if (!(error instanceof KubeError)) throw error;
   const row = errorTable.find((candidate) => matches(candidate, error));
-  if (row === undefined) throw new Error('the last row of the error table fits everything');
+  if (row === undefined) throw new Error('the last row of the error table matches everything');
   return row;
 }
 

@@ -1,5 +1,7 @@
 /** The limits of one request, in time and in bytes, and the errors of its connection. */
+
 import { setImmediate } from 'node:timers/promises';
+import { formatDuration } from '@windlass/base';
 import type { Limits } from './calls.ts';
 import { type CallSubject, errorWithoutResponse, KubeError, NoResponse } from './kube-error.ts';
 
@@ -26,7 +28,7 @@ export function startDeadline(subject: CallSubject, limits: Limits): Deadline {
   const restart = (deadlineMs: number | null) => {
     clearTimeout(timer);
     if (deadlineMs === null) return;
-    const message = `no response within ${deadlineMs} ms`;
+    const message = `timed out after ${formatDuration(deadlineMs)}`;
     timer = setTimeout(() => abort(NoResponse.DeadlineExceeded, message), deadlineMs);
   };
   const onAbort = () => abort(NoResponse.Aborted, 'aborted', limits.signal?.reason);
@@ -44,7 +46,7 @@ export function startDeadline(subject: CallSubject, limits: Limits): Deadline {
   };
 }
 
-/** undici frees a socket in the turn after its response. An earlier request would open another one. */
+/** undici frees a socket one turn after its response. An earlier request would open a new one. */
 export const untilSocketIsFree = setImmediate;
 
 /** Reads a complete response, up to a maximum size. */
@@ -67,7 +69,7 @@ export async function readBody(
   return Buffer.concat(chunks);
 }
 
-/** Converts errors of sockets, TLS, HTTP and JSON to KubeErrors. Anything else is a bug, and is thrown. */
+/** Converts socket, TLS, HTTP and JSON errors to KubeErrors. Rethrows anything else, as a bug. */
 export function asKubeError(subject: CallSubject, error: unknown): KubeError {
   if (error instanceof KubeError) return error;
   if (error instanceof SyntaxError) {

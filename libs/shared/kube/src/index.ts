@@ -1,4 +1,4 @@
-/** Kubernetes: calls, sorted errors, list-and-watch. Read next: kube-client.ts, error-table.ts. */
+/** The Kubernetes client, with list-and-watch. Read next: kube-client.ts, error-table.ts. */
 export type * from '@windlass/kube-types';
 export type {
   LogOptions,

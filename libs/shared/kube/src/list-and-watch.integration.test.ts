@@ -84,7 +84,7 @@ function formatLabel(reason: string | undefined): string {
 }
 
 describe('list and watch, without faults', () => {
-  it('reports more objects than fit on a page, and each change at once', async () => {
+  it('reports more objects than fit on a page, and each change immediately', async () => {
     const names = Array.from({ length: 510 }, (_, index) => `many-${index}`);
     await make(...names);
     mirror = start();
@@ -127,7 +127,7 @@ describe('list and watch, without faults', () => {
       },
       { deadlineMs: 60_000 },
     );
-    // Each watch lasts 10 to 14 s, so after 20 s two of them would have been silent.
+    // Each watch lasts 10 to 14 s, so after 20 s two of them would have had no events.
     expect(Math.max(...ages)).toBeLessThan(20_000);
     expect(proxy.requests.slice(requestsBefore).every((request) => request.isWatch)).toBe(true);
     // The connection for calls was closed because it was idle. The watch still uses its first one.
@@ -137,7 +137,7 @@ describe('list and watch, without faults', () => {
     expect(await lists()).toBe(1);
   });
 
-  it('lists again from time to time, and finds nothing new', async () => {
+  it('relists periodically, and finds nothing new', async () => {
     const watching = await watchingMirror(300);
     await eventually(async () => expect(await lists('periodic')).toBeGreaterThan(2));
     expect(watching.changes.length).toBe(3);
@@ -169,14 +169,14 @@ describe('list and watch, through faults', () => {
   });
 
   it.each([
-    ['HTTP 500', { kind: 'answer', status: 500, body: status(500, 'InternalError') }],
-    ['HTTP 503 without a Status', { kind: 'answer', status: 503, body: '<html>no server</html>' }],
-    ['HTTP 401', { kind: 'answer', status: 401, body: status(401, 'Unauthorized') }],
-    ['HTTP 403', { kind: 'answer', status: 403, body: status(403, 'Forbidden') }],
-    ['a page instead of an answer', { kind: 'answer', status: 200, body: '<html>log in</html>\n' }],
+    ['HTTP 500', { kind: 'respond', status: 500, body: status(500, 'InternalError') }],
+    ['HTTP 503 without a Status', { kind: 'respond', status: 503, body: '<html>no server</html>' }],
+    ['HTTP 401', { kind: 'respond', status: 401, body: status(401, 'Unauthorized') }],
+    ['HTTP 403', { kind: 'respond', status: 403, body: status(403, 'Forbidden') }],
+    ['an HTML page', { kind: 'respond', status: 200, body: '<html>log in</html>\n' }],
     ['resets', { kind: 'reset' }],
-    ['cut answers', { kind: 'cut', bytes: 40 }],
-  ] as const)('goes on after %s to every list and watch for a while', async (_name, fault) => {
+    ['truncated responses', { kind: 'truncate', bytes: 40 }],
+  ] as const)('continues after %s to every list and watch for a while', async (_name, fault) => {
     const watching = await watchingMirror();
     let faults = 0;
     proxy.fault = () => {
@@ -197,7 +197,7 @@ describe('list and watch, through faults', () => {
     proxy.fault = (request) => {
       if (!request.isWatch || !asStatus) return null;
       proxy.fault = () => null;
-      return { kind: 'answer', status: 410, body: status(410, 'Expired') };
+      return { kind: 'respond', status: 410, body: status(410, 'Expired') };
     };
     if (asStatus) proxy.resetAll();
     else proxy.writeToWatches(`{"type":"ERROR","object":${status(410, 'Expired')}}\n`);
@@ -212,7 +212,7 @@ describe('list and watch, through faults', () => {
     proxy.fault = (request) => {
       if (!request.url.searchParams.has('continue') || expired > 0) return null;
       expired += 1;
-      return { kind: 'answer', status: 410, body: status(410, 'Expired') };
+      return { kind: 'respond', status: 410, body: status(410, 'Expired') };
     };
     mirror = start();
     await mirror.synced;
@@ -229,7 +229,7 @@ describe('list and watch, through faults', () => {
     proxy.fault = () => {
       if (rejectedAtMs === 0) {
         rejectedAtMs = performance.now();
-        return { kind: 'answer', status: 429, body: status(429, 'TooManyRequests'), headers };
+        return { kind: 'respond', status: 429, body: status(429, 'TooManyRequests'), headers };
       }
       backAtMs ||= performance.now();
       return null;
@@ -242,17 +242,17 @@ describe('list and watch, through faults', () => {
 
   it('finds changes and deletions during an outage of the API server', async () => {
     const watching = await watchingMirror();
-    proxy.refusing = true;
+    proxy.resetsConnections = true;
     proxy.resetAll();
     await churn(direct, namespace, changes);
     await eventually(async () => expect(await restarts('failed')).toBeGreaterThan(4));
     // Also if the history was compacted meanwhile.
     proxy.fault = (request) =>
       request.isWatch && request.url.searchParams.get('resourceVersion') === resumedAt
-        ? { kind: 'answer', status: 410, body: status(410, 'Expired') }
+        ? { kind: 'respond', status: 410, body: status(410, 'Expired') }
         : null;
     const resumedAt = proxy.requests.at(-1)?.url.searchParams.get('resourceVersion');
-    proxy.refusing = false;
+    proxy.resetsConnections = false;
     await convergence(watching, direct, namespace, recoveryMs);
     expect(watching.changes.at(-1)?.type).toBeDefined();
     expect(proxied.lines.filter((line) => line.includes('"level":"warn"')).length).toBeLessThan(4);
@@ -278,11 +278,11 @@ describe('list and watch, through faults', () => {
   });
 
   it.each([
-    ['a line that is cut', '{"type":"ADDED","object":{"metadata":{"name":"gh\n'],
-    ['a line that is no event', '{"hello":"world"}\n'],
+    ['a truncated line', '{"type":"ADDED","object":{"metadata":{"name":"gh\n'],
+    ['a line that is not an event', '{"hello":"world"}\n'],
     ['an event without a version', '{"type":"ADDED","object":{"metadata":{"name":"ghost"}}}\n'],
     ['a line without an end', 'x'.repeat(5 * 1024 * 1024)],
-  ])('goes on after %s', async (_name, bytes) => {
+  ])('continues after %s', async (_name, bytes) => {
     const watching = await watchingMirror();
     proxy.writeToWatches(bytes);
     await churn(direct, namespace, changes);
@@ -313,7 +313,7 @@ describe('list and watch, through faults', () => {
     await convergence(watching, direct, namespace, recoveryMs);
   });
 
-  it('refuses a list that is older than the known state, unless all lists are', async () => {
+  it('rejects a list that is older than the known state, unless all lists are', async () => {
     const watching = await watchingMirror(500);
     const old = { metadata: { resourceVersion: '1' }, items: [] };
     let oldLists = 0;
@@ -322,7 +322,7 @@ describe('list and watch, through faults', () => {
       // After more than five in a row, the client would accept the old history.
       if (oldLists === 4) return null;
       oldLists += 1;
-      return { kind: 'answer', status: 200, body: JSON.stringify(old) };
+      return { kind: 'respond', status: 200, body: JSON.stringify(old) };
     };
     await eventually(() => expect(oldLists).toBe(4));
     expect(watching.known.size).toBe(3);
@@ -339,7 +339,7 @@ describe('list and watch, through faults', () => {
     proxy.fault = (request) =>
       request.isWatch
         ? { kind: 'hang' }
-        : { kind: 'answer', status: 200, body: JSON.stringify(old) };
+        : { kind: 'respond', status: 200, body: JSON.stringify(old) };
     await eventually(() => expect([...watching.known]).toEqual([['restored', '2']]));
     const deleted = watching.changes.filter((change) => change.type === 'deleted');
     expect(deleted.map((change) => `${change.name} ${change.resourceVersion}`)).toEqual([
@@ -378,7 +378,7 @@ describe('list and watch, stopped', () => {
     await expectNothingLeft(watching);
   });
 
-  it('while its first list has no answer', async () => {
+  it('while its first list has no response', async () => {
     await make('kept', 'changed');
     proxy.fault = () => ({ kind: 'hang' });
     mirror = start();
@@ -387,7 +387,7 @@ describe('list and watch, stopped', () => {
     expect(await mirror.synced).toBe(false);
   });
 
-  it('while a watch has no answer', async () => {
+  it('while a watch has no response', async () => {
     await make('kept', 'changed');
     proxy.fault = (request) => (request.isWatch ? { kind: 'hang' } : null);
     mirror = start();
@@ -397,7 +397,7 @@ describe('list and watch, stopped', () => {
 
   it('while it pauses after a failed list', async () => {
     await make('kept', 'changed');
-    proxy.fault = () => ({ kind: 'answer', status: 500, body: status(500, 'InternalError') });
+    proxy.fault = () => ({ kind: 'respond', status: 500, body: status(500, 'InternalError') });
     mirror = start();
     await eventually(() => expect(proxy.requests.length).toBeGreaterThan(3));
     await expectNothingLeft(mirror);
@@ -411,7 +411,7 @@ describe('list and watch, stopped', () => {
     await expectNothingLeft(mirror);
   });
 
-  it('while it lists beside the watch', async () => {
+  it('while it lists during a watch', async () => {
     const watching = await watchingMirror(100);
     let hanging = 0;
     proxy.fault = (request) => {

@@ -7,7 +7,7 @@ import { WindlassError } from '@windlass/errors';
 import { runWithTraceparent } from '@windlass/telemetry';
 
 export type BatcherOptions<In, Out> = {
-  /** Name of the items, for errors: `accepted requests`. */
+  /** Name of the queue, for errors, such as `accept`. */
   readonly name: string;
   /**
    * Processes a batch, and returns one result per item, in the same order. If items can fail
@@ -18,9 +18,9 @@ export type BatcherOptions<In, Out> = {
   readonly run: (items: readonly In[]) => Promise<readonly Out[]>;
   /** Items per batch, at least 1. */
   readonly itemsMax: number;
-  /** Items that may wait. Further ones are refused with `unavailable`. */
+  /** Items that may wait. Further ones are rejected with `unavailable`. */
   readonly queueMax: number;
-  /** Batches in flight at once. Default: 1. */
+  /** Batches in flight at a time. Default: 1. */
   readonly concurrency?: number;
 };
 
@@ -29,7 +29,7 @@ export type Batcher<In, Out> = {
   readonly add: (item: In) => Promise<Out>;
   /** Number of waiting items, without those in flight. Invariant: at most queueMax. */
   readonly waiting: () => number;
-  /** Refuses new items. Resolves when all accepted items are done. */
+  /** Rejects new items. Resolves when all accepted items are done. */
   readonly close: () => Promise<void>;
 };
 
@@ -75,9 +75,9 @@ export function createBatcher<In, Out>(options: BatcherOptions<In, Out>): Batche
   };
   return {
     add: (item) => {
-      if (closing) return Promise.reject(unavailable(`${name}: the process is stopping`));
+      if (closing) return Promise.reject(unavailable('The server is shutting down.'));
       if (queue.length >= queueMax) {
-        return Promise.reject(unavailable(`${name}: ${queueMax} are already waiting`));
+        return Promise.reject(unavailable(`The server is overloaded: its ${name} queue is full.`));
       }
       const { promise, resolve, reject } = Promise.withResolvers<Out>();
       queue.push({ item, resolve, reject });

@@ -5,16 +5,16 @@ import { withDeadline } from './deadline.ts';
 const never = new Promise<never>(() => undefined);
 
 describe('withDeadline', () => {
-  it('returns the result if the work ends in time', async () => {
+  it('returns the result if the work finishes in time', async () => {
     expect(await withDeadline(Promise.resolve(7), 1_000, 'the sum')).toBe(7);
     const error = new TypeError('bug');
     await expect(withDeadline(Promise.reject(error), 1_000, 'the sum')).rejects.toBe(error);
   });
 
   it('fails with a deadline error that names the work and the time', async () => {
-    await expect(withDeadline(never, 5, 'the ping')).rejects.toMatchObject({
+    await expect(withDeadline(never, 100, 'the ping')).rejects.toMatchObject({
       code: 'deadline',
-      detail: 'the ping took longer than 5 ms',
+      detail: 'the ping timed out after 0.1 s',
     });
   });
 
@@ -34,17 +34,17 @@ describe('withDeadline', () => {
   });
 
   it("doesn't abort finished work", async () => {
-    let ended: AbortSignal | null = null;
+    let workSignal: AbortSignal | null = null;
     const work = (signal: AbortSignal) => {
-      ended = signal;
+      workSignal = signal;
       return Promise.resolve('done');
     };
     await withDeadline(work, 5, 'the read');
     await pause(15, new AbortController().signal);
-    expect(ended).toMatchObject({ aborted: false });
+    expect(workSignal).toMatchObject({ aborted: false });
   });
 
-  it('passes on the error of a function that throws at once', async () => {
+  it('passes on the error of a function that throws synchronously', async () => {
     const late = withDeadline(
       () => {
         throw new RangeError('out of range');

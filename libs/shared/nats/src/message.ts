@@ -63,8 +63,8 @@ export function encodeMessage<Schema extends DescMessage>(
 
 /**
  * Decodes a message with its schema. Unknown fields from a newer sender are kept and ignored.
- * Another type or invalid bytes fail, with a reason for people. Such a message can never be
- * handled, so its verdict is `dead`.
+ * Another type or invalid bytes fail, with a readable reason. Such a message can never be handled,
+ * so its verdict is `dead`.
  */
 export function decodeMessage<Schema extends DescMessage>(
   schema: Schema,
@@ -84,11 +84,7 @@ export function decodeMessage<Schema extends DescMessage>(
 }
 
 /** @param id null for core NATS, which doesn't de-duplicate */
-export function messageHeaders(
-  type: string,
-  id: string | null,
-  traceparent: string | null,
-): MsgHdrs {
+export function buildHeaders(type: string, id: string | null, traceparent: string | null): MsgHdrs {
   const headers = newHeaders();
   headers.set(Header.Type, type);
   headers.set(Header.ContentType, contentType);

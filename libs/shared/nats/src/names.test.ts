@@ -18,7 +18,7 @@ describe('names', () => {
   });
 
   it.each(['', 'a.b', '*', '>', 'A', '-a', 'a'.repeat(64), 'a b', '_all'])(
-    'lets nothing else into a subject: %j',
+    'allows nothing else in a subject: %j',
     (name) => {
       expect(() => subjects.revision('windlass', name)).toThrow('RFC 1123');
       expect(() => subjects.sync('windlass', name, 'web')).toThrow('RFC 1123');
@@ -34,7 +34,7 @@ describe('names', () => {
     }
   });
 
-  it.each(['', 'A', '1a', 'a.b', 'a>', 'a'.repeat(33)])('refuses the prefix %j', (prefix) => {
+  it.each(['', 'A', '1a', 'a.b', 'a>', 'a'.repeat(33)])('rejects the prefix %j', (prefix) => {
     expect(() => subjects.activity(prefix)).toThrow('not a valid subject prefix');
     expect(() => streamName(prefix, StreamKind.Sync)).toThrow('not a valid subject prefix');
   });

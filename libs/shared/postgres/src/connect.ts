@@ -35,7 +35,7 @@ export type Postgres = {
   readonly pool: Pool;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Resolves if changes can be saved. Throws `unavailable` with the reason, or `deadline` after 2 s. */
+  /** Resolves if writes work. Throws `unavailable` with the reason, or `deadline` after 2 s. */
   readonly ping: () => Promise<void>;
   /** Waits for the calls in flight, then closes all connections. Safe to call twice. */
   readonly close: () => Promise<void>;
@@ -43,7 +43,7 @@ export type Postgres = {
 
 /** Shorter than the timeout of a health probe, so that the probe can report the reason. */
 const pingDeadlineMs = 2_000;
-/** If the server doesn't respond at all. Longer than its own timeout, whose error says more. */
+/** If the server doesn't respond at all. Its own timeout is shorter, and has a better error. */
 const responseDeadlineMs = 12_000;
 /** Idle connections are closed after this time, for example after a burst. */
 const idleMs = 30_000;
@@ -98,7 +98,7 @@ export async function connectPostgres(options: ConnectOptions): Promise<Postgres
 
 async function ping(prisma: PrismaClient): Promise<void> {
   try {
-    await withDeadline(checkUsable(prisma), pingDeadlineMs, 'the ping of PostgreSQL');
+    await withDeadline(checkUsable(prisma), pingDeadlineMs, 'the PostgreSQL ping');
   } catch (error) {
     throw convertError(error);
   }
@@ -117,7 +117,7 @@ function watchPool(pool: Pool, poolMax: number, metrics: Metrics): void {
   );
   metrics.gauge(
     'postgres_pool_waiting',
-    'Calls that wait for a connection to PostgreSQL.',
+    'Queries that are waiting for a connection to PostgreSQL.',
     [],
     (gauge) => gauge.set(pool.waitingCount),
   );

@@ -39,7 +39,7 @@ const setUpDirect = [...settings, `default_transaction_isolation = 'read committ
  */
 const planAgeMsMax = 1_000;
 
-/** Of connections that we shouldn't hold on to. Well below the time that a caller waits for one. */
+/** Lifetime of connections that must be released soon. Well below the connect timeout. */
 const shortLifetimeSeconds = 2;
 
 /** Direct connections, and when their plans were last discarded. */
@@ -71,7 +71,7 @@ export async function setUpSession(pool: Pool, client: ClientBase): Promise<void
   pool.options.maxLifetimeSeconds = isShortLived ? shortLifetimeSeconds : 0;
 }
 
-/** Makes the server plan each statement again at its next use, for the current size of the tables. */
+/** Makes the server replan each statement at its next use, for the current size of the tables. */
 export async function discardOldPlans(client: PoolClient): Promise<void> {
   const nowMs = performance.now();
   if (nowMs - (plannedAtMs.get(client) ?? nowMs) < planAgeMsMax) return;

@@ -24,8 +24,8 @@ export type TeamStore = {
    * Saves all namespaces that have the label now. All others lose their team and their members.
    *
    * This is a compare-and-swap: it only saves a list that began after the last one was saved. So an
-   * older list never replaces a newer one. Resource versions couldn't tell, because they are lower
-   * after a restore of the cluster.
+   * older list never replaces a newer one. Resource versions can't be used for this, because they
+   * are lower after a restore of the cluster.
    *
    * @returns the rows that have changed; none if another list was saved since `version` was read
    */
@@ -56,7 +56,7 @@ WITH swapped AS (
 ), labelled AS (
   SELECT * FROM jsonb_to_recordset($2)
       AS (namespace text, team text, groups text[], users text[], hosts text[])
-), wanted AS (
+), desired AS (
   SELECT * FROM labelled
    UNION ALL
   SELECT namespace, NULL, '{}', '{}', '{}'
@@ -64,7 +64,7 @@ WITH swapped AS (
 )
 INSERT INTO team_namespaces (namespace, team, groups, users, hosts)
 SELECT * FROM (
-  SELECT * FROM wanted EXCEPT SELECT namespace, team, groups, users, hosts FROM team_namespaces
+  SELECT * FROM desired EXCEPT SELECT namespace, team, groups, users, hosts FROM team_namespaces
 ) AS changed
  WHERE EXISTS (SELECT FROM swapped)
     ON CONFLICT (namespace) DO UPDATE

@@ -1,7 +1,7 @@
 /**
  * A proxy in front of a real API server that simulates failures of networks, proxies and API
- * servers. It uses plain HTTP towards the client, so that it can cut responses anywhere. Towards
- * the API server, it uses TLS and the credentials of a kubeconfig. Only for tests.
+ * servers. It uses plain HTTP towards the client, so that it can truncate responses anywhere.
+ * Towards the API server, it uses TLS and the credentials of a kubeconfig. Only for tests.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import http from 'node:http';
@@ -15,7 +15,7 @@ import { assert, required } from '@windlass/base';
 type Fault =
   /** Responds instead of the API server. */
   | {
-      readonly kind: 'answer';
+      readonly kind: 'respond';
       readonly status: number;
       readonly body: string;
       readonly headers?: Readonly<Record<string, string>>;
@@ -27,7 +27,7 @@ type Fault =
   /** Never responds. */
   | { readonly kind: 'hang' }
   /** Passes on this many bytes of the response body, then sends RST. */
-  | { readonly kind: 'cut'; readonly bytes: number };
+  | { readonly kind: 'truncate'; readonly bytes: number };
 
 type ProxiedRequest = {
   readonly method: string;
@@ -57,7 +57,7 @@ export type FaultProxy = {
   /** Writes bytes to all open watches. */
   readonly writeToWatches: (bytes: string) => void;
   /** While true, new connections are reset. */
-  refusing: boolean;
+  resetsConnections: boolean;
   readonly close: () => Promise<void>;
 };
 
@@ -81,7 +81,7 @@ export async function startFaultProxy(kubeconfigPath: string): Promise<FaultProx
       case 'reset':
         request.socket.resetAndDestroy();
         return;
-      case 'answer':
+      case 'respond':
         response.writeHead(fault.status, { 'content-type': 'application/json', ...fault.headers });
         if (fault.staysOpen === true) response.write(fault.body);
         else response.end(fault.body);
@@ -108,7 +108,7 @@ export async function startFaultProxy(kubeconfigPath: string): Promise<FaultProx
     request.pipe(outgoing);
   });
   server.on('connection', (socket) => {
-    if (proxy.refusing) {
+    if (proxy.resetsConnections) {
       socket.resetAndDestroy();
       return;
     }
@@ -126,7 +126,7 @@ export async function startFaultProxy(kubeconfigPath: string): Promise<FaultProx
     port,
     requests: [],
     fault: () => null,
-    refusing: false,
+    resetsConnections: false,
     openSockets: () => sockets.size,
     openWatches: () => watches.size,
     resetAll: () => {
@@ -204,7 +204,7 @@ async function openUpstream(kubeconfigPath: string): Promise<Upstream> {
   const options: https.RequestOptions = {};
   await config.applyToHTTPSOptions(options);
   const server = new URL(required(config.getCurrentCluster(), 'cluster').server);
-  assert(server.protocol === 'https:', 'the proxy wants a real API server behind it');
+  assert(server.protocol === 'https:', 'the proxy needs a real API server behind it');
   const { ca, cert, key } = options;
   assert(cert !== undefined, 'the proxy authenticates by certificate');
   const agent = new https.Agent({ keepAlive: true, ca, cert, key });
@@ -242,8 +242,8 @@ export async function writeKubeconfig(
       apiVersion: 'v1',
       kind: 'Config',
       clusters: [{ name: 'proxy', cluster }],
-      users: [{ name: 'nobody', user }],
-      contexts: [{ name: 'proxy', context: { cluster: 'proxy', user: 'nobody' } }],
+      users: [{ name: 'test', user }],
+      contexts: [{ name: 'proxy', context: { cluster: 'proxy', user: 'test' } }],
       'current-context': 'proxy',
     }),
   );

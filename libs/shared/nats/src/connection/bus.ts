@@ -6,7 +6,7 @@ import { assert } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { JetStreamClient, NatsConnection } from 'nats';
-import { createNatsMetrics, type NatsMetrics } from '../meters.ts';
+import { createNatsMetrics, type NatsMetrics } from '../metrics.ts';
 import { PublishWindow } from '../publish/window.ts';
 import { StreamKeeper } from '../streams/keeper.ts';
 import { dial, type NatsClients } from './dial.ts';
@@ -46,7 +46,7 @@ export type Bus = {
   readonly jetstream: JetStreamClient;
   /** A round trip to the server. Throws `unavailable` after 2 s. */
   readonly ping: () => Promise<void>;
-  /** For readiness: like `ping`, but also throws with the reason while work fails (faults.ts). */
+  /** For readiness: like `ping`, but also throws while there is a fault (see `Faults`). */
   readonly check: () => Promise<void>;
   /**
    * Sends the remaining messages, waits until the server has them, and disconnects. Takes at most 5
@@ -66,8 +66,8 @@ type BusInternals = {
 };
 
 /**
- * Connects to NATS. Waits for the server until the deadline or the signal, but fails at once if
- * credentials or certificates are refused.
+ * Connects to NATS. Waits for the server until the deadline or the signal, but fails immediately if
+ * credentials or certificates are rejected.
  *
  * @throws WindlassError `unavailable`, with the last failure as its cause
  */
@@ -120,6 +120,6 @@ export function requireClients(link: Link): NatsClients {
 async function ping(link: Link): Promise<void> {
   const outcome = await link.flush(pingDeadlineMs);
   if (outcome === 'flushed') return;
-  const detail = outcome === 'late' ? 'NATS did not answer in time' : 'no connection to NATS';
+  const detail = outcome === 'late' ? 'NATS did not respond in time' : 'no connection to NATS';
   throw new WindlassError('unavailable', detail);
 }

@@ -17,8 +17,8 @@ import {
 import { WindlassError } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
 import { DebugEvents, Events, type Status } from 'nats';
-import type { ConnectionMetrics } from '../meters.ts';
-import { withDeadline } from '../waiting.ts';
+import type { ConnectionMetrics } from '../metrics.ts';
+import { settleWithin } from '../waiting.ts';
 import type { DialFailure, NatsClients } from './dial.ts';
 import { Faults } from './faults.ts';
 
@@ -36,7 +36,7 @@ export type LinkOptions = {
   readonly metrics: ConnectionMetrics;
 };
 
-/** Called with each new attachment, and with null when it is lost. */
+/** Called with the clients of each new connection, and with null when it is lost. */
 export type LinkListener = (clients: NatsClients | null) => void;
 
 export class Link {
@@ -71,7 +71,7 @@ export class Link {
     };
   }
 
-  /** The first connection. Throws `unavailable` at the deadline or signal, or if refused. */
+  /** The first connection. Throws `unavailable` at the deadline or signal, or if rejected. */
   async open(deadlineMs: number, stopping?: AbortSignal): Promise<void> {
     // Not AbortSignal.timeout: Node 20 garbage-collects it if only AbortSignal.any refers to it.
     const late = new AbortController();
@@ -121,7 +121,7 @@ export class Link {
     // When its connection ends, the client leaves a flush pending forever.
     const stopListening = this.onChange(() => lost.resolve('lost'));
     const flushed = connection.flush().then(() => 'flushed' as const);
-    const outcome = await withDeadline(Promise.race([flushed, lost.promise]), deadlineMs);
+    const outcome = await settleWithin(Promise.race([flushed, lost.promise]), deadlineMs);
     stopListening();
     if (outcome.ok) return outcome.value;
     return outcome.error.kind === 'deadline' ? 'late' : 'lost';
@@ -132,10 +132,10 @@ export class Link {
     if (this.closed.aborted) return;
     const clients = this.#clients;
     this.#closing.abort();
-    await withDeadline(this.#reconnecting ?? Promise.resolve(), deadlineMs);
+    await settleWithin(this.#reconnecting ?? Promise.resolve(), deadlineMs);
     if (clients === null) return;
     const { connection } = clients;
-    const drained = await withDeadline(connection.drain(), deadlineMs);
+    const drained = await settleWithin(connection.drain(), deadlineMs);
     if (!drained.ok) {
       this.#options.log.warn('nats_drain_incomplete', { deadline_ms: deadlineMs });
       await connection.close();
@@ -171,9 +171,7 @@ export class Link {
       if (shouldGiveUp(failure)) return failure;
       await pause(backoffDelayMs(failures, reconnectBackoff, systemRandom), signal);
     }
-    return (
-      failure ?? { isPermanent: false, error: new Error('the wait ended before the first try') }
-    );
+    return failure ?? { isPermanent: false, error: new Error('aborted before the first attempt') };
   }
 
   #attach(clients: NatsClients): void {

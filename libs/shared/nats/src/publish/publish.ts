@@ -11,14 +11,14 @@ import {
 import { currentTraceparent } from '@windlass/telemetry';
 import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
-import { messageHeaders } from '../message.ts';
-import { withDeadline } from '../waiting.ts';
+import { buildHeaders } from '../message.ts';
+import { settleWithin } from '../waiting.ts';
 import type { Entry } from './window.ts';
 
 /** A restart of the server takes 1 to 2 s. A caller with an open request can't wait long. */
 const deadlineMsDefault = 10_000;
 
-/** Timeout of one try. An acknowledgement takes 1 ms, or a few hundred on a busy disk. */
+/** Timeout of one attempt. An acknowledgement takes 1 ms, or a few hundred on a busy disk. */
 const attemptTimeoutMs = 2_000;
 
 /** Fits into the default deadline. Retries are safe because of the ID. */
@@ -79,7 +79,7 @@ export async function publish(bus: Bus, publication: Publication): Promise<Publi
       ? 'duplicate'
       : 'stored'
     : outcome.error.kind;
-  // Three tokens tell the streams apart.
+  // The first three tokens identify the stream.
   const target = publication.subject.split('.', 3).join('.');
   if (outcome.ok) link.faults.clear(target);
   else link.faults.report(target, `can't publish to ${target}: ${outcome.error.reason}`);
@@ -89,7 +89,7 @@ export async function publish(bus: Bus, publication: Publication): Promise<Publi
 
 const notEntered: Readonly<Record<Exclude<Entry, 'entered'>, PublishFailure>> = {
   full: { kind: 'full', reason: 'too many messages are waiting in this process', cause: null },
-  late: { kind: 'unavailable', reason: 'too many other messages were waiting', cause: null },
+  late: { kind: 'unavailable', reason: 'timed out behind other messages', cause: null },
 };
 
 async function publishInWindow(
@@ -114,7 +114,7 @@ async function publishInWindow(
     last = result.error;
     if (last.kind === 'refused') return failure('refused', last);
     if (last.kind === 'full') return failure('full', last);
-    if (last.kind === 'no-responders') await withDeadline(streams.restore(), remainingMs());
+    if (last.kind === 'no-responders') await settleWithin(streams.restore(), remainingMs());
     const pauseMs = backoffDelayMs(attempt, retryBackoff, systemRandom);
     await pause(Math.max(0, Math.min(pauseMs, remainingMs())), link.closed);
   }
@@ -135,7 +135,7 @@ async function publishOnce(
 ): Promise<Result<Published, ApiFailure>> {
   const { subject, type, id, payload } = publication;
   try {
-    const headers = messageHeaders(type, id, traceparent);
+    const headers = buildHeaders(type, id, traceparent);
     const stored = await jetstream.publish(subject, payload, { headers, timeout: timeoutMs });
     return ok({ stream: stored.stream, sequence: stored.seq, duplicate: stored.duplicate });
   } catch (error) {

@@ -40,11 +40,11 @@ describe('the position that all consumers have acknowledged', () => {
   });
 
   it('is null if no durable consumer reads the subject', () => {
-    const temporary = reader({});
-    delete temporary.config.durable_name;
+    const ephemeral = reader({});
+    delete ephemeral.config.durable_name;
     const others = reader({ filter_subject: 'windlass.records.orders.shard-2' });
     expect(computeAckFloor(subject, [], 100)).toBeNull();
-    expect(computeAckFloor(subject, [temporary, others], 100)).toBeNull();
+    expect(computeAckFloor(subject, [ephemeral, others], 100)).toBeNull();
   });
 
   it.each([
@@ -52,7 +52,7 @@ describe('the position that all consumers have acknowledged', () => {
     ['windlass.records.>', true],
     ['windlass.records.orders.shard-1.>', false],
     ['windlass.records.*', false],
-  ])('goes by filters: %s', (filter, isRead) => {
+  ])('respects filters: %s', (filter, isRead) => {
     const one = reader({ filter_subjects: ['another', filter] });
     expect(computeAckFloor(subject, [one], 100)).toBe(isRead ? 40 : null);
   });

@@ -1,10 +1,10 @@
 /**
- * Migrates a database to the schema of this release. Several can start at once: one works, and the
- * others wait and then find nothing to do. Read next: plan.ts, schema-engine.ts.
+ * Migrates a database to the schema of this release. It is safe to run concurrently: one process
+ * migrates, and the rest wait and then find nothing to do. Read next: plan.ts, schema-engine.ts.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { required } from '@windlass/base';
+import { formatAge, required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Log } from '@windlass/telemetry';
 import { Client, Pool } from 'pg';
@@ -12,9 +12,8 @@ import { type PostgresTls, readConnectionOptions } from '../connection-options.t
 import { convertError, toUnavailable } from '../errors.ts';
 import { findProblem, type Problem, problems } from '../problems.ts';
 import { beginReadCommitted } from '../session.ts';
-import { readHistory } from './history.ts';
 import { type MigrationFile, readMigrations } from './migration-files.ts';
-import { planMigrations } from './plan.ts';
+import { type AppliedMigration, planMigrations } from './plan.ts';
 import { applyMigrations } from './schema-engine.ts';
 
 export type MigrateOptions = {
@@ -38,7 +37,7 @@ export type MigrateResult = {
 
 /** Longer than any migration that can run in one transaction during live traffic. */
 const lockDeadlineMsDefault = 300_000;
-/** Interval between tries. Waiting inside PostgreSQL would hold a snapshot that others wait for. */
+/** Poll interval. Waiting inside PostgreSQL would hold a snapshot that blocks migrations. */
 const lockPollMs = 200;
 /** Arbitrary, but Windlass must not use the same advisory lock for anything else. */
 const migrationLockKey = 7_300_217_401;
@@ -46,7 +45,7 @@ const migrationLockKey = 7_300_217_401;
 const ownDirectory = fileURLToPath(new URL('../../prisma/migrations', import.meta.url));
 
 /**
- * @throws WindlassError `conflict` with all reasons if it refuses or a migration fails;
+ * @throws WindlassError `conflict` with all reasons if the plan is rejected or a migration fails;
  *   `unavailable` or `deadline` if the server is unreachable or the lock isn't free;
  *   `validation-failed` if the settings don't fit the server
  */
@@ -78,7 +77,7 @@ export async function migrate(options: MigrateOptions): Promise<MigrateResult> {
   }
 }
 
-/** The others need a change of the settings, so a retry wouldn't help. */
+/** All other problems need a change of the settings, so a retry wouldn't help. */
 const transientProblems: readonly Problem[] = [
   problems.readOnly,
   problems.tooManyConnections,
@@ -136,7 +135,7 @@ async function lock(holder: Client, options: MigrateOptions): Promise<void> {
     if (performance.now() - startedMs >= deadlineMs) {
       throw new WindlassError(
         'deadline',
-        `another migration of this database took longer than ${deadlineMs} ms`,
+        `timed out after ${formatAge(deadlineMs)} while waiting for another migration of this database`,
       );
     }
     await delay(lockPollMs);
@@ -151,4 +150,19 @@ async function verify(pool: Pool, known: readonly string[]): Promise<void> {
   if (missing.length > 0) {
     throw new WindlassError('internal', `these migrations were not applied: ${missing.join(', ')}`);
   }
+}
+
+/** The applied migrations, sorted by name. Empty before the first one. */
+async function readHistory(pool: Pool): Promise<readonly AppliedMigration[]> {
+  const { rows: tables } = await pool.query<{ readonly present: boolean }>(
+    `SELECT to_regclass('_prisma_migrations') IS NOT NULL AS present`,
+  );
+  if (tables[0]?.present !== true) return [];
+  const { rows } = await pool.query<AppliedMigration>(
+    `SELECT migration_name AS name, checksum, finished_at IS NOT NULL AS finished
+       FROM _prisma_migrations
+      WHERE rolled_back_at IS NULL
+      ORDER BY migration_name`,
+  );
+  return rows;
 }

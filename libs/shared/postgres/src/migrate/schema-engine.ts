@@ -44,7 +44,7 @@ export async function applyMigrations(
     const engine = await SchemaEngine.new(
       { datamodels: undefined },
       () => undefined,
-      bindMigrationAwareSqlAdapterFactory(adapterFactory(pool, schema, noteReason)),
+      bindMigrationAwareSqlAdapterFactory(createAdapterFactory(pool, schema, noteReason)),
     );
     const { appliedMigrationNames } = await engine.applyMigrations({
       migrationsList: {
@@ -74,7 +74,7 @@ export async function applyMigrations(
  * Prisma's adapter splits a script at every semicolon, even inside a function's body, and commits
  * each piece. Ours sends the whole script, which PostgreSQL runs as one transaction.
  */
-function adapterFactory(
+function createAdapterFactory(
   pool: Pool,
   schema: string,
   noteReason: (reason: unknown) => void,
@@ -102,11 +102,12 @@ function adapterFactory(
     provider: factory.provider,
     adapterName: factory.adapterName,
     connect,
-    connectToShadowDb: () => Promise.reject(new Error('applying migrations needs no shadow')),
+    connectToShadowDb: () =>
+      Promise.reject(new Error('applying migrations needs no shadow database')),
   };
 }
 
-/** The engine's message ends with an internal stack trace. People only need the first part. */
+/** The engine's message ends with an internal stack trace. Users only need the first part. */
 function getEngineMessage(error: unknown): string {
   const text = error instanceof Error ? error.message : String(error);
   return text.split('\n   0: ')[0]?.trim() ?? text;

@@ -1,7 +1,7 @@
 /** All metrics of the worker. */
 import type { Metrics } from '@windlass/telemetry';
 
-/** Time from accepting a request to its end: normally milliseconds, but hours after an outage. */
+/** Time to complete an accepted request: normally milliseconds, but hours after an outage. */
 const revisionBucketsSeconds = [0.005, 0.01, 0.02, 0.05, 0.1, 0.25, 0.5, 1, 5, 30, 300, 3_600];
 
 /** Time from the watcher's event to the updated row. The goal is 1 s at p99. */
@@ -17,7 +17,7 @@ export function createWorkerMetrics(metrics: Metrics) {
     ]),
     revisionSeconds: metrics.histogram(
       'revision_seconds',
-      'Time from the acceptance of a revision to its end.',
+      'Time from the acceptance of a revision to its completion.',
       ['operation', 'outcome'],
       revisionBucketsSeconds,
     ),

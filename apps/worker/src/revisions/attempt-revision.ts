@@ -1,13 +1,14 @@
 /**
  * One attempt to apply a revision: reads the cluster's state, then sends the missing changes, as
- * planned by libs/deployments/deployment-model. It is safe to repeat after a crash at any point, because
- * the state in the cluster shows how far the last attempt got.
+ * planned by deployment-model. It is safe to repeat after a crash at any point, because the state
+ * in the cluster shows how far the last attempt got.
  *
  * Two checks protect against a worker that was paused between its claim and its write. It confirms
  * the claim between reading and writing, and each write contains the resource version that was
  * read.
  */
 import {
+  type DeploymentIdentity,
   dependencyProblems,
   hostViolations,
   type PlannedCall,
@@ -26,10 +27,10 @@ import {
   type KubeClient,
   KubeError,
   type KubeObject,
+  toUserLabel,
 } from '@windlass/kube';
 import type { TeamStore } from '@windlass/postgres';
 import { checkRecords, type RecordChecks } from './check-records.ts';
-import { toIdentity } from './identity.ts';
 import {
   type AttemptOutcome,
   FailureCode,
@@ -73,17 +74,17 @@ export async function attemptRevision(
   const isRemoval = claim.operation === 'DELETE' || claim.operation === 'UNADOPT';
   const [problem] = isRemoval ? [] : dependencyProblems(claim.spec);
   if (problem !== undefined) {
-    const message = `This change needs an earlier one, which has failed: ${problem.field} ${problem.message}.`;
-    return { kind: 'final', error: { code: FailureCode.EarlierChangeFailed, message } };
+    const message = `This change depends on an earlier one that failed: ${problem.field} ${problem.message}.`;
+    return { kind: 'permanent', error: { code: FailureCode.EarlierChangeFailed, message } };
   }
   try {
     for (let reread = 0; reread < conflictRereadsMax; reread += 1) {
       const outcome = await applyOnce(deps, claim, reread);
       if (outcome !== 'read-again') return outcome;
     }
-    const message = `The object was changed by others during ${conflictRereadsMax} attempts in a row.`;
+    const message = `The update conflicted with concurrent changes ${conflictRereadsMax} times in a row.`;
     const error = { code: FailureCode.Contended, message };
-    return { kind: 'passing', error, retryAfterMs: null, counts: true };
+    return { kind: 'transient', error, retryAfterMs: null, counts: true };
   } catch (error) {
     if (error instanceof KubeError) return toErrorOutcome(error);
     throw error;
@@ -91,13 +92,13 @@ export async function attemptRevision(
 }
 
 function rejectBackupSecret({ backupSecret }: AttemptDeps): AttemptOutcome {
-  const message = `No deployment may use the Secret ${backupSecret}, which encrypts the backups of all databases.`;
-  return { kind: 'final', error: { code: FailureCode.PolicyViolation, message } };
+  const message = `Deployments can't use the Secret ${backupSecret}, because it encrypts the database backups.`;
+  return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
 }
 
 /**
- * Checked here, because the API doesn't know the Secret. An existing deployment keeps what it has, so this only looks at
- * what the change sets. If nothing was applied yet, that is the whole spec.
+ * Checked here, because the API doesn't know the Secret. An existing deployment keeps what it has,
+ * so this only checks what the change sets. If nothing was applied yet, that is the whole spec.
  */
 function addsBackupSecret(
   { applied, namespace, operation, patch, spec }: ClaimedRevision,
@@ -108,7 +109,7 @@ function addsBackupSecret(
   return secretNames(changed).some((name) => `${namespace}/${name}` === backupSecret);
 }
 
-/** An adoption and a rollback take whole pods, which can read Secrets in ways that a spec can't have. */
+/** Adoptions and rollbacks take whole pod templates, which have more ways to read a Secret. */
 function takesOverBackupSecret(
   { namespace, operation }: ClaimedRevision,
   { deployment, formerTemplate }: DeploymentState,
@@ -122,8 +123,8 @@ function takesOverBackupSecret(
 }
 
 /**
- * The team may have lost the host while the change was queued. And the API lets a deployment keep its host, but can't
- * know whether somebody has deleted or edited the Ingress.
+ * The team may have lost the host while the change was queued. And the API lets a deployment keep
+ * its host, but can't know whether the Ingress was deleted or edited.
  */
 async function checkHost(
   { teams }: AttemptDeps,
@@ -143,7 +144,7 @@ async function checkHost(
   const [violation] = hostViolations(spec, { namespace, team, present });
   if (violation === undefined) return null;
   const message = `The Ingress is no longer allowed: ${violation.field} ${violation.message}.`;
-  return { kind: 'final', error: { code: FailureCode.PolicyViolation, message } };
+  return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
 }
 
 async function applyOnce(
@@ -217,4 +218,17 @@ async function send(
 
 function isDeployment(object: KubeObject): object is Deployment {
   return object.kind === deployments.kind;
+}
+
+function toIdentity(claim: ClaimedRevision): DeploymentIdentity {
+  return {
+    identifier: claim.identifier,
+    adopted: claim.adopted,
+    namespace: claim.namespace,
+    userId: claim.userId,
+    userLabel: toUserLabel(claim.userId),
+    requestId: claim.request,
+    installation: claim.installation,
+    revision: claim.revision,
+  };
 }

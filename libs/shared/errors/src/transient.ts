@@ -1,4 +1,4 @@
-/** Decides which errors are worth a retry. */
+/** Decides which errors are transient, and so worth a retry. */
 import { getErrorEntry } from './registry.ts';
 import { WindlassError } from './windlass-error.ts';
 
@@ -28,7 +28,7 @@ const causeDepthMax = 8;
 
 /**
  * True for errors that may go away on their own: network errors, timeouts, and the codes that the
- * registry marks as passing. For a WindlassError, only its own code counts. Other errors are
+ * registry marks as transient. For a WindlassError, only its own code counts. Other errors are
  * checked first, and then their causes.
  */
 export function isTransient(error: unknown): boolean {
@@ -37,7 +37,7 @@ export function isTransient(error: unknown): boolean {
 
 function isTransientAt(error: unknown, depth: number): boolean {
   if (depth >= causeDepthMax || !(error instanceof Error)) return false;
-  if (error instanceof WindlassError) return getErrorEntry(error.code).passing;
+  if (error instanceof WindlassError) return getErrorEntry(error.code).transient;
   if (error.name === 'TimeoutError') return true;
   const code: unknown = 'code' in error ? error.code : undefined;
   if (typeof code === 'string' && transientSystemCodes.has(code)) return true;

@@ -1,6 +1,6 @@
 import net from 'node:net';
 import { describe, expect, it } from 'vitest';
-import { isTransient } from './passing.ts';
+import { isTransient } from './transient.ts';
 import { WindlassError } from './windlass-error.ts';
 
 const withCode = (code: string) => Object.assign(new Error(code), { code });
@@ -46,7 +46,7 @@ describe('isTransient', () => {
     expect(isTransient(new AggregateError([]))).toBe(false);
   });
 
-  it('ends if causes form a loop', () => {
+  it('terminates if causes form a loop', () => {
     const first = new Error('first');
     first.cause = new Error('second', { cause: first });
     expect(isTransient(first)).toBe(false);
