@@ -32,7 +32,7 @@ import { natsHints } from './fleet/hints.ts';
 import { type Replicas, watchReplicas } from './fleet/replicas.ts';
 import { publishStatus, type StatusPublisher } from './fleet/status-publisher.ts';
 import type { StatusTracker } from './fleet/status-tracker.ts';
-import { createConsumerMetrics } from './meters.ts';
+import { createConsumerMetrics } from './metrics.ts';
 import { ensureStream } from './new-stream.ts';
 import { jetstreamLog } from './output/jetstream-log.ts';
 import { keepOutputSpace } from './output/output-space.ts';

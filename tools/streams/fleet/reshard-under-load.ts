@@ -20,7 +20,7 @@ import {
 } from '@windlass/testkit/streams';
 import { produce } from '../producer/produce.ts';
 import { producedRecords, recordNames } from '../producer/produced-records.ts';
-import { pollUntilOk } from './no-problem.ts';
+import { pollUntilOk } from './poll.ts';
 import { readRun } from './read-run.ts';
 import { describeMismatch } from './scenarios.ts';
 import { type FleetTables, openFleetTables } from './tables.ts';

@@ -2,7 +2,7 @@
 import { reshardTo } from '@windlass/kinesis/testing';
 import { maxLeasesPerWorker } from '@windlass/stream-model';
 import { kubectl } from '../pods/kubectl.ts';
-import { pollUntilOk } from './no-problem.ts';
+import { pollUntilOk } from './poll.ts';
 import type { FleetConnections } from './read-fleet.ts';
 import { leaseCounts } from './render.ts';
 import type { StreamsSettings } from './settings.ts';

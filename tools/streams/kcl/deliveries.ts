@@ -7,7 +7,7 @@ import { streamMessages, toStoredRecord } from '@windlass/testkit/streams';
 import { connect, type NatsConnection } from 'nats';
 import { parsePayload } from '../producer/payload.ts';
 import { producedRecords, recordName } from '../producer/produced-records.ts';
-import type { Delivery } from './judge.ts';
+import type { Delivery } from './checks.ts';
 import { subjectPrefix, type WorkerOptions } from './processes.ts';
 
 const pollMs = 200;

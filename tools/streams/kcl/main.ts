@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { startKinesis, startNats, temporaryFolder } from '@windlass/testkit';
 import { buildJava } from './build.ts';
 import { startDynamodbLocal } from './processes.ts';
-import { Proof, ProofError, print } from './proof.ts';
+import { TestRun, CheckError, print } from './test-run.ts';
 import { isScenarioName, type Scenario, type ScenarioName, scenarios } from './scenarios.ts';
 
 const exitCodes = { ok: 0, failed: 1, usage: 2 } as const;
@@ -34,7 +34,7 @@ async function main(names: readonly string[]): Promise<number> {
   for (const program of ['dynamodb', 'kcl3', 'kcl2'] as const) await buildJava(program);
   const failures: string[] = [];
   for (const name of chosen) {
-    const failure = await prove(name, logs);
+    const failure = await runScenario(name, logs);
     print(failure === null ? `${name}: passed` : `${name}: FAILED: ${failure}`);
     if (failure !== null) failures.push(name);
   }
@@ -42,7 +42,7 @@ async function main(names: readonly string[]): Promise<number> {
 }
 
 /** Returns what went wrong, or null. */
-async function prove(name: ScenarioName, logs: string): Promise<string | null> {
+async function runScenario(name: ScenarioName, logs: string): Promise<string | null> {
   const scenario: Scenario = scenarios[name];
   print(`${name}: ${scenario.about}`);
   const folder = temporaryFolder();
@@ -54,16 +54,16 @@ async function prove(name: ScenarioName, logs: string): Promise<string | null> {
     startDynamodbLocal(logs),
   ]);
   const endpoints = { kinesisUrl: kinesis.url, dynamodbUrl: dynamodb.url, natsUrl: nats.url };
-  const proof = await Proof.begin(name, endpoints, logs);
+  const run = await TestRun.begin(name, endpoints, logs);
   try {
-    await scenario.run(proof);
-    await proof.finish();
+    await scenario.run(run);
+    await run.finish();
     return null;
   } catch (error) {
-    if (error instanceof ProofError) return error.message;
+    if (error instanceof CheckError) return error.message;
     throw error;
   } finally {
-    await proof.close();
+    await run.close();
     await Promise.all([kinesis.stop(), nats.stop(), dynamodb.stop()]);
     folder.remove();
   }

@@ -8,7 +8,7 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import { connectDynamodb } from '@windlass/lease-table';
 import { standInAws } from '@windlass/testkit/streams';
-import type { TableRows } from './judge.ts';
+import type { TableRows } from './checks.ts';
 
 export type Row = Readonly<Record<string, AttributeValue>>;
 type Rows = ReadonlyMap<string, Row>;

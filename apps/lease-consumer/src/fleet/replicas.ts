@@ -6,7 +6,7 @@
 import type { ReplicaSource } from '@windlass/kinesis-consumer';
 import { findObject, type KubeClient, listAndWatch, statefulSets } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
-import { createRefresher } from './read-until-answered.ts';
+import { createRefresher } from './refresher.ts';
 
 /** Timeout for reading a single object from a busy server. */
 const readDeadlineMs = 5_000;

@@ -24,7 +24,7 @@ import {
   openLeaseTable,
   openMetadataTable,
 } from '@windlass/lease-table';
-import { describeDynamodbFailure } from './adapters/answers.ts';
+import { describeDynamodbFailure } from './adapters/dynamodb-failures.ts';
 import { tableClaim } from './adapters/claim.ts';
 import { fleetTablePort } from './adapters/fleet-table-port.ts';
 import { openKclTables } from './adapters/kcl-tables.ts';

@@ -38,4 +38,4 @@ export {
 export { type StreamIdentity } from './metadata/rows.ts';
 export { describeRowProblem, type RowProblem } from './rows/attributes.ts';
 export { ensureTable } from './tables/ensure-table.ts';
-export { leaseTableSchema, metadataTableName, metadataTableSchema } from './tables/forms.ts';
+export { leaseTableSchema, metadataTableName, metadataTableSchema } from './tables/schemas.ts';

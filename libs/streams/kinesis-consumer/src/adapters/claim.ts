@@ -7,7 +7,7 @@ import { fail, ok, type Result } from '@windlass/base';
 import type { StreamDirectory } from '@windlass/kinesis';
 import type { LeaseTable, MetadataTable, StreamIdentity } from '@windlass/lease-table';
 import type { Claim, Unavailable } from '../ports/index.ts';
-import { catchFailures } from './answers.ts';
+import { catchFailures } from './dynamodb-failures.ts';
 import { isShardId } from './lease-table-port.ts';
 
 /** DescribeStreamSummary allows 20 calls/s per account, and all workers may start at once. */

@@ -3,7 +3,7 @@ import { fail, ok } from '@windlass/base';
 import type { MetadataTable } from '@windlass/lease-table';
 import { parseOrdinal, type WorkerStatus } from '@windlass/stream-model';
 import type { FleetTable } from '../ports/index.ts';
-import { catchErrors, catchFailures } from './answers.ts';
+import { catchErrors, catchFailures } from './dynamodb-failures.ts';
 
 type FleetTableOptions = {
   readonly table: MetadataTable;

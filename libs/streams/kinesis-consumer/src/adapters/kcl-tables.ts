@@ -21,7 +21,7 @@ import {
 } from '@windlass/lease-table';
 import type { LeaderLock } from '@windlass/stream-model';
 import type { KclFleet, KclRows, Time, Unavailable } from '../ports/index.ts';
-import { catchFailures } from './answers.ts';
+import { catchFailures } from './dynamodb-failures.ts';
 
 /** How often to check which tables exist. KCL needs minutes to move from three tables to one. */
 const layoutMs = 60_000;

@@ -9,7 +9,7 @@ import {
 } from '@windlass/lease-table';
 import { type Lease, trimHorizon, unownedLease } from '@windlass/stream-model';
 import type { LeaseTable as LeaseTablePort, LeaseWrite } from '../ports/index.ts';
-import { catchFailures } from './answers.ts';
+import { catchFailures } from './dynamodb-failures.ts';
 import type { KclTables } from './kcl-tables.ts';
 
 /** @param unreadable called at each scan, for each row that can't be read */

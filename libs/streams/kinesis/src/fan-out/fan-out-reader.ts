@@ -23,10 +23,10 @@ import {
   type ShardEnd,
   toChildShards,
   toShardRecord,
-} from '../reader/answers.ts';
+} from '../reader/responses.ts';
 import { checkMissingShard } from '../reader/missing-shard.ts';
-import { ReadGuard } from '../reader/one-read.ts';
-import { positionAfterRejection, positionAfterRequest } from '../reader/place.ts';
+import { ReadGuard } from '../reader/read-guard.ts';
+import { positionAfterRejection, positionAfterRequest } from '../reader/shard-cursor.ts';
 import type {
   ChildShard,
   OpenShard,

@@ -11,7 +11,7 @@ import { fail, ok, type Result, required } from '@windlass/base';
 import { callOnce } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import type { KinesisConnection } from '../connection.ts';
-import { iteratorInput } from '../reader/place.ts';
+import { iteratorInput } from '../reader/shard-cursor.ts';
 import type { Position } from '../reader/types.ts';
 
 /** Kinesis answers at once, its stand-in after a second. */

@@ -6,7 +6,7 @@
 import type { Shard } from '@windlass/stream-model';
 import type { KinesisFailure } from '../calls/failure.ts';
 import type { StreamDirectory } from '../directory/types.ts';
-import type { ShardEnd } from './answers.ts';
+import type { ShardEnd } from './responses.ts';
 import type { ChildShard } from './types.ts';
 
 /** Timeout for the list of shards. */

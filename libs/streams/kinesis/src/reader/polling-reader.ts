@@ -5,7 +5,7 @@
  *     ▲                                       │ expired: a new one, after the last record read
  *     └── throttled, failed, aborted ◀────────┘ unavailable: tries again, a few times
  *
- * Read next: place.ts (the position), ../pacing/shard-pacing.ts (when the next call is allowed).
+ * Read next: shard-cursor.ts (the position), ../pacing/shard-pacing.ts (the rate limits).
  */
 import { GetRecordsCommand, GetShardIteratorCommand } from '@aws-sdk/client-kinesis';
 import { assert, type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
@@ -22,10 +22,10 @@ import {
   type ShardEnd,
   toChildShards,
   toShardRecord,
-} from './answers.ts';
+} from './responses.ts';
 import { checkMissingShard } from './missing-shard.ts';
-import { ReadGuard } from './one-read.ts';
-import { iteratorInput, ShardCursor } from './place.ts';
+import { ReadGuard } from './read-guard.ts';
+import { iteratorInput, ShardCursor } from './shard-cursor.ts';
 import type { OpenShard, ShardRead, ShardReader, ShardSource } from './types.ts';
 
 export type PollingOptions = {

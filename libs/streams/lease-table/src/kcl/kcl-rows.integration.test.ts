@@ -2,7 +2,7 @@
 import { DeleteItemCommand, PutItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { openLeaseTable } from '../lease/lease-table.ts';
-import { leaseTableSchema } from '../tables/forms.ts';
+import { leaseTableSchema } from '../tables/schemas.ts';
 import { kclRequest, readGoldenRows } from '../testing/golden.ts';
 import { newName, newTable, putRow, rawRow, testServer } from '../testing/harness.ts';
 import { scanCoordinatorState } from './coordinator-state.ts';

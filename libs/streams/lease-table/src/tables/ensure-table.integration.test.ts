@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import { connectTo, newName } from '../testing/harness.ts';
 import { ensureTable } from './ensure-table.ts';
-import { leaseTableSchema, metadataTableSchema } from './forms.ts';
+import { leaseTableSchema, metadataTableSchema } from './schemas.ts';
 
 let dynamodb: Dynamodb;
 let stop = async () => {};

@@ -10,7 +10,7 @@ import { type LeaseTable, openLeaseTable } from '../lease/lease-table.ts';
 import { openMetadataTable } from '../metadata/metadata-table.ts';
 import { readRow } from '../rows/row-store.ts';
 import { ensureTable, type TableSchema } from '../tables/ensure-table.ts';
-import { leaseTableSchema, metadataTableSchema } from '../tables/forms.ts';
+import { leaseTableSchema, metadataTableSchema } from '../tables/schemas.ts';
 import { withSortedSets } from './rows.ts';
 
 export const testCredentials = { accessKeyId: 'test', secretAccessKey: 'test' };

@@ -18,7 +18,7 @@ import {
   findDeliveryGaps,
   lostMarks,
   type TableRows,
-} from './judge.ts';
+} from './checks.ts';
 import {
   type KclVersion,
   startKcl,
@@ -29,8 +29,8 @@ import {
 import { findOwner, type TableWatch, watchTable } from './table-watch.ts';
 
 /** A requirement that wasn't met. The message is for the user. */
-export class ProofError extends Error {
-  override readonly name = 'ProofError';
+export class CheckError extends Error {
+  override readonly name = 'CheckError';
 }
 
 const shardsCount = 6;
@@ -55,7 +55,7 @@ type StepReport = {
   readonly owners: string;
 };
 
-export class Proof {
+export class TestRun {
   readonly table: TableWatch;
   readonly #options: WorkerOptions;
   readonly #deliveries: Deliveries;
@@ -80,7 +80,7 @@ export class Proof {
     );
   }
 
-  static async begin(name: string, endpoints: StreamServers, root: string): Promise<Proof> {
+  static async begin(name: string, endpoints: StreamServers, root: string): Promise<TestRun> {
     const folder = join(root, name);
     mkdirSync(folder, { recursive: true });
     const connection = connect(endpoints);
@@ -89,7 +89,7 @@ export class Proof {
     must(await createStream({ connection, directory }, shardsCount, wait));
     connection.close();
     const options = { endpoints, stream: name, application: name, folder };
-    return new Proof(options, await collectDeliveries(options));
+    return new TestRun(options, await collectDeliveries(options));
   }
 
   async startKcl(name: string, version: KclVersion = '3'): Promise<void> {
@@ -122,7 +122,7 @@ export class Proof {
     this.#marked = await this.table.mark();
   }
 
-  /** Runs the action, and waits until the fleet has recovered. @throws ProofError on a timeout */
+  /** Runs the action, and waits until the fleet has recovered. @throws CheckError on a timeout */
   async step(label: string, action: () => Promise<void>): Promise<void> {
     const beganMs = Date.now();
     await action();
@@ -155,11 +155,11 @@ export class Proof {
     return Date.now() - beganMs;
   }
 
-  /** Stops the producer, waits for the remaining records, and checks them. @throws ProofError */
+  /** Stops the producer, waits for the remaining records, and checks them. @throws CheckError */
   async finish(): Promise<void> {
     this.#producing.abort();
     const produced = await this.#produced;
-    if (!produced.ok) throw new ProofError(`the producer failed: ${produced.error.message}`);
+    if (!produced.ok) throw new CheckError(`the producer failed: ${produced.error.message}`);
     const written = recordNames(produced.value.counts);
     const deadline = Date.now() + drainDeadlineMs;
     for (;;) {
@@ -171,16 +171,16 @@ export class Proof {
     print(`  ${JSON.stringify(totals)}`);
     const lost = lostMarks(this.#marked, this.table.rows());
     if (missing.length > 0) {
-      throw new ProofError(`${missing.length} records are missing, such as ${missing[0]}`);
+      throw new CheckError(`${missing.length} records are missing, such as ${missing[0]}`);
     }
     if (totals.twiceByWindlass > 0) {
-      throw new ProofError(`${totals.twiceByWindlass} records are in JetStream twice`);
+      throw new CheckError(`${totals.twiceByWindlass} records are in JetStream twice`);
     }
     if (totals.outOfOrder > 0) {
-      throw new ProofError(`${totals.outOfOrder} records are in JetStream in the wrong order`);
+      throw new CheckError(`${totals.outOfOrder} records are in JetStream in the wrong order`);
     }
     if (lost.length > 0) {
-      throw new ProofError(`attributes were lost from ${lost.length} rows, such as ${lost[0]}`);
+      throw new CheckError(`attributes were lost from ${lost.length} rows, such as ${lost[0]}`);
     }
   }
 
@@ -209,7 +209,7 @@ export class Proof {
       if (sinceMs !== null && seenMs - sinceMs >= settleMs) return sinceMs - beganMs;
       if (Date.now() - beganMs > stepDeadlineMs) {
         const example = stray[0] ?? `only ${this.table.leases().size} leases are there`;
-        throw new ProofError(
+        throw new CheckError(
           `${label}: ${stray.length} leases have no live owner after ` +
             `${seconds(stepDeadlineMs)}, such as ${example}; ${this.#owners()}`,
         );
@@ -236,7 +236,7 @@ export class Proof {
       if (Date.now() - beganMs > stepDeadlineMs) {
         const stalled = [...this.table.leases()].filter(([key]) => !first.has(key));
         const examples = stalled.map(([key, row]) => `${key} (${findOwner(row) ?? 'no owner'})`);
-        throw new ProofError(
+        throw new CheckError(
           `${label}: ${examples.length} shards deliver nothing after ${seconds(stepDeadlineMs)}, ` +
             `such as ${examples[0]}`,
         );
@@ -254,7 +254,7 @@ export class Proof {
   #assertAlive(): void {
     for (const { isRunning, name } of this.#workers.values()) {
       if (!isRunning() && !this.#ended.has(name))
-        throw new ProofError(`${name} exited unexpectedly`);
+        throw new CheckError(`${name} exited unexpectedly`);
     }
   }
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createRefresher } from './read-until-answered.ts';
+import { createRefresher } from './refresher.ts';
 
 it('retries a read until it gets a response, because a change is reported only once', async () => {
   const outcomes = [false, false, true];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareDeliveries, type Delivery, findDeliveryGaps, lostMarks } from './judge.ts';
+import { compareDeliveries, type Delivery, findDeliveryGaps, lostMarks } from './checks.ts';
 
 const delivery = (by: Delivery['by'], number: number, atMs = 0): Delivery => ({
   by,

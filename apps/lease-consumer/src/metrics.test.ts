@@ -1,7 +1,7 @@
 /** What a scrape returns after different events. */
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { createConsumerMetrics } from './meters.ts';
+import { createConsumerMetrics } from './metrics.ts';
 
 const shardId = 'shardId-000000000000';
 

@@ -1,6 +1,6 @@
 /** Where a reader continues when it has lost its iterator. */
 import { describe, expect, it } from 'vitest';
-import { ShardCursor } from './place.ts';
+import { ShardCursor } from './shard-cursor.ts';
 
 const minuteMs = 60_000;
 const openedMs = 1_000 * minuteMs;
