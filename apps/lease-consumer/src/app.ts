@@ -6,7 +6,7 @@
 import { hostname } from 'node:os';
 import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { getStreamName } from '@windlass/kinesis';
+import { connectKinesis, getStreamName, type KinesisConnectionOptions, streamDirectory } from '@windlass/kinesis';
 import {
   type ConsumerSettings,
   fencedProcessor,
@@ -33,11 +33,12 @@ import { type Replicas, watchReplicas } from './fleet/replicas.ts';
 import { publishStatus, type StatusPublisher } from './fleet/status-publisher.ts';
 import type { StatusTracker } from './fleet/status-tracker.ts';
 import { createConsumerMetrics } from './metrics.ts';
-import { ensureStream } from './new-stream.ts';
 import { jetstreamLog } from './output/jetstream-log.ts';
 import { keepOutputSpace } from './output/output-space.ts';
 import { messageBytesMax, recordStream } from './output/record-stream.ts';
 import { watchAws } from './readiness.ts';
+
+const createDeadlineMs = 60_000;
 
 export type LeaseConsumerDeps = {
   readonly settings: LeaseConsumerSettings;
@@ -232,4 +233,25 @@ function toRetrieval(settings: LeaseConsumerSettings): Retrieval {
   const { consumerArn, idleReadMs, readsPerSecondMax, retrievalMode } = settings;
   if (retrievalMode === 'polling') return { mode: 'polling', readsPerSecondMax, idleReadMs };
   return { mode: 'fanout', ...(consumerArn === null ? {} : { consumerArn }) };
+}
+
+/**
+ * Creates the Kinesis stream if it is missing and INITIAL_SHARD_COUNT is set.
+ * @throws WindlassError `unavailable`: the process exits, and retries after its restart
+ */
+async function ensureStream(
+  { initialShardCount, streamName }: LeaseConsumerSettings,
+  aws: KinesisConnectionOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  if (initialShardCount === 0) return;
+  const kinesis = connectKinesis(aws);
+  try {
+    const directory = streamDirectory(kinesis, { streamName });
+    const made = await directory.ensure(initialShardCount, { deadlineMs: createDeadlineMs, signal });
+    if (made.ok || made.error.kind === 'aborted') return;
+    throw new WindlassError('unavailable', `can't create ${streamName}: ${made.error.message}`);
+  } finally {
+    kinesis.close();
+  }
 }

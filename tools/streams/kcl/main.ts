@@ -54,16 +54,16 @@ async function runScenario(name: ScenarioName, logs: string): Promise<string | n
     startDynamodbLocal(logs),
   ]);
   const endpoints = { kinesisUrl: kinesis.url, dynamodbUrl: dynamodb.url, natsUrl: nats.url };
-  const run = await TestRun.begin(name, endpoints, logs);
+  const testRun = await TestRun.begin(name, endpoints, logs);
   try {
-    await scenario.run(run);
-    await run.finish();
+    await scenario.run(testRun);
+    await testRun.finish();
     return null;
   } catch (error) {
     if (error instanceof CheckError) return error.message;
     throw error;
   } finally {
-    await run.close();
+    await testRun.close();
     await Promise.all([kinesis.stop(), nats.stop(), dynamodb.stop()]);
     folder.remove();
   }

@@ -2,7 +2,7 @@ import { documentedArguments } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
 import { parseOptions } from './options.ts';
 import { encodePayload, parsePayload } from './payload.ts';
-import { RateGate } from './rate-gate.ts';
+import { RateGate } from './produce.ts';
 
 describe('a payload', () => {
   const payload = { runId: 'r', key: 'r-"7"', number: 12, madeMs: 1_700_000_000_000 };

@@ -16,8 +16,8 @@ import {
   publishAtomic,
   putObject,
 } from '@windlass/nats';
+import { type Checkpoint, isSequenceNumber } from '@windlass/stream-model';
 import { KinesisRecordSchema } from '@windlass/proto/stream/v1';
-import { parseRecordId, recordId } from './record-id.ts';
 
 export type JetstreamOutput = {
   readonly bus: Bus;
@@ -125,4 +125,22 @@ function toPublication(subject: string, failure: AtomicFailure): Publication {
 function toError(subject: string, { cause, kind, reason }: AtomicFailure): WindlassError {
   const code = kind === 'refused' || kind === 'duplicate' ? 'conflict' : 'unavailable';
   return new WindlassError(code, `${subject}: ${kind}: ${reason}`, { cause });
+}
+
+type RecordPosition = Pick<ConsumedRecord, 'sequenceNumber' | 'shardId' | 'subSequenceNumber'>;
+
+/**
+ * The ID of a stored record: `stream:shard:sequence:subsequence`. It prevents duplicates, and a
+ * new owner continues after the newest one on the subject.
+ */
+export function recordId(stream: string, record: RecordPosition): string {
+  return `${stream}:${record.shardId}:${record.sequenceNumber}:${record.subSequenceNumber}`;
+}
+
+/** Returns null for an ID from another shard. Stream names and shard IDs contain no colon. */
+export function parseRecordId(id: string, stream: string, shardId: string): Checkpoint | null {
+  const [idStream, idShard, sequenceNumber = '', sub = '', ...rest] = id.split(':');
+  const isOurs = idStream === stream && idShard === shardId && rest.length === 0;
+  if (!isOurs || !isSequenceNumber(sequenceNumber) || !/^\d{1,9}$/.test(sub)) return null;
+  return { sequenceNumber, subSequenceNumber: Number(sub) };
 }

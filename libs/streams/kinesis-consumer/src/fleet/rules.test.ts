@@ -15,8 +15,7 @@ import { Link } from '../testing/link.ts';
 import { VirtualTime } from '../testing/virtual-time.ts';
 import { Coordinator } from './coordinator.ts';
 import { FleetView } from './fleet-view.ts';
-import { parentsFirst } from './parents-first.ts';
-import { ShardSync } from './shard-sync.ts';
+import { parentsFirst, ShardSync } from './shard-sync.ts';
 
 describe('a view of the fleet', () => {
   it('decides about expiry by the time of the read, not by the current time', () => {

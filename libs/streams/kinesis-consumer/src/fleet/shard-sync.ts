@@ -14,7 +14,6 @@ import {
   type Shard,
 } from '@windlass/stream-model';
 import type { ConsumerPorts } from '../ports/index.ts';
-import { parentsFirst } from './parents-first.ts';
 
 /** Rows written at the same time. Far below the limit of any table. */
 const concurrentWritesMax = 20;
@@ -199,4 +198,24 @@ function isOtherStream(before: readonly Shard[], now: readonly Shard[]): boolean
   const starts = new Map(before.map((shard) => [shard.shardId, shard.startingSequenceNumber]));
   const hasSame = now.some((shard) => starts.get(shard.shardId) === shard.startingSequenceNumber);
   return !hasSame && now.some(({ shardId }) => before.some((known) => shardId <= known.shardId));
+}
+
+/**
+ * Groups leases so that none is created before its parents. Write the groups in order. The leases
+ * within a group can be written concurrently.
+ * @param leases parents first
+ * @param sizeMax maximum size of a group
+ */
+export function parentsFirst(
+  leases: readonly NewLease[],
+  sizeMax: number,
+): readonly (readonly NewLease[])[] {
+  const groups: NewLease[][] = [];
+  for (const lease of leases) {
+    const group = groups.at(-1) ?? [];
+    const isAlone = !group.some(({ leaseKey }) => lease.parentShardIds.includes(leaseKey));
+    if (group.length > 0 && group.length < sizeMax && isAlone) group.push(lease);
+    else groups.push([lease]);
+  }
+  return groups;
 }

@@ -6,4 +6,13 @@ export {
   rereadFiles,
   withFreshCredentials,
 } from './fresh-credentials.ts';
-export { unusedMiddleware } from './needless-middleware.ts';
+
+/**
+ * Middleware that isn't needed: X-Ray's header for Lambda, unused log lines (which copy each row of
+ * a scan), and the user agent.
+ */
+export const unusedMiddleware = [
+  'recursionDetectionMiddleware',
+  'loggerMiddleware',
+  'getUserAgentMiddleware',
+] as const;

@@ -4,6 +4,7 @@ import {
   DescribeStreamSummaryCommand,
   ListShardsCommand,
   type ListShardsCommandInput,
+  type Shard as SdkShard,
   type ShardFilter,
   type StreamDescriptionSummary,
 } from '@aws-sdk/client-kinesis';
@@ -13,7 +14,6 @@ import { callWithRetries, type RetryOptions, type Send } from '../calls/call.ts'
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
-import { toShard } from './shard-of.ts';
 import { getStreamName, type StreamAddress, streamAddress } from './stream-address.ts';
 import type {
   ShardListFilter,
@@ -205,4 +205,20 @@ function parseStreamStatus(text: string): StreamStatus {
 
 function byShardId(left: Shard, right: Shard): number {
   return left.shardId < right.shardId ? -1 : 1;
+}
+
+/** If Kinesis leaves a field out, the stand-in may return null instead. */
+function toShard(sdkShard: SdkShard): Shard {
+  return {
+    shardId: required(sdkShard.ShardId, 'ShardId'),
+    parentShardId: sdkShard.ParentShardId ?? null,
+    adjacentParentShardId: sdkShard.AdjacentParentShardId ?? null,
+    startingHashKey: required(sdkShard.HashKeyRange?.StartingHashKey, 'StartingHashKey'),
+    endingHashKey: required(sdkShard.HashKeyRange?.EndingHashKey, 'EndingHashKey'),
+    startingSequenceNumber: required(
+      sdkShard.SequenceNumberRange?.StartingSequenceNumber,
+      'StartingSequenceNumber',
+    ),
+    endingSequenceNumber: sdkShard.SequenceNumberRange?.EndingSequenceNumber ?? null,
+  };
 }

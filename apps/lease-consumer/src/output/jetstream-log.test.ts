@@ -1,12 +1,12 @@
 /** Converts the IDs of stored records in both directions. */
 import { describe, expect, it } from 'vitest';
-import { parseRecordId, recordId } from './record-id.ts';
+import { parseRecordId, recordId } from './jetstream-log.ts';
 
 const stream = 'orders.eu-1';
 const shardId = 'shardId-000000000042';
 const sequenceNumber = '49680433608463726306545069462817352141943039595198283794';
 
-describe('an id', () => {
+describe('a record ID', () => {
   it.each([0, 1, 1_749_999])(
     'has the position of record %i of an aggregate',
     (subSequenceNumber) => {
@@ -22,9 +22,9 @@ describe('an id', () => {
     ['with a sentinel for a number', `${stream}:${shardId}:TRIM_HORIZON:0`],
     ['without its last part', `${stream}:${shardId}:${sequenceNumber}`],
     ['with one part too many', `${stream}:${shardId}:${sequenceNumber}:0:0`],
-    ['with a negative place', `${stream}:${shardId}:${sequenceNumber}:-1`],
-    ['with an empty place', `${stream}:${shardId}:${sequenceNumber}:`],
-    ['with a place that is no integer', `${stream}:${shardId}:${sequenceNumber}:1e3`],
+    ['with a negative sub-sequence number', `${stream}:${shardId}:${sequenceNumber}:-1`],
+    ['with an empty sub-sequence number', `${stream}:${shardId}:${sequenceNumber}:`],
+    ['with a sub-sequence number that is not an integer', `${stream}:${shardId}:${sequenceNumber}:1e3`],
     ['that is empty', ''],
   ])("%s isn't a position in this shard", (_, id) => {
     expect(parseRecordId(id, stream, shardId)).toBeNull();
