@@ -6,7 +6,12 @@
 import { hostname } from 'node:os';
 import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { connectKinesis, getStreamName, type KinesisConnectionOptions, streamDirectory } from '@windlass/kinesis';
+import {
+  connectKinesis,
+  getStreamName,
+  type KinesisConnectionOptions,
+  streamDirectory,
+} from '@windlass/kinesis';
 import {
   type ConsumerSettings,
   fencedProcessor,
@@ -116,10 +121,7 @@ async function startWorker(
     failed: scope.fail,
     signal: scope.signal,
   });
-  if (!opened.ok) {
-    const { state, tableName } = opened.error;
-    throw new WindlassError('unavailable', `${tableName}: ${state}`);
-  }
+  if (!opened.ok) throw new WindlassError('unavailable', opened.error.state);
   const { close, consumer } = opened.value;
   scope.onStop('aws', close);
   consumerMetrics.follow(consumer);
@@ -167,7 +169,7 @@ function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
 function warnAboutLargeRecords(bus: Bus, bucket: string, log: Log): void {
   const max_payload = payloadBytesMax(bus);
   if (max_payload >= messageBytesMax) return;
-  const hint = `larger records are put into the object store, bucket ${bucket}, and the stream gets a reference`;
+  const hint = `Larger records are stored in the object store (bucket ${bucket}), with a reference in the stream.`;
   log.warn('nats_max_payload_small', { max_payload, record_bytes_max: messageBytesMax, hint });
 }
 
@@ -248,9 +250,15 @@ async function ensureStream(
   const kinesis = connectKinesis(aws);
   try {
     const directory = streamDirectory(kinesis, { streamName });
-    const made = await directory.ensure(initialShardCount, { deadlineMs: createDeadlineMs, signal });
+    const made = await directory.ensure(initialShardCount, {
+      deadlineMs: createDeadlineMs,
+      signal,
+    });
     if (made.ok || made.error.kind === 'aborted') return;
-    throw new WindlassError('unavailable', `can't create ${streamName}: ${made.error.message}`);
+    throw new WindlassError(
+      'unavailable',
+      `failed to create stream ${streamName}: ${made.error.message}`,
+    );
   } finally {
     kinesis.close();
   }

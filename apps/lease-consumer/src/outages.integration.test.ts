@@ -208,7 +208,7 @@ describe('deleted while a worker uses it', () => {
     expect(await next.ready()).toMatchObject({ status: 503 });
     await fleet.source.createAgain();
     expect(await next.exited).toEqual({ code: 1, signal: null });
-    expect(next.output()).toContain('was created again');
+    expect(next.output()).toContain('was recreated at');
   });
 
   it('the stream, with a new one at once: the worker notices it', async () => {
@@ -218,6 +218,6 @@ describe('deleted while a worker uses it', () => {
     await fleet.source.remove();
     await fleet.source.createAgain();
     expect(await worker.exited).toEqual({ code: 1, signal: null });
-    expect(worker.output()).toContain('the stream was deleted and created again');
+    expect(worker.output()).toContain('the stream was deleted and recreated');
   });
 });

@@ -1,5 +1,5 @@
 /** Readiness fails while Kinesis, or one of the two tables, can't be reached. */
-import type { Clock } from '@windlass/base';
+import { type Clock, formatDuration } from '@windlass/base';
 import type { ConsumerEvent } from '@windlass/kinesis-consumer';
 import { type CallReport, metadataTableName } from '@windlass/lease-table';
 import type { Health } from '@windlass/lifecycle';
@@ -16,6 +16,7 @@ export function watchAws(
   clock: Pick<Clock, 'monotonicMs'>,
   { applicationName, failoverMs }: Pick<LeaseConsumerSettings, 'applicationName' | 'failoverMs'>,
 ): AwsWatch {
+  const timeout = formatDuration(failoverMs);
   const startedMs = clock.monotonicMs();
   const lastResponseMs = new Map([
     [applicationName, startedMs],
@@ -25,11 +26,12 @@ export function watchAws(
   health.readiness('dynamodb', () => {
     for (const [tableName, ms] of lastResponseMs) {
       if (clock.monotonicMs() - ms < failoverMs) continue;
-      throw new Error(`no response from the table ${tableName} for ${failoverMs} ms`);
+      throw new Error(`DynamoDB table ${tableName} has been unavailable for at least ${timeout}`);
     }
   });
   health.readiness('kinesis', () => {
-    if (isStreamUnreachable) throw new Error(`no list of shards for ${failoverMs} ms`);
+    if (isStreamUnreachable)
+      throw new Error(`Kinesis has been unavailable for at least ${timeout}`);
   });
   return {
     dynamodb: ({ outcome, tableName }) => {

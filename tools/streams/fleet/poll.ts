@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { formatDuration } from '@windlass/base';
 
 /** Each poll takes the stand-in for DynamoDB about 10 ms. */
 const pollMs = 150;
@@ -18,7 +19,8 @@ export async function pollUntilOk(
     const why = await problem().catch(String);
     const elapsedMs = performance.now() - startedMs;
     if (why === null) return elapsedMs;
-    if (elapsedMs > deadlineMs) throw new Error(`after ${deadlineMs} ms: ${why}`);
+    if (elapsedMs > deadlineMs)
+      throw new Error(`timed out after ${formatDuration(deadlineMs)}: ${why}`);
     await sleep(pollMs);
   }
 }

@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import { startKinesis, startNats, temporaryFolder } from '@windlass/testkit';
 import { buildJava } from './build.ts';
 import { startDynamodbLocal } from './processes.ts';
-import { TestRun, CheckError, print } from './test-run.ts';
 import { isScenarioName, type Scenario, type ScenarioName, scenarios } from './scenarios.ts';
+import { CheckError, print, TestRun } from './test-run.ts';
 
 const exitCodes = { ok: 0, failed: 1, usage: 2 } as const;
 

@@ -11,7 +11,6 @@ import { createStream, must } from '@windlass/kinesis/testing';
 import { type StreamServers, standInAws } from '@windlass/testkit/streams';
 import { produce } from '../producer/produce.ts';
 import { recordNames } from '../producer/produced-records.ts';
-import { collectDeliveries, type Deliveries } from './deliveries.ts';
 import {
   compareDeliveries,
   type DeliveryGap,
@@ -19,6 +18,7 @@ import {
   lostMarks,
   type TableRows,
 } from './checks.ts';
+import { collectDeliveries, type Deliveries } from './deliveries.ts';
 import {
   type KclVersion,
   startKcl,

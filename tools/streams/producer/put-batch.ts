@@ -1,6 +1,13 @@
 /** Repeats PutRecords for one batch until all entries are stored. Sends only failed ones again. */
 import { PutRecordsCommand, type PutRecordsRequestEntry } from '@aws-sdk/client-kinesis';
-import { type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
+import {
+  type BackoffPolicy,
+  fail,
+  formatDuration,
+  fullJitterMs,
+  ok,
+  type Result,
+} from '@windlass/base';
 import {
   callWithRetries,
   type KinesisConnection,
@@ -50,7 +57,7 @@ export async function putBatch(
     const pauseMs = fullJitterMs(rounds, retryDelays, timing.random);
     if (timing.clock.monotonicMs() + pauseMs > endMs) {
       const reason = results.find(({ ErrorCode }) => ErrorCode !== undefined)?.ErrorCode;
-      const message = `${failed.length} records refused for ${batchDeadlineMs} ms: ${reason}`;
+      const message = `Kinesis rejected ${failed.length} records for ${formatDuration(batchDeadlineMs)} (${reason})`;
       return fail({ kind: 'deadline', message });
     }
     await timing.sleep(pauseMs, signal);

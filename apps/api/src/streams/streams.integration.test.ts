@@ -68,7 +68,7 @@ it('shows viewers and admins what consumers read, why they cannot, and that they
     },
     {
       name: 'waits',
-      diagnosis: { summary: expect.stringMatching(/can't list the shards in Kinesis: .*missing/) },
+      diagnosis: { summary: expect.stringMatching(/ResourceNotFoundException: .*missing/) },
       workers: [{ state: 'unable' }],
     },
   ]);

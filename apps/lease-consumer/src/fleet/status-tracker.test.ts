@@ -52,14 +52,14 @@ it('a shard is unread without an owner, or if this worker owns it but does not r
   expect(unreadAt(9_000, 'self')).toEqual([]);
 });
 
-it("says why it can't read, but not because of a single failed call", () => {
+it("reports why it can't read, but ignores a single failed request", () => {
   const tracker = new StatusTracker('self', 10_000);
   tracker.observe({ kind: 'unavailable', what: 'shards', reason: 'no such stream' }, 0);
-  expect(tracker.status(null, 0).error).toBe("can't list the shards in Kinesis: no such stream");
+  expect(tracker.status(null, 0).error).toBe('no such stream');
   tracker.observe({ kind: 'unavailable', what: 'tables', reason: 'access denied' }, 0);
   expect(tracker.status(surveyAt(0), 1_000).error).toBe('');
   expect(tracker.status(surveyAt(0), 20_000)).toMatchObject({
-    error: "can't read its tables in DynamoDB: access denied",
+    error: 'access denied',
     errorSeconds: 10,
   });
   tracker.failed(new Error('a table was deleted'));

@@ -16,14 +16,14 @@ const errorLengthMax = 300;
 const historyMs = 300_000;
 const sampleMs = 15_000;
 
-/** What the worker can't do, by the `what` of the event `unavailable`. */
-const failureDescriptions = new Map([
-  ['shards', "can't list the shards in Kinesis"],
-  ['stream', "can't check its tables in DynamoDB"],
-  ['metadata', "can't read the metadata table"],
-  ['coordinator', "can't write the metadata table"],
-  ['heartbeat', "can't write the metadata table"],
-  ['tables', "can't read its tables in DynamoDB"],
+/** Values of `what` in the event `unavailable` that affect the whole worker, not one shard. */
+const workerFailures = new Set([
+  'shards',
+  'stream',
+  'metadata',
+  'coordinator',
+  'heartbeat',
+  'tables',
 ]);
 
 type Status = MessageInitShape<typeof WorkerStatusSchema>;
@@ -59,7 +59,7 @@ export class StatusTracker {
   readonly #failoverMs: number;
   readonly #shards = new Map<string, Shard>();
   readonly #moves: (Move & { readonly atMs: number; readonly calmMs: number })[] = [];
-  /** The last error for each key of `needs`, and the last of them all. */
+  /** The last error for each of `workerFailures`, and the most recent one. */
   readonly #errors = new Map<string, string>();
   #lastError = '';
   #failure = '';
@@ -92,7 +92,8 @@ export class StatusTracker {
   observe(event: ConsumerEvent, nowMs: number): void {
     if ('shardId' in event) this.#observeShard(event, nowMs);
     else if (event.kind === 'unavailable') this.#unavailable(event.what, event.reason);
-    else if (event.kind === 'shards-incomplete') this.#unavailable('shards', event.reason);
+    else if (event.kind === 'shards-incomplete')
+      this.#unavailable('shards', `the shard list is incomplete (${event.reason})`);
     else if (event.kind === 'over-capacity') {
       const sinceMs = this.#over.leases > 0 ? this.#over.sinceMs : nowMs;
       this.#over = { leases: event.leasesOver, recommended: event.recommendedReplicas, sinceMs };
@@ -175,10 +176,9 @@ export class StatusTracker {
   #unavailable(what: string, reason: string): void {
     const shard = this.#shards.get(what);
     if (shard !== undefined) shard.error = formatError(reason);
-    const need = failureDescriptions.get(what);
-    if (need === undefined) return;
+    if (!workerFailures.has(what)) return;
     this.hasUpdate ||= this.#lastError === '';
-    this.#lastError = formatError(`${need}: ${reason}`);
+    this.#lastError = formatError(reason);
     this.#errors.set(what, this.#lastError);
   }
 
@@ -187,11 +187,11 @@ export class StatusTracker {
     if (this.#isStopping || this.#failure !== '') return this.#failure;
     if (survey === null) return this.#lastError;
     if (this.#unreachable.includes('stream'))
-      return this.#errors.get('shards') ?? "can't reach Kinesis";
-    if (this.#unreachable.includes('output')) return "can't reach NATS";
+      return this.#errors.get('shards') ?? 'Kinesis is unreachable';
+    if (this.#unreachable.includes('output')) return 'NATS is unreachable';
     // A round that takes many leases delays the next scan.
     if (nowMs - survey.readMs < 2 * this.#failoverMs) return '';
-    return this.#errors.get('tables') ?? "can't reach DynamoDB";
+    return this.#errors.get('tables') ?? 'DynamoDB is unreachable';
   }
 
   #shardsAt(nowMs: number) {

@@ -24,7 +24,10 @@ describe('a record ID', () => {
     ['with one part too many', `${stream}:${shardId}:${sequenceNumber}:0:0`],
     ['with a negative sub-sequence number', `${stream}:${shardId}:${sequenceNumber}:-1`],
     ['with an empty sub-sequence number', `${stream}:${shardId}:${sequenceNumber}:`],
-    ['with a sub-sequence number that is not an integer', `${stream}:${shardId}:${sequenceNumber}:1e3`],
+    [
+      'with a sub-sequence number that is not an integer',
+      `${stream}:${shardId}:${sequenceNumber}:1e3`,
+    ],
     ['that is empty', ''],
   ])("%s isn't a position in this shard", (_, id) => {
     expect(parseRecordId(id, stream, shardId)).toBeNull();

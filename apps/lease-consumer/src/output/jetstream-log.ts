@@ -16,8 +16,8 @@ import {
   publishAtomic,
   putObject,
 } from '@windlass/nats';
-import { type Checkpoint, isSequenceNumber } from '@windlass/stream-model';
 import { KinesisRecordSchema } from '@windlass/proto/stream/v1';
+import { type Checkpoint, isSequenceNumber } from '@windlass/stream-model';
 
 export type JetstreamOutput = {
   readonly bus: Bus;
@@ -38,7 +38,7 @@ export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLo
   const { bus, clock, source, stream, getSubject } = output;
   const subject = getSubject(shardId);
   /** IDs of records that are already in the bucket, so that retries don't store them again. */
-  const setAside = new Set<string>();
+  const uploaded = new Set<string>();
   return {
     publish: async (records, lastSequence, deadlineMs) => {
       const startedMs = clock.monotonicMs();
@@ -56,13 +56,14 @@ export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLo
         messages,
         deadlineMs: leftMs,
       });
-      if (!outcome.ok) return toPublication(subject, outcome.error);
-      setAside.clear();
+      if (!outcome.ok) return toPublication(outcome.error);
+      uploaded.clear();
       return { kind: 'stored', lastSequence: outcome.value };
     },
     last: async (): Promise<LastEntry | null> => {
       const last = await fetchLastOnSubject(bus, stream, subject);
-      if (!last.ok) throw new WindlassError('unavailable', `${subject}: ${last.error.message}`);
+      if (!last.ok)
+        throw new WindlassError('unavailable', `JetStream read failed (${last.error.message})`);
       if (last.value === null) return null;
       const position = parseRecordId(last.value.id, source, shardId);
       if (position !== null) return { sequence: last.value.sequence, place: position };
@@ -73,14 +74,18 @@ export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLo
   /** Puts a large record into the bucket. Otherwise, it would block its shard forever. */
   async function referenceTo(record: ConsumedRecord, id: string): Promise<AtomicMessage> {
     const { bucket } = output.largeRecords;
-    if (!setAside.has(id)) {
+    if (!uploaded.has(id)) {
       const put = await putObject(
         bus,
         { bucket, name: id, bytes: record.data },
         output.largeRecords,
       );
-      if (!put.ok) throw new WindlassError('unavailable', `${bucket}: ${put.error.message}`);
-      setAside.add(id);
+      if (!put.ok)
+        throw new WindlassError(
+          'unavailable',
+          `NATS object store write failed (${put.error.message})`,
+        );
+      uploaded.add(id);
     }
     return toMessage(source, { ...record, data: new Uint8Array() }, `${bucket}/${id}`);
   }
@@ -106,25 +111,27 @@ function toMessage(source: string, record: ConsumedRecord, object = ''): AtomicM
   };
 }
 
-function toPublication(subject: string, failure: AtomicFailure): Publication {
+function toPublication(failure: AtomicFailure): Publication {
   switch (failure.kind) {
     case 'stale':
     case 'unknown':
       return { kind: failure.kind };
     case 'duplicate':
-      return { kind: 'duplicate', error: toError(subject, failure) };
+      return { kind: 'duplicate', error: toError(failure) };
     case 'full':
     case 'refused':
     case 'unavailable':
-      return { kind: 'failed', error: toError(subject, failure) };
+      return { kind: 'failed', error: toError(failure) };
     default:
       return failure.kind satisfies never;
   }
 }
 
-function toError(subject: string, { cause, kind, reason }: AtomicFailure): WindlassError {
+function toError({ cause, kind, reason }: AtomicFailure): WindlassError {
   const code = kind === 'refused' || kind === 'duplicate' ? 'conflict' : 'unavailable';
-  return new WindlassError(code, `${subject}: ${kind}: ${reason}`, { cause });
+  const state = code === 'conflict' ? 'rejected the records' : `is ${kind}`;
+  const detail = kind === 'duplicate' ? 'duplicate message ID' : reason;
+  return new WindlassError(code, `JetStream ${state} (${detail})`, { cause });
 }
 
 type RecordPosition = Pick<ConsumedRecord, 'sequenceNumber' | 'shardId' | 'subSequenceNumber'>;

@@ -106,6 +106,6 @@ function toHours(ms: number): number {
 
 function suggestFix({ durableConsumers }: StreamSpace): string {
   return durableConsumers === 0
-    ? 'records are kept for OUTPUT_MAX_AGE_MS: read them with a durable consumer, or increase OUTPUT_BYTES_MAX'
-    : 'a consumer of the stream is behind, or not used any more: fix or delete it, or increase OUTPUT_BYTES_MAX';
+    ? 'Records are retained for OUTPUT_MAX_AGE_MS. Read them with a durable consumer, or increase OUTPUT_BYTES_MAX.'
+    : 'A JetStream consumer is lagging or unused. Fix or delete it, or increase OUTPUT_BYTES_MAX.';
 }

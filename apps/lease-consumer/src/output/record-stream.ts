@@ -27,7 +27,7 @@ export function recordStream(
   const streamName = getStreamName(settings.streamName);
   return {
     name: recordStreamName(natsSubjectPrefix, applicationName, streamName),
-    description: `What ${applicationName} read of ${streamName}: a subject for each shard.`,
+    description: `Records that ${applicationName} has read from ${streamName}, with one subject per shard.`,
     subjects: [patterns.records(natsSubjectPrefix, applicationName, streamName)],
     retention: 'limits',
     // A full stream rejects records, and reading waits. Unread records are never deleted to make

@@ -51,7 +51,7 @@ describe('a worker', () => {
     expect(fleet.failures).toEqual([]);
     fleet.stream.create(2);
     await fleet.time.until(() => fleet.failures.length > 0, 5_000);
-    expect(String(fleet.failures[0])).toContain('created again');
+    expect(String(fleet.failures[0])).toContain('recreated');
   });
 
   it('goes on if all shards have expired since the last list', async () => {

@@ -24,8 +24,8 @@ import {
   openLeaseTable,
   openMetadataTable,
 } from '@windlass/lease-table';
-import { describeDynamodbFailure } from './adapters/dynamodb-failures.ts';
 import { tableClaim } from './adapters/claim.ts';
+import { describeDynamodbFailure } from './adapters/dynamodb-failures.ts';
 import { fleetTablePort } from './adapters/fleet-table-port.ts';
 import { openKclTables } from './adapters/kcl-tables.ts';
 import { leaseTablePort } from './adapters/lease-table-port.ts';
@@ -84,7 +84,7 @@ export type KinesisConsumer = {
   readonly close: () => void;
 };
 
-/** A table that can't be used. `state` is the reason. */
+/** A table that can't be used. `state` explains why, in a sentence. */
 export type TableNotReady = {
   readonly kind: 'table-not-ready';
   readonly tableName: string;
@@ -114,7 +114,7 @@ export async function openKinesisConsumer(
     dynamodb.close();
     const state =
       made.kind === 'other-keys'
-        ? `another program uses this table (its key is ${made.keyNames.join(', ')}): use another application name`
+        ? `DynamoDB table ${schema.tableName} belongs to another program (its key is ${made.keyNames.join(', ')}). Use a different application name.`
         : describeDynamodbFailure(made);
     return fail({ kind: 'table-not-ready', tableName: schema.tableName, state });
   }
@@ -206,7 +206,7 @@ function checkCounts({
     if (Number.isInteger(count) && count >= 1) continue;
     throw new WindlassError(
       'validation-failed',
-      `settings.${name} must be a whole number of at least 1`,
+      `settings.${name} must be an integer of at least 1`,
     );
   }
 }

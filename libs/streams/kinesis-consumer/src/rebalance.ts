@@ -159,7 +159,7 @@ export class Rebalancer {
     const agreed = await this.agree(read.coordinator);
     // Show the new values in the worker's own row at once.
     if (agreed === 'changed' && heartbeat.state === 'active') await heartbeat.send();
-    const { workerCount } = required(coordinator.current, 'what was agreed upon');
+    const { workerCount } = required(coordinator.current, 'the coordinator row');
     if (before !== workerCount) this.#listWake.now();
     if (leaving.aborted) return;
     await this.#moveLeases(workerCount);
@@ -209,7 +209,7 @@ export class Rebalancer {
   /** @throws if a table was deleted: only a new start creates it */
   #readFailed({ isMissing, reason }: Unavailable): null {
     this.#deps.ports.observe({ kind: 'unavailable', what: 'tables', reason });
-    if (isMissing === true) throw new Error(`a table was deleted: ${reason}`);
+    if (isMissing === true) throw new Error(`a table was deleted (${reason})`);
     this.#failures += 1;
     return null;
   }

@@ -90,7 +90,7 @@ describe('the tables of an application', () => {
       streamCreatedAt,
       'is for arn:',
     ],
-    ['one that was created again', arn, '2026-11-01T00:00:00.000Z', 'was created again'],
+    ['one that was recreated', arn, '2026-11-01T00:00:00.000Z', 'was recreated'],
   ])('are rejected if they are for %s', async (_, stream, at, problem) => {
     const response = await claimed({ stream, streamCreatedAt: at }).respond;
     expect(response).toEqual(ok(expect.stringContaining(problem)));

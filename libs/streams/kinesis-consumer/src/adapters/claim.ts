@@ -34,7 +34,7 @@ export function tableClaim(deps: ClaimDeps): Claim {
     const other = scanned.leases.find(({ leaseKey }) => !isShardId(leaseKey));
     if (other !== undefined) {
       const problem = `the table ${leases.tableName} belongs to an application that reads several streams`;
-      return ok(`${problem} (see its lease ${other.leaseKey}): ${otherName}`);
+      return ok(`${problem} (see lease ${other.leaseKey}). ${otherName}.`);
     }
     // If KCL created the table, LATEST means that time. Otherwise, records that arrived between KCL
     // and this worker would be skipped.
@@ -47,7 +47,7 @@ export function tableClaim(deps: ClaimDeps): Claim {
   };
 }
 
-const otherName = 'use another application name';
+const otherName = 'Use a different application name';
 
 async function identify(deps: ClaimDeps): Promise<Result<StreamIdentity, Unavailable>> {
   const { directory, notDescribed, signal } = deps;
@@ -70,11 +70,11 @@ function describeMismatch(
   const isSame =
     isArn(theirs) === isArn(own) ? theirs.stream === own.stream : getName(theirs) === getName(own);
   if (!isSame)
-    return `the table ${tableName} is for ${theirs.stream}, not for ${own.stream}: ${otherName}`;
+    return `the table ${tableName} is for ${theirs.stream}, not for ${own.stream}. ${otherName}.`;
   const [before, now] = [theirs.streamCreatedAt, own.streamCreatedAt];
   if (before === null || now === null || before === now) return null;
-  const problem = `${own.stream} was created again at ${now}, but the table ${tableName} is for the one of ${before}`;
-  return `${problem}: ${otherName}, or start again: delete both tables, and what was stored from the former stream`;
+  const problem = `${own.stream} was recreated at ${now}, but the table ${tableName} is for the stream created at ${before}`;
+  return `${problem}. ${otherName}, or delete both tables and the records stored from the old stream.`;
 }
 
 function isArn({ stream }: StreamIdentity): boolean {

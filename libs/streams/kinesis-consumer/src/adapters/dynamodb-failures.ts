@@ -2,18 +2,18 @@
 import type { DynamodbFailure } from '@windlass/lease-table';
 import type { Unavailable } from '../ports/index.ts';
 
-/** Returns the answer of DynamoDB, or `Unavailable` if it has refused the call or not answered. */
+/** Returns DynamoDB's response, or `Unavailable` if the request was rejected or timed out. */
 export async function catchFailures<Outcome extends { readonly kind: string }>(
   call: () => Promise<Outcome | DynamodbFailure>,
 ): Promise<Outcome | Unavailable> {
   const outcome = await catchErrors(call);
   if (!isFailure(outcome)) return outcome;
-  const reason = `${outcome.tableName}: ${describeDynamodbFailure(outcome)}`;
+  const reason = describeDynamodbFailure(outcome);
   const isMissing = outcome.kind === 'table-missing';
   return { kind: 'unavailable', reason, ...(isMissing ? { isMissing } : {}) };
 }
 
-/** Only handles a missing answer. Such a call may still have been carried out. */
+/** Handles only thrown errors, such as timeouts. The request may still have succeeded. */
 export async function catchErrors<Outcome>(
   call: () => Promise<Outcome>,
 ): Promise<Outcome | Unavailable> {
@@ -25,9 +25,11 @@ export async function catchErrors<Outcome>(
   }
 }
 
-/** What went wrong, including the missing permission if that is the reason. */
 export function describeDynamodbFailure(failure: DynamodbFailure): string {
-  return failure.kind === 'access-denied' ? `${failure.kind}, ${failure.reason}` : failure.kind;
+  const table = `table ${failure.tableName}`;
+  if (failure.kind === 'throttled') return `DynamoDB is throttling requests to ${table}`;
+  if (failure.kind === 'table-missing') return `DynamoDB ${table} was not found`;
+  return `DynamoDB denied access to ${table} (${failure.reason})`;
 }
 
 const failureKinds = {

@@ -175,7 +175,10 @@ describe('a table that does not answer', () => {
     });
     expect(await fleet.read()).toEqual({
       ok: false,
-      error: { kind: 'unavailable', reason: 'app-metadata: throttled' },
+      error: {
+        kind: 'unavailable',
+        reason: 'DynamoDB is throttling requests to table app-metadata',
+      },
     });
     expect(await fleet.saveWorker(row)).toEqual({
       ok: false,

@@ -30,7 +30,7 @@ export function fleetTablePort(options: FleetTableOptions): FleetTable {
       if (written.kind === 'unavailable') return fail(written);
       const current = written.kind === 'done' ? written.coordinator : written.current;
       if (current !== null) return ok(current);
-      return fail({ kind: 'unavailable', reason: 'the coordinator row is gone' });
+      return fail({ kind: 'unavailable', reason: 'the coordinator row was deleted' });
     },
   };
 }
@@ -60,10 +60,10 @@ function workerRows(options: FleetTableOptions): Pick<FleetTable, 'removeWorker'
     }
     const info = { updatedBy: workerId, ordinal: parseOrdinal(workerId), version };
     const row = { ...status, ...info, updatedAt: timestamp(options) };
-    const written = await catchErrors(() => table.saveWorker(row));
+    const written = await catchFailures(() => table.saveWorker(row));
     if (written.kind === 'unavailable') return fail(written);
     if (written.kind !== 'done') {
-      return fail({ kind: 'unavailable', reason: `the row was not written: ${written.kind}` });
+      return fail({ kind: 'unavailable', reason: 'DynamoDB rejected the worker row' });
     }
     savedRest = rest;
     return ok('saved');

@@ -178,4 +178,4 @@ async function writeRow(
   return outcome.kind === 'unavailable' ? fail(outcome) : ok(null);
 }
 
-const moving: Unavailable = { kind: 'unavailable', reason: 'KCL is moving its tables' };
+const moving: Unavailable = { kind: 'unavailable', reason: 'KCL is migrating its tables' };

@@ -32,8 +32,8 @@ it('an unreadable row counts as an unfinished shard: its children wait, and no l
   const missing = leasesToCreate({ shards, leases, initialPosition: { kind: 'trim-horizon' } });
   expect(missing).toEqual({ ok: true, value: [] });
   expect(reported).toEqual([
-    'row shardId-01: checkpoint must be a string',
-    'row Leader: leaseDuration is missing',
+    'DynamoDB row shardId-01 is invalid: checkpoint must be a string',
+    'DynamoDB row Leader is invalid: leaseDuration is missing',
   ]);
 });
 

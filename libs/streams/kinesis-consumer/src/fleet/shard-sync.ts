@@ -73,12 +73,12 @@ export class ShardSync {
       const { isMissing, reason } = listed.error;
       observe({ kind: 'unavailable', what: 'shards', reason });
       if (isMissing === true && this.#shards !== null) {
-        throw new Error(`the stream was deleted: ${reason}`);
+        throw new Error(`the stream was deleted (${reason})`);
       }
       return false;
     }
     if (this.#shards !== null && isOtherStream(this.#shards, listed.value)) {
-      throw new Error('the stream was deleted and created again');
+      throw new Error('the stream was deleted and recreated');
     }
     const coverage = coversHashRange(listed.value);
     if (coverage.ok) {
@@ -125,7 +125,7 @@ export class ShardSync {
     if (time.monotonicMs() - this.#oldSinceMs >= oldListMs) return false;
     observe({
       kind: 'shards-incomplete',
-      reason: `the list is out of date: it lacks ${beyond.leaseKey}`,
+      reason: `${beyond.leaseKey} has a lease, but is not in the shard list`,
     });
     return true;
   }

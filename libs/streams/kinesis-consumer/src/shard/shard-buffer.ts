@@ -125,7 +125,7 @@ export class ShardBuffer {
     if (this.#records.splice(count).length > 0 || this.#ahead !== null) {
       this.#stopReading();
       // Not after the record: only reading it again shows whether records have expired meanwhile.
-      const { sequenceNumber } = required(this.#records.at(-1), 'a kept record');
+      const { sequenceNumber } = required(this.#records.at(-1), 'a buffered record');
       this.#first = { sequenceNumber, isRepeated: true };
       this.#reading = new AbortController();
       this.#reader = shards.open({ shardId, from: { kind: 'at-sequence', sequenceNumber } });
@@ -189,8 +189,7 @@ export class ShardBuffer {
     budget.give(taken);
     if (result.kind !== 'aborted') {
       this.#failures += 1;
-      const reason =
-        result.kind === 'throttled' ? `throttled: ${result.message}` : result.failure.message;
+      const reason = result.kind === 'throttled' ? result.message : result.failure.message;
       observe({ kind: 'unavailable', what: shardId, reason });
       await time.sleep(backoffDelayMs(this.#failures, retryBackoff, random), signal);
     }

@@ -2,13 +2,15 @@ import { expect, it } from 'vitest';
 import { callWithRetries } from './call.ts';
 import { systemTiming } from './timing.ts';
 
-it('names whole milliseconds, because people read this in the overview', async () => {
+it('reports the overall timeout, not that of the last attempt', async () => {
+  let nowMs = 0;
+  const clock = { ...systemTiming.clock, monotonicMs: () => (nowMs += 15_000) };
   const result = await callWithRetries(() => new Promise(() => undefined), {
-    attemptTimeoutMs: 1.25,
-    deadlineMs: 1.75,
+    attemptTimeoutMs: 1,
+    deadlineMs: 30_000,
     signal: new AbortController().signal,
-    timing: { ...systemTiming, random: { next: () => 0.5 } },
+    timing: { ...systemTiming, clock },
   });
-  const message = expect.stringMatching(/^no success within 2 ms: no response within -?\d+ ms$/);
+  const message = 'Kinesis timed out after 30 s';
   expect(result).toMatchObject({ error: { kind: 'deadline', message } });
 });

@@ -1,5 +1,12 @@
 /** Single calls to Kinesis, and calls with retries. The SDK itself never retries. */
-import { type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
+import {
+  type BackoffPolicy,
+  fail,
+  formatDuration,
+  fullJitterMs,
+  ok,
+  type Result,
+} from '@windlass/base';
 import { type KinesisFailure, toKinesisFailure } from './failure.ts';
 import type { Timing } from './timing.ts';
 
@@ -23,29 +30,26 @@ export async function callOnce<Output>(
 ): Promise<Result<Output, KinesisFailure>> {
   if (signal.aborted) return fail(aborted);
   const controller = new AbortController();
-  const ended = Promise.withResolvers<Result<Output, KinesisFailure>>();
+  const outcome = Promise.withResolvers<Result<Output, KinesisFailure>>();
   const giveUp = (failure: KinesisFailure) => {
-    ended.resolve(fail(failure));
+    outcome.resolve(fail(failure));
     controller.abort();
   };
   const onAbort = () => giveUp(aborted);
   const timer = setTimeout(() => {
-    giveUp({
-      kind: 'unavailable',
-      message: `no response within ${Math.round(attemptTimeoutMs)} ms`,
-    });
+    giveUp({ kind: 'unavailable', message: describeTimeout(attemptTimeoutMs) });
   }, attemptTimeoutMs);
   signal.addEventListener('abort', onAbort, { once: true });
   const request = async () => {
     try {
-      ended.resolve(ok(await send({ abortSignal: controller.signal })));
+      outcome.resolve(ok(await send({ abortSignal: controller.signal })));
     } catch (error) {
-      ended.resolve(fail(toKinesisFailure(error)));
+      outcome.resolve(fail(toKinesisFailure(error)));
     }
   };
   void request();
   try {
-    return await ended.promise;
+    return await outcome.promise;
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', onAbort);
@@ -83,11 +87,15 @@ export async function callWithRetries<Output>(
     if (timing.clock.monotonicMs() + pauseMs >= endMs) {
       return fail({
         kind: 'deadline',
-        message: `no success within ${Math.round(call.deadlineMs)} ms: ${message}`,
+        message: kind === 'throttled' ? message : describeTimeout(call.deadlineMs),
       });
     }
     await timing.sleep(pauseMs, signal);
   }
 }
 
-const aborted: KinesisFailure = { kind: 'aborted', message: 'aborted by the caller' };
+export function describeTimeout(timeoutMs: number): string {
+  return `Kinesis timed out after ${formatDuration(timeoutMs)}`;
+}
+
+const aborted: KinesisFailure = { kind: 'aborted', message: 'the request was cancelled' };

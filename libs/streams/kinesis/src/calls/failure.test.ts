@@ -20,14 +20,20 @@ describe('toKinesisFailure', () => {
     ['CredentialsProviderError', undefined, 'denied'],
     ['InvalidArgumentException', 400, 'invalid'],
     ['RequestTimeoutException', 408, 'unavailable'],
-    ['SomethingNew', 400, 'refused'],
+    ['SomethingNew', 400, 'rejected'],
     ['SomethingNew', 429, 'throttled'],
     ['InternalFailure', 500, 'unavailable'],
     ['ServiceUnavailable', 503, 'unavailable'],
     ['Error', undefined, 'unavailable'],
     ['SyntaxError', 200, 'unavailable'],
   ] as const)('%s with status %s is %s', (name, status, kind) => {
-    expect(toKinesisFailure(named(name, status))).toEqual({ kind, message: `${name}: no` });
+    const message = expect.stringContaining(`${name}: no`);
+    expect(toKinesisFailure(named(name, status))).toEqual({ kind, message });
+  });
+
+  it('names the service for a network error', () => {
+    const error = Object.assign(new AggregateError([]), { code: 'ECONNREFUSED' });
+    expect(toKinesisFailure(error).message).toBe('Kinesis is unavailable (ECONNREFUSED)');
   });
 
   it('handles values that are not errors', () => {

@@ -5,7 +5,7 @@
 type KinesisFailureKind =
   /** Too many calls or too much data for the shard, the stream or the account. Retry later. */
   | 'throttled'
-  /** 5xx, a connection error, or a timeout. Usually temporary. */
+  /** 5xx, a connection error, or a timeout. Usually transient. */
   | 'unavailable'
   | 'expired-iterator'
   | 'expired-token'
@@ -17,15 +17,15 @@ type KinesisFailureKind =
   | 'denied'
   /** An argument is wrong, for example a sequence number that has expired. */
   | 'invalid'
-  /** Another 4xx, for example from a proxy. Says nothing about the arguments. */
-  | 'refused'
+  /** Another 4xx, for example from a proxy. The arguments may be valid. */
+  | 'rejected'
   | 'aborted'
-  /** The caller's deadline has passed. `message` names the call. */
+  /** The caller's deadline has passed. */
   | 'deadline';
 
 export type KinesisFailure = {
   readonly kind: KinesisFailureKind;
-  /** For logs: name and message of the exception. */
+  /** For logs and the status. The API looks for `ResourceNotFoundException: Stream` in it. */
   readonly message: string;
 };
 
@@ -62,18 +62,22 @@ const kinds: ReadonlyMap<string, KinesisFailureKind> = new Map([
 ]);
 
 /**
- * Unknown exceptions are classified by their HTTP status: 429 is throttled, other 4xx are refused.
+ * Unknown exceptions are classified by their HTTP status: 429 is throttled, other 4xx are rejected.
  * All others are unavailable, including errors without a response.
  */
 export function toKinesisFailure(error: unknown): KinesisFailure {
   if (!(error instanceof Error)) return { kind: 'unavailable', message: String(error) };
-  const message = `${error.name}: ${error.message}`;
-  const known = kinds.get(error.name);
-  if (known !== undefined) return { kind: known, message };
-  const status = getHttpStatus(error);
-  if (status === 429) return { kind: 'throttled', message };
-  if (status >= 400 && status < 500) return { kind: 'refused', message };
-  return { kind: 'unavailable', message };
+  const kind = kinds.get(error.name) ?? classifyStatus(getHttpStatus(error));
+  // Network errors have no useful name, and may have no message.
+  const code = 'code' in error && !kinds.has(error.name) ? String(error.code) : null;
+  const detail = code === null ? `${error.name}: ${error.message}` : error.message || code;
+  if (kind === 'throttled') return { kind, message: `Kinesis is throttling requests (${detail})` };
+  return { kind, message: kind === 'unavailable' ? `Kinesis is unavailable (${detail})` : detail };
+}
+
+function classifyStatus(status: number): KinesisFailureKind {
+  if (status === 429) return 'throttled';
+  return status >= 400 && status < 500 ? 'rejected' : 'unavailable';
 }
 
 /** Errors of the SDK have `$metadata.httpStatusCode`. Returns 0 if there was no response. */

@@ -8,9 +8,17 @@ import {
   type ShardFilter,
   type StreamDescriptionSummary,
 } from '@aws-sdk/client-kinesis';
-import { assert, fail, ok, type Result, required, unreachable } from '@windlass/base';
+import {
+  assert,
+  fail,
+  formatDuration,
+  ok,
+  type Result,
+  required,
+  unreachable,
+} from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
-import { callWithRetries, type RetryOptions, type Send } from '../calls/call.ts';
+import { callWithRetries, describeTimeout, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
@@ -69,13 +77,9 @@ function callsUntil({ timing }: Directory, { deadlineMs, signal }: WaitOptions) 
   const endMs = timing.clock.monotonicMs() + deadlineMs;
   const leftMs = () => endMs - timing.clock.monotonicMs();
   const call = <Output>(send: Send<Output>): Promise<Result<Output, KinesisFailure>> => {
-    const repeated: RetryOptions = { attemptTimeoutMs, deadlineMs: leftMs(), signal, timing };
-    return callWithRetries(send, repeated);
+    return callWithRetries(send, { attemptTimeoutMs, deadlineMs: leftMs(), signal, timing });
   };
-  const late = (waitedFor: string): KinesisFailure => {
-    return { kind: 'deadline', message: `${waitedFor}: timeout after ${deadlineMs} ms` };
-  };
-  return { call, leftMs, late };
+  return { call, leftMs };
 }
 
 async function listShards(
@@ -83,7 +87,7 @@ async function listShards(
   options: WaitOptions & { readonly filter?: ShardListFilter },
 ): Promise<Result<readonly Shard[], KinesisFailure>> {
   const { address, client, pageSize } = directory;
-  const { call, late, leftMs } = callsUntil(directory, options);
+  const { call, leftMs } = callsUntil(directory, options);
   const { filter } = options;
   const first: ListShardsCommandInput = {
     ...address,
@@ -93,7 +97,8 @@ async function listShards(
   const shards = new Map<string, Shard>();
   let input = first;
   for (let pages = 1; pages <= pagesMax; pages += 1) {
-    if (leftMs() <= 0) return fail(late('ListShards'));
+    if (leftMs() <= 0)
+      return fail({ kind: 'deadline', message: describeTimeout(options.deadlineMs) });
     const page = await call((sendOptions) =>
       client.send(new ListShardsCommand(input), sendOptions),
     );
@@ -115,7 +120,7 @@ async function listShards(
     // The token includes the stream's name and the filter, so Kinesis rejects both.
     input = { ...('StreamARN' in address ? address : {}), NextToken, MaxResults: pageSize };
   }
-  return fail({ kind: 'invalid', message: `ListShards: more than ${pagesMax} pages` });
+  return fail({ kind: 'invalid', message: `ListShards returned more than ${pagesMax} pages` });
 }
 
 async function ensure(
@@ -153,7 +158,7 @@ async function whenActive(
   { deadlineMs, signal }: WaitOptions,
 ): Promise<Result<StreamSummary, KinesisFailure>> {
   const { sleep } = directory.timing;
-  const { late, leftMs } = callsUntil(directory, { deadlineMs, signal });
+  const { leftMs } = callsUntil(directory, { deadlineMs, signal });
   while (leftMs() > 0) {
     const summary = await describe(directory, { deadlineMs: leftMs(), signal });
     if (!summary.ok || summary.value.status === 'ACTIVE') return summary;
@@ -162,7 +167,8 @@ async function whenActive(
     }
     await sleep(Math.min(activePollMs, leftMs()), signal);
   }
-  return fail(late('waiting for ACTIVE'));
+  const message = `the stream is not ACTIVE after ${formatDuration(deadlineMs)}`;
+  return fail({ kind: 'deadline', message });
 }
 
 function toShardFilter(filter: ShardListFilter): ShardFilter {
@@ -199,7 +205,7 @@ const statuses: readonly StreamStatus[] = ['CREATING', 'DELETING', 'ACTIVE', 'UP
 
 function parseStreamStatus(text: string): StreamStatus {
   const status = statuses.find((each) => each === text);
-  assert(status !== undefined, `a stream's status is ${text}`);
+  assert(status !== undefined, `unknown stream status ${text}`);
   return status;
 }
 

@@ -17,6 +17,8 @@ import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
+import { checkMissingShard } from '../reader/missing-shard.ts';
+import { ReadGuard } from '../reader/read-guard.ts';
 import {
   endRead,
   notEnded,
@@ -24,8 +26,6 @@ import {
   toChildShards,
   toShardRecord,
 } from '../reader/responses.ts';
-import { checkMissingShard } from '../reader/missing-shard.ts';
-import { ReadGuard } from '../reader/read-guard.ts';
 import { positionAfterRejection, positionAfterRequest } from '../reader/shard-cursor.ts';
 import type {
   ChildShard,
@@ -335,10 +335,10 @@ class FanOutReader implements ShardReader {
 
 const withoutEvents: KinesisFailure = {
   kind: 'unavailable',
-  message: 'the subscription ended without an event',
+  message: 'Kinesis closed the subscription before its first event',
 };
 
 const incompleteEvent: KinesisFailure = {
   kind: 'unavailable',
-  message: 'an event has neither a next position nor child shards',
+  message: 'Kinesis sent an event with neither a continuation sequence number nor child shards',
 };

@@ -9,7 +9,7 @@ import {
   DescribeStreamConsumerCommand,
   RegisterStreamConsumerCommand,
 } from '@aws-sdk/client-kinesis';
-import { fail, ok, type Result, required } from '@windlass/base';
+import { fail, formatDuration, ok, type Result, required } from '@windlass/base';
 import { callWithRetries, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import type { Timing } from '../calls/timing.ts';
@@ -97,7 +97,7 @@ export class ConsumerRegistration {
       } else return described;
       await timing.sleep(Math.min(activePollMs, leftMs()), signal);
     }
-    const message = `the consumer ${ConsumerName} is not ACTIVE after ${registrationDeadlineMs} ms`;
+    const message = `the consumer ${ConsumerName} is not ACTIVE after ${formatDuration(registrationDeadlineMs)}`;
     return fail({ kind: signal.aborted ? 'aborted' : 'deadline', message });
   }
 }

@@ -17,7 +17,10 @@ it('keeps its position after an error that says nothing about it', async () => {
     iterator,
     { NextShardIterator: 'b' },
   ]);
-  expect(await reader.next(signal)).toMatchObject({ kind: 'failed', failure: { kind: 'refused' } });
+  expect(await reader.next(signal)).toMatchObject({
+    kind: 'failed',
+    failure: { kind: 'rejected' },
+  });
   expect(await reader.next(signal)).toMatchObject({ kind: 'records' });
   expect(inputs[1]).toMatchObject({ StartingSequenceNumber: '42' });
 });

@@ -15,6 +15,8 @@ import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 import { defaultPacing, type PacingSettings, ShardPacing } from '../pacing/shard-pacing.ts';
+import { checkMissingShard } from './missing-shard.ts';
+import { ReadGuard } from './read-guard.ts';
 import {
   countBytes,
   endRead,
@@ -23,8 +25,6 @@ import {
   toChildShards,
   toShardRecord,
 } from './responses.ts';
-import { checkMissingShard } from './missing-shard.ts';
-import { ReadGuard } from './read-guard.ts';
 import { iteratorInput, ShardCursor } from './shard-cursor.ts';
 import type { OpenShard, ShardRead, ShardReader, ShardSource } from './types.ts';
 

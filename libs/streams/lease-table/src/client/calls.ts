@@ -8,7 +8,14 @@
  *
  * Read next: failures.ts, ../rows/row-store.ts.
  */
-import { fullJitterMs, pause, type Random, systemRandom, unreachable } from '@windlass/base';
+import {
+  formatDuration,
+  fullJitterMs,
+  pause,
+  type Random,
+  systemRandom,
+  unreachable,
+} from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import {
   classifyError,
@@ -103,18 +110,18 @@ export function newCaller(options: CallerOptions): Caller {
     call: async (spec, send, { signal } = {}) => {
       const startedMs = performance.now();
       const deadline = AbortSignal.timeout(policy.callDeadlineMs);
-      const ending = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
-      const { tries, result } = await sendWithRetries(policy, random, ending, send);
+      const combined = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
+      const { attempts, result } = await sendWithRetries(policy, random, combined, send);
       const failed = result.kind === 'failed';
       options.onCall?.({
         ...spec,
         outcome: failed ? result.outcome : result.kind,
-        tries,
+        tries: attempts,
         durationMs: performance.now() - startedMs,
         units: result.kind === 'done' ? getConsumedUnits(result.output) : null,
       });
-      if (failed) throw toError(spec, result, signal);
-      return withTable(result, spec.tableName, tries.length);
+      if (failed) throw toError(spec, result, signal, policy.callDeadlineMs);
+      return withTable(result, spec.tableName, attempts.length);
     },
   };
 }
@@ -149,7 +156,7 @@ async function sendWithRetries<Output>(
   random: Pick<Random, 'next'>,
   signal: AbortSignal,
   send: (signal: AbortSignal) => Promise<Output>,
-): Promise<{ readonly tries: readonly AttemptOutcome[]; readonly result: CallOutcome<Output> }> {
+): Promise<{ readonly attempts: readonly AttemptOutcome[]; readonly result: CallOutcome<Output> }> {
   const attempts: AttemptOutcome[] = [];
   let mayHaveHappened = false;
   for (;;) {
@@ -158,18 +165,18 @@ async function sendWithRetries<Output>(
       signal.throwIfAborted();
       const output = await send(signal);
       attempts.push('done');
-      return { tries: attempts, result: { kind: 'done', output, mayHaveHappened } };
+      return { attempts, result: { kind: 'done', output, mayHaveHappened } };
     } catch (error) {
       cause = error;
     }
     if (signal.aborted) {
       attempts.push('deadline');
-      return { tries: attempts, result: { kind: 'failed', outcome: 'deadline', cause } };
+      return { attempts, result: { kind: 'failed', outcome: 'deadline', cause } };
     }
     const classified = classifyError(cause);
     attempts.push(classified.kind);
     if (!isTransient(classified)) {
-      return { tries: attempts, result: toFinalResult(classified, cause, mayHaveHappened) };
+      return { attempts, result: toFinalResult(classified, cause, mayHaveHappened) };
     }
     mayHaveHappened ||= classified.kind === 'unavailable';
     if (attempts.length < policy.attemptsMax) {
@@ -181,7 +188,7 @@ async function sendWithRetries<Output>(
     const result: CallOutcome<Output> = throttled
       ? { kind: 'throttled' }
       : { kind: 'failed', outcome: 'unavailable', cause };
-    return { tries: attempts, result };
+    return { attempts, result };
   }
 }
 
@@ -236,17 +243,27 @@ function withTable<Output>(
   }
 }
 
-function toError(spec: CallSpec, failed: Failed, signal: AbortSignal | undefined): WindlassError {
-  const what = `${spec.operation} of the table ${spec.tableName}`;
+function toError(
+  spec: CallSpec,
+  failed: Failed,
+  signal: AbortSignal | undefined,
+  deadlineMs: number,
+): WindlassError {
+  const request = `${spec.operation} on table ${spec.tableName}`;
   const { cause } = failed;
   if (failed.outcome === 'refused') {
     // Also for mistakes that the SDK finds itself, such as a missing region.
     const reason = cause instanceof Error ? cause.message : String(cause);
-    return new WindlassError('internal', `${what} was refused: ${reason}`, { cause });
+    return new WindlassError('internal', `DynamoDB request failed (${request}): ${reason}`, {
+      cause,
+    });
   }
   if (failed.outcome === 'unavailable') {
-    return new WindlassError('unavailable', `${what}: DynamoDB did not answer`, { cause });
+    return new WindlassError('unavailable', `DynamoDB is unavailable (${request})`, { cause });
   }
   if (signal?.reason instanceof WindlassError) return signal.reason;
-  return new WindlassError('deadline', `${what}: stopped before DynamoDB answered`, { cause });
+  const what = signal?.aborted
+    ? 'request was cancelled'
+    : `timed out after ${formatDuration(deadlineMs)}`;
+  return new WindlassError('deadline', `DynamoDB ${what} (${request})`, { cause });
 }

@@ -25,7 +25,7 @@ export type ErrorClass =
   | { readonly kind: 'clock-corrected' }
   /** No answer, or a temporary error. The call may have been done. */
   | { readonly kind: 'unavailable' }
-  /** The same call would fail again. */
+  /** Rejected permanently. The name is also a value of the metric label `outcome`. */
   | { readonly kind: 'refused' };
 
 const throttledNames: ReadonlySet<string> = new Set([

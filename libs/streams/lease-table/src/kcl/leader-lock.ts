@@ -105,8 +105,5 @@ function toConflict(row: DynamodbRow | null): LeaderConflict {
 function decodeLockOrThrow(row: DynamodbRow): LeaderLock {
   const lock = decodeLeader(row);
   if (lock.ok) return lock.value;
-  throw new WindlassError(
-    'conflict',
-    `the leader lock can't be read: ${describeRowProblem(lock.error)}`,
-  );
+  throw new WindlassError('conflict', describeRowProblem(lock.error));
 }

@@ -177,10 +177,6 @@ function toConflict(row: DynamodbRow | null): LeaseConflict {
 function decodeLeaseOrThrow(row: DynamodbRow): Lease {
   assert(isLeaseRow(row), `row ${row[leaseKeyName]?.S} is not a lease`);
   const lease = decodeLease(row);
-  if (!lease.ok) throw unreadable(lease.error);
+  if (!lease.ok) throw new WindlassError('conflict', describeRowProblem(lease.error));
   return lease.value;
-}
-
-function unreadable(problem: RowProblem): WindlassError {
-  return new WindlassError('conflict', `a lease can't be read: ${describeRowProblem(problem)}`);
 }

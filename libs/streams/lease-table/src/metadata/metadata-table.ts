@@ -253,8 +253,5 @@ function decodeWorkerOrThrow(row: DynamodbRow): WorkerRow {
 /** @throws WindlassError `conflict` if the row can't be read */
 function unwrapDecoded<Row>(decoded: Result<Row, RowProblem>): Row {
   if (decoded.ok) return decoded.value;
-  throw new WindlassError(
-    'conflict',
-    `metadata can't be read: ${describeRowProblem(decoded.error)}`,
-  );
+  throw new WindlassError('conflict', describeRowProblem(decoded.error));
 }

@@ -33,7 +33,7 @@ export function decodeRow<Value>(rowKey: string, decode: () => Value): Result<Va
 }
 
 export function describeRowProblem({ rowKey, attribute, message }: RowProblem): string {
-  return `row ${rowKey}: ${attribute} ${message}`;
+  return `DynamoDB row ${rowKey} is invalid: ${attribute} ${message}`;
 }
 
 export function optionalText(row: DynamodbRow, attribute: string): string | null {
@@ -64,7 +64,7 @@ export function optionalInteger(row: DynamodbRow, attribute: string): number | n
   const value = optionalNumber(row, attribute);
   if (value !== null && !Number.isSafeInteger(value)) {
     const bound = Number.MAX_SAFE_INTEGER;
-    const message = `must be a whole number from -${bound} to ${bound}, is ${row[attribute]?.N}`;
+    const message = `must be a whole number from -${bound} to ${bound}, but is ${row[attribute]?.N}`;
     throw new UnreadableAttribute(attribute, message);
   }
   return value;

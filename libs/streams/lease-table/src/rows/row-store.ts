@@ -177,7 +177,7 @@ type Unexpected = { readonly kind: 'condition-failed' } | { readonly kind: 'tabl
 
 function unconditional(result: Unexpected | DynamodbFailure): DynamodbFailure {
   if (result.kind === 'condition-failed' || result.kind === 'table-busy') {
-    throw new WindlassError('internal', `unexpected answer from DynamoDB: ${result.kind}`);
+    throw new WindlassError('internal', `DynamoDB returned an unexpected result (${result.kind})`);
   }
   return result;
 }

@@ -75,7 +75,7 @@ export async function ensureTable(
     }
     await pause(tablePollMs, signal);
   }
-  throw new WindlassError('deadline', `the table ${schema.tableName} was not ready in time`, {
+  throw new WindlassError('deadline', `DynamoDB table ${schema.tableName} was not ready in time`, {
     cause: signal.reason,
   });
 }
