@@ -1,6 +1,6 @@
 /**
- * Tests invariants 4 and 7 with real processes: records arrive while the number of shards goes up
- * and down. For the full size, run commands/reshard-under-load.ts.
+ * Tests order and exactly-once storage with real processes: records arrive while the number of
+ * shards goes up and down. For the full size, run commands/reshard-under-load.ts.
  */
 import {
   type OwnServer,

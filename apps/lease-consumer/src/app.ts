@@ -60,7 +60,7 @@ export type LeaseConsumerDeps = {
 export async function startLeaseConsumer(deps: LeaseConsumerDeps): Promise<StreamConsumer> {
   const worker = deps.settings.workerId ?? hostname();
   const status = publishStatus(deps, worker);
-  // The last status says why the process ends.
+  // The last status reports why the process exits.
   const fail = (error: unknown) => {
     status.tracker.failed(error);
     deps.scope.fail(error);
@@ -132,12 +132,12 @@ async function startWorker(
   });
   scope.onStop('consumer', () => consumer.stop());
   // Waits if the stream doesn't exist yet. Until then, the worker isn't ready, and logs the reason.
-  // A shutdown ends the wait.
+  // A shutdown cancels the wait.
   await Promise.race([consumer.start(), aborted(scope.signal)]);
   return consumer;
 }
 
-/** Keeps room in the JetStream stream, and returns where the records go. */
+/** Starts to manage the space in the JetStream stream, and returns the output for records. */
 function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
   const { bus, log, metrics, scope, settings } = deps;
   const { applicationName, natsSubjectPrefix } = settings;

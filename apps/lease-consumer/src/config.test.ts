@@ -55,10 +55,10 @@ describe('settings', () => {
     [{ RETRIEVAL_MODE: 'fanout', CONSUMER_ARN: 'orders' }],
     [{ STREAM_NAME: streamArn, INITIAL_SHARD_COUNT: '30' }],
     [{ RETRIEVAL_MODE: 'fanout', APPLICATION_NAME: 'a'.repeat(129) }],
-  ])('refuse %j', (env) => {
+  ])('reject %j', (env) => {
     const parsed = parseSettings(settings, { ...needed, ...env });
     const named = parsed.ok ? [] : parsed.error.map((problem) => problem.env);
-    // Of two settings, the last one is missing or invalid.
+    // The last setting of each case is the missing or invalid one.
     const last = Object.keys(env).at(-1)?.replace('INITIAL_POSITION', 'INITIAL_TIMESTAMP');
     expect(named).toEqual([last]);
   });

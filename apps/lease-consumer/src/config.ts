@@ -58,7 +58,7 @@ export const settings = defineSettings(
     awsRegion: setting.string({
       env: 'AWS_REGION',
       optional: true,
-      description: 'Region of the stream and the tables. Unset: the region that the AWS SDK finds.',
+      description: 'Region of the stream and the tables. Unset: the default region of the AWS SDK.',
     }),
     awsEndpointUrl: setting.url({
       env: 'AWS_ENDPOINT_URL',
@@ -69,7 +69,7 @@ export const settings = defineSettings(
     statefulSetName: setting.string({
       env: 'STATEFULSET_NAME',
       default: 'kds-consumer',
-      description: 'The StatefulSet whose replicas are the number of workers.',
+      description: 'The StatefulSet whose replica count is the number of workers.',
     }),
     statefulSetNamespace: setting.string({
       env: 'STATEFULSET_NAMESPACE',
@@ -87,27 +87,27 @@ export const settings = defineSettings(
       env: 'ENABLE_DYNAMIC_MAX_LEASES',
       default: true,
       description:
-        'Calculates the maximum number of leases per worker from the number of shards and workers. Off: MAX_LEASES_PER_WORKER.',
+        'Calculates the maximum leases per worker from the shard and worker counts. If false, MAX_LEASES_PER_WORKER applies.',
     }),
     maxLeasesPerWorker: setting.integer({
       env: 'MAX_LEASES_PER_WORKER',
       default: leasesPerWorkerMax,
       min: 1,
       max: 10_000,
-      description: 'Fixed maximum of leases per worker, if ENABLE_DYNAMIC_MAX_LEASES is off.',
+      description: 'Maximum leases per worker if ENABLE_DYNAMIC_MAX_LEASES is false.',
     }),
     leasePolicy: setting.oneOf({
       env: 'LEASE_POLICY',
       values: ['coverage', 'strict'],
       default: 'coverage',
       description:
-        'If there are more shards than all maximums allow: coverage reads every shard, strict leaves the rest unread.',
+        'What to do if there are more shards than the workers may hold. coverage: read every shard. strict: leave the excess unread.',
     }),
     swapHotShards: setting.boolean({
       env: 'SWAP_HOT_SHARDS',
       default: true,
       description:
-        'If the shards are spread evenly, swaps a busy shard of the busiest worker for a quiet one, at most once a minute.',
+        'Balances throughput by swapping a hot shard of the busiest worker for a cold one, at most once a minute.',
     }),
     leaseRenewal: setting.oneOf({
       env: 'LEASE_RENEWAL',
@@ -140,7 +140,7 @@ export const settings = defineSettings(
       default: 1_000,
       min: 200,
       max: 60_000,
-      description: 'How often the tables are read.',
+      description: 'How often the DynamoDB tables are scanned.',
     }),
     shardSyncMs: setting.durationMs({
       env: 'SHARD_SYNC_MS',
@@ -177,7 +177,7 @@ export const settings = defineSettings(
       min: 1,
       max: 5,
       description:
-        'Calls of GetRecords per second and shard. AWS allows 5 for all applications together.',
+        'GetRecords calls per second per shard. AWS allows 5, shared by all applications.',
     }),
     idleReadMs: setting.durationMs({
       env: 'IDLE_READ_MS',
@@ -193,7 +193,7 @@ export const settings = defineSettings(
       min: 1_048_576,
       max: 4_294_967_296,
       description:
-        'Maximum size of records that were read but not stored yet, in bytes, for all shards together.',
+        'Maximum size of records that were read but not stored yet, in bytes, across all shards.',
     }),
     outputBytesMax: setting.integer({
       env: 'OUTPUT_BYTES_MAX',
@@ -202,7 +202,7 @@ export const settings = defineSettings(
       min: 16_777_216,
       max: Number.MAX_SAFE_INTEGER,
       description:
-        'Maximum size of the JetStream stream, in bytes. When it is half full, records that all consumers have read are deleted. When it is full, reading waits.',
+        'Maximum size of the JetStream stream, in bytes. When it is half full, records that all consumers have read are deleted. When it is full, reading pauses.',
     }),
     outputMaxAgeMs: setting.durationMs({
       env: 'OUTPUT_MAX_AGE_MS',
@@ -258,7 +258,7 @@ export const settings = defineSettings(
           );
           const over = length - streamNameLengthMax;
           const others = 'NATS_SUBJECT_PREFIX and STREAM_NAME';
-          const message = `is ${over} characters too long: together with ${others}, it is the name of the JetStream stream`;
+          const message = `is ${over} characters too long: together with ${others}, it forms the name of the JetStream stream`;
           return over <= 0 ? [] : [{ env: 'APPLICATION_NAME', message }];
         },
       ),
@@ -268,9 +268,11 @@ export const settings = defineSettings(
 
 export type LeaseConsumerSettings = InferSettings<typeof settings>;
 
-/** Share of the failover time. If a handover times out, its shard isn't read for all that time. */
+/**
+ * Fraction of the failover time. If a handover times out, the shard is unread until the failover.
+ */
 const handoverShare = 0.15;
-/** Share of the grace period. Without responses, a shutdown takes three times the timeout. */
+/** Fraction of the grace period. If DynamoDB is down, a shutdown takes three handover timeouts. */
 const handoverGraceShare = 0.25;
 
 /** Timeout for handing over leases at shutdown. After that, the leases are left to expire. */
@@ -284,7 +286,7 @@ export function computeHandoverMs({
 
 /**
  * Timeout for storing the last records at shutdown: at most the failover time, so that the lease is
- * still valid, and at most the same share of the grace period.
+ * still valid, and at most the same fraction of the grace period.
  */
 export function computeDrainMs(
   times: Pick<LeaseConsumerSettings, 'failoverMs' | 'shutdownGraceMs'>,

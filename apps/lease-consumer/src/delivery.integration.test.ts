@@ -96,7 +96,7 @@ async function expectMetrics(worker: LeaseConsumer): Promise<void> {
       const lines = text.split('\n').filter((line) => line.startsWith(`windlass_${name}{shard=`));
       expect(lines).toHaveLength(4);
     }
-    // A read counts as a success if everything is stored. Idle shards have one with every read.
+    // A read succeeds when all its records are stored. For an idle shard, every read succeeds.
     expect(await worker.metric('stream_seconds_since_success')).toBeLessThan(4 * 5);
   }, longWait);
 }

@@ -33,8 +33,8 @@ function shardsIn(entries: ReturnType<LeaseConsumer['entries']>): readonly strin
   return entries.map(({ shard }) => String(shard)).toSorted();
 }
 
-describe('a worker that is', () => {
-  it('stopped hands over its leases instead of letting them expire, and no record is repeated', async () => {
+describe('a worker', () => {
+  it('that is stopped hands over its leases instead of letting them expire, and no record is repeated', async () => {
     const { first, fleet, second, stop } = await loadedPair();
     const held = await readOwnedShards(fleet, 'consumer-0');
     const stopping = first.stop();
@@ -55,7 +55,7 @@ describe('a worker that is', () => {
     expect(await second.metric('stream_duplicates_dropped_total')).toBe(0);
   });
 
-  it('killed is replaced when its leases have expired, and no record is lost or repeated', async () => {
+  it('that is killed is replaced when its leases have expired, and no record is lost or repeated', async () => {
     const { first, fleet, second, stop } = await loadedPair(quickFailover);
     const held = await readOwnedShards(fleet, 'consumer-0');
     await first.kill();
@@ -69,7 +69,7 @@ describe('a worker that is', () => {
     }, longWait);
   });
 
-  it('paused for longer than that writes nothing late, notices it, and takes its share again', async () => {
+  it('that is paused past its leases writes nothing late, and takes its share again', async () => {
     const { first, fleet, stop } = await loadedPair(quickFailover);
     await first.pause();
     await fleet.expectOwners({ 'consumer-1': 8 });
@@ -91,7 +91,7 @@ describe('a worker that is', () => {
 });
 
 describe('two processes with one name', () => {
-  it('become one: the older one exits with a reason, and no record is lost or repeated', async () => {
+  it('the older one exits with a reason, and no record is lost or repeated', async () => {
     const fleet = await testFleet(servers, { shards: 4, env: { WORKER_COUNT: '1' } });
     const stop = fleet.source.keepPutting(200, { entries: 10 });
     const older = await fleet.start('consumer-0');

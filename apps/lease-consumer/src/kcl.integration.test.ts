@@ -1,4 +1,4 @@
-/** Worker processes beside KCL, which is simulated with requests recorded from a real worker. */
+/** Worker processes alongside KCL, which is simulated with requests recorded from a real worker. */
 import type { Dynamodb } from '@windlass/lease-table';
 import { type KclWriter, kclWriter } from '@windlass/lease-table/testing';
 import { eventually } from '@windlass/testkit';
@@ -22,7 +22,7 @@ afterEach(() => {
   [connections, timers] = [[], []];
 });
 
-describe('beside a worker of KCL 3.x that leads', () => {
+describe('alongside a KCL 3.x leader', () => {
   it("reports its metrics, hands over requested leases, accepts assigned ones, and doesn't balance", async () => {
     const fleet = await testFleet(servers, { shards: 3 });
     const first = await fleet.launch('consumer-0');
@@ -67,7 +67,7 @@ describe('beside a worker of KCL 3.x that leads', () => {
 });
 
 describe('LEASE_RENEWAL=worker', () => {
-  it('causes an error beside KCL, and each lease is renewed individually', async () => {
+  it('causes an error alongside KCL, and each lease is renewed individually', async () => {
     const fleet = await testFleet(servers, {
       shards: 3,
       env: { LEASE_RENEWAL: 'worker', ...quickFailover },
@@ -87,7 +87,7 @@ describe('LEASE_RENEWAL=worker', () => {
   });
 });
 
-/** A worker of KCL 3.x that leads, and keeps reporting its metrics. */
+/** A KCL 3.x leader that keeps reporting its metrics. */
 async function joined(fleet: TestFleet): Promise<KclWriter> {
   const kcl = createKclWriter(fleet);
   await kcl.arrive();

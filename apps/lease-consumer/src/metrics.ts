@@ -1,4 +1,4 @@
-/** The metrics of the lease consumer, and its log of the fleet. */
+/** Turns the consumer's events into metrics and log entries. */
 import { unreachable } from '@windlass/base';
 import type { ConsumerEvent, OutputMeters, StreamConsumer } from '@windlass/kinesis-consumer';
 import type { CallReport } from '@windlass/lease-table';
@@ -8,7 +8,7 @@ export type ConsumerMetrics = {
   readonly observe: (event: ConsumerEvent) => void;
   readonly output: OutputMeters;
   readonly dynamodb: (report: CallReport) => void;
-  /** How long the stream keeps its records. */
+  /** Retention period of the stream. */
   readonly retention: (retentionMs: number) => void;
   /** Registers gauges that are read at each scrape. */
   readonly follow: (consumer: Pick<StreamConsumer, 'holdings' | 'maxLeasesPerWorker'>) => void;
@@ -23,7 +23,7 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
   const bytes = metrics.counter('stream_record_bytes_total', 'Bytes of the stored records.', []);
   const duplicates = metrics.counter(
     'stream_duplicates_dropped_total',
-    'Duplicates, which JetStream already had.',
+    'Duplicate records that JetStream had already stored.',
     [],
   );
   const overtaken = metrics.counter(
@@ -49,19 +49,23 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
     'Leases handed over to balance the load. A swap counts twice.',
     [],
   );
-  const failures = metrics.counter('stream_failures_total', 'Calls without a response.', ['what']);
+  const failures = metrics.counter(
+    'stream_failures_total',
+    'Failed requests, and batches that were not stored.',
+    ['what'],
+  );
   const requests = metrics.counter(
     'dynamodb_requests_total',
     'Requests to DynamoDB, including retries, by result.',
     ['access', 'operation', 'outcome'],
   );
-  const units = metrics.counter('dynamodb_units_total', 'Consumed capacity of DynamoDB.', [
+  const units = metrics.counter('dynamodb_units_total', 'Consumed DynamoDB capacity units.', [
     'access',
     'operation',
   ]);
   const overflow = metrics.gauge(
     'stream_leases_overflow',
-    'Leases above the maximum of all workers together.',
+    'Leases above the combined maximum of all workers.',
     [],
   );
   const unread = metrics.gauge('stream_leases_unread', 'Leases that no worker may read.', []);
@@ -79,12 +83,12 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
   kclWorkers.set(0);
   const able = metrics.gauge(
     'stream_worker_able',
-    "0: this worker can't reach Kinesis or NATS, and others read its shards.",
+    "0: this worker can't reach Kinesis or NATS, and other workers read its shards.",
     [],
   );
   able.set(1);
   const successes = new Map<string, Success>();
-  // Keeps growing while nothing is stored, because a constant value wouldn't trigger an alarm.
+  // Keeps growing while nothing is stored, because a constant value wouldn't trigger an alert.
   metrics.gauge(
     'stream_lag_seconds',
     'How far the last read of the shard was behind, plus the time since then.',
@@ -98,7 +102,7 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
   );
   metrics.gauge(
     'stream_seconds_since_success',
-    'Time since a read after which everything was stored, or since the lease was taken.',
+    'Time since the last read whose records were all stored, or since the lease was taken.',
     ['shard'],
     (gauge) => {
       gauge.reset();
@@ -178,7 +182,7 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
           workers: event.workers.join(' '),
           mode: event.workers.length === 0 ? 'alone' : event.isLed ? 'kcl-leader' : 'beside-kcl',
           ...(event.isRenewalUnfit
-            ? { hint: 'LEASE_RENEWAL=worker does not work with KCL workers: set it to lease' }
+            ? { hint: 'LEASE_RENEWAL=worker does not work with KCL workers. Set it to lease.' }
             : {}),
         });
         return;
@@ -229,7 +233,7 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
     // Created when the value is known. Without the permission to read it, the metric is missing.
     retention: (retentionMs) =>
       metrics
-        .gauge('stream_retention_seconds', 'How long the stream keeps its records.')
+        .gauge('stream_retention_seconds', 'Retention period of the stream.')
         .set(retentionMs / 1_000),
     dynamodb: ({ access, operation, tries, units: consumed }) => {
       for (const outcome of tries) requests.inc({ access, operation, outcome });
@@ -239,14 +243,17 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
       metrics.gauge('stream_leases_held', 'Leases that this worker holds.', [], (gauge) =>
         gauge.set(consumer.holdings.length),
       );
-      metrics.gauge('stream_max_leases', 'Current maximum of leases per worker.', [], (gauge) =>
-        gauge.set(consumer.maxLeasesPerWorker ?? 0),
+      metrics.gauge(
+        'stream_max_leases',
+        'Current maximum number of leases per worker.',
+        [],
+        (gauge) => gauge.set(consumer.maxLeasesPerWorker ?? 0),
       );
     },
   };
 }
 
-/** A read after which everything was stored, or the start of a lease. */
+/** The last read whose records were all stored, or the start of a lease. */
 type Success = {
   /** Null: nothing has been read yet. */
   readonly behindMs: number | null;

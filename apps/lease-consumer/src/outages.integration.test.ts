@@ -24,7 +24,7 @@ async function pausedDynamodb() {
 }
 
 describe('NATS', () => {
-  it('unavailable for seconds: reading waits, and no record is lost or repeated', async () => {
+  it('unavailable for seconds: reading pauses, and no record is lost or repeated', async () => {
     const nats = await ownServer(startNats, {});
     onTestFinished(nats.drop);
     const fleet = await testFleet(servers, {
@@ -72,7 +72,7 @@ describe('NATS', () => {
     expect(data).toBe(fleet.source.puts()[1]?.data);
   });
 
-  it('full: further records wait until a durable consumer makes room', async () => {
+  it('full: further records wait until a durable consumer frees space', async () => {
     const fleet = await testFleet(servers, { shards: 4, env: { WORKER_COUNT: '1' } });
     const worker = await fleet.start('consumer-0');
     const manager = await fleet.reader.connection.jetstreamManager({
@@ -164,7 +164,7 @@ describe('deleted while a worker uses it', () => {
   it.each([
     { what: 'the lease table', suffix: '' },
     { what: 'the metadata table', suffix: '-metadata' },
-  ])('$what: the worker ends, and its next process stores the rest', async ({ suffix }) => {
+  ])('$what: the worker exits, and its next process stores the rest', async ({ suffix }) => {
     const fleet = await testFleet(servers, { shards: 4, env: { WORKER_COUNT: '1' } });
     const worker = await fleet.start('consumer-0');
     const stop = fleet.source.keepPutting(200, { entries: 10 });
@@ -197,7 +197,7 @@ describe('deleted while a worker uses it', () => {
     );
   });
 
-  it('the stream: the worker ends, waits for a new one, and does not mix them up', async () => {
+  it('the stream: the worker exits, waits for a new one, and does not mix them up', async () => {
     const fleet = await testFleet(servers, { shards: 2, env: { WORKER_COUNT: '1' } });
     const worker = await fleet.start('consumer-0');
     await fleet.source.remove();
@@ -211,7 +211,7 @@ describe('deleted while a worker uses it', () => {
     expect(next.output()).toContain('was recreated at');
   });
 
-  it('the stream, with a new one at once: the worker notices it', async () => {
+  it('the stream, recreated immediately: the worker notices it', async () => {
     const env = { WORKER_COUNT: '1', SHARD_SYNC_MS: '10s' };
     const fleet = await testFleet(servers, { shards: 2, env });
     const worker = await fleet.start('consumer-0');

@@ -4,23 +4,23 @@ import { watchAws } from './readiness.ts';
 
 const settings = { applicationName: 'app', failoverMs: 10_000 };
 
-it.each(['app', 'app-metadata'])('fails if only the table %s does not answer', async (silent) => {
+it.each(['app', 'app-metadata'])('fails if only the table %s does not respond', async (failing) => {
   const health = createHealth();
   let nowMs = 0;
   const watch = watchAws(health, { monotonicMs: () => nowMs }, settings);
   nowMs = settings.failoverMs;
   for (const tableName of ['app', 'app-metadata', 'app-WorkerMetricStats']) {
-    watch.dynamodb({ tableName, outcome: tableName === silent ? 'access-denied' : 'done' });
+    watch.dynamodb({ tableName, outcome: tableName === failing ? 'access-denied' : 'done' });
   }
   expect(await health.ready()).toMatchObject({
     ok: false,
     components: { dynamodb: { ok: false } },
   });
-  watch.dynamodb({ tableName: silent, outcome: 'done' });
+  watch.dynamodb({ tableName: failing, outcome: 'done' });
   expect(await health.ready()).toMatchObject({ ok: true });
 });
 
-it('fails while the stream is away, but not because of the output, which has its own check', async () => {
+it('fails while the stream is unreachable, but not because of the output, which has its own check', async () => {
   const health = createHealth();
   const { observe } = watchAws(health, { monotonicMs: () => 0 }, settings);
   observe({ kind: 'ability-changed', isAble: false, away: ['output', 'stream'] });

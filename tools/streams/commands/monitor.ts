@@ -23,7 +23,7 @@ await runScript(() =>
       if (what !== shown || performance.now() - shownMs >= refreshMs) {
         shown = what;
         shownMs = performance.now();
-        show(seen, fleet.settings.place, isLive);
+        show(seen, fleet.settings.location, isLive);
       }
       if (!isLive) return 0;
       await sleep(pollMs);
@@ -43,7 +43,7 @@ async function readFleet(fleet: Fleet): Promise<FleetSeen> {
   return { metadata, leases, pods, consumers, lag };
 }
 
-/** Changes that are shown at once. Heartbeats, ages and lag aren't. */
+/** Changes that are shown immediately. Heartbeats, ages and lag aren't. */
 function digest({ consumers, leases, metadata }: FleetSeen): string {
   return JSON.stringify([
     metadata.coordinator,
@@ -52,9 +52,9 @@ function digest({ consumers, leases, metadata }: FleetSeen): string {
   ]);
 }
 
-function show(seen: FleetSeen, place: string, isLive: boolean): void {
+function show(seen: FleetSeen, location: string, isLive: boolean): void {
   const clear = '\u001b[2J\u001b[H';
   if (isLive) process.stdout.write(clear);
-  print(`${new Date().toISOString()}, ${place}`);
+  print(`${new Date().toISOString()}, ${location}`);
   for (const line of fleetLines(seen)) print(line);
 }

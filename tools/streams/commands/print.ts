@@ -1,7 +1,9 @@
 /** Output and exit codes of the scripts. */
 import { keepOnlyColours } from '@windlass/base';
 
-/** Anybody who can write to the lease table controls the names of workers and shards. */
+/**
+ * Strips control characters: names of workers and shards come from the table, and are untrusted.
+ */
 export function print(line = ''): void {
   process.stdout.write(`${keepOnlyColours(line)}\n`);
 }

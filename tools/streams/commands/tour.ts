@@ -1,5 +1,5 @@
 /**
- * The streams in the tour: while records arrive, the maximum of leases follows the numbers of
+ * The streams in the tour: while records arrive, the lease limit follows the numbers of
  * shards and workers, and each record is stored in JetStream once. At the end, there are 30 shards
  * and 3 workers again, as in a new stack.
  */
@@ -23,7 +23,7 @@ const steps = [
   { shards: 80, workers: 1 },
 ] as const;
 const recordsPerSecond = 100;
-/** Means fewer calls for the stand-in, and tests aggregated records. */
+/** Reduces the load on the stand-in, and tests aggregated records. */
 const aggregateCount = 10;
 /** Long, because each generation of shards is read after the one before it. */
 const storedDeadlineMs = 120_000;

@@ -5,7 +5,7 @@ import { formatDuration } from '@windlass/base';
 const pollMs = 150;
 
 /**
- * Polls until there is no problem any more. Resolves with the time since `startedMs`.
+ * Polls until `problem` returns null. Resolves with the time since `startedMs`.
  *
  * @throws Error with the last problem, after the deadline
  */
@@ -15,7 +15,7 @@ export async function pollUntilOk(
   startedMs = performance.now(),
 ): Promise<number> {
   for (;;) {
-    // If a table doesn't answer at the moment, it is read again.
+    // If a read fails, it is retried.
     const why = await problem().catch(String);
     const elapsedMs = performance.now() - startedMs;
     if (why === null) return elapsedMs;

@@ -12,7 +12,9 @@ export type RunOptions = {
   readonly deadlineMs: number;
 };
 
-/** Reads until all records are there or the deadline has passed, then the messages after them. */
+/**
+ * Reads until all records have arrived or the deadline has passed, then the messages after them.
+ */
 export async function readRun(options: RunOptions): Promise<readonly ProducedRecord[]> {
   const { connection, deadlineMs, fromSequence, stream, written } = options;
   const missing = new Set(written);

@@ -69,7 +69,7 @@ const columns = [
 
 export function metadataLines(metadata: Metadata): readonly string[] {
   const rows = metadataRows(metadata);
-  if (rows.length === 0) return ['no worker has written anything yet'];
+  if (rows.length === 0) return ['No worker has written to the metadata table yet.'];
   const cells = rows.map((row) => columns.map((name) => String(row[name] ?? '-')));
   return [...formatTable([columns, ...cells]), ...describeOverCapacity(metadata)];
 }

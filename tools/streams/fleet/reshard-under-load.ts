@@ -51,13 +51,13 @@ const loadMs = 2_000;
 /** Well below the failover time, so that the consumer keeps its leases. */
 const pauseMs = 4_000;
 
-/** Means fewer calls for the stand-in, and tests aggregated records. */
+/** Reduces the load on the stand-in, and tests aggregated records. */
 const aggregateCount = 5;
 const keysCount = 400;
 /** The stand-in takes about 5 ms of CPU time per read of a shard. */
 const gentleReads = { READS_PER_SECOND_MAX: '2', IDLE_READ_MS: '3000' };
 
-/** @throws Error if a step takes longer than the deadline, or if a consumer exits by itself */
+/** @throws Error if a step takes longer than the deadline, or if a consumer exits unexpectedly */
 export async function reshardUnderLoad(options: ReshardOptions): Promise<ReshardReport> {
   const { deadlineMs, servers, shardCounts, workersCount } = options;
   const application = `reshard-${newUuid().slice(-8)}`;

@@ -51,7 +51,7 @@ describe('the scenarios', () => {
     expect(isBalanced([7, 6, 6, 6, 6], 31)).toBe(true);
   });
 
-  it('are over only when the coordinator and every worker have the maximum', () => {
+  it('finish only when the coordinator and every worker have the maximum', () => {
     const coordinator = row(60, 2, 30);
     const workers = [worker(0, 30), worker(1, 30)];
     expect(describeMismatch({ coordinator, workers }, 60, 2)).toBeNull();

@@ -19,9 +19,9 @@ export const scenarios = [
 ] as const;
 
 /**
- * What `make test-shards` or `make test-workers` aims for. Like the scenarios, it combines the new
- * number with the other one of a new stack, whatever an earlier test has left. The shards of a real
- * stream stay: they cost money, and its producers need them. Pure.
+ * What `make test-shards` or `make test-workers` aims for. Like the scenarios, it resets the other
+ * count to its initial value. The shards of a real stream stay: they cost money, and its producers
+ * need them. Pure.
  *
  * @returns null for a number that stays unchanged
  */

@@ -79,7 +79,7 @@ export const streamsSettings = defineSettings(
       default: false,
       description: 'The stream is for tests only: test-workers may change its shards.',
     }),
-    place: setting.string({
+    location: setting.string({
       env: 'PLACE',
       default: 'this machine',
       description: 'Where the stream is; monitor shows it.',

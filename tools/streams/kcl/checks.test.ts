@@ -10,7 +10,7 @@ const delivery = (by: Delivery['by'], number: number, atMs = 0): Delivery => ({
   name: `k ${number}`,
 });
 
-describe('judge', () => {
+describe('compareDeliveries', () => {
   const written = ['k 0', 'k 1', 'k 2', 'k 3'];
 
   it('finds missing records', () => {
@@ -48,7 +48,7 @@ describe('judge', () => {
   });
 });
 
-describe('silences', () => {
+describe('delivery gaps', () => {
   it('are the longest gaps, including those at both ends', () => {
     const deliveries = [delivery('kcl', 0, 300), delivery('windlass', 1, 400)];
     expect(findDeliveryGaps(deliveries, ['s', 't'], 0, 1_000)).toEqual([

@@ -59,7 +59,7 @@
       <id>dynamodb</id>
       <dependencyManagement>
         <dependencies>
-          <!-- Of the SDK that DynamoDBLocal asks for, some parts could not be resolved. -->
+          <!-- Of the SDK that DynamoDBLocal depends on, some parts could not be resolved. -->
           <dependency>
             <groupId>software.amazon.awssdk</groupId>
             <artifactId>bom</artifactId>

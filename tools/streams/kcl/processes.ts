@@ -1,4 +1,4 @@
-/** The processes of a run: KCL workers, our workers, and DynamoDB Local. All end with the run. */
+/** The processes of a run: KCL workers, our workers, and DynamoDB Local. All stop with the run. */
 import { join } from 'node:path';
 import {
   freePorts,
@@ -22,7 +22,7 @@ export type Worker = {
   readonly name: string;
   readonly line: Line;
   readonly isRunning: () => boolean;
-  /** Sends SIGTERM, and SIGKILL if that takes minutes. Resolves with how it ended. */
+  /** Sends SIGTERM, and SIGKILL if that takes minutes. Resolves with its exit status. */
   readonly end: () => Promise<string>;
   /** Sends SIGKILL, like a crash. */
   readonly kill: () => Promise<string>;

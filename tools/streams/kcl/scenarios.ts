@@ -56,7 +56,7 @@ async function forward(testRun: TestRun, version: KclVersion, count: number): Pr
 
 async function back(testRun: TestRun): Promise<void> {
   const ours = ['windlass-0', 'windlass-1', 'windlass-2'];
-  await testRun.step('three of ours start', async () => {
+  await testRun.step('three Windlass workers start', async () => {
     for (const name of ours) await testRun.startWindlass(name);
   });
   await testRun.mark();
@@ -71,7 +71,7 @@ async function back(testRun: TestRun): Promise<void> {
 async function kills(testRun: TestRun): Promise<void> {
   await startKclFleet(testRun, ['kcl-0', 'kcl-1', 'kcl-2'], '3');
   await testRun.mark();
-  await testRun.step('two of ours join', async () => {
+  await testRun.step('two Windlass workers join', async () => {
     for (const name of ['windlass-0', 'windlass-1']) await testRun.startWindlass(name);
   });
   await untilItReads(testRun, 'windlass-0');
@@ -85,7 +85,7 @@ async function kills(testRun: TestRun): Promise<void> {
 
 /**
  * Starts the first worker alone, until it has written the row with its version. If two KCL 3
- * workers try to write this row at once, one of them never recovers.
+ * workers try to write this row concurrently, one of them never recovers.
  */
 async function startKclFleet(
   testRun: TestRun,

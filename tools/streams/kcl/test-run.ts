@@ -36,7 +36,7 @@ export class CheckError extends Error {
 const shardsCount = 6;
 /** `aggregateCount` is the number of records in one aggregated record. */
 const producing = { ratePerSecond: 120, aggregateCount: 4, keysCount: 240, payloadBytes: 120 };
-/** KCL needs 176 s after its leader was killed, on a quiet machine. */
+/** KCL needs 176 s after its leader was killed, on an idle machine. */
 const stepDeadlineMs = 420_000;
 const pollMs = 100;
 /** All leases must keep live owners for this long. KCL's leader checks the table every 20 s. */
@@ -49,7 +49,7 @@ type StepReport = {
   readonly ownedMs: number;
   /** From the start of the step until every shard had delivered a record after that. */
   readonly deliveringMs: number;
-  /** The longest and the median silence of all shards during the step. */
+  /** The longest and the median delivery gap of all shards during the step. */
   readonly gapMaxMs: number;
   readonly gapMedianMs: number;
   readonly owners: string;
@@ -103,7 +103,7 @@ export class TestRun {
   async end(name: string): Promise<void> {
     this.#ended.add(name);
     const how = await this.#worker(name).end();
-    print(`  ${name} ended: ${how}`);
+    print(`  ${name} stopped: ${how}`);
   }
 
   async kill(name: string): Promise<void> {
@@ -128,13 +128,13 @@ export class TestRun {
     await action();
     const ownedMs = await this.#whenOwned(label, beganMs);
     const deliveringMs = await this.#whenDelivering(label, beganMs, beganMs + ownedMs);
-    const quiet = this.#findGaps(beganMs, Date.now());
+    const gaps = this.#findGaps(beganMs, Date.now());
     const report = {
       label,
       ownedMs,
       deliveringMs,
-      gapMaxMs: quiet[0]?.ms ?? 0,
-      gapMedianMs: quiet[Math.floor(quiet.length / 2)]?.ms ?? 0,
+      gapMaxMs: gaps[0]?.ms ?? 0,
+      gapMedianMs: gaps[Math.floor(gaps.length / 2)]?.ms ?? 0,
       owners: this.#owners(),
     };
     print(stepLine(report));
@@ -198,7 +198,9 @@ export class TestRun {
     return worker;
   }
 
-  /** Waits until this is stable. KCL's leader may still give leases to a worker that has ended. */
+  /**
+   * Waits until this is stable. KCL's leader may still give leases to a worker that has stopped.
+   */
   async #whenOwned(label: string, beganMs: number): Promise<number> {
     let sinceMs: number | null = null;
     for (;;) {
@@ -208,7 +210,7 @@ export class TestRun {
       sinceMs = isOwned && seenMs > beganMs ? (sinceMs ?? seenMs) : null;
       if (sinceMs !== null && seenMs - sinceMs >= settleMs) return sinceMs - beganMs;
       if (Date.now() - beganMs > stepDeadlineMs) {
-        const example = stray[0] ?? `only ${this.table.leases().size} leases are there`;
+        const example = stray[0] ?? `only ${this.table.leases().size} leases exist`;
         throw new CheckError(
           `${label}: ${stray.length} leases have no live owner after ` +
             `${seconds(stepDeadlineMs)}, such as ${example}; ${this.#owners()}`,
@@ -250,7 +252,7 @@ export class TestRun {
     return findDeliveryGaps(this.#deliveries.all(), [...this.table.leases().keys()], fromMs, toMs);
   }
 
-  /** A worker that exits by itself is always a failure. */
+  /** A worker that exits unexpectedly is always a failure. */
   #assertAlive(): void {
     for (const { isRunning, name } of this.#workers.values()) {
       if (!isRunning() && !this.#ended.has(name))
@@ -271,7 +273,7 @@ function stepLine(step: StepReport): string {
   const times = [
     `owned ${seconds(step.ownedMs)}`,
     `delivering ${seconds(step.deliveringMs)}`,
-    `silence ${seconds(step.gapMedianMs)} / ${seconds(step.gapMaxMs)}`,
+    `gap ${seconds(step.gapMedianMs)} / ${seconds(step.gapMaxMs)}`,
   ];
   return `  ${step.label}: ${times.join(', ')}; ${step.owners}`;
 }

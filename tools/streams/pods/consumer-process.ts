@@ -7,7 +7,7 @@ import { freePorts } from '@windlass/testkit';
 
 const repository = fileURLToPath(new URL('../../../', import.meta.url));
 const mainFile = join('apps', 'lease-consumer', 'src', 'main.ts');
-/** Loopback answers are fast, so a slower one counts as a failure. */
+/** Loopback responses are fast, so a slower one counts as a failure. */
 const probeDeadlineMs = 2_000;
 
 export type ConsumerProcess = {
@@ -19,7 +19,7 @@ export type ConsumerProcess = {
   readonly startedAtMs: number;
   isStopping: boolean;
   isReady: boolean;
-  /** Resolves with the reason when the process has ended. */
+  /** Resolves with the reason when the process has exited. */
   readonly exited: Promise<string>;
   /** Sends SIGTERM, and SIGKILL after the grace period. */
   readonly end: (graceMs: number) => void;

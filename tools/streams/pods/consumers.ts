@@ -1,7 +1,8 @@
 /**
  * Runs a consumer process for each pod of the StatefulSet, like a kubelet. It starts a process when
- * a pod appears, stops it when the pod is deleted, restarts it when it exits by itself, and reports
- * its readiness to Kubernetes. Events only wake it, planProcesses() decides.
+ * a pod appears, stops it when the pod is deleted, restarts it when it exits unexpectedly, and
+ * reports its readiness to Kubernetes. Events only trigger a reconciliation, which planProcesses()
+ * plans.
  */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -35,7 +36,7 @@ export class Consumers {
   readonly #options: ConsumersOptions;
   readonly #pods = new Map<string, PodSeen>();
   readonly #processes = new Map<string, ConsumerProcess>();
-  /** Processes that exited by themselves, by the UID of their pod. */
+  /** Processes that exited unexpectedly, by the UID of their pod. */
   readonly #failures = new Map<string, Failures>();
   /** The last status that was written for each pod, by UID. */
   readonly #reported = new Map<string, string>();
@@ -115,7 +116,7 @@ export class Consumers {
     void this.#probe(started);
     const how = await started.exited;
     this.#processes.delete(pod);
-    note(`${pod}: ended, ${how}`);
+    note(`${pod}: exited, ${how}`);
     if (!started.isStopping) this.#failed(uid);
     this.#write();
     this.reconcile();
@@ -124,7 +125,7 @@ export class Consumers {
   #end(pod: string, graceMs: number): void {
     const running = this.#processes.get(pod);
     if (running === undefined) return;
-    this.#options.note(`${pod}: asked to stop`);
+    this.#options.note(`${pod}: stopping`);
     running.end(graceMs);
     this.#write();
   }

@@ -6,7 +6,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { locateServers } from '@windlass/testkit';
 
-/** Timeout, in case the cluster doesn't answer. Normally, each call is short. */
+/** Timeout, in case the cluster doesn't respond. Normally, each call is short. */
 const deadlineMs = 30_000;
 
 /** Resolves with the output. If kubectl fails, rejects with its error message. */

@@ -23,12 +23,12 @@ describe('planProcesses', () => {
     ]);
   });
 
-  it('leaves what runs as it is', () => {
+  it('leaves running processes alone', () => {
     const processes = [{ pod: 'c-0', uid: 'a', isStopping: false }];
     expect(planProcesses(view({ pods: [pod('c-0', 'a')], processes }), 0)).toEqual([]);
   });
 
-  it('ends the process of a pod that is deleted, once, with the grace of the pod', () => {
+  it('stops the process of a deleted pod once, with its grace period', () => {
     const pods = [pod('c-0', 'a', true)];
     const running = [{ pod: 'c-0', uid: 'a', isStopping: false }];
     expect(planProcesses(view({ pods, processes: running }), 0)).toEqual([
@@ -38,14 +38,14 @@ describe('planProcesses', () => {
     expect(planProcesses(view({ pods, processes: ending }), 0)).toEqual([]);
   });
 
-  it('ends the process of a pod that is gone', () => {
+  it('stops the process of a pod that no longer exists', () => {
     const processes = [{ pod: 'c-4', uid: 'e', isStopping: false }];
     expect(planProcesses(view({ processes }), 0)).toEqual([
       { kind: 'end', pod: 'c-4', graceMs: 30_000 },
     ]);
   });
 
-  it('restarts the process of a pod that came back when the earlier one has ended', () => {
+  it('restarts the process of a pod that came back when the earlier one has exited', () => {
     const pods = [pod('c-0', 'new')];
     const former = { pod: 'c-0', uid: 'old' };
     const running = view({ pods, processes: [{ ...former, isStopping: false }] });

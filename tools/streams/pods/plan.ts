@@ -21,7 +21,9 @@ export type PodsView = {
   readonly processes: readonly ProcessSeen[];
   /** Pods whose consumer a user runs in a terminal. */
   readonly held: ReadonlySet<string>;
-  /** When a process that exited by itself may restart, by the pod's UID. Monotonic milliseconds. */
+  /**
+   * When a process that exited unexpectedly may restart, by the pod's UID. Monotonic milliseconds.
+   */
   readonly backoffUntilMs: ReadonlyMap<string, number>;
 };
 
@@ -34,7 +36,7 @@ const graceDefaultMs = 30_000;
 
 /**
  * One process per pod, and never two with the same name: if a pod comes back, its process starts
- * when the earlier one has ended. Sorted by name.
+ * when the earlier one has exited. Sorted by name.
  */
 export function planProcesses(view: PodsView, nowMs: number): readonly ProcessAction[] {
   const pods = new Map(view.pods.map((pod) => [pod.name, pod]));

@@ -81,7 +81,7 @@ function produceOptions(options: Options) {
   };
 }
 
-/** False if a change failed, or wasn't made before the writing ended. */
+/** False if a change failed, or wasn't made before the producer stopped. */
 async function reshard(
   stream: Stream,
   shardCounts: readonly number[],
@@ -118,7 +118,7 @@ function progress(): (records: number) => void {
   };
 }
 
-/** Aborts at the first SIGINT or SIGTERM; a second one ends the process at once. */
+/** Aborts at the first SIGINT or SIGTERM; a second one exits immediately. */
 function interruption(): AbortSignal {
   const controller = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM'] as const) {

@@ -35,7 +35,7 @@ export type ProduceReport = {
   readonly records: number;
   /** Stored Kinesis records. */
   readonly kinesisRecords: number;
-  /** Kinesis records that were refused and sent again. */
+  /** Kinesis records that were rejected and sent again. */
   readonly repeated: number;
   /** Number of stored records per key. Their numbers are 0 to count - 1. */
   readonly counts: ReadonlyMap<string, number>;
@@ -97,7 +97,7 @@ export async function produce(
   });
 }
 
-/** Returns the failure that ended the lane, or null if all records are stored. */
+/** Returns the failure that stopped the lane, or null if all records are stored. */
 async function runLane(
   run: Run,
   lane: number,
@@ -167,11 +167,11 @@ function encodeData(
   isAggregated: boolean,
 ): Uint8Array {
   const [first] = payloads;
-  assert(first !== undefined, 'a record holds something');
+  assert(first !== undefined, 'there is at least one payload');
   if (!isAggregated) return first;
   const records = payloads.map((data) => ({ partitionKey: key, explicitHashKey: null, data }));
   const aggregates = aggregate(records, (bytes) => hash('md5', bytes, 'buffer'));
-  assert(aggregates.ok && aggregates.value.length === 1, 'one aggregate holds them all');
+  assert(aggregates.ok && aggregates.value.length === 1, 'all records fit into one aggregate');
   return required(aggregates.value[0], 'the aggregate').data;
 }
 

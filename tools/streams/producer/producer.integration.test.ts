@@ -120,8 +120,8 @@ describe('produce', () => {
     },
   );
 
-  it('puts only what failed again, and keeps the order of each key', async () => {
-    const streamName = 'refuses';
+  it('retries only the failed entries, and keeps the order of each key', async () => {
+    const streamName = 'rejects';
     const stream = await newStream(streamName, 2);
     const rejecting = connect();
     const sizes = rejectEverySecond(rejecting);
@@ -137,7 +137,7 @@ describe('produce', () => {
 });
 
 /**
- * The stand-in has no limits. So this refuses every second entry of each call, and only sends the
+ * The stand-in has no limits. So this rejects every second entry of each call, and only sends the
  * others. Returns the sizes of the calls.
  */
 function rejectEverySecond({ client }: KinesisConnection): readonly number[] {
@@ -156,7 +156,7 @@ function rejectEverySecond({ client }: KinesisConnection): readonly number[] {
       const Records = entries.map((_, index) => (index % 2 === 0 ? stored.shift() : rejected));
       return { ...response, output: Object.assign({}, output, { Records }) };
     },
-    { step: 'initialize', name: 'refuseEverySecond' },
+    { step: 'initialize', name: 'rejectEverySecond' },
   );
   return sizes;
 }

@@ -7,7 +7,7 @@ import { RateGate } from './produce.ts';
 describe('a payload', () => {
   const payload = { runId: 'r', key: 'r-"7"', number: 12, madeMs: 1_700_000_000_000 };
 
-  it.each([1, 200, 5_000])('comes back, and has at least %i bytes', (bytes) => {
+  it.each([1, 200, 5_000])('survives a round trip, and has at least %i bytes', (bytes) => {
     const data = encodePayload(payload, bytes);
     expect(data.length).toBeGreaterThanOrEqual(bytes);
     expect(parsePayload(data)).toEqual(payload);
@@ -22,7 +22,7 @@ describe('a payload', () => {
 });
 
 describe('the rate gate', () => {
-  it('lets through what the rate earns, and no burst after a stall', () => {
+  it('admits records at the rate, without a burst after a stall', () => {
     const gate = new RateGate(1_000, 0);
     expect(gate.take(500, 0)).toBe(0);
     expect(gate.take(500, 100)).toBe(100);
@@ -48,7 +48,7 @@ describe('the rate gate', () => {
 });
 
 describe('the command line', () => {
-  it('has defaults, takes both ways to write a value, and orders changes', () => {
+  it('has defaults, accepts both flag syntaxes, and orders changes', () => {
     const options = parseOptions(['--stream', 's', '--reshard=60', '--reshard', '30', '--rate=0']);
     expect(options).toMatchObject({ stream: 's', rate: null, aggregate: 1, reshards: [60, 30] });
     expect(parseOptions(['--help'])).toBe('help');
@@ -70,7 +70,7 @@ describe('the command line', () => {
     [['--stream=s', '--reshard=0'], '--reshard=0 is not'],
     [['--stream=s', '--aggregate=1000', '--bytes=5000'], "don't fit"],
     [['--stream=s', '--what'], '--what'],
-  ])('refuses %j', (argv, message) => {
+  ])('rejects %j', (argv, message) => {
     expect(() => parseOptions(argv)).toThrow(message);
   });
 });

@@ -26,7 +26,7 @@ const attemptTimeoutMs = 10_000;
 const retryDelays: BackoffPolicy = { initialMs: 50, maxMs: 2_000 };
 
 /**
- * If a call gets no answer, it is repeated as a whole. Its records may then be in the stream twice,
+ * If a request times out, it is retried as a whole. Its records may then be in the stream twice,
  * with two sequence numbers.
  */
 export async function putBatch(

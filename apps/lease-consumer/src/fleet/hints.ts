@@ -5,8 +5,8 @@ import type { Hints } from '@windlass/kinesis-consumer';
 import { type Bus, encodeMessage, publishCore, subscribeCore } from '@windlass/nats';
 import { LeasesChangedSchema } from '@windlass/proto/stream/v1';
 
-/** Leases that move within this time cause only one hint. */
-const gatherMs = 20;
+/** Lease changes within this interval are combined into one hint. */
+const debounceMs = 20;
 
 export type NatsHints = Hints & { readonly stop: () => void };
 
@@ -29,7 +29,7 @@ export function natsHints(bus: Bus, subject: string, worker: string): NatsHints 
   }
   return {
     send: () => {
-      pending ??= setTimeout(send, gatherMs);
+      pending ??= setTimeout(send, debounceMs);
     },
     onHint: (hinted) => {
       listeners.add(hinted);

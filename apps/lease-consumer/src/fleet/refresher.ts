@@ -1,7 +1,7 @@
 /** Reads a value again after each possible change. Runs one read at a time, with retries. */
 import { type BackoffPolicy, backoffDelayMs, pause, systemRandom } from '@windlass/base';
 
-/** Short, so that the workers follow a change within seconds. */
+/** Short, so that workers react to a change within seconds. */
 const retryBackoff: BackoffPolicy = { initialMs: 100, maxMs: 2_000 };
 
 export type Refresher = {
@@ -12,7 +12,7 @@ export type Refresher = {
 };
 
 /**
- * @param read one attempt; false: no response
+ * @param read one attempt; returns false if it failed
  * @param signal stops the retries
  */
 export function createRefresher(read: () => Promise<boolean>, signal: AbortSignal): Refresher {

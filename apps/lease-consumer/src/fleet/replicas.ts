@@ -1,7 +1,7 @@
 /**
- * The desired number of workers: the replicas of the StatefulSet, followed live. It is unknown
- * until the first successful read. Otherwise, a process that starts during an outage of Kubernetes
- * could override the number that the fleet uses.
+ * The desired number of workers: the replica count of the StatefulSet, kept up to date by a watch.
+ * It is unknown until the first successful read. Otherwise, a process that starts during an outage
+ * of Kubernetes could override the number that the fleet uses.
  */
 import type { ReplicaSource } from '@windlass/kinesis-consumer';
 import { findObject, type KubeClient, listAndWatch, statefulSets } from '@windlass/kube';
@@ -29,7 +29,7 @@ export type ReplicasOptions = {
   readonly signal: AbortSignal;
 };
 
-/** Resolves after the first read, even without a response. */
+/** Resolves after the first read, even if it failed. */
 export async function watchReplicas(options: ReplicasOptions): Promise<Replicas> {
   const { fallback, kube, log, name, namespace, signal } = options;
   const listeners = new Set<() => void>();

@@ -1,4 +1,6 @@
-/** Tells the API how this worker is doing, over core NATS. Reading never depends on it. */
+/**
+ * Publishes this worker's status to the API over core NATS. Reading records never depends on it.
+ */
 import { newUuid, systemClock } from '@windlass/base';
 import { getStreamName } from '@windlass/kinesis';
 import type { StreamConsumer } from '@windlass/kinesis-consumer';
@@ -8,7 +10,7 @@ import { WorkerPhase, WorkerStatusSchema } from '@windlass/proto/stream/v1/statu
 import type { LeaseConsumerSettings } from '../config.ts';
 import { StatusTracker } from './status-tracker.ts';
 
-/** The API calls a worker silent after it has missed two messages. */
+/** The API considers a worker unresponsive after two missed messages. */
 const statusMs = 5_000;
 /** All changes within this time cause only one message. */
 const checkMs = 1_000;

@@ -1,5 +1,5 @@
 /**
- * Follows the events of the worker, and says how it is doing. No I/O, and no clock of its own: all
+ * Derives the worker's status from its events. No I/O, and no clock of its own: all
  * times are monotonic milliseconds. Read next: status-publisher.ts, and status.proto.
  */
 import type { MessageInitShape } from '@bufbuild/protobuf';
@@ -12,7 +12,7 @@ const shardsMax = 10_000;
 const ownersMax = 1_000;
 const shardErrorsMax = 20;
 const errorLengthMax = 300;
-/** The lag is compared with that of this long ago. */
+/** The current lag is compared with the lag this long ago. */
 const historyMs = 300_000;
 const sampleMs = 15_000;
 
@@ -52,13 +52,13 @@ export class StatusTracker {
   retentionMs = 0;
   /** How full the JetStream stream is, from 0 to 1. */
   outputRatio = 0;
-  /** Something has happened since the last `status` that shouldn't wait for the next one. */
+  /** A change since the last `status` should be published immediately. */
   hasUpdate = false;
 
   readonly #worker: string;
   readonly #failoverMs: number;
   readonly #shards = new Map<string, Shard>();
-  readonly #moves: (Move & { readonly atMs: number; readonly calmMs: number })[] = [];
+  readonly #moves: (Move & { readonly atMs: number; readonly stableMs: number })[] = [];
   /** The last error for each of `workerFailures`, and the most recent one. */
   readonly #errors = new Map<string, string>();
   #lastError = '';
@@ -80,7 +80,7 @@ export class StatusTracker {
     this.#failoverMs = failoverMs;
   }
 
-  /** The worker ends because of this error, unless it is stopping anyway. */
+  /** Records the error that makes the worker exit. Ignored during a shutdown. */
   failed(error: unknown): void {
     if (!this.#isStopping) this.#failure ||= formatError(error);
   }
@@ -114,7 +114,7 @@ export class StatusTracker {
   status(survey: LeaseSurvey | null, nowMs: number): Status {
     this.hasUpdate = false;
     const error = this.#describeError(survey, nowMs);
-    // Without the tables, reading ends when the leases expire.
+    // If DynamoDB is down, reading stops when the leases expire.
     const beganMs = Math.min(nowMs, (survey?.readMs ?? nowMs) + this.#failoverMs);
     this.#errorSinceMs = error === '' ? null : (this.#errorSinceMs ?? beganMs);
     const loss = this.#loss;
@@ -126,10 +126,10 @@ export class StatusTracker {
       ...(survey === null || this.#isStopping
         ? {}
         : { fleet: this.#summarizeFleet(survey, nowMs) }),
-      moves: this.#moves.map(({ atMs, calmMs, ...move }) => ({
+      moves: this.#moves.map(({ atMs, stableMs, ...move }) => ({
         ...move,
         ageSeconds: seconds(nowMs - atMs),
-        calmSeconds: seconds(calmMs),
+        calmSeconds: seconds(stableMs),
       })),
       moveCount: this.#moveCount,
       ...(loss && { loss: { shardId: loss.shardId, ageSeconds: seconds(nowMs - loss.atMs) } }),
@@ -167,7 +167,7 @@ export class StatusTracker {
   }
 
   #moved(move: Move, atMs: number): void {
-    this.#moves.push({ ...move, atMs, calmMs: atMs - this.#changedMs });
+    this.#moves.push({ ...move, atMs, stableMs: atMs - this.#changedMs });
     if (this.#moves.length > movesMax) this.#moves.shift();
     this.#moveCount += 1;
     this.hasUpdate = true;
@@ -182,7 +182,7 @@ export class StatusTracker {
     this.#errors.set(what, this.#lastError);
   }
 
-  /** Once the worker runs, single failed calls don't count. */
+  /** Once the worker is running, isolated failed requests are ignored. */
   #describeError(survey: LeaseSurvey | null, nowMs: number): string {
     if (this.#isStopping || this.#failure !== '') return this.#failure;
     if (survey === null) return this.#lastError;

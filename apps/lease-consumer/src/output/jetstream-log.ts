@@ -31,7 +31,7 @@ export type JetstreamOutput = {
   readonly largeRecords: BucketOptions & { readonly bucket: string };
 };
 
-/** Room for the headers: their names, an ID of up to 400 characters, and the batch. */
+/** Space for the headers: their names, an ID of up to 400 characters, and the batch. */
 const headerBytesMax = 2_048;
 
 export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLog {

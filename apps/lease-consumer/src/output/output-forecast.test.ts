@@ -14,7 +14,7 @@ describe('the forecast of the output’s space', () => {
     expect((forecast?.lastsMs ?? 0) / weekMs).toBeCloseTo(0.986, 2);
   });
 
-  it('accepts this with a durable consumer, because it makes room', () => {
+  it('accepts this with a durable consumer, because it frees space', () => {
     const space = { ...now, durableConsumers: 1 };
     const forecast = computeForecast({ lastSequence: 1_900 }, space, 60_000, weekMs);
     expect(forecast).toMatchObject({ isTooSmall: false });

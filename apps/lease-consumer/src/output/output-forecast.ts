@@ -5,7 +5,7 @@ export type Forecast = {
   readonly bytesPerSecond: number;
   /** How long the whole space lasts at this rate. */
   readonly lastsMs: number;
-  /** No durable consumer makes room, and the space is full before the oldest records expire. */
+  /** No durable consumer frees space, and the stream fills up before the oldest records expire. */
   readonly isTooSmall: boolean;
 };
 

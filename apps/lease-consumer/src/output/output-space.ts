@@ -1,7 +1,7 @@
 /**
- * Keeps room in the JetStream stream. If it fills up, records that all consumers have read are
- * deleted, and an error is logged before it is full. A full stream rejects records, and the fleet
- * stops reading.
+ * Manages the space in the JetStream stream. If it fills up, records that all consumers have read
+ * are deleted, and an error is logged before it is full. A full stream rejects records, and the
+ * fleet stops reading.
  *
  * All workers do this, without a leader, because doing it twice does no harm.
  */
@@ -10,7 +10,7 @@ import { type Bus, purgeAcknowledged, readStreamSpace, type StreamSpace } from '
 import type { Log, Metrics } from '@windlass/telemetry';
 import { computeForecast, computeUsedRatio } from './output-forecast.ts';
 
-/** 30 MB/s, more than most disks can sync, fills a seventh of the default space in this time. */
+/** Even at 30 MB/s, only a seventh of the default space fills up between two checks. */
 const pollMs = 5_000;
 /** Below this, records stay after they were read, so that they can be read again. */
 const purgeRatio = 0.5;
@@ -27,7 +27,7 @@ export type OutputSpaceDeps = {
   readonly maxAgeMs: number;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Called after each look, with a number from 0 to 1. */
+  /** Called after each check, with a number from 0 to 1. */
   readonly onUsed: (ratio: number) => void;
   readonly signal: AbortSignal;
 };

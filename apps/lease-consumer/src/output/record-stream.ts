@@ -8,7 +8,7 @@ export const messageBytesMax = 11 * 1024 * 1024;
 
 /**
  * The fence on each subject prevents duplicates. IDs only help when messages are published by hand.
- * The server keeps the IDs of this time in memory.
+ * The server keeps the IDs in memory for this long.
  */
 const duplicateWindowMs = 30_000;
 
@@ -30,8 +30,8 @@ export function recordStream(
     description: `Records that ${applicationName} has read from ${streamName}, with one subject per shard.`,
     subjects: [patterns.records(natsSubjectPrefix, applicationName, streamName)],
     retention: 'limits',
-    // A full stream rejects records, and reading waits. Unread records are never deleted to make
-    // room.
+    // A full stream rejects records, and reading pauses. Unread records are never deleted to free
+    // space.
     discard: 'new',
     maxAgeMs: settings.outputMaxAgeMs,
     maxBytes: settings.outputBytesMax,

@@ -64,7 +64,7 @@ export function testServers(): TestServers {
     rows: async (tableName) => {
       const { call, client } = requireStarted(dynamodb);
       const command = new ScanCommand({ TableName: tableName, ConsistentRead: true });
-      const scanned = await call({ operation: 'look', tableName, access: 'read' }, (abortSignal) =>
+      const scanned = await call({ operation: 'scan', tableName, access: 'read' }, (abortSignal) =>
         client.send(command, { abortSignal }),
       );
       if (scanned.kind !== 'done') throw new Error(`${tableName}: ${scanned.kind}`);

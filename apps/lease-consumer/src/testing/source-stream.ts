@@ -84,7 +84,7 @@ export async function createSourceStream(
     );
     for (const [index, { texts }] of batch.entries()) {
       const { SequenceNumber = '', ShardId = '' } = response.Records?.[index] ?? {};
-      assert(SequenceNumber !== '', 'the stand-in refuses nothing');
+      assert(SequenceNumber !== '', 'the stand-in accepts all records');
       for (const [subSequenceNumber, data] of texts.entries()) {
         const id = `${name}:${ShardId}:${SequenceNumber}:${subSequenceNumber}`;
         puts.push({ id, shardId: ShardId, data });
@@ -141,6 +141,6 @@ function buildAggregate(partitionKey: string, texts: readonly string[]): Uint8Ar
     data: Buffer.from(text),
   }));
   const made = aggregate(records, (bytes) => createHash('md5').update(bytes).digest());
-  assert(made.ok && made.value.length === 1, 'one aggregate holds them all');
+  assert(made.ok && made.value.length === 1, 'all records fit into one aggregate');
   return required(made.value[0], 'the aggregate').data;
 }

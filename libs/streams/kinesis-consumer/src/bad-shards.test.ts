@@ -11,7 +11,7 @@ const never = () => new Promise<never>(() => undefined);
 const firstShardId = 'shardId-000000000000';
 
 describe('the buffer', () => {
-  it.each(['throws', 'hangs', 'is slow'])('is not kept by a processor that %s', async (fault) => {
+  it.each(['throws', 'hangs', 'is slow'])('is not held by a processor that %s', async (fault) => {
     const seen = new Map<string, string[]>();
     const repaired = Promise.withResolvers<void>();
     let isRepaired = false;
@@ -51,7 +51,7 @@ describe('the buffer', () => {
     expect(fleet.stream.bytesRead).toBeLessThan(2.1 * bad.length * 200_000);
   });
 
-  it('is not kept by shards whose reads time out', async () => {
+  it('is not held by shards whose reads time out', async () => {
     const fleet = new FleetModel(4, 1, { settings: { bufferBytesMax: 1_000_000 } });
     for (const { shardId } of fleet.stream.open.slice(1)) fleet.stream.unreadable.add(shardId);
     fleet.start('worker-0');
@@ -74,7 +74,7 @@ describe.each(['lease', 'worker'] as const)('a batch that takes long (%s)', (ren
         process: async (records, context) => {
           for (const record of records) {
             await sleep(fleet, 30);
-            // As if the process had ended.
+            // As if the process had exited.
             if (context.signal.aborted) await never();
             seen.push(`${record.shardId} ${decodeUtf8(record)}`);
             if (checkpoints) context.checkpoint(record);

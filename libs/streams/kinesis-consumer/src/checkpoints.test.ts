@@ -1,6 +1,6 @@
 /**
- * A processor that keeps records after process() has resolved, for example to write them to files.
- * It reports itself what is stored.
+ * A processor that buffers records after process() has resolved, for example to write them to
+ * files. It writes its own checkpoints.
  */
 import { isShardEnd } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
@@ -26,7 +26,7 @@ describe.each(['lease', 'worker'] as const)('a processor that writes files (%s)'
     expect(files.texts).toEqual(numbers(30));
   });
 
-  it('writes the records that it keeps before its lease goes to another worker', async () => {
+  it('writes its buffered records before its lease goes to another worker', async () => {
     const { files, fleet, put } = startFleet({ renewal });
     const former = fleet.start('worker-0');
     await fleet.time.pass(3_000);

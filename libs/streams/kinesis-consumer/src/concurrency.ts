@@ -4,7 +4,7 @@ import type { Time } from './ports/index.ts';
 /** Far below the limit of any table. */
 const concurrentCallsMax = 20;
 
-/** Waits for a result, but not longer than `ms`. Returns null if the time is over. */
+/** Waits for a result, but not longer than `ms`. Returns null on a timeout. */
 export async function within<Value>(
   time: Time,
   ms: number,
@@ -30,7 +30,7 @@ export async function forEachConcurrently<Item>(
   await Promise.all(Array.from({ length: concurrentCallsMax }, callNext));
 }
 
-/** The pause between two rounds of a loop. It can be ended early. */
+/** The pause between two rounds of a loop. It can be interrupted. */
 export class Wake {
   readonly #time: Time;
   #pause: AbortController | null = null;
@@ -40,7 +40,7 @@ export class Wake {
     this.#time = time;
   }
 
-  /** Ends the current pause. If there is none, the next one is skipped. */
+  /** Interrupts the current pause. If there is none, the next one is skipped. */
   now(): void {
     this.#isWoken = true;
     this.#pause?.abort();

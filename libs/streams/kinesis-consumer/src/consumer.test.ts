@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FleetModel } from './testing/fleet.ts';
 
 describe('a fleet', () => {
-  it('shares the shards of a new application equally at once', async () => {
+  it('shares the shards of a new application equally from the start', async () => {
     const fleet = startFleet(30, 3);
     await fleet.time.until(() => isBalanced(fleet, 10), 5_000);
     expect(fleet.tables.coordinator).toMatchObject({ maxLeasesPerWorker: 10, shardCount: 30 });
@@ -65,7 +65,7 @@ describe('a fleet', () => {
     expect(fleet.tables.coordinator).toMatchObject({ workerCount: 1 });
   });
 
-  it('uses a higher number in the settings if Kubernetes never answers', async () => {
+  it('uses a higher number in the settings if Kubernetes never responds', async () => {
     const fleet = new FleetModel(4, 1);
     fleet.isClusterAway = true;
     for (const workerCount of [2, 3]) {

@@ -1,7 +1,7 @@
 /**
- * One worker of a fleet that reads a stream together. This file creates its parts, and starts and
- * stops them in order. There is no leader: each worker reads both tables, calculates the same plan,
- * and carries out its own part of it.
+ * One worker of a fleet that reads a stream together. This file creates its components, and starts
+ * and stops them in order. There is no leader: each worker reads both tables, calculates the same
+ * plan, and carries out its own part of it.
  *
  * Read next: rebalance.ts (who reads which shard), held-leases.ts (the leases of this worker),
  * shard/shard-work.ts (how a shard is read), heartbeat.ts and leave.ts.
@@ -36,7 +36,7 @@ type StreamConsumerOptions = {
   readonly failed: (error: unknown) => void;
 };
 
-/** Each part only uses those that are created before it. */
+/** Each component depends only on those created before it. */
 function createComponents({ ports: given, settings }: StreamConsumerOptions, leaving: AbortSignal) {
   const { failoverMs, maxLeases, renewal, worker } = settings;
   const reachability = new Reachability({ ports: given, failoverMs });
@@ -93,13 +93,13 @@ export class StreamConsumer {
     return this.#deps.rebalancer.survey;
   }
 
-  /** The maximum that the workers have agreed on. null before the first time. */
+  /** The maximum that the workers have agreed on. null until the first agreement. */
   get maxLeasesPerWorker(): number | null {
     return this.#deps.coordinator.current?.maxLeasesPerWorker ?? null;
   }
 
   /**
-   * Counts shards and workers, agrees on the maximum of leases, and saves the worker's row.
+   * Counts shards and workers, agrees on the lease limit, and saves the worker's row.
    * Resolves when the worker is ready and has started to consume, or if stop() is called before.
    *
    * @throws if the tables belong to another stream
@@ -113,7 +113,7 @@ export class StreamConsumer {
    * Stores the remaining records, writes the checkpoints, hands over all leases, and deletes the
    * row of this worker.
    *
-   * If the tables don't answer, it stops anyway, within three times `handoverMs`, plus `drainMs`
+   * If DynamoDB is unavailable, it stops anyway, within three times `handoverMs`, plus `drainMs`
    * while records are still being stored. Nothing is stored after that, and the leases expire.
    */
   stop(): Promise<void> {
@@ -136,7 +136,7 @@ export class StreamConsumer {
     this.#startLoops();
   }
 
-  /** Returns false if the stream or a table didn't answer. */
+  /** Returns false if Kinesis or DynamoDB is unavailable. */
   async #join(): Promise<boolean> {
     const { heartbeat, ports, rebalancer, shardSync, view } = this.#deps;
     if (!(await shardSync.list())) return false;

@@ -1,4 +1,4 @@
-/** Tables and streams that are deleted while workers use them. A new start checks them again. */
+/** Tables and streams that are deleted while workers use them. A restart checks them again. */
 import { describe, expect, it } from 'vitest';
 import { FleetModel } from './testing/fleet.ts';
 
@@ -11,7 +11,7 @@ describe('a worker', () => {
     const worker = fleet.workers.get('worker-0');
     const stopped = worker?.stop();
     fleet.stream.put(1n, 'after');
-    // Doesn't wait for answers about leases that no longer exist.
+    // Doesn't wait for responses about leases that no longer exist.
     await fleet.time.pass(1_000);
     const lost = worker?.events.filter(({ kind }) => kind === 'lease-lost');
     const reason = 'the table was deleted';
@@ -54,7 +54,7 @@ describe('a worker', () => {
     expect(String(fleet.failures[0])).toContain('recreated');
   });
 
-  it('goes on if all shards have expired since the last list', async () => {
+  it('continues if all shards have expired since the last list', async () => {
     const fleet = await reading();
     for (const { shardId } of fleet.stream.open) fleet.stream.split(shardId);
     fleet.stream.expire(0);

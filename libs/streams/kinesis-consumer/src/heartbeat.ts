@@ -1,5 +1,5 @@
 /**
- * Writes this worker's row in the metadata table. The row tells other workers that this one is
+ * Writes this worker's row in the metadata table. The row shows other workers that this one is
  * alive, and whether it can get leases. With `renewal: 'worker'`, it also renews the leases.
  */
 import { ok } from '@windlass/base';
@@ -50,7 +50,7 @@ export class Heartbeat {
   }
 
   /**
-   * Sends one heartbeat. Returns false if the table didn't answer.
+   * Sends one heartbeat. Returns false if the write failed.
    *
    * @throws if another process has the same name
    */
@@ -70,12 +70,14 @@ export class Heartbeat {
     while (!(await this.send()) && !signal.aborted) await time.sleep(retryMs, signal);
   }
 
-  /** If the result has changed, sends a heartbeat at once, because other workers wait for it. */
+  /**
+   * If the result has changed, sends a heartbeat immediately, because other workers wait for it.
+   */
   async checkReachability(): Promise<void> {
     if (await this.#deps.reachability.check()) await this.send();
   }
 
-  /** One write after the other, so that a late one can't overwrite a newer one. */
+  /** Writes are serialized, so that a late one can't overwrite a newer one. */
   saveRow(): ReturnType<FleetTable['saveWorker']> {
     const { leaving, ports } = this.#deps;
     const isLeaving = leaving.aborted;

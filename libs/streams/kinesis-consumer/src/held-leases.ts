@@ -28,8 +28,8 @@ import { ShardWork, type WorkEnd } from './shard/shard-work.ts';
 const finishBackoff: BackoffPolicy = { initialMs: 200, maxMs: 2_000 };
 
 /**
- * If heartbeats renew the leases: how often to save until when an idle shard was read. Its next
- * owner reads at most this much time again.
+ * With renewal by heartbeat: how often to save `readUntil` for an idle shard. Its next owner
+ * rereads at most this much of the shard.
  */
 const idleSaveMs = 300_000;
 
@@ -46,9 +46,9 @@ const drainCheckMs = 200;
 export type Holding = {
   readonly held: HeldLease;
   readonly work: ShardWork;
-  /** How the work ended; never rejects. */
+  /** Resolves with the reason why the work stopped. Never rejects. */
   readonly ended: Promise<WorkEnd>;
-  /** The work has ended, and the end of the shard is written if necessary. Never rejects. */
+  /** Resolves when the work has stopped, and SHARD_END is written if necessary. Never rejects. */
   readonly over: Promise<void>;
   /** When the lease was last written: monotonic milliseconds. */
   writtenMs: number;
@@ -146,9 +146,9 @@ export class HeldLeases {
     const requested = leases.filter(({ checkpointOwner }) => checkpointOwner === settings.worker);
     return forEachConcurrently(requested, async (lease) => {
       const { leaseKey, owner } = lease;
-      // A former process of this worker was asked, and is gone. Nothing is left to drain.
+      // The request was for a previous process of this worker, so there is nothing to drain.
       if (!this.has(leaseKey)) await ports.leases.completeHandover(lease);
-      // Don't wait for the next renewal, which would be refused because of the request.
+      // Don't wait for the next renewal, which would be rejected because of the request.
       else if (this.#mayGiveTo(owner)) void this.handOver(leaseKey, owner, 'asked');
     });
   }
@@ -183,7 +183,7 @@ export class HeldLeases {
     return true;
   }
 
-  /** null if there is none, or somebody has changed the checkpoint since. */
+  /** null if there is none, or if the checkpoint has changed since. */
   #findUnsaved({ checkpoint, leaseKey }: Lease): Checkpoint | null {
     const unsaved = this.#unsaved.get(leaseKey);
     if (unsaved === undefined || compareCheckpoints(unsaved.saved, checkpoint) !== 0) return null;
@@ -206,7 +206,7 @@ export class HeldLeases {
     this.#holdings.set(held.leaseKey, holding);
   }
 
-  /** What happens when the work has ended. After a drain, the handover does the rest. */
+  /** Runs when the work has stopped. After a drain, the handover does the rest. */
   async #afterWork(holding: Holding, end: WorkEnd): Promise<void> {
     if (end.kind === 'drained') return;
     const isFinished = end.kind === 'ended' && (await this.#finish(holding, end.childShardIds));
@@ -215,7 +215,7 @@ export class HeldLeases {
     this.#announceChange();
   }
 
-  /** Reports a loss only once: the answer to a last write may still come after it. */
+  /** Reports a loss only once: the response to the last write may arrive later. */
   #reportLost(holding: Holding): void {
     const { leaseKey, lostReason, row } = holding.held;
     if (this.#holdings.get(leaseKey) !== holding) return;
@@ -289,8 +289,8 @@ export class HeldLeases {
   }
 
   /**
-   * Gives up leases that have another owner in a scan, or no row. This is sooner than the next
-   * write would notice it. With renewal by heartbeats, there may be no such write.
+   * Gives up leases that a scan shows as deleted or owned by another worker. The next write would
+   * detect this later, and with renewal by heartbeat there may be no next write.
    */
   dropLost(scanned: readonly Lease[]): void {
     const { worker } = this.#deps.settings;

@@ -93,7 +93,7 @@ describe('a worker that does not complete its half of a swap', () => {
   });
 });
 
-describe('renewal by heartbeats', () => {
+describe('renewal by heartbeat', () => {
   it('does not leave an old load in the rows', async () => {
     const fleet = await balanced({ renewal: 'worker' });
     await feed(fleet, () => 100, minuteMs);
@@ -104,7 +104,7 @@ describe('renewal by heartbeats', () => {
     expect(new Set(readThroughputs())).toEqual(new Set([0]));
     fleet.tables.leaseWrites.clear();
     await fleet.time.pass(5 * minuteMs);
-    // One write per lease, to save until when there were no records.
+    // One write per lease, to save `readUntil`.
     expect(new Set(fleet.tables.leaseWrites.values())).toEqual(new Set([1]));
   });
 });

@@ -4,9 +4,9 @@ import { FleetModel } from './testing/fleet.ts';
 
 const stretchMs = 20_000;
 /** It takes this many calls to read it. */
-const quietMs = 60 * stretchMs;
+const idleMs = 60 * stretchMs;
 
-describe('the next owner of a shard that was quiet for a long time', () => {
+describe('the next owner of a shard that was idle for a long time', () => {
   it.each([
     // The saved time is a minute early, to allow for late timestamps.
     { renewal: 'lease', emptyMax: 5 },
@@ -17,7 +17,7 @@ describe('the next owner of a shard that was quiet for a long time', () => {
     // One shard has a record, and the other one never had any.
     fleet.stream.put(1n, 'before');
     const former = fleet.start('worker-0');
-    await fleet.time.pass(quietMs);
+    await fleet.time.pass(idleMs);
     expect(fleet.stored()).toEqual(['before']);
     former.kill();
     fleet.stream.emptyReads = 0;

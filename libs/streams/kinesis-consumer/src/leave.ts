@@ -1,6 +1,6 @@
 /**
  * Hands over everything before the worker stops: marks its row as leaving, gives its leases to the
- * remaining workers, and deletes its row. If the tables don't answer in time, the leases expire.
+ * remaining workers, and deletes its row. If DynamoDB times out, the leases expire.
  */
 import { runnable } from '@windlass/stream-model';
 import { forEachConcurrently, within } from './concurrency.ts';
@@ -28,7 +28,7 @@ type LeaveDeps = {
   readonly ended: AbortSignal;
 };
 
-/** Storing the records doesn't use up the time for the tables: at least `handoverMs` is left. */
+/** However long the records take to store, at least `handoverMs` remains for the table writes. */
 export async function leave(deps: LeaveDeps): Promise<void> {
   const { heldLeases, ports, settings } = deps;
   const { drainMs, handoverMs } = settings;
@@ -49,7 +49,7 @@ async function leaveFleet(deps: LeaveDeps, stepMs: number): Promise<void> {
     within(time, stepMs, duties.leave()),
   ]);
   if (saved?.ok === true && saved.value === 'replaced') return;
-  // If the last heartbeat got no answer, this read won't either. Hand over the leases instead.
+  // If the last heartbeat failed, this read would too. Use the time for the handovers instead.
   if (saved?.ok === true) await within(time, stepMs, readWorkers(deps));
   await handOverAll(deps);
   await releaseLateLeases(deps);
@@ -65,8 +65,8 @@ async function readWorkers({ ports, view }: LeaveDeps): Promise<void> {
 }
 
 /**
- * Our workers come first, and notice it by a hint. Otherwise, KCL 3.x workers get the leases, and
- * find them within a third of the failover time.
+ * Our own workers are preferred, and are notified by a hint. If there are none, KCL 3.x workers get
+ * the leases, and find them within a third of the failover time.
  *
  * For 2.x workers, the leases are released instead. They take a lease without an owner at their
  * next scan, but wait for the failover time if the owner has gone.

@@ -29,7 +29,7 @@ describe('writes to the lease table', () => {
   );
 });
 
-describe('renewal by heartbeats', () => {
+describe('renewal by heartbeat', () => {
   it('takes the leases of a dead worker within the failover time plus 3 s, but not too early', async () => {
     const fleet = startFleet(6, 2, { renewal: 'worker' });
     await fleet.time.until(() => isBalanced(fleet, 3), 5_000);
@@ -104,7 +104,7 @@ describe('memory', () => {
 });
 
 describe('buffer space', () => {
-  it('is not kept by quiet shards with slow first reads', async () => {
+  it('is not held by idle shards with slow first reads', async () => {
     const fleet = new FleetModel(60, 1);
     fleet.stream.firstReadBytes = 1024 * 1024;
     fleet.stream.idleMs = 5_000;

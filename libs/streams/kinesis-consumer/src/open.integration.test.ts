@@ -44,7 +44,7 @@ beforeAll(async () => {
 afterAll(() => stop());
 
 describe('a program with its own processor', () => {
-  it('is told which setting is invalid', async () => {
+  it('gets an error that names the invalid setting', async () => {
     const processorOf = () => ({ process: () => Promise.resolve() });
     const options = {
       ...buildOptions('none', 'worker-0'),
@@ -123,7 +123,7 @@ describe('a program with its own processor', () => {
 });
 
 // The tests of tools/release run the first program as it is, with the packed files.
-describe('the README’s processor that keeps records', () => {
+describe('the README’s processor that buffers records', () => {
   it('stores all of them when the worker stops', async () => {
     const name = await newStream();
     await put(name, 20);

@@ -2,7 +2,7 @@
  * Connects a worker to Kinesis and DynamoDB, and creates missing tables. The caller supplies the
  * processor, the number of workers, and hints to other workers.
  *
- * Read next: consumer.ts (the worker), or adapters/shard-source.ts (a record's way).
+ * Read next: consumer.ts (the worker), or adapters/shard-source.ts (the path of a record).
  */
 import { fail, newUuid, ok, type Result, systemClock, systemRandom } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
@@ -53,7 +53,7 @@ export type KinesisConsumerOptions = {
   readonly failed: (error: unknown) => void;
   /** Aborts waiting for the tables. It doesn't stop an open consumer: use stop() and close(). */
   readonly signal?: AbortSignal;
-  /** By default, the AWS SDK finds them. */
+  /** Default: resolved by the AWS SDK. */
   readonly aws?: Pick<KinesisConnectionOptions, 'credentials' | 'endpoint' | 'region'>;
   /** Default: polling. */
   readonly retrieval?: Retrieval;
@@ -64,15 +64,15 @@ export type KinesisConsumerOptions = {
   /** Version of the program, for the worker's row. */
   readonly version?: string;
   /**
-   * Whether the storage that the processors write to responds. If it doesn't for the failover time,
-   * other workers read the shards of this one. By default, it always does.
+   * Checks whether the processors' storage is reachable. If it is unreachable for the failover
+   * time, other workers take over this worker's shards. Default: always true.
    */
   readonly reachesOutput?: () => Promise<boolean>;
   readonly observe?: (event: ConsumerEvent) => void;
   readonly onDynamodbCall?: (report: CallReport) => void;
   /**
    * The retention period of the stream. Called as soon as it is known, and again every few minutes.
-   * This needs permission for DescribeStreamSummary. Without it, there are no calls.
+   * This needs permission for DescribeStreamSummary. Without it, this is never called.
    */
   readonly onRetention?: (retentionMs: number) => void;
 };

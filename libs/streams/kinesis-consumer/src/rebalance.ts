@@ -1,7 +1,7 @@
 /**
  * Decides who reads which shard, in rounds: reads both tables, plans with stream-model, and carries
  * out this worker's part. It takes leases that are free or expired, adopts those that were handed
- * to it, and hands over those that others should have.
+ * to it, and hands over those that other workers should have.
  */
 import { required } from '@windlass/base';
 import {
@@ -32,7 +32,7 @@ import type { KclPresence } from './kcl/presence.ts';
 import type { ConsumerPorts, Unavailable } from './ports/index.ts';
 import type { ConsumerSettings } from './settings.ts';
 
-/** Minimum time between two rounds, even if hints ask for more. */
+/** Minimum time between two rounds, however many hints arrive. */
 const pauseMsMin = 100;
 
 /** So that a dead worker is noticed soon after the failover time. */
@@ -103,7 +103,7 @@ export class Rebalancer {
     await rebalanceWake.sleep(this.#pauseMs() - pauseMsMin, leaving);
   }
 
-  /** The next round creates missing leases. It starts at once if the number of shards is new. */
+  /** The next round creates missing leases. It starts immediately if the shard count changed. */
   async listShardsAndPause(): Promise<void> {
     const { leaving, rebalanceWake, settings, shardSync } = this.#deps;
     const before = shardSync.openCount;
@@ -157,7 +157,7 @@ export class Rebalancer {
     if (read === null) return;
     const before = coordinator.current?.workerCount;
     const agreed = await this.agree(read.coordinator);
-    // Show the new values in the worker's own row at once.
+    // Show the new values in the worker's own row immediately.
     if (agreed === 'changed' && heartbeat.state === 'active') await heartbeat.send();
     const { workerCount } = required(coordinator.current, 'the coordinator row');
     if (before !== workerCount) this.#listWake.now();
@@ -170,7 +170,7 @@ export class Rebalancer {
 
   /**
    * Scans are the main cost of a large table, and all workers depend on them. So there are fewer
-   * scans if nothing has changed for five minutes, and even fewer while the tables refuse them.
+   * scans if nothing has changed for five minutes, and even fewer while the tables reject them.
    */
   #pauseMs(): number {
     const { settings, view } = this.#deps;
@@ -181,7 +181,7 @@ export class Rebalancer {
     return isSteady ? Math.min(longestMs, 2 * surveyMs) : surveyMs;
   }
 
-  /** Passes the rows to the parts that follow them. Returns null if a table didn't answer. */
+  /** Passes the rows to the components that track them. Returns null if a read failed. */
   async #readTables(): Promise<{ readonly coordinator: Coordination | null } | null> {
     const { duties, heartbeat, heldLeases, ports, presence, settings, view } = this.#deps;
     const sentMs = ports.time.monotonicMs();
@@ -206,7 +206,7 @@ export class Rebalancer {
     return fleet.value;
   }
 
-  /** @throws if a table was deleted: only a new start creates it */
+  /** @throws if a table was deleted: only a restart recreates it */
   #readFailed({ isMissing, reason }: Unavailable): null {
     this.#deps.ports.observe({ kind: 'unavailable', what: 'tables', reason });
     if (isMissing === true) throw new Error(`a table was deleted (${reason})`);
@@ -276,8 +276,8 @@ export class Rebalancer {
   async #syncLeases(): Promise<void> {
     const { ports, presence, rebalanceWake, settings, shardSync, view } = this.#deps;
     const nowMs = ports.time.monotonicMs();
-    // Keep a finished lease for the failover time. If its last owner got no answer, it may repeat
-    // the end of the shard, and create the leases of the children again. A lease can't be
+    // Keep a finished lease for the failover time. If its last owner's write timed out, that owner
+    // may finish the shard again, and create the leases of the children again. A lease can't be
     // finished if its shard and the children are gone. Its owner renews it until it is deleted.
     const mayRemove = (lease: Lease) =>
       !presence.isLive &&

@@ -7,7 +7,9 @@ export type ConsumerSettings = {
   /** ID of this process. Newer processes must have greater IDs, for example UUIDs of version 7. */
   readonly incarnation: string;
   readonly initialPosition: InitialPosition;
-  /** Others can take a lease if its counter hasn't changed for this long. Default as in KCL. */
+  /**
+   * Other workers can take a lease if its counter hasn't changed for this long. Default as in KCL.
+   */
   readonly failoverMs: number;
   /** Time between two reads of both tables, if nothing triggers an earlier one. */
   readonly surveyMs: number;
@@ -26,7 +28,7 @@ export type ConsumerSettings = {
   readonly checkpointMs: number;
   /** `coverage` reads all shards. `strict` leaves the shards above the maximum unread. */
   readonly policy: 'coverage' | 'strict';
-  /** If lease counts are equal, hot shards may be swapped for cool ones of less busy workers. */
+  /** If lease counts are equal, hot shards may be swapped for cold ones of less busy workers. */
   readonly swapHotShards: boolean;
   /** `dynamic`: calculated from the numbers of shards and workers. Or a fixed number per worker. */
   readonly maxLeases: 'dynamic' | number;
@@ -69,7 +71,7 @@ export function computeSafetyMs({ failoverMs }: Pick<ConsumerSettings, 'failover
   return Math.ceil(failoverMs / 10);
 }
 
-/** Maximum time for each message to the other workers at shutdown. Handovers are more important. */
+/** Timeout for each shutdown step other than the handovers, which matter most. */
 export function computeShutdownStepMs({
   handoverMs,
 }: Pick<ConsumerSettings, 'handoverMs'>): number {

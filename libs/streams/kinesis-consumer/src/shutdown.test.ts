@@ -88,7 +88,7 @@ describe('a worker that stops', () => {
     expect([...fleet.handed.values()]).toEqual(Array.from({ length: 8 }, () => 1));
   });
 
-  it('stops even if the output never answers', async () => {
+  it('stops even if the output never responds', async () => {
     const fleet = new FleetModel(4, 1);
     const worker = fleet.start('worker-0');
     await fleet.time.pass(3_000);
@@ -138,7 +138,7 @@ describe('a worker that stops', () => {
     expect(paused.events.filter(({ kind }) => kind === 'lease-taken')).toHaveLength(before);
   });
 
-  it('is forgotten after ten failover times if it crashed', async () => {
+  it('has its row deleted after ten times the failover time if it crashed', async () => {
     const fleet = new FleetModel(4, 2);
     fleet.start('worker-0');
     const dead = fleet.start('worker-1');

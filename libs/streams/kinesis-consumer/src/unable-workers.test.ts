@@ -35,7 +35,7 @@ describe.each(['stream', 'output'] as const)('a worker that cannot reach the %s'
   });
 });
 
-it('a worker that cannot reach the tables keeps its last survey, and others take from it', async () => {
+it('a worker that cannot reach the tables keeps its last survey, and other workers take its leases', async () => {
   const { fleet, workers } = await balanced('lease');
   const [cut] = workers;
   const ownersFor = ({ consumer }: FleetWorker) =>

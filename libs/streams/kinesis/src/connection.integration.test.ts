@@ -12,7 +12,7 @@ it('uses the new credentials when the old ones are rejected', async () => {
   const server = createServer((request, response) => {
     const isKnown = request.headers.authorization?.includes(`Credential=${accepted}/`) === true;
     response.writeHead(isKnown ? 200 : 400, { 'content-type': 'application/x-amz-json-1.1' });
-    const rejection = { __type: 'UnrecognizedClientException', message: 'by the test' };
+    const rejection = { __type: 'UnrecognizedClientException', message: 'injected fault' };
     response.end(JSON.stringify(isKnown ? { StreamNames: [accepted] } : rejection));
   });
   await new Promise<void>((resolve) => void server.listen(0, '127.0.0.1', resolve));

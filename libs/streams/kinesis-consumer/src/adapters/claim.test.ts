@@ -43,7 +43,7 @@ function claimed(
     notDescribed: (reason) => reported.push(reason),
     signal: new AbortController().signal,
   });
-  return { respond: claim(), onRetention: reported, written };
+  return { result: claim(), reported, written };
 }
 
 function fakeScan(leaseKeys: readonly string[]) {
@@ -58,8 +58,8 @@ function fakeScan(leaseKeys: readonly string[]) {
 
 describe('the tables of an application', () => {
   it('belong to the first stream that uses them', async () => {
-    const { respond, written } = claimed(null);
-    expect(await respond).toEqual(ok(null));
+    const { result, written } = claimed(null);
+    expect(await result).toEqual(ok(null));
     expect(written).toMatchObject([{ stream: arn, streamCreatedAt }]);
   });
 
@@ -67,8 +67,8 @@ describe('the tables of an application', () => {
     ['when KCL created its table, if that has leases', ['shardId-000000000000'], leasesSince],
     ['now, if the table has none', [], null],
   ])('are in use since %s', async (_, leaseKeys, createdAt) => {
-    const { respond, written } = claimed(null, ok(summary), leaseKeys);
-    await respond;
+    const { result, written } = claimed(null, ok(summary), leaseKeys);
+    await result;
     expect(written).toMatchObject([{ createdAt }]);
   });
 
@@ -79,7 +79,7 @@ describe('the tables of an application', () => {
       { stream: 'orders', streamCreatedAt: null },
     ],
   ])('are for %s', async (_, theirs) => {
-    expect(await claimed(theirs).respond).toEqual(ok(null));
+    expect(await claimed(theirs).result).toEqual(ok(null));
   });
 
   it.each([
@@ -92,22 +92,22 @@ describe('the tables of an application', () => {
     ],
     ['one that was recreated', arn, '2026-11-01T00:00:00.000Z', 'was recreated'],
   ])('are rejected if they are for %s', async (_, stream, at, problem) => {
-    const response = await claimed({ stream, streamCreatedAt: at }).respond;
+    const response = await claimed({ stream, streamCreatedAt: at }).result;
     expect(response).toEqual(ok(expect.stringContaining(problem)));
   });
 
   it('are compared only by the name without the permission to describe the stream, and this is reported', async () => {
     const theirs = { stream: arn.replace('orders', 'bills'), streamCreatedAt };
-    const { respond, onRetention } = claimed(theirs, denied);
-    expect(await respond).toEqual(ok(expect.stringContaining('not for orders')));
-    expect(onRetention).toEqual(['kinesis:DescribeStreamSummary']);
-    expect(await claimed({ stream: arn, streamCreatedAt }, denied).respond).toEqual(ok(null));
+    const { result, reported } = claimed(theirs, denied);
+    expect(await result).toEqual(ok(expect.stringContaining('not for orders')));
+    expect(reported).toEqual(['kinesis:DescribeStreamSummary']);
+    expect(await claimed({ stream: arn, streamCreatedAt }, denied).result).toEqual(ok(null));
   });
 
   it('are rejected if a KCL application with several streams uses them', async () => {
     const key = '123456789012:bills:1700000000:shardId-000000000000';
-    const { respond, written } = claimed(null, ok(summary), [key]);
-    expect(await respond).toEqual(ok(expect.stringContaining('several streams')));
+    const { result, written } = claimed(null, ok(summary), [key]);
+    expect(await result).toEqual(ok(expect.stringContaining('several streams')));
     expect(written).toEqual([]);
   });
 });

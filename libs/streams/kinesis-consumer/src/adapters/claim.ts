@@ -1,7 +1,6 @@
 /**
- * Makes sure that the tables belong to one stream. If two streams, or a KCL application with
- * several streams, used the same tables, some shards would stay unread, and leases of the others
- * would be deleted.
+ * Makes sure that the tables are used for only one stream. If several streams shared them, some
+ * shards would stay unread, and the leases of the other streams would be deleted.
  */
 import { fail, ok, type Result } from '@windlass/base';
 import type { StreamDirectory } from '@windlass/kinesis';
@@ -10,7 +9,7 @@ import type { Claim, Unavailable } from '../ports/index.ts';
 import { catchFailures } from './dynamodb-failures.ts';
 import { isShardId } from './lease-table-port.ts';
 
-/** DescribeStreamSummary allows 20 calls/s per account, and all workers may start at once. */
+/** DescribeStreamSummary allows 20 calls/s per account, and all workers may start together. */
 const describeDeadlineMs = 30_000;
 
 type ClaimDeps = {
@@ -19,7 +18,7 @@ type ClaimDeps = {
   /** When the lease table was created. null if unknown. */
   readonly leasesSince: Date | null;
   readonly metadata: Pick<MetadataTable, 'claim' | 'tableName'>;
-  /** Called without permission to describe the stream. Then only its name can be compared. */
+  /** Called if DescribeStreamSummary is denied. Only the stream's name is compared then. */
   readonly notDescribed: (reason: string) => void;
   readonly signal: AbortSignal;
 };

@@ -62,7 +62,7 @@ function port(more: Partial<MetadataTable> = {}) {
 }
 
 describe('a worker’s row', () => {
-  it('has the attributes of the seed, and those that identify the worker', async () => {
+  it('has the attributes that older consumers write, and those that identify the worker', async () => {
     const { fleet, rows } = port();
     expect(await fleet.saveWorker(row)).toEqual({ ok: true, value: 'saved' });
     expect(rows.get('consumer-3')).toEqual({
@@ -106,7 +106,7 @@ describe('a worker’s row', () => {
     expect([...rows.keys()]).toEqual([]);
   });
 
-  it('is deleted even if an unanswered heartbeat has changed it', async () => {
+  it('is deleted even if a timed-out heartbeat has changed it', async () => {
     const { fleet, rows, table } = port();
     await fleet.saveWorker(row);
     const [stored] = rows.values();
@@ -166,7 +166,7 @@ describe('the coordinator row', () => {
   });
 });
 
-describe('a table that does not answer', () => {
+describe('a table that does not respond', () => {
   it('is reported as unavailable, with the reason', async () => {
     const { fleet } = port({
       scan: () =>

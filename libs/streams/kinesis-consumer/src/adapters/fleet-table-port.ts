@@ -38,7 +38,7 @@ export function fleetTablePort(options: FleetTableOptions): FleetTable {
 function workerRows(options: FleetTableOptions): Pick<FleetTable, 'removeWorker' | 'saveWorker'> {
   const { table, version } = options;
   let ownInstanceId: string | null = null;
-  /** One heartbeat after the other, and none after the row has been deleted. */
+  /** Serializes heartbeats. None is sent after the row has been deleted. */
   let saving: Promise<unknown> = Promise.resolve();
   let isRemoved = false;
   /** The attributes of the worker's row that a heartbeat doesn't write. null before it is saved. */
@@ -82,7 +82,7 @@ function workerRows(options: FleetTableOptions): Pick<FleetTable, 'removeWorker'
         await saving;
       }
       const first = await catchErrors(() => table.deleteWorker(seen));
-      // An unanswered heartbeat of this worker may have been saved. The row then shows it.
+      // A heartbeat that timed out may still have changed the row.
       const newer = isOwn && first.kind === 'conflict' ? first.current : null;
       const outcome =
         newer?.instanceId === seen.instanceId

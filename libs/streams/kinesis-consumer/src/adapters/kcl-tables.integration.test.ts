@@ -16,7 +16,7 @@ import { openKclTables } from './kcl-tables.ts';
 
 const nowMs = 1_795_190_792_000;
 const testCredentials = { accessKeyId: 'test', secretAccessKey: 'test' };
-/** On a busy machine, an answer can take seconds. The tests count calls, so none may fail. */
+/** On a busy machine, a response can take seconds. The tests count calls, so none may fail. */
 const responseMsMax = 60_000;
 const newName = () => `app-${randomBytes(4).toString('hex')}`;
 

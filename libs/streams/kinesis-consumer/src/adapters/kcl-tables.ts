@@ -1,7 +1,7 @@
 /**
  * Reads and writes KCL's own rows: the leader lock, and the metrics of workers. Since KCL 3.5, they
  * are in the lease table, so the normal scan returns them. Until 3.4, they are in two more tables.
- * Once a minute, a call checks whether these exist. They are only read if they do.
+ * These tables are only read if they exist, which is checked once a minute.
  */
 import { fail, ok, type Result } from '@windlass/base';
 import {
@@ -32,7 +32,7 @@ const olderRowsMs = 20_000;
 /** How long the leader lock lasts without a renewal. As in KCL. */
 const lockMs = 120_000;
 
-/** In these versions, KCL's leader assigns leases, and the other workers take them up. */
+/** In these versions, KCL's leader assigns leases, and the other workers pick them up. */
 const assigningVersions: readonly (string | null)[] = [
   'CLIENT_VERSION_3X',
   'CLIENT_VERSION_3X_WITH_ROLLBACK',
@@ -110,7 +110,7 @@ async function scanOlder(dynamodb: Dynamodb, layout: KclLayout): Promise<OlderSc
   return { kind: 'read', found: { kclClientVersion, leader, workerMetrics: metrics.workers } };
 }
 
-/** While KCL moves its rows, the leader has a lock in both tables. The lease table's counts. */
+/** During KCL's table migration, both tables have a leader lock. The lease table's lock wins. */
 function mergeRows(view: Found, older: Found): Found {
   return {
     kclClientVersion: view.kclClientVersion ?? older.kclClientVersion,
@@ -133,7 +133,7 @@ function toKclRows(
 }
 
 function kclFleet({ dynamodb, time }: KclTablesOptions, layout: () => KclLayout): KclFleet {
-  /** While KCL moves between tables, a leader needs both locks. This is left to KCL. */
+  /** During KCL's table migration, a leader needs both locks. Our workers take neither. */
   const getLockLocation = () => {
     const [only, ...more] = layout().leaderLocations;
     return only === undefined || more.length > 0 ? null : only;
@@ -170,7 +170,7 @@ async function writeLock(
   return outcome.kind === 'conflict' ? ok(null) : fail(outcome);
 }
 
-/** A conflict is no failure: the row has changed, so the write is no longer needed. */
+/** A conflict counts as success: the row has changed, so the write is no longer needed. */
 async function writeRow(
   write: () => Promise<{ readonly kind: 'done' } | { readonly kind: 'conflict' } | DynamodbFailure>,
 ): Promise<Result<null, Unavailable>> {

@@ -60,7 +60,7 @@ const otherKeys = 'some lease keys are not shard IDs: another application uses t
 /**
  * A missing lease counts as finished: its children would be read, and the leases of its ancestors
  * would be created again. So a lease that can't be read is replaced by one that never finishes. It
- * is its own parent, so nobody can start or delete it.
+ * is its own parent, so it is never started or deleted.
  */
 function withPlaceholders(
   leases: readonly Lease[],

@@ -4,23 +4,23 @@ import { expect, it } from 'vitest';
 import { followRetention } from './retention.ts';
 
 it('reports the retention period at the start and after each check, even after errors', async () => {
-  const unreachable = fail({ kind: 'unavailable', message: 'away' } as const);
-  const { asked, failures, onRetention } = await followed([summary(24), unreachable, summary(168)]);
-  expect(onRetention).toEqual([86_400_000, 604_800_000]);
+  const unreachable = fail({ kind: 'unavailable', message: 'unreachable' } as const);
+  const { requests, failures, reported } = await followed([summary(24), unreachable, summary(168)]);
+  expect(reported).toEqual([86_400_000, 604_800_000]);
   expect(failures).toEqual(['unavailable']);
-  expect(asked).toBe(3);
+  expect(requests).toBe(3);
 });
 
 it('keeps checking without the permission, and reports this only once', async () => {
   const denied = fail({ kind: 'denied', message: 'no' } as const);
-  const { failures, onRetention } = await followed([denied, denied, summary(24), denied]);
+  const { failures, reported } = await followed([denied, denied, summary(24), denied]);
   expect({ failures, onRetention }).toEqual({
     failures: ['denied', 'denied'],
     onRetention: [86_400_000],
   });
 });
 
-/** Runs until there are no more answers. */
+/** Runs until there are no more responses. */
 async function followed(responses: readonly Result<StreamSummary, KinesisFailure>[]) {
   const stopping = new AbortController();
   const reported: number[] = [];
@@ -44,7 +44,7 @@ async function followed(responses: readonly Result<StreamSummary, KinesisFailure
     onRetention: (retentionMs) => void reported.push(retentionMs),
     onFailure: ({ kind }) => void failures.push(kind),
   });
-  return { asked: requests, failures, onRetention: reported };
+  return { requests, failures, reported };
 }
 
 function summary(retentionHours: number): Result<StreamSummary, never> {

@@ -13,9 +13,9 @@ import {
 import type { ShardSource } from '../ports/index.ts';
 
 /**
- * A page has 1,000 shards, and takes about 50 ms. The deadline is long because nothing else waits
- * for the list. With a short one, a very busy machine would never get a list, and the children of
- * finished shards would get no leases.
+ * A page has 1,000 shards, and takes about 50 ms. The deadline is long because nothing else is
+ * blocked meanwhile. With a short one, a very busy machine would never get a list, and the children
+ * of finished shards would get no leases.
  */
 const listDeadlineMs = 30_000;
 
@@ -88,13 +88,14 @@ function createReaders(
 }
 
 /**
- * After a reshard, hundreds of shards end at the same time, and each needs the list. Calls during a
- * running call all get the next list, because the running one may be too old for them.
+ * After a reshard, hundreds of shards end at the same time, and each needs the list. Callers that
+ * arrive during a request share the next request, because the current result may be too old for
+ * them.
  */
-function oneAtATime<Answer>(call: () => Promise<Answer>): () => Promise<Answer> {
-  let current: Promise<Answer> | null = null;
-  let next: Promise<Answer> | null = null;
-  function start(): Promise<Answer> {
+function oneAtATime<Value>(call: () => Promise<Value>): () => Promise<Value> {
+  let current: Promise<Value> | null = null;
+  let next: Promise<Value> | null = null;
+  function start(): Promise<Value> {
     next = null;
     const started = call().finally(() => {
       if (current === started) current = null;

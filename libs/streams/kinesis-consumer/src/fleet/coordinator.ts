@@ -1,11 +1,11 @@
 /**
- * Agrees on the maximum of leases per worker, through the coordinator row. The first worker that
- * notices a change of the shards, the workers or a fixed maximum writes the row, unless another
- * worker has changed it in the meantime. The others use the new values.
+ * Agrees on the maximum number of leases per worker, through the coordinator row. The first worker
+ * that notices a change of the shards, the workers or a fixed maximum writes the row, unless
+ * another worker has changed it in the meantime. The other workers use the new values.
  *
  * Workers may see a change at different times. So a worker writes when what it sees *changes*. If
  * the row still differs after a while, only the first live worker writes it again. Otherwise, two
- * workers that keep seeing different things would overwrite each other forever.
+ * workers that keep seeing different counts would overwrite each other forever.
  */
 
 import type { Result } from '@windlass/base';
@@ -35,7 +35,7 @@ export class Coordinator {
     this.#deps = deps;
   }
 
-  /** The values that were last agreed on. null before the first time. */
+  /** The values that were last agreed on. null until the first agreement. */
   get current(): Coordination | null {
     return this.#current;
   }

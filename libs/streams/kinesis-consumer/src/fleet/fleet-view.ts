@@ -1,6 +1,6 @@
 /**
- * What one worker knows about the others, by its own monotonic clock. If a counter changes, its
- * owner is alive. If it hasn't changed for the failover time, its owner is dead. Clocks of
+ * One worker's view of the other workers, timed by its own monotonic clock. If a counter changes,
+ * its owner is alive. If it hasn't changed for the failover time, its owner is dead. Clocks of
  * different hosts are never compared.
  */
 
@@ -14,10 +14,10 @@ import {
 
 type Observation = { readonly counter: number; readonly sinceMs: number };
 
-/** In failover times. After this long, a worker has no leases left. */
+/** A multiple of the failover time. After this long, a dead worker has no leases left. */
 const abandonedAfter = 10;
 
-/** As a share of the failover time. Leases are renewed every third of it, and seen later. */
+/** A fraction of the failover time. Renewals happen every third of it, and are observed later. */
 const lateAfter = 0.7;
 
 type FleetViewOptions = {
@@ -63,7 +63,7 @@ export class FleetView {
     const present = new Set<string>();
     for (const lease of leases) {
       const { counter, leaseKey } = lease;
-      // Nobody renews a finished lease, although it still has its owner.
+      // A finished lease keeps its owner, but is no longer renewed.
       const owner = isShardEnd(lease.checkpoint) ? null : currentOwner(lease);
       present.add(leaseKey);
       const known = this.#leases.get(leaseKey);
@@ -95,7 +95,7 @@ export class FleetView {
 
   /**
    * The row of a live worker was deleted or damaged. The worker saves it again with its next
-   * heartbeat. With renewal by heartbeats, its leases must not expire until then.
+   * heartbeat. With renewal by heartbeat, its leases must not expire until then.
    */
   #extendLeases(worker: string, nowMs: number): void {
     if (this.#options.renewal === 'lease') return;
@@ -127,7 +127,7 @@ export class FleetView {
     return Math.max(0, position);
   }
 
-  /** Rows of workers that haven't been seen alive for ten failover times. */
+  /** Rows of workers that haven't sent a heartbeat for ten times the failover time. */
   listAbandonedWorkers(nowMs: number): readonly WorkerStatus[] {
     const { failoverMs, self } = this.#options;
     return [...this.#workers.values()]
@@ -170,7 +170,7 @@ export class FleetView {
     const seen = this.#leases.get(lease.leaseKey);
     if (seen === undefined || readMs - seen.sinceMs < failoverMs) return false;
     const worker = this.#workers.get(owner);
-    // The row is gone after a normal stop, or the owner isn't one of our workers.
+    // Without a row, the owner has shut down gracefully, or isn't one of our workers.
     if (renewal === 'lease' || worker === undefined) return true;
     return readMs - worker.sinceMs >= failoverMs;
   }

@@ -12,8 +12,8 @@ const stableMs = 60_000;
 /** Enough time for several swaps. */
 const steadyAfterMs = 5 * stableMs;
 /**
- * Workers notice the end of `calmMs` at different moments, and the first one starts the swap. By
- * then, the others must already remember the owners before the swap.
+ * Workers notice the end of `stableMs` at different moments, and the first one starts the swap. By
+ * then, the other workers must already remember the owners before the swap.
  */
 const settledMs = stableMs / 2;
 /** A swapped lease isn't swapped again for this long, so that a changing load causes few moves. */
@@ -74,7 +74,7 @@ export class LoadWatch {
     return nowMs - this.#stableSinceMs >= stableMs;
   }
 
-  /** All possible swaps are done, so no worker waits for a quick reaction from the others. */
+  /** All possible swaps are done, so no worker waits for a quick reaction from another one. */
   isSteady(nowMs: number): boolean {
     return nowMs - this.#stableSinceMs >= steadyAfterMs;
   }

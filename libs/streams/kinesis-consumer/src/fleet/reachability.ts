@@ -11,15 +11,15 @@ type ReachabilityDeps = {
 };
 
 /**
- * In failover times: the delay between reporting a problem and handing over the leases. If the
- * outage affects all workers, the others have reported it by then, and no lease moves.
+ * A fraction of the failover time: the delay between reporting a problem and handing over the
+ * leases. If the outage affects all workers, they have all reported it by then, and no lease moves.
  */
 const handoverDelay = 0.5;
 
-/** As a share of the failover time. A call that has been waiting for less may still be answered. */
+/** A fraction of the failover time. A request that has been pending for less may still succeed. */
 const responseShare = 0.25;
 
-/** A service that hasn't answered since `sinceMs`. */
+/** A service that hasn't responded since `sinceMs`. */
 type Outage = {
   readonly sinceMs: number;
   /** When the call in flight was sent. null if there is none. */
@@ -38,7 +38,7 @@ export class Reachability {
     this.#deps = deps;
   }
 
-  /** Both the stream and the output have answered within the failover time. */
+  /** Both the stream and the output have responded within the failover time. */
   get isAble(): boolean {
     return this.#unreachableFor(this.#deps.failoverMs).length === 0;
   }
@@ -66,11 +66,11 @@ export class Reachability {
     return true;
   }
 
-  async #call<Answer>(
+  async #call<Value>(
     what: string,
-    request: () => Promise<Answer>,
-    isSuccess: (result: Answer) => boolean,
-  ): Promise<Answer> {
+    request: () => Promise<Value>,
+    isSuccess: (result: Value) => boolean,
+  ): Promise<Value> {
     const { time } = this.#deps.ports;
     const sentMs = time.monotonicMs();
     const { failedMs, sinceMs } = this.#outages.get(what) ?? {
@@ -84,7 +84,7 @@ export class Reachability {
     return result;
   }
 
-  /** Services without an answer for `ms`, as of the last call. They may be back by now. Sorted. */
+  /** Services that had been unreachable for `ms` at the last request. Sorted. */
   #unreachableFor(ms: number): readonly string[] {
     const { failoverMs, ports } = this.#deps;
     const nowMs = ports.time.monotonicMs();

@@ -27,7 +27,7 @@ describe('a view of the fleet', () => {
     expect(view.isExpired(owned, 11_000)).toBe(true);
   });
 
-  it('gives a live worker time if its row is suddenly missing, but not one that was stopping', () => {
+  it('keeps the leases of a live worker whose row disappears, unless it was stopping', () => {
     const isExpired = (state: WorkerStatus['state'], readMs: number) => {
       const view = new FleetView({ self: 'me', failoverMs: 10_000, renewal: 'worker' });
       const owned = buildLease('shardId-000000000000', { owner: 'other' });
@@ -50,7 +50,7 @@ describe('a view of the fleet', () => {
     expect(view.isAnyWorkerLate(9_000)).toBe(isLate);
   });
 
-  it('counts a worker as long dead after ten failover times, but never itself', () => {
+  it('counts a worker as abandoned after ten times the failover time, but never itself', () => {
     const view = new FleetView({ self: 'me', failoverMs: 1_000, renewal: 'lease' });
     view.sawWorkers([buildWorkerRow('me'), buildWorkerRow('other')], 0);
     expect(view.listAbandonedWorkers(9_999)).toEqual([]);
@@ -178,7 +178,7 @@ describe('missing leases', () => {
     expect(keys(1)).toEqual([['a'], ['b'], ['ab'], ['c'], ['d']]);
   });
 
-  it('of parents: a child without its parent only counts from the second scan on', () => {
+  it('delay a child until the second scan if its parent is missing', () => {
     const view = new FleetView({ self: 'me', failoverMs: 1_000, renewal: 'lease' });
     const child = buildLease('child', { parentShardIds: ['parent'] });
     const parent = buildLease('parent', {});

@@ -1,7 +1,7 @@
 /**
  * Keeps the lease table in sync with the stream: creates missing leases, and deletes those that are
- * no longer needed. Any worker can do this. To avoid that all write the same, the first live worker
- * does it at once. Each further one waits longer, and writes what is still missing.
+ * no longer needed. Any worker can do this. To avoid redundant writes, the first live worker does
+ * it immediately. Each further worker waits longer, and writes only what is still missing.
  */
 import {
   coversHashRange,
@@ -61,10 +61,10 @@ export class ShardSync {
   }
 
   /**
-   * Lists the shards. Returns false without an answer. A list with gaps isn't used, either.
+   * Lists the shards. Returns false if the request failed, or if the list has gaps.
    *
    * @throws if the stream was deleted after the first list, even if there is a new one with the
-   *   same name: only a new start checks whether the tables belong to the stream
+   *   same name: only a restart checks whether the tables belong to the stream
    */
   async list(): Promise<boolean> {
     const { observe, shards } = this.#deps.ports;

@@ -62,8 +62,8 @@ export class KclDuties {
   }
 
   /**
-   * Deletes the metrics of a dead KCL worker whose lease was taken. Otherwise, KCL's leader gives the
-   * leases back to it while its metrics count: for a minute.
+   * Deletes the metrics of a dead KCL worker whose lease was taken. Otherwise, KCL's leader would
+   * keep assigning leases to it for a minute.
    */
   async forget(worker: string, nowMs: number): Promise<void> {
     const { ports, presence } = this.#deps;
@@ -102,7 +102,7 @@ export class KclDuties {
 
   async #saveMetrics(nowMs: number): Promise<void> {
     const { ports, settings } = this.#deps;
-    // Even if the write gets no answer, the row may exist from now on.
+    // Even if the write times out, the row may exist from now on.
     this.#metricsSentMs = nowMs;
     const saved = await ports.kcl.saveMetrics(settings.worker);
     if (!saved.ok) this.#reportFailure('worker metrics', saved.error.reason);
@@ -129,7 +129,7 @@ export class KclDuties {
     await this.#sendLock(ports.kcl.takeLock(settings.worker, presence.lock), nowMs);
   }
 
-  /** The lock as last written, or as in the table after a restart or a write without an answer. */
+  /** Our lock as last written. After a restart or a timed-out write, it comes from the table. */
   #ownLock(): LeaderLock | null {
     if (this.#lock !== null) return this.#lock;
     const { presence, settings } = this.#deps;

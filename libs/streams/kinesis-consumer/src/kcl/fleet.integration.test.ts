@@ -131,7 +131,7 @@ describe('our workers next to KCL 3.x', () => {
     expect(fleet.tables.kcl.metrics.has('kcl-b')).toBe(true);
   });
 
-  it('leave free leases to its leader for two failover times', async () => {
+  it('leave free leases to its leader for twice the failover time', async () => {
     const fleet = new FleetModel(6, 1);
     const kcl = fleet.startKcl('kcl-a', '3.x');
     await fleet.time.pass(60_000);
@@ -140,12 +140,12 @@ describe('our workers next to KCL 3.x', () => {
     const given = [...fleet.tables.leases.values()].find(({ owner }) => owner === 'kcl-a');
     // KCL's leader no longer assigns leases, but its rows still change.
     kcl.pauseLeading();
-    const nobodys = { owner: null, counter: 900 };
+    const released = { owner: null, counter: 900 };
     fleet.tables.change(
       'test',
       given?.leaseKey ?? '',
       () => true,
-      () => nobodys,
+      () => released,
     );
     await fleet.time.pass(19_000);
     expect(ours.consumer.holdings).toHaveLength(3);
@@ -266,12 +266,12 @@ describe('our workers next to KCL 2.x', () => {
     await fleet.time.pass(10_000);
     await stopped(fleet, ours);
     const owners = Object.keys(countByOwner(fleet)).toSorted();
-    expect(owners).toEqual(['newer', 'nobody']);
+    expect(owners).toEqual(['newer', 'none']);
     await fleet.time.until(() => later.holdings === 6, 25_000);
   });
 });
 
-describe('renewal by heartbeats', () => {
+describe('renewal by heartbeat', () => {
   it('changes to separate renewals as soon as there is a KCL worker, and reports it', async () => {
     const fleet = startFleet(4, 1, { renewal: 'worker' });
     const old = fleet.startKcl('kcl-a', '3.x');
@@ -318,7 +318,7 @@ async function put(fleet: FleetModel, count: number): Promise<void> {
 function countByOwner(fleet: FleetModel): Readonly<Record<string, number>> {
   const counts = new Map<string, number>();
   for (const lease of fleet.tables.leases.values()) {
-    const owner = currentOwner(lease) ?? 'nobody';
+    const owner = currentOwner(lease) ?? 'none';
     counts.set(owner, (counts.get(owner) ?? 0) + 1);
   }
   return Object.fromEntries(counts);

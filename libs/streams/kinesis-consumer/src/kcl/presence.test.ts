@@ -16,7 +16,7 @@ function presence() {
     seen.saw({ leases, kcl: { ...noKclRows, ...kcl }, isOurs, nowMs });
     return seen.workers;
   };
-  return { reconcile: scan, seen };
+  return { scan, seen };
 }
 
 const row = (workerId: string, lastUpdateSeconds: number) => ({ workerId, lastUpdateSeconds });
@@ -29,32 +29,32 @@ const lock = (ownerName: string, recordVersionNumber: string) => ({
 
 describe('worker metrics', () => {
   it('that have not changed since the first scan belong to a dead worker', () => {
-    const { reconcile } = presence();
+    const { scan } = presence();
     for (let nowMs = 0; nowMs < 200_000; nowMs += 1_000) {
-      expect(reconcile(nowMs, { workers: [row('gone', 7)] })).toEqual([]);
+      expect(scan(nowMs, { workers: [row('gone', 7)] })).toEqual([]);
     }
   });
 
   it('that are new or change belong to a live worker', () => {
-    const { reconcile } = presence();
-    reconcile(0, { workers: [row('old', 7)] });
-    expect(reconcile(1_000, { workers: [row('new', 1), row('old', 7)] })).toEqual(['new']);
-    expect(reconcile(2_000, { workers: [row('new', 1), row('old', 8)] })).toEqual(['new', 'old']);
+    const { scan } = presence();
+    scan(0, { workers: [row('old', 7)] });
+    expect(scan(1_000, { workers: [row('new', 1), row('old', 7)] })).toEqual(['new']);
+    expect(scan(2_000, { workers: [row('new', 1), row('old', 8)] })).toEqual(['new', 'old']);
   });
 
   it('may be missing twice before their worker counts as dead', () => {
-    const { reconcile } = presence();
-    reconcile(0, {});
-    reconcile(1_000, { workers: [row('kcl', 1)] });
-    expect(reconcile(90_999, { workers: [row('kcl', 1)] })).toEqual(['kcl']);
-    expect(reconcile(91_000, { workers: [row('kcl', 1)] })).toEqual([]);
+    const { scan } = presence();
+    scan(0, {});
+    scan(1_000, { workers: [row('kcl', 1)] });
+    expect(scan(90_999, { workers: [row('kcl', 1)] })).toEqual(['kcl']);
+    expect(scan(91_000, { workers: [row('kcl', 1)] })).toEqual([]);
   });
 
   it('of our own workers do not count as KCL, even after these have left', () => {
-    const { reconcile, seen } = presence();
-    reconcile(0, {});
-    expect(reconcile(1_000, { workers: [row('ours-1', 1)] })).toEqual([]);
-    expect(reconcile(2_000, { workers: [row('ours-1', 2)] })).toEqual([]);
+    const { scan, seen } = presence();
+    scan(0, {});
+    expect(scan(1_000, { workers: [row('ours-1', 1)] })).toEqual([]);
+    expect(scan(2_000, { workers: [row('ours-1', 2)] })).toEqual([]);
     seen.saw({
       leases: [],
       kcl: { ...noKclRows, workers: [row('ours-1', 2)] },
@@ -65,10 +65,10 @@ describe('worker metrics', () => {
   });
 
   it('count at the next scan, even after a long time', () => {
-    const { reconcile } = presence();
-    reconcile(0, {});
-    reconcile(1_000, { workers: [row('kcl', 1)] });
-    expect(reconcile(500_000, { workers: [row('kcl', 17)] })).toEqual(['kcl']);
+    const { scan } = presence();
+    scan(0, {});
+    scan(1_000, { workers: [row('kcl', 1)] });
+    expect(scan(500_000, { workers: [row('kcl', 17)] })).toEqual(['kcl']);
   });
 });
 
@@ -87,74 +87,74 @@ describe('leases', () => {
   });
 
   it('whose counters change in two scans have a live owner; one change is not enough', () => {
-    const { reconcile } = presence();
-    reconcile(0, {}, [buildLease('kcl', 5)]);
-    expect(reconcile(1_000, {}, [buildLease('kcl', 6)])).toEqual([]);
-    expect(reconcile(2_000, {}, [buildLease('kcl', 6)])).toEqual([]);
-    expect(reconcile(4_000, {}, [buildLease('kcl', 7)])).toEqual(['kcl']);
-    expect(reconcile(33_999, {}, [buildLease('kcl', 7)])).toEqual(['kcl']);
-    expect(reconcile(34_000, {}, [buildLease('kcl', 7)])).toEqual([]);
+    const { scan } = presence();
+    scan(0, {}, [buildLease('kcl', 5)]);
+    expect(scan(1_000, {}, [buildLease('kcl', 6)])).toEqual([]);
+    expect(scan(2_000, {}, [buildLease('kcl', 6)])).toEqual([]);
+    expect(scan(4_000, {}, [buildLease('kcl', 7)])).toEqual(['kcl']);
+    expect(scan(33_999, {}, [buildLease('kcl', 7)])).toEqual(['kcl']);
+    expect(scan(34_000, {}, [buildLease('kcl', 7)])).toEqual([]);
   });
 
   it('that get a new owner, or belong to our own workers, do not count', () => {
-    const { reconcile } = presence();
+    const { scan } = presence();
     for (let at = 0; at < 20; at += 1) {
       const leases = [buildLease(at % 2 === 0 ? 'one' : 'other', at)];
-      expect(reconcile(at * 1_000, {}, leases)).toEqual([]);
+      expect(scan(at * 1_000, {}, leases)).toEqual([]);
     }
     for (let at = 20; at < 40; at += 1) {
-      expect(reconcile(at * 1_000, {}, [buildLease('ours-2', at)])).toEqual([]);
+      expect(scan(at * 1_000, {}, [buildLease('ours-2', at)])).toEqual([]);
     }
   });
 
   it('count for their old owner during a handover', () => {
-    const { reconcile } = presence();
+    const { scan } = presence();
     for (let at = 0; at < 3; at += 1) {
-      reconcile(at * 1_000, {}, [buildLease('next', at, { checkpointOwner: 'old' })]);
+      scan(at * 1_000, {}, [buildLease('next', at, { checkpointOwner: 'old' })]);
     }
-    expect(reconcile(3_000, {}, [])).toEqual(['old']);
+    expect(scan(3_000, {}, [])).toEqual(['old']);
   });
 });
 
 describe('a leader', () => {
   it('is the leader while its lock is renewed, and counts as alive', () => {
-    const { reconcile, seen } = presence();
-    reconcile(0, { lock: lock('kcl', 'a') });
+    const { scan, seen } = presence();
+    scan(0, { lock: lock('kcl', 'a') });
     expect(seen.isLed).toBe(false);
-    expect(reconcile(30_000, { lock: lock('kcl', 'b') })).toEqual(['kcl']);
+    expect(scan(30_000, { lock: lock('kcl', 'b') })).toEqual(['kcl']);
     expect(seen.isLed).toBe(true);
-    reconcile(119_000, { lock: lock('kcl', 'b'), workers: [row('other', 1)] });
+    scan(119_000, { lock: lock('kcl', 'b'), workers: [row('other', 1)] });
     expect(seen.isLed).toBe(true);
-    reconcile(151_000, { lock: lock('kcl', 'b'), workers: [row('other', 2)] });
+    scan(151_000, { lock: lock('kcl', 'b'), workers: [row('other', 2)] });
     expect([seen.isLed, seen.isLive]).toEqual([false, true]);
   });
 
   it('that is one of our own workers assigns no leases', () => {
-    const { reconcile, seen } = presence();
-    reconcile(0, {});
-    reconcile(1_000, { lock: lock('ours-0', 'a'), workers: [row('kcl', 1)] });
+    const { scan, seen } = presence();
+    scan(0, {});
+    scan(1_000, { lock: lock('ours-0', 'a'), workers: [row('kcl', 1)] });
     expect([seen.isLive, seen.isLed]).toEqual([true, false]);
   });
 
   it('has lost its lock if the row says so, or has not changed for its duration', () => {
-    const { reconcile, seen } = presence();
+    const { scan, seen } = presence();
     expect(seen.isLockFree(0)).toBe(true);
-    reconcile(1_000, { lock: lock('kcl', 'a') });
+    scan(1_000, { lock: lock('kcl', 'a') });
     expect(seen.isLockFree(120_999)).toBe(false);
     expect(seen.isLockFree(121_000)).toBe(true);
-    reconcile(2_000, { lock: { ...lock('kcl', 'b'), released: true } });
+    scan(2_000, { lock: { ...lock('kcl', 'b'), released: true } });
     expect(seen.isLockFree(2_000)).toBe(true);
   });
 });
 
 describe('receivers', () => {
   it('are live workers with metrics, and only if KCL assigns leases', () => {
-    const { reconcile, seen } = presence();
-    reconcile(0, {});
+    const { scan, seen } = presence();
+    scan(0, {});
     const workers = [row('kcl', 1)];
-    reconcile(1_000, { workers });
+    scan(1_000, { workers });
     expect(seen.receivers).toEqual([]);
-    reconcile(2_000, { workers, assigns: true });
+    scan(2_000, { workers, assigns: true });
     expect(seen.receivers).toEqual(['kcl']);
   });
 });

@@ -1,7 +1,7 @@
 /**
  * Finds out from the rows whether workers of the Kinesis Client Library (KCL) are alive in the same
- * table. A worker is alive if its rows change, by the clock of the observer. That a row exists
- * means nothing: a stopped KCL worker leaves its rows for a day, and its name in leases forever.
+ * table. A worker is alive if its rows change, by the clock of the observer. A row's existence
+ * proves nothing: a stopped KCL worker leaves its rows for a day, and its name in leases forever.
  *
  * - A 3.x worker writes its metrics every 30 s, and the leader renews the lock every 30 s. It
  *   counts as alive until neither has changed for three times as long. KCL itself forgets it after
@@ -19,19 +19,24 @@ import type { KclRows, KclWorkerRow, TableScan } from '../ports/index.ts';
 /** Three intervals of KCL's metrics (workerMetricsReporterFreqInMillis), or of lock renewals. */
 const rowsMs = 90_000;
 
-/** Slightly more than one interval of KCL's metrics. A worker silent for so long is dead. */
+/**
+ * Slightly more than one interval of KCL's metrics. A worker without a write for this long is dead.
+ */
 const deadMs = 35_000;
 
-/** In failover times. KCL 2.x takes a lease after one. */
+/** A multiple of the failover time. KCL 2.x takes a lease after one failover time. */
 const leasesAfter = 3;
 
-/** In failover times. With 10 s, KCL 3.x first renews a lease 7.5 to 12 s after getting it. */
+/**
+ * A multiple of the failover time. At 10 s, KCL 3.x first renews a lease 7.5 to 12 s after getting
+ * it.
+ */
 const firstRenewalAfter = 2;
 
 /** Number of scans in which leases of an owner must have changed. */
 const movesMin = 2;
 
-/** In failover times. Our workers leave free leases to KCL's leader for this long. */
+/** A multiple of the failover time. Our workers leave free leases to KCL's leader for this long. */
 const leaderGracePeriod = 2;
 
 export const noKclRows: KclRows = { workers: [], lock: null, assigns: false, hasHistory: false };
@@ -85,7 +90,7 @@ export class KclPresence {
     return this.#isLed;
   }
 
-  /** KCL workers that take up leases assigned to them. Sorted. */
+  /** KCL workers that pick up leases assigned to them. Sorted. */
   get receivers(): readonly string[] {
     const { assigns, workers } = this.#rows;
     if (!assigns) return [];
@@ -93,7 +98,7 @@ export class KclPresence {
     return this.#workers.filter((worker) => withMetrics.has(worker));
   }
 
-  /** Who gets the lease number `at` of a worker that can't keep its leases. null if nobody does. */
+  /** Picks a KCL worker for the lease at index `at`, round-robin. null if there is none. */
   pickReceiver(at: number): string | null {
     const { receivers } = this;
     return receivers[at % Math.max(1, receivers.length)] ?? null;
@@ -113,7 +118,9 @@ export class KclPresence {
     return renewedMs === undefined || nowMs - renewedMs >= this.#failoverMs;
   }
 
-  /** The metrics of a KCL worker that is silent while other KCL workers are alive. */
+  /**
+   * The metrics row of a KCL worker that has stopped renewing while other KCL workers are alive.
+   */
   findStaleRow(worker: string, nowMs: number): KclWorkerRow | null {
     if (!this.isLive || this.#isOurs(worker) || !this.#hasStoppedRenewing(worker, nowMs))
       return null;

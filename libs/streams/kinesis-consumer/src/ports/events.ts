@@ -46,9 +46,9 @@ export type ConsumerEvent =
     }
   | { readonly kind: 'kcl-lock-changed'; readonly isHeld: boolean }
   | {
-      /** If all are 0, the alert is over. */
+      /** If all values are 0, the alert is resolved. */
       readonly kind: 'over-capacity';
-      /** Leases beyond the maximum of all workers together. */
+      /** Leases above the combined maximum of all workers. */
       readonly leasesOver: number;
       readonly recommendedReplicas: number;
       readonly unread: number;

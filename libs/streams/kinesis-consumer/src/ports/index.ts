@@ -24,7 +24,9 @@ export type Time = Clock & {
 export type ShardSource = {
   /** All shards that Kinesis still knows, open and closed. */
   readonly list: () => Promise<Result<readonly Shard[], Unavailable>>;
-  /** Time in the latest answer of Kinesis, milliseconds since 1970. null before the first one. */
+  /**
+   * Time of the latest response from Kinesis, milliseconds since 1970. null before the first one.
+   */
   readonly serviceMs: () => number | null;
   /** Buffer space to reserve for a shard's first read. Later reads use the size of the last one. */
   readonly firstReadBytes: number;
@@ -43,7 +45,7 @@ export type ReplicaSource = {
   readonly onChange: (changed: () => void) => () => void;
 };
 
-/** Tells other workers that they should read the tables now. Hints may get lost. */
+/** Notifies other workers that they should read the tables now. Hints can be lost. */
 export type Hints = {
   readonly send: () => void;
   /** Returns a function that unsubscribes. */
@@ -70,7 +72,7 @@ export type ConsumerPorts = {
   readonly replicas: ReplicaSource;
   readonly hints: Hints;
   readonly processorOf: (shardId: string) => ShardProcessor;
-  /** Whether the storage that the processors write to responds. */
+  /** Checks whether the processors' storage is reachable. */
   readonly reachesOutput: () => Promise<boolean>;
   readonly observe: (event: ConsumerEvent) => void;
 };

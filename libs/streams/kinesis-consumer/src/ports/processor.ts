@@ -18,7 +18,7 @@ export type ShardContext = {
   readonly shardId: string;
   /** Aborts when the lease is lost, or may be lost soon. Nothing may be written after that. */
   readonly signal: AbortSignal;
-  /** Until when the lease is certainly ours, monotonic milliseconds. Renewals extend it. */
+  /** When the lease expires for this worker, in monotonic milliseconds. Renewals extend it. */
   readonly ownedUntilMs: () => number;
   /**
    * Everything up to this record is safely stored. The next renewal or handover writes it as the
@@ -26,14 +26,14 @@ export type ShardContext = {
    *
    * @throws for a record that hasn't been passed to the processor yet
    */
-  readonly checkpoint: (place: Checkpoint) => void;
+  readonly checkpoint: (position: Checkpoint) => void;
 };
 
 /** Processes the records of one shard, in order, one call at a time. */
 export type ShardProcessor = {
   /**
-   * Called before the first record. If the processor knows that more is stored than the lease's
-   * checkpoint says, it returns that position. Reading then continues after it.
+   * Called before the first record. If the processor knows that records after the lease's
+   * checkpoint are already stored, it returns that position. Reading then continues after it.
    */
   readonly start?: (context: ShardContext, checkpoint: Checkpoint) => Promise<Checkpoint | null>;
   /**
@@ -49,16 +49,16 @@ export type ShardProcessor = {
    */
   readonly park?: (record: ConsumedRecord, error: unknown, context: ShardContext) => Promise<void>;
   /**
-   * Only for a processor that keeps records after process() has resolved. Its checkpoints are only
-   * those that it reports with `context.checkpoint`.
+   * Only for a processor that buffers records after process() has resolved. Its checkpoints are
+   * only those that it reports with `context.checkpoint`.
    *
-   * Stores the records that it keeps, and reports them. It is called once before the lease is
+   * Stores the buffered records, and reports them. It is called once before the lease is
    * handed over, and the next owner gets the records that aren't stored. At the end of the shard,
    * it is retried until all records are stored.
    */
   readonly flush?: (context: ShardContext) => Promise<void>;
   /** All records of the shard are stored. Its children come next. */
   readonly ended?: (context: ShardContext) => Promise<void>;
-  /** No more records come: another worker gets the lease. '' after a normal handover. */
+  /** The worker no longer holds the lease. `reason` is '' after a graceful handover. */
   readonly stopped?: (reason: string) => void;
 };

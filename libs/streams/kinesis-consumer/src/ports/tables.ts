@@ -12,7 +12,7 @@ import type {
   WorkerStatus,
 } from '@windlass/stream-model';
 
-/** A call failed or got no answer. A write may still have been done. */
+/** A request failed or timed out. A write may still have succeeded. */
 export type Unavailable = {
   readonly kind: 'unavailable';
   readonly reason: string;
@@ -23,14 +23,14 @@ export type Unavailable = {
 /** The result of a conditional write of one lease. */
 export type LeaseWrite =
   | { readonly kind: 'written'; readonly lease: Lease }
-  /** The condition wasn't true. `current` is the row as it is now, or null if it is gone. */
+  /** The condition failed. `current` is the row as it is now, or null if it is gone. */
   | {
       readonly kind: 'conflict';
       readonly current: Lease | null;
-      /** The write may have been done, and somebody else may have written after it. */
+      /** The write may have succeeded, followed by another writer's. */
       readonly mayHaveHappened?: true;
     }
-  /** The write may have been done. */
+  /** The write may have succeeded. */
   | Unavailable;
 
 /** The result of one scan of the lease table. */
@@ -41,7 +41,7 @@ export type LeaseTable = {
   readonly scan: () => Promise<Result<TableScan, Unavailable>>;
   /** Creates the lease. Conflict if the row already exists. */
   readonly insert: (lease: NewLease) => Promise<LeaseWrite>;
-  /** Adds 1 to the counter. Refused while a handover is requested. */
+  /** Adds 1 to the counter. Rejected while a handover is requested. */
   readonly renew: (lease: Lease, stats: ShardStats) => Promise<LeaseWrite>;
   /** The same while a handover is requested: the old owner keeps the lease until it has drained. */
   readonly renewDuringHandover: (lease: Lease) => Promise<LeaseWrite>;
@@ -101,7 +101,7 @@ export type KclRows = {
   readonly workers: readonly KclWorkerRow[];
   /** The leader lock. null if there is no leader. */
   readonly lock: LeaderLock | null;
-  /** KCL workers take up leases assigned to them. False for 2.x, and for 3.x in 2.x mode. */
+  /** KCL workers pick up leases assigned to them. False for 2.x, and for 3.x in 2.x mode. */
   readonly assigns: boolean;
   /** KCL 3.x has written to the tables at some time. */
   readonly hasHistory: boolean;
@@ -112,7 +112,7 @@ export type KclWorkerRow = Pick<WorkerMetrics, 'lastUpdateSeconds' | 'workerId'>
 
 /** What this worker writes for KCL workers. Nothing is written if KCL has never used the tables. */
 export type KclFleet = {
-  /** Saves this worker's metrics. They tell KCL that it is alive and can get leases. */
+  /** Saves this worker's metrics. They show KCL that it is alive and can get leases. */
   readonly saveMetrics: (worker: string) => Promise<Result<null, Unavailable>>;
   readonly removeMetrics: (worker: string) => Promise<Result<null, Unavailable>>;
   /** Deletes the metrics of a dead KCL worker, unless the row has changed since it was seen. */

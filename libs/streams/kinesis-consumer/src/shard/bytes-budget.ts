@@ -1,6 +1,6 @@
 /**
  * Limits the size of records that are fetched but not yet processed. First come, first served.
- * Evicted shards keep only their share, so half of the budget is always left for the others.
+ * Evicted shards keep only their share, so half of the budget is always left for the other shards.
  */
 import { assert, type Clock } from '@windlass/base';
 
@@ -28,7 +28,7 @@ export class BytesBudget {
   #movedMs = 0;
 
   constructor(bytesMax: number, clock: Pick<Clock, 'monotonicMs'>, countShards: () => number) {
-    assert(bytesMax > 0, 'a budget is positive');
+    assert(bytesMax > 0, 'the budget must be positive');
     this.#bytesMax = bytesMax;
     this.#clock = clock;
     this.#countShards = countShards;
@@ -38,12 +38,12 @@ export class BytesBudget {
     return this.#bytesHeld + this.#bytesEvicted;
   }
 
-  /** What a shard may keep for as long as it needs. */
+  /** The space that a shard may keep without being evicted. */
   get shareBytes(): number {
     return Math.ceil(this.#bytesMax / 2 / Math.max(1, this.#countShards()));
   }
 
-  /** Whether a shard that has had its space since then must be evicted. */
+  /** Whether a shard that has held its space since `sinceMs` must be evicted. */
   isBlockedBy(sinceMs: number): boolean {
     if (this.#waiting.size === 0) return false;
     const nowMs = this.#clock.monotonicMs();
@@ -52,8 +52,8 @@ export class BytesBudget {
   }
 
   /**
-   * Reserves space, at once or as soon as there is enough. A request for more than the whole budget
-   * gets the whole budget.
+   * Reserves space, immediately or as soon as there is enough. A request for more than the whole
+   * budget gets the whole budget.
    *
    * @returns the reserved size, for give(); 0 if the signal aborted first
    */
@@ -91,7 +91,7 @@ export class BytesBudget {
 
   give(taken: number): void {
     this.#bytesHeld -= taken;
-    assert(this.#bytesHeld >= 0, 'nothing is given back twice');
+    assert(this.#bytesHeld >= 0, 'space must not be released twice');
     this.#admit();
   }
 

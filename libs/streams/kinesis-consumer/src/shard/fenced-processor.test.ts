@@ -30,11 +30,11 @@ describe('a processor with a fence', () => {
     expect(stored).toEqual(['1', '2', '3', '4']);
   });
 
-  it('checks the log if an answer is missing', async () => {
-    const { answers, log, stored } = logModel();
+  it('checks the log after a timeout', async () => {
+    const { results, log, stored } = logModel();
     const processor = fencedProcessor(log, clock, metrics());
     await processor.start(context, record(0));
-    answers.push({ kind: 'unknown' });
+    results.push({ kind: 'unknown' });
     await processor.process([record(1)], context);
     expect(stored).toEqual(['1']);
   });
@@ -43,7 +43,7 @@ describe('a processor with a fence', () => {
     const { log, stored } = logModel();
     const processor = fencedProcessor(log, clock, metrics());
     const over = { ...context, ownedUntilMs: () => 0 };
-    await expect(processor.process([record(1)], over)).rejects.toThrow('the lease of s has ended');
+    await expect(processor.process([record(1)], over)).rejects.toThrow('the lease of s was lost');
     expect(stored).toEqual([]);
   });
 });
@@ -68,7 +68,7 @@ function logModel() {
       return Promise.resolve({ sequence: stored.length, place: position });
     },
   };
-  return { answers: results, late, log, stored };
+  return { results, late, log, stored };
 }
 
 function metrics() {

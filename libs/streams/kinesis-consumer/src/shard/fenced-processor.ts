@@ -3,7 +3,7 @@
  * flight. Each batch is stored atomically, and only directly after the entry that this writer
  * stored last. So the log rejects late writes of a former owner.
  *
- * If an answer is missing, or another writer has written, the latest entry of the log shows how
+ * After a timeout or a conflict, the latest entry of the log shows how
  * much is stored.
  */
 import { type Clock, required } from '@windlass/base';
@@ -23,7 +23,7 @@ export type Publication =
   | { readonly kind: 'duplicate'; readonly error: Error }
   /** The batch may be stored now, later, or never. */
   | { readonly kind: 'unknown' }
-  /** Nothing is stored, and no check is needed: the log is full, unavailable, or refused it. */
+  /** Nothing is stored, and no check is needed: the log is full, unavailable, or rejected it. */
   | { readonly kind: 'failed'; readonly error: Error };
 
 /** The latest entry of a log. null if the log is empty. */
@@ -48,12 +48,12 @@ export type OutputMeters = {
   readonly overtaken: () => void;
 };
 
-/** The lease ended before everything was stored. */
-class LeaseOver extends Error {
-  override readonly name = 'LeaseOver';
+/** The lease was lost before all records were stored. */
+class LeaseLostError extends Error {
+  override readonly name = 'LeaseLostError';
 
   constructor(shardId: string) {
-    super(`the lease of ${shardId} has ended`);
+    super(`the lease of ${shardId} was lost`);
   }
 }
 
@@ -80,7 +80,7 @@ export function fencedProcessor(
     if (rest.length < records.length) metrics.duplicates(records.length - rest.length);
     while (rest.length > 0) {
       const ownedMs = context.ownedUntilMs() - clock.monotonicMs();
-      if (context.signal.aborted || ownedMs <= 0) throw new LeaseOver(context.shardId);
+      if (context.signal.aborted || ownedMs <= 0) throw new LeaseLostError(context.shardId);
       const outcome = await log.publish(
         rest,
         newest?.sequence ?? 0,

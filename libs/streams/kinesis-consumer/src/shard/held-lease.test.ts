@@ -30,7 +30,7 @@ describe('a held lease', () => {
     expect(tables.leaseWrites.get(key)).toBeLessThan(8);
   });
 
-  it('is handed over if a leader asks right after a renewal without an answer', async () => {
+  it('is handed over if a leader requests it right after a timed-out renewal', async () => {
     const { held, passed } = await holding((tables) => ({
       renew: () => {
         const requested = { owner: 'leader-s-choice', checkpointOwner: 'me' };
@@ -43,14 +43,14 @@ describe('a held lease', () => {
     expect(held.signal.aborted).toBe(false);
   });
 
-  it('stays lost if a heartbeat is answered too late', async () => {
+  it('stays lost if the response to a heartbeat arrives too late', async () => {
     const { held, time } = await holding();
     await time.pass(9_001);
     held.validFrom(time.nowMs - 10);
     expect(held.signal.aborted).toBe(true);
   });
 
-  it('continues after a write without an answer', async () => {
+  it('continues after a timed-out write', async () => {
     const { held, link, passed, row, time } = await holding();
     link.trouble.silenceRatio = 1;
     const written = held.checkpoint(at(7), noStats);
@@ -78,7 +78,7 @@ describe('a held lease', () => {
     const written = held.checkpoint(at(7), noStats);
     await time.pass(1_400);
     tables.leases.set(key, { ...row(), counter: row().counter + 1, checkpoint: at(7) });
-    // The answer to the second attempt is in flight when the pause starts.
+    // The response to the second attempt is in flight when the pause starts.
     link.heal();
     link.trouble.latencyMsMax = 2_000;
     await time.pass(300);

@@ -1,9 +1,9 @@
 /**
- * One lease that this worker owns. Does its writes one after the other, and knows until when the
- * lease is certainly ours. This ends shortly before other workers can take it, counted from when
- * the last successful renewal was *sent*.
+ * One lease that this worker owns. Serializes the writes to it, and tracks its expiry. For this
+ * worker, the lease expires shortly before other workers can take it, counted from when the last
+ * successful renewal was *sent*.
  *
- * A write without an answer may have been done, so it is repeated with the same condition. At most
+ * A write that timed out may have succeeded, so it is retried with the same condition. At most
  * one of the two can succeed. If it was the first one, the counter is one ahead and the row
  * contains what this worker wanted to write. The worker then continues from there.
  */
@@ -31,14 +31,14 @@ type HeldLeaseDeps = {
   readonly validMs: number;
 };
 
-/** `handover`: a KCL leader has asked this worker to give the lease to another one. */
+/** `handover`: a KCL leader has requested a handover to another worker. */
 export type HeldWrite = 'written' | 'handover' | 'lost';
 
 type Write = {
   readonly attempt: (row: Lease) => Promise<LeaseWrite>;
   /** The checkpoint after this write. null: unchanged. */
   readonly checkpoint: Checkpoint | null;
-  /** Whether the row shows that the write was done, although its answer was lost. */
+  /** Whether the row shows that the write succeeded, although its response was lost. */
   readonly isDone: (current: Lease) => boolean;
   /** Not possible after a leader has requested a handover. */
   readonly yieldsToLeader: boolean;
@@ -46,7 +46,7 @@ type Write = {
   readonly isLast: boolean;
 };
 
-/** The lease ended normally. This isn't reported as a loss. */
+/** The lease was given up normally. This isn't reported as a loss. */
 const ended = 'given away or finished';
 
 const plainWrite = {
@@ -80,7 +80,7 @@ export class HeldLease {
     return this.#row;
   }
 
-  /** Aborts when the lease is lost, or is no longer certain. */
+  /** Aborts when the lease is lost, or may have expired. */
   get signal(): AbortSignal {
     return this.#lost.signal;
   }
@@ -96,7 +96,7 @@ export class HeldLease {
 
   /**
    * Another write has renewed the lease: the worker's heartbeat. Unlike the writes here, it doesn't
-   * check the row of the lease. So if the lease expired before the answer came, it stays lost,
+   * check the row of the lease. So if the lease expired before the response arrived, it stays lost,
    * because another worker may have taken it.
    */
   validFrom(sentMs: number): void {
@@ -147,7 +147,7 @@ export class HeldLease {
     });
   }
 
-  /** The same if a leader has already written the next owner to the row. */
+  /** Like giveTo(), for when KCL's leader has already written the next owner to the row. */
   async completeHandover(checkpoint: Checkpoint): Promise<HeldWrite> {
     const { table, worker } = this.#deps;
     const saved = await this.checkpoint(checkpoint, noStats);
@@ -175,7 +175,7 @@ export class HeldLease {
     this.#validUntilMs = Math.max(this.#validUntilMs, sentMs + this.#deps.validMs);
   }
 
-  /** One write after the other. Each is retried until its result is known or the lease is lost. */
+  /** Serializes writes. Each is retried until its result is known or the lease is lost. */
   #write(write: Write): Promise<HeldWrite> {
     const done = this.#writing.then(() => this.#writeNow(write));
     this.#writing = done;
@@ -184,7 +184,7 @@ export class HeldLease {
 
   async #writeNow(write: Write): Promise<HeldWrite> {
     const { random, time, worker } = this.#deps;
-    let isOpen = false;
+    let mayHaveHappened = false;
     for (let attempts = 1; !this.signal.aborted; attempts += 1) {
       // The write before this one has noticed the request.
       if (write.yieldsToLeader && this.#row.checkpointOwner === worker) return 'handover';
@@ -199,10 +199,10 @@ export class HeldLease {
         case 'conflict': {
           // After a long pause, other workers may have taken the lease and given it back.
           this.checkTime();
-          isOpen ||= outcome.mayHaveHappened === true;
-          const follow = this.#follow(outcome.current, write, isOpen);
+          mayHaveHappened ||= outcome.mayHaveHappened === true;
+          const follow = this.#follow(outcome.current, write, mayHaveHappened);
           if (follow !== 'again') return follow;
-          isOpen = false;
+          mayHaveHappened = false;
           break;
         }
         case 'unavailable':
@@ -210,7 +210,7 @@ export class HeldLease {
             this.lose('the table was deleted');
             return 'lost';
           }
-          isOpen = true;
+          mayHaveHappened = true;
           this.checkTime();
           await time.sleep(backoffDelayMs(attempts, retryBackoff, random), this.signal);
           break;
@@ -221,11 +221,11 @@ export class HeldLease {
     return 'lost';
   }
 
-  #follow(current: Lease | null, write: Write, isOpen: boolean): HeldWrite | 'again' {
+  #follow(current: Lease | null, write: Write, mayHaveHappened: boolean): HeldWrite | 'again' {
     const { worker } = this.#deps;
     if (this.signal.aborted) return 'lost';
-    if (current !== null && this.#mayBeOurs(current, write, isOpen)) {
-      if (isOpen && write.isDone(current)) {
+    if (current !== null && this.#mayBeOurs(current, write, mayHaveHappened)) {
+      if (mayHaveHappened && write.isDone(current)) {
         this.#row = current;
         if (write.isLast) this.lose(ended);
         return 'written';
@@ -249,12 +249,12 @@ export class HeldLease {
     return 'lost';
   }
 
-  /** Whether the row is as this worker left it, or as the unanswered write would have left it. */
-  #mayBeOurs(current: Lease, write: Write, isOpen: boolean): boolean {
+  /** Whether the row is as this worker left it, or as the timed-out write would have left it. */
+  #mayBeOurs(current: Lease, write: Write, mayHaveHappened: boolean): boolean {
     const isAt = (checkpoint: Checkpoint) =>
       compareCheckpoints(current.checkpoint, checkpoint) === 0;
     const ahead = current.counter - this.#row.counter;
     if (ahead === 0) return true;
-    return ahead === 1 && isOpen && isAt(write.checkpoint ?? this.#row.checkpoint);
+    return ahead === 1 && mayHaveHappened && isAt(write.checkpoint ?? this.#row.checkpoint);
   }
 }

@@ -17,7 +17,7 @@ describe('the position where reading continues', () => {
     expect(position).toEqual({ kind: 'at-timestamp', timestampMs: hourMs - 60_000 });
   });
 
-  it('is the checkpoint if somebody else has written it, such as KCL or an operator', () => {
+  it('is the checkpoint if KCL or an operator has written it', () => {
     const position = computeStartPosition({ checkpoint: toPosition('7'), readUntil }, beginnings);
     expect(position).toEqual({ kind: 'at-sequence', sequenceNumber: '7' });
   });
@@ -35,7 +35,7 @@ describe('the position where reading continues', () => {
 describe('a time in the future', () => {
   const [ms, serviceMs] = [3 * hourMs, 2 * hourMs];
 
-  it('is ignored as the time until which a shard was quiet', () => {
+  it('is ignored as the time until which a shard was idle', () => {
     const readUntil = { checkpoint: toPosition('42'), ms };
     const position = computeStartPosition({ checkpoint: toPosition('42'), readUntil }, beginnings);
     expect(position).toEqual({ kind: 'at-sequence', sequenceNumber: '42' });
@@ -48,7 +48,7 @@ describe('a time in the future', () => {
   });
 });
 
-describe('the time until which a shard was quiet', () => {
+describe('the time until which a shard was idle', () => {
   it.each([
     ['a record has just arrived', toPosition('42'), hourMs, hourMs - 59_000],
     ['Kinesis has not returned a time', toPosition('42'), null, 0],

@@ -35,10 +35,10 @@ type StartContext = {
  * Otherwise, if a shard had no records yet, its next owner would skip those that arrived between
  * the two owners.
  *
- * If a shard was quiet for a long time, the record of the checkpoint may have expired, and Kinesis
- * returns empty results for all the time since. So reading continues at the time until which the
- * last owner found no records. Times in the future are ignored: Kinesis rejects them, and records
- * that arrive before that time would be skipped.
+ * If a shard was idle for a long time, the checkpointed record may have expired, and Kinesis
+ * returns empty results for all the time since. So reading continues at `readUntil`, the time up to
+ * which the last owner found no records. Times in the future are ignored: Kinesis rejects them, and
+ * records that arrive before that time would be skipped.
  */
 export function computeStartPosition(
   { checkpoint, readUntil }: Pick<Lease, 'checkpoint' | 'readUntil'>,
@@ -70,8 +70,9 @@ export function computeStartPosition(
 }
 
 /**
- * Until when an owner has found no more records in a shard. null if a record arrived recently: then
- * its sequence number is the better position, because an earlier time would return records again.
+ * The time up to which the owner has found no new records in a shard. null if a record arrived
+ * recently: then its sequence number is the better position, because an earlier time would return
+ * records again.
  *
  * @param lastArrivalMs of the latest record that this owner has read; 0 if there was none
  */

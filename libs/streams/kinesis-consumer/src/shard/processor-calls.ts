@@ -56,7 +56,7 @@ export class ProcessorCalls {
     return this.#processed;
   }
 
-  /** The processor may know that more is stored than the lease's checkpoint says. */
+  /** The processor may know that records after the lease's checkpoint are already stored. */
   start(): Promise<boolean> {
     return this.#retry('start', async () => {
       this.#processor ??= this.#deps.processorOf(this.#context.shardId);
@@ -109,17 +109,17 @@ export class ProcessorCalls {
     return true;
   }
 
-  /** Stores what the processor still keeps: after this, only records of the children come. */
+  /** Flushes the processor at the end of the shard, before any child shard is read. */
   end(): Promise<boolean> {
     return this.#retry('flush or ended', async () => {
       await this.#processor?.flush?.(this.#context);
       const isAllStored = compareCheckpoints(this.#processed, this.#handed) === 0;
-      assert(isAllStored, 'at the end of a shard all of it is checkpointed');
+      assert(isAllStored, 'all records must be checkpointed at the end of a shard');
       await this.#processor?.ended?.(this.#context);
     });
   }
 
-  /** Another worker continues. Stores what the processor still keeps, if there is time. */
+  /** Flushes the processor before a handover, unless the lease is already lost. */
   async flush(): Promise<void> {
     if (this.#context.signal.aborted) return;
     await this.#call('flush', () => this.#processor?.flush?.(this.#context));
@@ -140,7 +140,10 @@ export class ProcessorCalls {
   }
 
   #checkpoint(position: Checkpoint): void {
-    assert(compareCheckpoints(position, this.#handed) <= 0, 'only what was handed out is stored');
+    assert(
+      compareCheckpoints(position, this.#handed) <= 0,
+      'cannot checkpoint a record that was not delivered',
+    );
     if (compareCheckpoints(position, this.#processed) > 0) {
       this.#processed = toCheckpoint(position);
       if (this.#running !== null) this.#running.progressMs = this.#deps.time.monotonicMs();
@@ -151,7 +154,7 @@ export class ProcessorCalls {
     this.#checkpoint(parked.until);
   }
 
-  /** Returns false if the record wasn't parked. While the output is down, it isn't to blame. */
+  /** Returns false if the record wasn't parked. Nothing is parked while the output is down. */
   async #park(processor: ShardProcessor, record: ConsumedRecord, error: unknown): Promise<boolean> {
     if (processor.park === undefined) return false;
     const parked = await this.#call('park', async () => {

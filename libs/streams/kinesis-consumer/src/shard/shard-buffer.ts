@@ -2,8 +2,8 @@
  * The records of one shard that are fetched but not yet processed. The next read starts while the
  * current one is processed.
  *
- * All shards share one budget. A shard that keeps the others waiting is evicted: it keeps only its
- * share, and drops the rest. It reads the dropped records again later, in smaller reads.
+ * All shards share one budget. A shard that keeps other shards waiting is evicted: it keeps only
+ * its share, and drops the rest. It reads the dropped records again later, in smaller reads.
  */
 import { type BackoffPolicy, backoffDelayMs, required } from '@windlass/base';
 import type { Position, ShardRead, ShardReader, ShardRecord } from '@windlass/kinesis';

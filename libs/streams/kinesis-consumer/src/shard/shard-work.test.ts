@@ -1,4 +1,4 @@
-/** Reads one shard: slow unpacking, missing answers, and buffer space. */
+/** Reads one shard: slow unpacking, timeouts, and buffer space. */
 import { createHash } from 'node:crypto';
 import { required } from '@windlass/base';
 import type { ShardRead, ShardRecord } from '@windlass/kinesis';
@@ -72,7 +72,7 @@ describe('a stuck shard that keeps another one waiting', () => {
   });
 });
 
-describe('a shard without an answer', () => {
+describe('a shard whose reads fail', () => {
   it('does not keep buffer space while it waits for a retry', async () => {
     const budget = newBudget();
     const throttled = { kind: 'throttled', refusals: 1, message: 'too many reads' } as const;
@@ -107,7 +107,7 @@ describe('small records', () => {
 const newBudget = () => new BytesBudget(1_000_000, { monotonicMs: () => 0 }, () => 1);
 const firstReadBytes = 1_000;
 const serviceMs = () => null;
-const notCalled = () => Promise.reject(new Error('not asked'));
+const notCalled = () => Promise.reject(new Error('unexpected call'));
 
 const idle: ShardProcessor = {
   start: () => Promise.resolve(null),
@@ -175,7 +175,7 @@ function workOn(changes: Partial<ShardWorkDeps> = {}, turned = () => undefined a
   return { work, handed, held, time: fleet.time, turns: () => turns };
 }
 
-/** Returns the records at once, and then nothing more. */
+/** Returns the records immediately, and then nothing more. */
 function createReader(given: readonly ShardRecord[]) {
   let records = given;
   return {

@@ -21,7 +21,7 @@ const chunkBytesMax = 4 * 1024 * 1024;
 /** A processor that never waits would keep renewals and other shards from running. */
 const turnMsMax = 100;
 
-/** As in KCL's moving average: a fifth of it is new with each renewal, every 3.3 s. */
+/** As in KCL's moving average: each renewal, every 3.3 s, has a weight of 20%. */
 const throughputAverageMs = 15_000;
 /** Values below this count as zero, because an average only approaches zero. */
 const throughputKBpsMin = 0.01;
@@ -77,14 +77,14 @@ export class ShardWork {
     return this.#calls.processed;
   }
 
-  /** Until when no records have come after `processed`. null if unknown. */
+  /** The time up to which no records have arrived after `processed`. null if unknown. */
   get readUntil(): ReadUntil | null {
     const readUntil = this.#readUntil;
     if (readUntil === null) return null;
     return compareCheckpoints(readUntil.checkpoint, this.processed) === 0 ? readUntil : null;
   }
 
-  /** Stops fetching. run() ends when the records in progress are stored. */
+  /** Stops fetching. run() resolves when the records in progress are stored. */
   drain(): void {
     this.#stopping.abort();
     this.#buffer?.close();
@@ -148,7 +148,7 @@ export class ShardWork {
     return held.signal.aborted ? { kind: 'lost' } : { kind: 'drained' };
   }
 
-  /** Returns the last read of the shard, or null if the work ends before it. */
+  /** Returns the last read of the shard, or null if the work stops before that. */
   async #read(): Promise<BufferedRead | null> {
     const { beganMs, held, initialPosition, shards } = this.#deps;
     if (this.#stopping.signal.aborted) return null;

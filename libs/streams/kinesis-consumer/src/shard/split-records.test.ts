@@ -52,17 +52,17 @@ function split(records: readonly ShardRecord[], done = trimHorizon, of: Partial<
     ({ data, sequenceNumber, subSequenceNumber }) =>
       `${sequenceNumber}/${subSequenceNumber} ${Buffer.from(data).toString()}`,
   );
-  return { parts, ordinals: positions, dropped };
+  return { parts, positions, dropped };
 }
 
 describe('records', () => {
   it('come in order: plain records unchanged, and aggregates unpacked', () => {
-    const { parts, ordinals, dropped } = split([
+    const { parts, positions, dropped } = split([
       plain('7', 'a'),
       aggregated('8', [1n, 2n, 3n]),
       plain('9', 'b'),
     ]);
-    expect(ordinals).toEqual(['7/0 a', '8/0 part 0', '8/1 part 1', '8/2 part 2', '9/0 b']);
+    expect(positions).toEqual(['7/0 a', '8/0 part 0', '8/1 part 1', '8/2 part 2', '9/0 b']);
     expect(dropped).toEqual([]);
     expect(parts[0]).toMatchObject({
       partitionKey: 'key',
@@ -80,21 +80,21 @@ describe('records', () => {
   it('that are already processed are skipped, even within an aggregate', () => {
     const records = [plain('7', 'a'), aggregated('8', [1n, 2n, 3n]), plain('10', 'b')];
     const done = { sequenceNumber: '8', subSequenceNumber: 1 };
-    expect(split(records, done).ordinals).toEqual(['8/2 part 2', '10/0 b']);
+    expect(split(records, done).positions).toEqual(['8/2 part 2', '10/0 b']);
     // As numbers, not as text: 10 is after 9.
-    expect(split(records, { sequenceNumber: '9', subSequenceNumber: 0 }).ordinals).toEqual([
+    expect(split(records, { sequenceNumber: '9', subSequenceNumber: 0 }).positions).toEqual([
       '10/0 b',
     ]);
   });
 
   it('that belong to another shard are skipped and counted, and the others keep their positions', () => {
     const range = { startingHashKey: '0', endingHashKey: `${middle - 1n}` };
-    const { ordinals, dropped } = split(
+    const { positions, dropped } = split(
       [aggregated('8', [1n, middle, 2n, middle + 1n])],
       trimHorizon,
       range,
     );
-    expect(ordinals).toEqual(['8/0 part 0', '8/2 part 2']);
+    expect(positions).toEqual(['8/0 part 0', '8/2 part 2']);
     expect(dropped).toEqual([2]);
   });
 
@@ -109,10 +109,10 @@ describe('records', () => {
     const broken = aggregated('8', [1n, 2n]);
     const data = Buffer.from(broken.data);
     data[data.length - 1] = (data.at(-1) ?? 0) ^ 1;
-    const { parts, ordinals } = split([plain('7', 'a'), { ...broken, data }, plain('9', 'b')]);
-    expect(ordinals[0]).toBe('7/0 a');
+    const { parts, positions } = split([plain('7', 'a'), { ...broken, data }, plain('9', 'b')]);
+    expect(positions[0]).toBe('7/0 a');
     expect(parts[1]?.data).toEqual(data);
-    expect(ordinals[2]).toBe('9/0 b');
+    expect(positions[2]).toBe('9/0 b');
   });
 
   it('are unpacked one at a time, so the first one does not wait for the rest', () => {

@@ -69,7 +69,7 @@ export class FleetModel {
   readonly handed = new Map<string, number>();
   readonly failures: unknown[] = [];
   replicas: number;
-  /** Kubernetes doesn't answer. New processes then don't know the number of replicas. */
+  /** Kubernetes is unreachable. New processes then don't know the number of replicas. */
   isClusterAway = false;
   /** Number of replicas in the settings of a worker that starts. */
   replicasFallback = 1;

@@ -7,7 +7,8 @@
  *   a time from the worker that has the most. Its renewals only check the counter, so it doesn't
  *   notice handovers.
  * - A 3.x worker writes metrics. One of them holds the leader lock. It assigns unowned or expired
- *   leases, and balances with graceful handovers. The others take up what is assigned to them.
+ *   leases, and balances with graceful handovers. The other workers pick up the leases assigned to
+ *   them.
  *
  * Its processor writes records to the same log as our workers. KCL only checks the counter when it
  * writes a checkpoint.
@@ -53,8 +54,8 @@ const handoverTimeoutMs = 30_000;
 const readMs = 500;
 const recordsPerRead = 200;
 /**
- * In failover times: from getting a lease to its first renewal, as measured with 3.5.1. Later
- * renewals come sooner.
+ * Time from getting a lease to its first renewal, as a multiple of the failover time, as measured
+ * with 3.5.1. Later renewals come sooner.
  */
 const firstRenewal = { min: 0.75, max: 1.2 };
 /** Delay between reading the rows and writing what follows from them. */
@@ -147,7 +148,7 @@ export class KclWorkerModel {
     this.#rows.metrics.set(this.name, this.#options.time.nowMs);
   }
 
-  /** Writes if `holds` is true, like KCL with its conditions. null: refused. */
+  /** Writes if `holds` is true, like KCL with its conditions. null: rejected. */
   #write(
     leaseKey: string,
     holds: (now: Lease) => boolean,
@@ -170,7 +171,7 @@ export class KclWorkerModel {
     }
   }
 
-  /** A refused renewal can mean a requested handover. Then gives the lease to the next owner. */
+  /** A rejected renewal can mean a requested handover. Then gives the lease to the next owner. */
   #onRenewalRejected({ counter, leaseKey }: Lease): void {
     const { tables } = this.#options;
     const row = tables.leases.get(leaseKey);
@@ -185,7 +186,7 @@ export class KclWorkerModel {
     }));
   }
 
-  /** Takes up the leases that are assigned to this worker. */
+  /** Picks up the leases that are assigned to this worker. */
   #discover(): void {
     for (const lease of this.#options.tables.leases.values()) {
       const isMine = lease.owner === this.name && lease.checkpointOwner === null;
@@ -263,7 +264,9 @@ export class KclWorkerModel {
     });
   }
 
-  /** Others can write between what the worker has seen and what it does. */
+  /**
+   * Delays the action, so that other workers can write between this worker's read and its write.
+   */
   #decide(act: () => void): void {
     const { random, time } = this.#options;
     time.after(decisionMsMax * random.next(), () => {
@@ -308,7 +311,7 @@ export class KclWorkerModel {
     });
   }
 
-  /** If a handover takes too long, ends it without the old owner. */
+  /** If a handover takes too long, completes it without the old owner. */
   #force(lease: Lease): void {
     const { failoverMs, time } = this.#options;
     const { checkpointOwner, leaseKey, owner } = lease;

@@ -1,16 +1,19 @@
-/** Calls from one process to one service. They can be late or lost, or be done after a timeout. */
+/**
+ * Simulates requests from one process to one service. They can be delayed, lost, or applied after a
+ * timeout.
+ */
 import { fail, ok, type Random, type Result } from '@windlass/base';
 import type { VirtualProcess, VirtualTime } from './virtual-time.ts';
 
 export type Trouble = {
   latencyMsMax: number;
-  /** Nothing goes through. */
+  /** A network partition: no request arrives. */
   isCut: boolean;
-  /** Share of calls that aren't done. */
+  /** Fraction of requests that are lost. */
   lossRatio: number;
-  /** Share of calls that are done, but whose answers are lost. */
+  /** Fraction of requests that are applied, but whose responses are lost. */
   silenceRatio: number;
-  /** Share of calls that are done seconds after the caller gave up. */
+  /** Fraction of requests that are applied seconds after the caller timed out. */
   lateRatio: number;
 };
 
@@ -22,7 +25,7 @@ export type LinkDeps = {
   readonly latencyMsMax: number;
 };
 
-/** How long a caller waits for an answer, and how much later a late call is done. */
+/** The caller's timeout, and the maximum delay of a late request after it. */
 const deadlineMs = 1_500;
 const lateMsMax = 8_000;
 
@@ -43,7 +46,7 @@ export class Link {
     Object.assign(this.trouble, noFaults(this.#deps.latencyMsMax));
   }
 
-  /** After an error, it is unknown whether the call was done, or will be. */
+  /** After an error, it is unknown whether the request was or will be applied. */
   async call<Outcome>(
     work: () => Outcome,
     waitMs: number = deadlineMs,
@@ -54,18 +57,18 @@ export class Link {
     await world.sleep(this.#latencyMs());
     if (random.chance(trouble.lateRatio)) {
       world.after(waitMs + random.next() * lateMsMax, () => void work());
-      return this.#givenUp(waitMs);
+      return this.#timeOut(waitMs);
     }
-    if (trouble.isCut || random.chance(trouble.lossRatio)) return this.#givenUp(waitMs);
+    if (trouble.isCut || random.chance(trouble.lossRatio)) return this.#timeOut(waitMs);
     const outcome = work();
-    if (trouble.isCut || random.chance(trouble.silenceRatio)) return this.#givenUp(waitMs);
+    if (trouble.isCut || random.chance(trouble.silenceRatio)) return this.#timeOut(waitMs);
     await process.time.sleep(this.#latencyMs());
     return ok(outcome);
   }
 
-  async #givenUp(waitMs: number): Promise<Result<never, string>> {
+  async #timeOut(waitMs: number): Promise<Result<never, string>> {
     await this.#deps.process.time.sleep(waitMs);
-    return fail('no answer');
+    return fail('timed out');
   }
 
   #latencyMs(): number {

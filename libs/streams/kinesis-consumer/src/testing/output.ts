@@ -10,7 +10,7 @@ export class OutputModel {
   isFull = false;
   /** Accepts all records, from any writer. */
   isUnfenced = false;
-  stored: (record: ConsumedRecord, place: number) => void = () => undefined;
+  stored: (record: ConsumedRecord, index: number) => void = () => undefined;
   refused = 0;
   readonly #logs = new Map<string, Entry[]>();
   #sequence = 0;
@@ -30,7 +30,7 @@ export class OutputModel {
       },
       last: async () => {
         const called = await link.call(() => this.entriesOf(shardId).at(-1) ?? null);
-        if (!called.ok) throw new Error('the log does not answer');
+        if (!called.ok) throw new Error('the log is unavailable');
         if (called.value === null) return null;
         const { record, sequence } = called.value;
         const { sequenceNumber, subSequenceNumber } = record;

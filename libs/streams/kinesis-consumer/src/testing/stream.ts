@@ -99,7 +99,7 @@ export class StreamModel {
       ({ end, shard, start }) =>
         shard.endingSequenceNumber === null && start <= hashKey && hashKey <= end,
     );
-    required(stored, 'some open shard takes every key').records.push({
+    required(stored, 'an open shard for the hash key').records.push({
       sequenceNumber: this.#next(),
       approximateArrivalMs: beginningMs + this.#time.nowMs - lateMs,
       partitionKey: String(hashKey),
@@ -161,7 +161,7 @@ export class StreamModel {
               this.#shards.has(shardId) ? this.#read(shardId, from, cursor, recordsMax) : null,
             );
             if (!called.ok) return failedRead(called.error);
-            if (called.value === null) return failedRead('the shard is of a deleted stream');
+            if (called.value === null) return failedRead('the stream was deleted');
             const { next, result } = called.value;
             cursor = next;
             if (result.records.length === 0 && !result.isEnd) {
@@ -237,7 +237,7 @@ export class StreamModel {
     this.#lists.push({ sinceMs: this.#time.nowMs, shards });
   }
 
-  /** A list as old and as incomplete as the settings above say. */
+  /** Returns a list that is stale and incomplete according to `listAgeMs` and `listLacks`. */
   #list(): readonly Shard[] {
     const atMs = this.#time.nowMs - this.listAgeMs;
     const list = this.#lists.findLast(({ sinceMs }) => sinceMs <= atMs) ?? this.#lists[0];
@@ -262,7 +262,7 @@ function failedRead(message: string): ShardRead {
   return { kind: 'failed', failure: { kind: 'unavailable', message } };
 }
 
-/** The next record, and until when there was none before it. */
+/** The index of the next record, and the time up to which the shard was read. */
 type Cursor = { readonly at: number; readonly ms: number };
 
 function toCursor(records: readonly ShardRecord[], from: Position): Cursor {

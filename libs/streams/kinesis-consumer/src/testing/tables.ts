@@ -41,9 +41,9 @@ export class TablesModel {
   readonly kcl = new KclRowsModel();
   readonly bugs: TableBugs = {};
   coordinator: Coordination | null = null;
-  /** All calls are refused. */
+  /** All calls are rejected. */
   isThrottled = false;
-  /** Both tables were deleted. All calls are refused. */
+  /** Both tables were deleted. All calls are rejected. */
   isMissing = false;
   /** Number of scans of the lease table. */
   scans = 0;

@@ -1,7 +1,6 @@
 /**
- * Virtual time for tests. It only passes when a test says so, and then at once: the due events run
- * in order, each with everything that follows from it. Each process has its own clock, and can be
- * paused or killed.
+ * Virtual time for tests. It only advances when a test calls `pass`. Due events then run in order,
+ * without real delays. Each process has its own clock, and can be paused or killed.
  */
 import { MinHeap } from '@windlass/base';
 import type { Time } from '../ports/index.ts';
@@ -39,7 +38,7 @@ export class VirtualTime {
     };
   }
 
-  /** For the world itself, which can't be paused or killed. */
+  /** For the simulation itself, which can't be paused or killed. */
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => void this.after(ms, resolve));
   }
@@ -95,7 +94,7 @@ export class VirtualProcess {
     return this.#state;
   }
 
-  /** Like SIGSTOP: its timers and the answers to it wait, but its clock continues. */
+  /** Like SIGSTOP: its timers and incoming responses wait, but its clock continues. */
   pause(): void {
     if (this.#state === 'running') this.#state = 'paused';
   }
@@ -114,7 +113,7 @@ export class VirtualProcess {
     this.#waiting = [];
   }
 
-  /** Delivers something from outside to the process. */
+  /** Delivers an external event to the process. */
   deliver(run: () => void): void {
     if (this.#state === 'running') run();
     else if (this.#state === 'paused') this.#waiting.push(run);

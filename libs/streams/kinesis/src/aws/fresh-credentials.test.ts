@@ -2,10 +2,10 @@ import { expect, it, vi } from 'vitest';
 import { type CredentialsProvider, withFreshCredentials } from './fresh-credentials.ts';
 
 function buildError(name: string): Error {
-  return Object.assign(new Error('refused'), { name });
+  return Object.assign(new Error('rejected'), { name });
 }
 
-it('refreshes outdated credentials once for all refused calls, and retries these calls', async () => {
+it('refreshes outdated credentials once for all rejected calls, and retries these calls', async () => {
   const provider = vi.fn<CredentialsProvider>(() => Promise.resolve({}));
   const fresh = withFreshCredentials(provider);
   const mockCall = () => {
@@ -16,11 +16,11 @@ it('refreshes outdated credentials once for all refused calls, and retries these
   expect(provider.mock.calls).toEqual([[{ forceRefresh: true }]]);
 });
 
-it("doesn't retry calls that are refused for another reason", async () => {
+it("doesn't retry calls that are rejected for another reason", async () => {
   const provider = vi.fn<CredentialsProvider>(() => Promise.resolve({}));
   const call = vi.fn<() => Promise<never>>(() =>
     Promise.reject(buildError('AccessDeniedException')),
   );
-  await expect(withFreshCredentials(provider)(call)).rejects.toThrow('refused');
+  await expect(withFreshCredentials(provider)(call)).rejects.toThrow('rejected');
   expect([call, provider].map(({ mock }) => mock.calls.length)).toEqual([1, 0]);
 });

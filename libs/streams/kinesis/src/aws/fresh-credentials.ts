@@ -1,6 +1,6 @@
 /**
  * Handles AWS credentials that are rotated while a process runs. The SDK caches the credentials of
- * a file forever, so its calls would be refused after a rotation.
+ * a file forever, so its calls would be rejected after a rotation.
  */
 
 /** For a client's configuration: reads the credentials file each time the provider refreshes. */
@@ -20,7 +20,7 @@ const outdatedNames: ReadonlySet<string> = new Set([
   'UnrecognizedClientException',
 ]);
 
-/** Minimum time between refreshes, so that permanently refused calls don't cause one each. */
+/** Minimum time between refreshes, so that permanently rejected calls don't cause one each. */
 const rereadMs = 10_000;
 
 /** Makes a call. If its credentials are outdated, refreshes them and retries once. */
@@ -34,7 +34,7 @@ export function withFreshCredentials(provider: CredentialsProvider): WithFreshCr
       return await call();
     } catch (error) {
       if (!(error instanceof Error) || !outdatedNames.has(error.name)) throw error;
-      // Calls that were refused at the same time share one refresh.
+      // Calls that were rejected at the same time share one refresh.
       if (performance.now() - rereadAtMs >= rereadMs) {
         rereadAtMs = performance.now();
         rereading = provider({ forceRefresh: true });

@@ -15,13 +15,14 @@ type SendOptions = { readonly abortSignal: AbortSignal };
 
 export type Send<Output> = (options: SendOptions) => Promise<Output>;
 
-/** Enough for short errors, but few enough to report an outage within seconds. */
+/** Enough for transient errors, but few enough to report an outage within seconds. */
 const unavailableAttemptsMax = 5;
 /** An account can make 5 calls per second (ListShards: 1,000), shared by all workers. */
 const retryDelays: BackoffPolicy = { initialMs: 100, maxMs: 3_000 };
 
 /**
- * Tries once. Returns at once when the signal aborts, even while the SDK reads the response body.
+ * Makes one attempt. Returns immediately when the signal aborts, even while the SDK reads the
+ * response body.
  */
 export async function callOnce<Output>(
   send: Send<Output>,
@@ -58,15 +59,15 @@ export async function callOnce<Output>(
 
 export type RetryOptions = {
   readonly attemptTimeoutMs: number;
-  /** For all tries and the delays between them. */
+  /** For all attempts and the delays between them. */
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
   readonly timing: Timing;
 };
 
 /**
- * Retries with full jitter: after throttling until the deadline, and up to five tries if Kinesis is
- * unavailable. Use it only for idempotent calls.
+ * Retries with full jitter: after throttling until the deadline, and up to five attempts if Kinesis
+ * is unavailable. Use it only for idempotent calls.
  */
 export async function callWithRetries<Output>(
   send: Send<Output>,

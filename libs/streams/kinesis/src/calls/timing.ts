@@ -5,8 +5,8 @@ export type Timing = {
   readonly clock: Clock;
   readonly random: Pick<Random, 'next'>;
   /**
-   * Returns after this time, or at once when the signal aborts, so check the signal. With 0, all
-   * other pending events of the process are handled first.
+   * Returns after this time, or immediately when the signal aborts, so check the signal. With 0,
+   * all other pending events of the process are handled first.
    */
   readonly sleep: (ms: number, signal: AbortSignal) => Promise<void>;
 };

@@ -53,7 +53,7 @@ it('starts again when the token of a page has expired', async () => {
   harness.proxy.setRule((action, body) => {
     if (action !== 'ListShards' || body['NextToken'] === undefined || expired > 0) return null;
     expired += 1;
-    return { kind: 'refuse', status: 400, exception: 'ExpiredNextTokenException' };
+    return { kind: 'reject', status: 400, exception: 'ExpiredNextTokenException' };
   });
   expect(must(await directory.listShards(wait))).toHaveLength(10);
   expect(expired).toBe(1);
@@ -63,7 +63,7 @@ it('retries while it is throttled, and reports this at the deadline', async () =
   const { streamName } = await harness.createStream(1);
   const directory = streamDirectory(harness.proxied, { streamName });
   let rejections = 0;
-  const rejection = { kind: 'refuse', status: 400, exception: 'LimitExceededException' } as const;
+  const rejection = { kind: 'reject', status: 400, exception: 'LimitExceededException' } as const;
   harness.proxy.setRule(() => {
     rejections += 1;
     return rejections > 3 ? null : rejection;
@@ -76,7 +76,7 @@ it('retries while it is throttled, and reports this at the deadline', async () =
   expect(failed).toMatchObject({ ok: false, error: { kind: 'deadline' } });
 });
 
-it('reports a missing stream at once', async () => {
+it('reports a missing stream immediately', async () => {
   const directory = streamDirectory(harness.direct, { streamName: 'never-made' });
   expect(await directory.whenActive(wait)).toMatchObject({
     ok: false,

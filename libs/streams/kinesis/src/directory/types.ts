@@ -37,7 +37,7 @@ export type StreamDirectory = {
   /** Identifies the stream in requests. */
   readonly address: StreamAddress;
   /**
-   * Returns all shards that match the filter, sorted by ID, or an error. Kinesis answers from a
+   * Returns all shards that match the filter, sorted by ID, or an error. Kinesis responds from a
    * cache, so new shards can be missing for a while. @windlass/stream-model checks whether a list
    * covers all hash keys.
    */
@@ -51,7 +51,8 @@ export type StreamDirectory = {
   ) => Promise<Result<null, KinesisFailure>>;
   readonly describe: (options: WaitOptions) => Promise<Result<StreamSummary, KinesisFailure>>;
   /**
-   * Waits for ACTIVE. Returns `not-found` at once, or `conflict` if the stream is being deleted.
+   * Waits for ACTIVE. Returns `not-found` immediately, or `conflict` if the stream is being
+   * deleted.
    */
   readonly whenActive: (options: WaitOptions) => Promise<Result<StreamSummary, KinesisFailure>>;
 };

@@ -1,6 +1,6 @@
 /**
  * Finds closed shards in the list of shards, in case a subscription doesn't report the end of its
- * shard. All readers of a source share one list, so many quiet shards cause no more calls than one.
+ * shard. All readers of a source share one list, so many idle shards cause no more calls than one.
  */
 import type { Clock } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';

@@ -145,7 +145,7 @@ describe('a subscription that ends too early', () => {
   it.each([
     ['in order, as after 5 minutes', 'end'],
     ['amid an event', 'cut'],
-    ['without a word', 'silence'],
+    ['without a word', 'stall'],
     ['with an exception', { frame: failure }],
   ] as const)('%s, is replaced, and each record comes once', async (_how, then) => {
     const { directory, put, shardId } = await filledShard(10);
@@ -155,7 +155,7 @@ describe('a subscription that ends too early', () => {
         ? streamFault(1, then)
         : null,
     );
-    const timeout = then === 'silence' ? { eventTimeoutMs: 2_500 } : {};
+    const timeout = then === 'stall' ? { eventTimeoutMs: 2_500 } : {};
     const reader = openReader(directory, shardId, timeout);
     expect(decodeTexts((await nextEvent(reader)).records)).toEqual(texts(10));
     await put(10, 10);
@@ -241,12 +241,12 @@ describe("a shard's end", () => {
   it('is not assumed because of events from before the shard was closed', async () => {
     const { directory, shardId } = await filledShard(3);
     await split(directory, shardId);
-    const quiet = eventFrame({
+    const empty = eventFrame({
       Records: [],
       ContinuationSequenceNumber: '1',
       MillisBehindLatest: 0,
     });
-    const flood = Array.from({ length: 20_000 }, () => quiet);
+    const flood = Array.from({ length: 20_000 }, () => empty);
     harness().proxy.setRule(inTurn(streamFault(0, { flood })));
     const reader = openReader(directory, shardId);
     const found: string[] = [];
@@ -272,7 +272,7 @@ describe("a shard's end", () => {
 });
 
 describe('an abort', () => {
-  it('closes the stream at once, at any moment, and the next read continues from there', async () => {
+  it('closes the stream immediately, at any moment, and the next read continues from there', async () => {
     const { directory, put, shardId } = await filledShard(3);
     const reader = openReader(directory, shardId);
     harness().proxy.setRule(inTurn({ kind: 'hold', ms: 60_000 }));
@@ -301,7 +301,7 @@ describe('an abort', () => {
     }
     expect(texts3).toEqual(texts(3, 3));
     expect(subscriptions().at(-1)?.isOver).toBe(false);
-    // Nobody reads: a worker that has lost its lease aborts, and never calls again.
+    // No read is in progress: a worker that has lost its lease aborts, and never calls again.
     between.abort();
     await eventually(
       () => expect(subscriptions().every(({ isOver }) => isOver)).toBe(true),

@@ -3,7 +3,7 @@
  *
  *   next ─▶ consumer's ARN ─▶ wait for pacing ─▶ subscribe ─▶ event ─▶ records
  *     ▲                            ▲                           │
- *     │                            └── ended, broken, silent ◀─┤ continues after the last event
+ *     │                            └── closed, failed, stale ◀─┤ continues after the last event
  *     └── throttled, failed, aborted ◀─────────────────────────┘
  *
  * A subscription ends after 5 minutes. Each event is returned completely or not at all, and the
@@ -55,8 +55,9 @@ export type FanOutOptions = {
 };
 
 /**
- * Half of what a shard can send per second. Events can be larger. But a quiet shard needs seconds
- * for its first event, and callers that share memory between shards would reserve more for nothing.
+ * Half of what a shard can send per second. Events can be larger. But an idle shard needs seconds
+ * for its first event, and callers that share memory between shards would waste a larger
+ * reservation.
  */
 const firstReadBytes = 1024 * 1024;
 
@@ -95,9 +96,9 @@ export function fanOutSource(
 
 /** Longer than the deadline of the registration. */
 const registrationWaitMs = 60_000;
-/** After this many quiet events (15 s with Kinesis), the list of shards is checked. */
+/** After this many empty events (15 s with Kinesis), the list of shards is checked. */
 const idleEventsUntilCheck = 3;
-/** A closed shard is finished after this many quiet events of a new subscription. */
+/** A closed shard is finished after this many empty events of a new subscription. */
 const idleEventsUntilEnd = 2;
 
 type OpenSubscription = {
@@ -227,7 +228,8 @@ class FanOutReader implements ShardReader {
   }
 
   /**
-   * Without a next position, an event is the last one if there are child shards or a closed shard.
+   * An event without a continuation number ends the shard if it has child shards, or if the shard
+   * is listed as closed.
    */
   #childrenAtEnd({ ChildShards }: SubscribeToShardEvent): readonly ChildShard[] | null {
     const result = toChildShards(ChildShards ?? []);
@@ -235,7 +237,7 @@ class FanOutReader implements ShardReader {
   }
 
   /**
-   * Kinesis reports the end of a shard, but the stand-in doesn't. So if a shard stays quiet, the
+   * Kinesis reports the end of a shard, but the stand-in doesn't. So if a shard stays idle, the
    * list of shards is checked. Waiting events can be from before the shard was closed. So only
    * events of a later subscription count.
    */
@@ -288,7 +290,9 @@ class FanOutReader implements ShardReader {
     return { kind: 'throttled', refusals: rejections, message: failure.message };
   }
 
-  /** The shard, the stream or the consumer is gone. Only a missing shard is an end. */
+  /**
+   * The shard, the stream or the consumer was not found. Only a missing shard counts as its end.
+   */
   async #onMissing(
     failure: KinesisFailure,
     consumerArn: string | null,

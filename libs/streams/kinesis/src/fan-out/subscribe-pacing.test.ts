@@ -15,7 +15,7 @@ function pacing(): SubscribePacing {
 }
 
 describe('the next SubscribeToShard', () => {
-  it('is allowed at once, and then once per second', () => {
+  it('is allowed immediately, and then once per second', () => {
     const paced = pacing();
     expect(paced.waitMs(0)).toBe(0);
     paced.onCall(0);

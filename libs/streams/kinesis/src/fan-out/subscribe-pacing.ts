@@ -65,7 +65,7 @@ export class SubscribePacing {
 
   /**
    * Rejected, because a subscription is younger than 5 s. The delay doesn't grow: rejections do no
-   * harm, and nobody reads the shard until the next call.
+   * harm, and the shard is unread until the next call.
    */
   onRejected(): void {
     this.#failuresInRow += 1;

@@ -20,7 +20,7 @@ vi.setConfig({ testTimeout: 300_000 });
 
 const { calls, filledShard, harness, openReader, subscriptions } = testFanOut();
 
-describe('a call that is refused', () => {
+describe('a call that is rejected', () => {
   it('is repeated while another owner has the shard', async () => {
     const { directory, shardId } = await filledShard(3);
     const owner = openReader(directory, shardId);

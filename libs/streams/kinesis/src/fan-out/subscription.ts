@@ -1,6 +1,6 @@
 /**
- * One subscription to a shard. Events are only decoded when the caller asks for them. If it
- * doesn't, the flow control of the connection stops Kinesis.
+ * One subscription to a shard. Events are only decoded when the caller requests them. Otherwise,
+ * flow control applies backpressure to Kinesis.
  */
 import {
   SubscribeToShardCommand,
@@ -14,7 +14,7 @@ import type { KinesisConnection } from '../connection.ts';
 import { iteratorInput } from '../reader/shard-cursor.ts';
 import type { Position } from '../reader/types.ts';
 
-/** Kinesis answers at once, its stand-in after a second. */
+/** Kinesis responds immediately, its stand-in after a second. */
 const openTimeoutMs = 15_000;
 
 export type SubscriptionRead =
@@ -49,7 +49,7 @@ export class Subscription {
     }
   }
 
-  /** Closes the stream at once. Events that haven't been read are lost. */
+  /** Closes the stream immediately. Events that haven't been read are lost. */
   close(): void {
     this.#controller.abort();
   }

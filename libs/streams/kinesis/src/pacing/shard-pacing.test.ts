@@ -10,14 +10,14 @@ import { TokenBucket } from './token-bucket.ts';
 const mebibyte = 1024 * 1024;
 /** No other application reads the shard. */
 const alone = { ...defaultPacing, callsPerSecondMax: 5 };
-const quiet: PacedResponse = {
+const empty: PacedResponse = {
   recordsCount: 0,
   bytes: 0,
   recordsLimit: 100,
   millisBehindLatest: 0,
 };
 const behind: PacedResponse = {
-  ...quiet,
+  ...empty,
   recordsCount: 10,
   bytes: 1_000,
   millisBehindLatest: 5_000,
@@ -58,8 +58,8 @@ describe('calls', () => {
     expect(times).toHaveLength(100);
   });
 
-  it('are not more frequent after a quiet time', () => {
-    const times = drive((_, calls) => (calls < 10 ? quiet : behind), 20_000);
+  it('are not more frequent after an idle period', () => {
+    const times = drive((_, calls) => (calls < 10 ? empty : behind), 20_000);
     expect(mostWithin(times, 1_000)).toBe(5);
   });
 
@@ -91,10 +91,10 @@ describe('bytes', () => {
 
 describe('pauses', () => {
   it.each([
-    ['nothing', quiet],
-    ['records each time', { ...quiet, recordsCount: 10, bytes: 1_000, millisBehindLatest: 300 }],
+    ['nothing', empty],
+    ['records each time', { ...empty, recordsCount: 10, bytes: 1_000, millisBehindLatest: 300 }],
   ])(
-    'leave four of five calls a second to others once a shard is caught up: it brings %s',
+    'leave four of five calls a second to other applications once a shard is caught up and returns %s',
     (_, response) => {
       expect(drive(() => response, 4_000)).toEqual([0, 1_000, 2_000, 3_000]);
     },
@@ -116,27 +116,27 @@ describe('pauses', () => {
     expect([waitAfter(67_000), waitAfter(68_000)]).toEqual([1_600, 200]);
   });
 
-  it('are four times as long as slow calls, but only for quiet shards', () => {
-    expect(drive(() => quiet, 30_000, {}, 2_000)).toEqual([0, 2_000, 10_000, 18_000, 26_000]);
+  it('are four times as long as slow calls, but only for idle shards', () => {
+    expect(drive(() => empty, 30_000, {}, 2_000)).toEqual([0, 2_000, 10_000, 18_000, 26_000]);
     expect(drive(() => behind, 10_000, {}, 2_000)).toHaveLength(5);
-    expect(drive(() => quiet, 40_000, {}, 9_000)).toEqual([0, 9_000, 24_000, 39_000]);
+    expect(drive(() => empty, 40_000, {}, 9_000)).toEqual([0, 9_000, 24_000, 39_000]);
   });
 
   it('are not longer after slow calls that returned records', () => {
-    const some = { ...quiet, recordsCount: 10 };
+    const some = { ...empty, recordsCount: 10 };
     expect(drive(() => some, 10_000, {}, 2_000)).toEqual([0, 2_000, 4_000, 6_000, 8_000]);
-    // After two quiet responses in a row, the shard counts as quiet.
-    const fading = (_: number, calls: number) => (calls < 3 ? some : quiet);
+    // After two empty responses in a row, the shard counts as idle.
+    const fading = (_: number, calls: number) => (calls < 3 ? some : empty);
     expect(drive(fading, 20_000, {}, 2_000)).toEqual([0, 2_000, 4_000, 6_000, 14_000]);
   });
 
   it('are 0 while responses are full, even if the reader is not behind', () => {
-    const full = (recordsLimit: number) => ({ ...quiet, recordsCount: recordsLimit, recordsLimit });
+    const full = (recordsLimit: number) => ({ ...empty, recordsCount: recordsLimit, recordsLimit });
     expect(drive(full, 1_000)).toEqual([0, 200, 400, 600, 800]);
   });
 
   it('are 0 after an empty response if the reader is behind', () => {
-    const sparse = { ...quiet, millisBehindLatest: 60_000 };
+    const sparse = { ...empty, millisBehindLatest: 60_000 };
     expect(drive(() => sparse, 1_000)).toEqual([0, 200, 400, 600, 800]);
   });
 });
@@ -171,7 +171,7 @@ describe('applications that read one shard', () => {
   }
 
   it('are never throttled if all five are up to date, even if the shard is busy', () => {
-    const busy = { ...quiet, recordsCount: 100, recordsLimit: 1_000, bytes: 10_000 };
+    const busy = { ...empty, recordsCount: 100, recordsLimit: 1_000, bytes: 10_000 };
     const shares = share(
       Array.from({ length: 5 }, () => busy),
       60_000,
@@ -180,7 +180,7 @@ describe('applications that read one shard', () => {
   });
 
   it('can still read if another one has a backlog', () => {
-    const [backlog, ...others] = share([behind, quiet, quiet], 60_000);
+    const [backlog, ...others] = share([behind, empty, empty], 60_000);
     expect(backlog?.reads).toBeGreaterThan(60);
     for (const { reads, rejections } of others) {
       expect(reads).toBeGreaterThan(50);
@@ -208,7 +208,7 @@ describe('the records of a call', () => {
 });
 
 describe('a token bucket', () => {
-  it('adds no tokens if the clock stands still or goes back', () => {
+  it('adds no tokens if the clock has not advanced', () => {
     const bucket = new TokenBucket({ ratePerSecond: 10, capacity: 5 }, 1_000);
     bucket.take(5, 1_000);
     expect(bucket.waitMs(1, 500)).toBe(100);

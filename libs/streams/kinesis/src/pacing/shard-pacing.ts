@@ -25,8 +25,8 @@ export type PacingSettings = {
 };
 
 export const defaultPacing: PacingSettings = {
-  // Leaves two for others. A backlog isn't slower: one call can return what a shard sends per
-  // second.
+  // Leaves two calls for other applications. This doesn't slow down a backlog: one call can return
+  // a full second of a shard's throughput.
   callsPerSecondMax: 3,
   bytesPerSecondMax: 2 * 1024 * 1024,
   recordsPerCallMax: 10_000,
@@ -50,7 +50,7 @@ const initialRecordBytes = 1_024;
 /** Weight of the newest response in the moving average. It adapts after a few responses. */
 const newestWeight = 0.5;
 /**
- * Slow calls mean that Kinesis is overloaded. So the pause for quiet shards is this multiple of the
+ * Slow calls mean that Kinesis is overloaded. So the pause for idle shards is this multiple of the
  * call's duration. Otherwise, calls without records would keep Kinesis busy.
  */
 const pausePerCallTime = 4;
@@ -80,7 +80,7 @@ export class ShardPacing {
     const { bytesPerSecondMax, callsPerSecondMax, recordsPerCallMax } = settings;
     assert(recordsPerCallMax >= 1 && recordsPerCallMax <= 10_000, 'records per call: 1 to 10,000');
     this.#settings = settings;
-    // Capacity 1, so that a quiet time isn't followed by more than five calls in a second.
+    // Capacity 1, so that an idle period isn't followed by more than five calls in a second.
     this.#calls = new TokenBucket({ ratePerSecond: callsPerSecondMax, capacity: 1 }, nowMs);
     this.#bytes = new TokenBucket({ ratePerSecond: bytesPerSecondMax, capacity: 0 }, nowMs);
     this.#lastCallMs = nowMs;

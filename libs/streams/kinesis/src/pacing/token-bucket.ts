@@ -38,7 +38,7 @@ export class TokenBucket {
     if (this.#settings.ratePerSecond !== Number.POSITIVE_INFINITY) this.#level -= tokens;
   }
 
-  /** Adds no tokens if the clock stands still or goes back. */
+  /** Adds no tokens if the clock has not advanced. */
   #refill(nowMs: number): void {
     const elapsedMs = nowMs - this.#atMs;
     if (elapsedMs <= 0) return;

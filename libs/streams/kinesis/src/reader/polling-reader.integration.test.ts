@@ -173,7 +173,7 @@ describe('reading', () => {
 describe('a reader during errors', () => {
   it('continues after the last record when its iterator has expired', async () => {
     const { directory, expected, shardId } = await filledShard(3);
-    const fault = { kind: 'refuse', status: 400, exception: 'ExpiredIteratorException' } as const;
+    const fault = { kind: 'reject', status: 400, exception: 'ExpiredIteratorException' } as const;
     const reader = proxiedSource(directory).open({ shardId, from: trimHorizon });
     const [first] = await firstRecords(reader);
     expect(first?.kind === 'records' && decodeTexts(first.records)).toEqual(expected);
@@ -190,7 +190,7 @@ describe('a reader during errors', () => {
     const reader = proxiedSource(directory).open({ shardId, from: { kind: 'latest' } });
     expect(await reader.next(wait.signal)).toMatchObject({ kind: 'records', records: [] });
     await putNumbered(harness, directory.streamName, ['key'], 0, 2);
-    const fault = { kind: 'refuse', status: 400, exception: 'ExpiredIteratorException' } as const;
+    const fault = { kind: 'reject', status: 400, exception: 'ExpiredIteratorException' } as const;
     harness.proxy.setRule(once('GetRecords', fault));
     expect(decodeTexts(await readAll(reader))).toEqual(['key/0', 'key/1']);
   });
@@ -199,14 +199,14 @@ describe('a reader during errors', () => {
     'ProvisionedThroughputExceededException',
     'LimitExceededException',
     'KMSThrottlingException',
-  ])('tells %s at once and goes on by itself', async (exception) => {
+  ])('reports %s immediately, and continues', async (exception) => {
     const { directory, expected, shardId } = await filledShard(3);
     const reader = proxiedSource(directory).open({ shardId, from: trimHorizon });
     let rejections = 0;
     harness.proxy.setRule((action) => {
       if (action !== 'GetRecords' || rejections === 2) return null;
       rejections += 1;
-      return { kind: 'refuse', status: 400, exception };
+      return { kind: 'reject', status: 400, exception };
     });
     const reads = await firstRecords(reader);
     expect(reads.map(({ kind }) => kind)).toEqual(['throttled', 'throttled', 'records']);
@@ -216,11 +216,11 @@ describe('a reader during errors', () => {
   });
 
   it.each([
-    { kind: 'refuse', status: 500, exception: 'InternalFailure' } as const,
-    { kind: 'refuse', status: 503, exception: 'ServiceUnavailable' } as const,
+    { kind: 'reject', status: 500, exception: 'InternalFailure' } as const,
+    { kind: 'reject', status: 503, exception: 'ServiceUnavailable' } as const,
     { kind: 'cut' } as const,
-    { kind: 'cut-answer' } as const,
-  ])('repeats what $kind $exception ended, and gives each record once', async (fault) => {
+    { kind: 'cut-response' } as const,
+  ])('retries after $kind $exception, and returns each record once', async (fault) => {
     const { directory, expected, shardId } = await filledShard(50);
     const reader = proxiedSource(directory).open({ shardId, from: trimHorizon });
     harness.proxy.setRule(once('GetRecords', fault));
@@ -230,7 +230,7 @@ describe('a reader during errors', () => {
     expect(read?.kind === 'records' && decodeTexts(read.records)).toEqual(expected);
   });
 
-  it('reports an outage after some tries, and returns the records afterwards', async () => {
+  it('reports an outage after a few attempts, and returns the records afterwards', async () => {
     const { directory, expected, shardId } = await filledShard(3);
     const reader = proxiedSource(directory).open({ shardId, from: trimHorizon });
     harness.proxy.setRule(() => ({ kind: 'cut' }));
@@ -264,7 +264,7 @@ describe('a position that Kinesis rejects', () => {
     harness.proxy.setRule((action, body) => {
       const isRejected = action === 'GetShardIterator' && body['StartingSequenceNumber'];
       return isRejected
-        ? { kind: 'refuse', status: 400, exception: 'InvalidArgumentException' }
+        ? { kind: 'reject', status: 400, exception: 'InvalidArgumentException' }
         : null;
     });
     const reader = proxiedSource(directory).open({ shardId, from: expired });
@@ -273,7 +273,7 @@ describe('a position that Kinesis rejects', () => {
   });
 });
 
-describe('a quiet shard', () => {
+describe('an idle shard', () => {
   it('is read up to a time by the clock of Kinesis, not of this machine', async () => {
     const { directory, shardId } = await filledShard(1);
     const reader = pollingSource(harness.direct, directory).open({ shardId, from: trimHorizon });
@@ -286,7 +286,7 @@ describe('a quiet shard', () => {
 });
 
 describe('a missing shard', () => {
-  const missing = { kind: 'refuse', status: 400, exception: 'ResourceNotFoundException' } as const;
+  const missing = { kind: 'reject', status: 400, exception: 'ResourceNotFoundException' } as const;
 
   it('has ended, without records, if the list of shards no longer has it', async () => {
     const directory = await harness.createStream(1);

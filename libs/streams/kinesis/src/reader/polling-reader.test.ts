@@ -1,4 +1,4 @@
-/** Answers that the stand-in for Kinesis never gives. */
+/** Responses that the stand-in for Kinesis never sends. */
 import { KinesisClient } from '@aws-sdk/client-kinesis';
 import { required } from '@windlass/base';
 import { expect, it } from 'vitest';
@@ -10,7 +10,7 @@ const { signal } = new AbortController();
 const checkpoint = { kind: 'at-sequence', sequenceNumber: '42' } as const;
 const iterator = { ShardIterator: 'first' };
 
-it('keeps its position after an error that says nothing about it', async () => {
+it('keeps its position after an unrelated error', async () => {
   const blocked = Object.assign(new Error('blocked'), { $metadata: { httpStatusCode: 403 } });
   const { inputs, reader } = createReader(checkpoint, [
     blocked,
@@ -25,7 +25,7 @@ it('keeps its position after an error that says nothing about it', async () => {
   expect(inputs[1]).toMatchObject({ StartingSequenceNumber: '42' });
 });
 
-it('does not take an incomplete answer for the end of the shard', async () => {
+it('does not treat an incomplete response as the end of the shard', async () => {
   const { inputs, reader } = createReader(checkpoint, [
     iterator,
     {},
@@ -35,14 +35,14 @@ it('does not take an incomplete answer for the end of the shard', async () => {
   expect(inputs.slice(1)).toMatchObject([{ ShardIterator: 'first' }, { ShardIterator: 'first' }]);
 });
 
-/** A reader that gets these answers, and doesn't wait between its calls. */
+/** A reader that gets these responses, and doesn't wait between its calls. */
 function createReader(from: Position, responses: readonly object[]) {
   const left = [...responses];
   const inputs: object[] = [];
   const client = Object.assign(new KinesisClient({ region: 'eu-west-1' }), {
     send: ({ input }: { readonly input: object }) => {
       inputs.push(input);
-      const response = required(left.shift(), 'an answer for each call');
+      const response = required(left.shift(), 'a response for each call');
       return response instanceof Error ? Promise.reject(response) : Promise.resolve(response);
     },
   });

@@ -3,7 +3,7 @@
  *
  *   next ─▶ wait for pacing and back-off ─▶ iterator, if there is none ─▶ GetRecords ─▶ records
  *     ▲                                       │ expired: a new one, after the last record read
- *     └── throttled, failed, aborted ◀────────┘ unavailable: tries again, a few times
+ *     └── throttled, failed, aborted ◀────────┘ unavailable: retries a few times
  *
  * Read next: shard-cursor.ts (the position), ../pacing/shard-pacing.ts (the rate limits).
  */
@@ -37,9 +37,9 @@ export type PollingOptions = {
 const responseBytesMax = 10 * 1024 * 1024;
 /** 10 MiB take 5 s at 2 MiB/s. */
 const attemptTimeoutMs = 15_000;
-/** If Kinesis is unavailable, a read returns the error after this many tries. */
+/** If Kinesis is unavailable, a read returns the error after this many attempts. */
 const attemptsMax = 4;
-/** New iterators per read. A new one can't have expired too. */
+/** New iterators per read. A new iterator should never be expired. */
 const renewalsMax = 2;
 /** The first delay is 200 ms on average. The rate limit of Kinesis requires that anyway. */
 const retryDelays: BackoffPolicy = { initialMs: 400, maxMs: 10_000 };
@@ -115,8 +115,8 @@ class PollingReader implements ShardReader {
         this.#cursor.loseIterator();
         continue;
       }
-      const told = await this.#onFailure(failure, attempts === attemptsMax, signal);
-      if (told !== null) return told;
+      const read = await this.#onFailure(failure, attempts === attemptsMax, signal);
+      if (read !== null) return read;
       attempts += 1;
     }
   }
@@ -203,7 +203,7 @@ class PollingReader implements ShardReader {
     });
   }
 
-  /** Returns the result for the caller, or null to try again. Sets the delay for the next call. */
+  /** Returns the result for the caller, or null to retry. Sets the delay for the next call. */
   async #onFailure(
     failure: KinesisFailure,
     isLastAttempt: boolean,

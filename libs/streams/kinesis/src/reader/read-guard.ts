@@ -1,4 +1,4 @@
-/** Checks that a reader is called once at a time, and not after it was closed. */
+/** Asserts that a reader has at most one read in progress, and none after it was closed. */
 import { assert } from '@windlass/base';
 import type { ShardRead } from './types.ts';
 

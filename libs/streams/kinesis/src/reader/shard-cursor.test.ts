@@ -10,7 +10,7 @@ const last = {
   partitionKey: 'key',
   data: new Uint8Array(),
 };
-const quiet = { last: null, nextIterator: 'next', millisBehindLatest: 0 };
+const empty = { last: null, nextIterator: 'next', millisBehindLatest: 0 };
 
 function cursorAt(from: ConstructorParameters<typeof ShardCursor>[0]): ShardCursor {
   const cursor = new ShardCursor(from);
@@ -18,11 +18,11 @@ function cursorAt(from: ConstructorParameters<typeof ShardCursor>[0]): ShardCurs
   return cursor;
 }
 
-describe('the position after a quiet time', () => {
+describe('the position after an idle period', () => {
   it('is that time, and not the last record, which may have expired', () => {
     const cursor = cursorAt({ kind: 'trim-horizon' });
-    cursor.onRead({ ...quiet, last, readUntilMs: null });
-    cursor.onRead({ ...quiet, readUntilMs: openedMs + 100 * minuteMs });
+    cursor.onRead({ ...empty, last, readUntilMs: null });
+    cursor.onRead({ ...empty, readUntilMs: openedMs + 100 * minuteMs });
     expect(cursor.position).toEqual({
       kind: 'at-timestamp',
       timestampMs: openedMs + 99 * minuteMs,
@@ -31,8 +31,8 @@ describe('the position after a quiet time', () => {
 
   it('is still the last record if that has just arrived', () => {
     const cursor = cursorAt({ kind: 'trim-horizon' });
-    cursor.onRead({ ...quiet, last, readUntilMs: null });
-    cursor.onRead({ ...quiet, readUntilMs: openedMs + 2 * minuteMs });
+    cursor.onRead({ ...empty, last, readUntilMs: null });
+    cursor.onRead({ ...empty, readUntilMs: openedMs + 2 * minuteMs });
     expect(cursor.position).toEqual({ kind: 'after-sequence', sequenceNumber: '42' });
   });
 
@@ -41,7 +41,7 @@ describe('the position after a quiet time', () => {
     { kind: 'at-timestamp', timestampMs: openedMs },
   ] as const)('is never before the start: $kind', (from) => {
     const cursor = cursorAt(from);
-    cursor.onRead({ ...quiet, readUntilMs: openedMs + minuteMs });
+    cursor.onRead({ ...empty, readUntilMs: openedMs + minuteMs });
     expect(cursor.position).toEqual(from);
   });
 });
@@ -55,7 +55,7 @@ describe('an expired position that Kinesis accepts', () => {
   function positionAfter(behindMs: (read: number) => number) {
     const cursor = cursorAt(from);
     for (let read = 0; read < reads && cursor.iterator !== null; read += 1) {
-      cursor.onRead({ ...quiet, millisBehindLatest: behindMs(read), readUntilMs: null });
+      cursor.onRead({ ...empty, millisBehindLatest: behindMs(read), readUntilMs: null });
     }
     return { position: cursor.position, iterator: cursor.iterator };
   }

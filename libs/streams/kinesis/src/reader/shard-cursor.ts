@@ -16,7 +16,7 @@ const clockSkewMs = 10_000;
 
 /**
  * Tolerance for records that appear late, or with an earlier timestamp. Larger than clockSkewMs,
- * because it costs nothing: the shard was quiet for all that time.
+ * because it costs nothing: the shard was idle for all that time.
  */
 const lateMsMax = 60_000;
 
@@ -30,7 +30,7 @@ const stuckReadsMax = 30;
 /** If the shard just has a gap without records, each read gets minutes closer to the end. */
 const progressMsMin = 1_000;
 
-/** What a read says about the position. */
+/** The parts of a read's result that affect the position. */
 export type Progress = {
   /** The last record. Null if there were none. */
   readonly last: ShardRecord | null;

@@ -42,7 +42,7 @@ export function eventFrame(data: unknown): Buffer {
 
 export function exceptionFrame(exception: string): Buffer {
   const headers = { ':message-type': 'exception', ':exception-type': exception };
-  return frame(headers, { message: 'by the test' });
+  return frame(headers, { message: 'injected fault' });
 }
 
 function frame(headers: Readonly<Record<string, string>>, data: unknown): Buffer {

@@ -1,4 +1,4 @@
-/** Creates enhanced fan-out readers behind the proxy that causes errors. */
+/** Creates enhanced fan-out readers behind the fault-injection proxy. */
 import { afterAll, beforeAll, beforeEach, onTestFinished } from 'vitest';
 import { streamDirectory } from '../directory/stream-directory.ts';
 import type { StreamDirectory } from '../directory/types.ts';
@@ -15,7 +15,7 @@ export const quickPacing = {
   heldMs: 0,
   retryDelays: { initialMs: 100, maxMs: 500 },
 };
-export const inUse = { kind: 'refuse', status: 400, exception: 'ResourceInUseException' } as const;
+export const inUse = { kind: 'reject', status: 400, exception: 'ResourceInUseException' } as const;
 
 /** These waits take about a second, but much longer on a busy machine. */
 export const longWait = { deadlineMs: 60_000 } as const;

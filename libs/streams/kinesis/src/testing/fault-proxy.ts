@@ -1,7 +1,7 @@
 /**
- * A proxy in front of the stand-in for Kinesis or DynamoDB, which causes errors as a test needs
- * them. With a certificate, it supports TLS, HTTP/2 and HTTP/1.1, like Kinesis. The stand-ins
- * always use HTTP/1.1.
+ * A proxy in front of the stand-in for Kinesis or DynamoDB, which injects faults for tests. With a
+ * certificate, it supports TLS, HTTP/2 and HTTP/1.1, like Kinesis. The stand-ins always use
+ * HTTP/1.1.
  */
 import {
   createServer,
@@ -18,7 +18,7 @@ import { FrameSplitter, isShardEvent } from './event-frames.ts';
 export type Fault =
   /** Returns an error, like AWS. `fields` are added to its body. */
   | {
-      readonly kind: 'refuse';
+      readonly kind: 'reject';
       readonly status: number;
       readonly exception: string;
       readonly fields?: object;
@@ -26,20 +26,18 @@ export type Fault =
   /** Closes the connection before the call reaches the stand-in. */
   | { readonly kind: 'cut' }
   /** Closes the connection after the stand-in has carried out the call, without a response. */
-  | { readonly kind: 'lose-answer' }
+  | { readonly kind: 'lose-response' }
   /** Closes the connection during the response. */
-  | { readonly kind: 'cut-answer' }
+  | { readonly kind: 'cut-response' }
   /** Sends nothing for this time. */
   | { readonly kind: 'hold'; readonly ms: number }
-  /**
-   * Of a subscription: after some events, it ends, breaks, becomes silent, or sends something else.
-   */
+  /** For a subscription: after some events, it closes, breaks, stalls, or sends other frames. */
   | { readonly kind: 'stream'; readonly events: number; readonly end: StreamEnd };
 
 export type StreamEnd =
   | 'end'
   | 'cut'
-  | 'silence'
+  | 'stall'
   | { readonly frame: Buffer }
   /** Sends these events as fast as the client accepts them. */
   | { readonly flood: Iterable<Buffer> };
@@ -151,8 +149,8 @@ type Exchange = {
 function injectFault(fault: Fault, exchange: Exchange): void {
   const { response } = exchange;
   switch (fault.kind) {
-    case 'refuse': {
-      const body = { __type: fault.exception, message: 'by the test', ...fault.fields };
+    case 'reject': {
+      const body = { __type: fault.exception, message: 'injected fault', ...fault.fields };
       begin(response, fault.status, { 'content-type': exchange.incoming.headers['content-type'] });
       finish(response, JSON.stringify(body));
       return;
@@ -160,10 +158,10 @@ function injectFault(fault: Fault, exchange: Exchange): void {
     case 'cut':
       response.destroy();
       return;
-    case 'lose-answer':
+    case 'lose-response':
       forward(exchange, () => response.destroy());
       return;
-    case 'cut-answer':
+    case 'cut-response':
       forward(exchange, cutOff(response));
       return;
     case 'hold':
@@ -201,7 +199,7 @@ function cutOff(response: Response): UpstreamHandler {
   };
 }
 
-/** Sends the first events, and then ends as the test says. */
+/** Sends the first events, and then injects the fault. */
 function endAfterEvents(
   { call, response }: Exchange,
   events: number,
@@ -223,8 +221,8 @@ function endAfterEvents(
         if (end === 'end') finish(response);
         else if (end === 'cut') {
           send(response, frame.subarray(0, frame.length >> 1), () => response.destroy());
-        } else if (end !== 'silence' && 'flood' in end) flood(call, response, end.flood);
-        else if (end !== 'silence') send(response, end.frame, () => finish(response));
+        } else if (end !== 'stall' && 'flood' in end) flood(call, response, end.flood);
+        else if (end !== 'stall') send(response, end.frame, () => finish(response));
       }
     });
   };

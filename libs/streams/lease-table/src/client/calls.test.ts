@@ -15,7 +15,7 @@ const throttled = () => named('ProvisionedThroughputExceededException');
 const failedCondition = () =>
   new ConditionalCheckFailedException({ message: 'no', $metadata: {}, Item: { a: { S: 'b' } } });
 
-/** Gives these answers one after the other, then repeats the last one. Errors are thrown. */
+/** Gives these responses one after the other, then repeats the last one. Errors are thrown. */
 function setUp(...responses: (object | Error)[]) {
   const reports: CallReport[] = [];
   let attemptCount = 0;
@@ -34,7 +34,7 @@ function setUp(...responses: (object | Error)[]) {
 }
 
 describe('call', () => {
-  it('returns the answer, and reports one try with its consumed capacity', async () => {
+  it('returns the response, and reports one attempt with its consumed capacity', async () => {
     const { call, reports } = setUp({ ConsumedCapacity: { CapacityUnits: 2.5 } });
     expect(await call()).toMatchObject({ kind: 'done', mayHaveHappened: false });
     expect(reports).toMatchObject([{ ...spec, outcome: 'done', tries: ['done'], units: 2.5 }]);
@@ -46,13 +46,13 @@ describe('call', () => {
     expect(reports).toMatchObject([{ outcome: 'done', tries: ['throttled', 'throttled', 'done'] }]);
   });
 
-  it('returns `throttled` after the last try', async () => {
+  it('returns `throttled` after the last attempt', async () => {
     const { call, reports } = setUp(throttled());
     expect(await call()).toEqual({ kind: 'throttled', tableName: 'app', attemptCount: 4 });
     expect(reports).toMatchObject([{ outcome: 'throttled', tries: Array(4).fill('throttled') }]);
   });
 
-  it('says that a write may have happened if an earlier try got no answer', async () => {
+  it('reports that a write may have succeeded if an earlier attempt timed out', async () => {
     const { call } = setUp(named('TimeoutError'), failedCondition());
     expect(await call()).toEqual({
       kind: 'condition-failed',
@@ -64,7 +64,7 @@ describe('call', () => {
     });
   });
 
-  it('never returns `throttled`, which means not done, if a try got no answer', async () => {
+  it('never returns `throttled`, which means not applied, if an attempt timed out', async () => {
     const { call } = setUp(named('InternalServerError', 500), throttled());
     await expect(call()).rejects.toMatchObject({ code: 'unavailable' });
   });
@@ -100,7 +100,7 @@ describe('call', () => {
     });
   });
 
-  it('ends at its deadline, even if the request does not', async () => {
+  it('times out at its deadline, even if the request hangs', async () => {
     const caller = newCaller({ retry: { callDeadlineMs: 20 } });
     const never = (signal: AbortSignal) =>
       new Promise<object>((_, reject) => {
@@ -109,7 +109,7 @@ describe('call', () => {
     await expect(caller.call(spec, never)).rejects.toMatchObject({ code: 'deadline' });
   });
 
-  it('ends with its signal, and throws its reason if that is a WindlassError', async () => {
+  it('stops when its signal aborts, and throws its reason if that is a WindlassError', async () => {
     const reason = new WindlassError('unavailable', 'the worker stops');
     const { call, reports } = setUp({});
     await expect(call(AbortSignal.abort(reason))).rejects.toBe(reason);
@@ -129,7 +129,7 @@ describe('classifyError', () => {
     [named('ValidationException'), 'refused'],
     [new TypeError('a bug'), 'refused'],
     ['text', 'refused'],
-  ])('sorts %s as %s', (error, kind) => expect(classifyError(error)).toMatchObject({ kind }));
+  ])('classifies %s as %s', (error, kind) => expect(classifyError(error)).toMatchObject({ kind }));
 
   it('allows a retry after the SDK has corrected its clock', () => {
     const error = named('RequestTimeTooSkewed', 403);

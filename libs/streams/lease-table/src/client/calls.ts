@@ -1,10 +1,10 @@
 /**
- * Calls to DynamoDB. This is the only place for retries, deadlines, the sorting of errors, and the
+ * Calls to DynamoDB. This is the only place for retries, deadlines, error classification, and the
  * reports for metrics. Everything else in this library uses `Dynamodb.call`.
  *
- * Throttled calls are retried with exponential backoff and full jitter. So are calls without an
- * answer. Such a write may have been done: `mayHaveHappened` then says that a failed condition can
- * be the result of this call's own write.
+ * Throttled calls are retried with exponential backoff and full jitter. So are calls that time out.
+ * Such a write may have succeeded. `mayHaveHappened` then indicates that this call's own write may
+ * have caused a failed condition.
  *
  * Read next: failures.ts, ../rows/row-store.ts.
  */
@@ -27,7 +27,7 @@ import {
 import { attemptsMax, callDeadlineMs, retryInitialMs, retryMaxMs } from './limits.ts';
 
 export type CallOptions = {
-  /** Ends the call early. The deadline of the whole call still applies. */
+  /** Cancels the call. The deadline of the whole call still applies. */
   readonly signal?: AbortSignal;
 };
 
@@ -44,17 +44,17 @@ export type CallReport = {
   /** The result of each request, in order. A successful call can start with throttled requests. */
   readonly tries: readonly AttemptOutcome[];
   readonly durationMs: number;
-  /** Consumed capacity of the last try, if DynamoDB returns it. */
+  /** Consumed capacity of the last attempt, if DynamoDB returns it. */
   readonly units: number | null;
 };
 
 type RetryPolicy = {
   /** Maximum number of requests per call, including the first one. */
   readonly attemptsMax: number;
-  /** Upper limit of the first delay. Doubles with each try. */
+  /** Upper limit of the first delay. Doubles with each attempt. */
   readonly initialMs: number;
   readonly maxMs: number;
-  /** For a whole call, with all tries and delays. */
+  /** For a whole call, with all attempts and delays. */
   readonly callDeadlineMs: number;
 };
 
@@ -76,7 +76,7 @@ type CallResult<Output> =
   | {
       readonly kind: 'condition-failed';
       readonly item: DynamodbRow | null;
-      /** An earlier try got no answer. */
+      /** An earlier attempt timed out. */
       readonly mayHaveHappened: boolean;
     }
   | { readonly kind: 'table-busy' }
@@ -84,9 +84,9 @@ type CallResult<Output> =
 
 export type Caller = {
   /**
-   * @param send does one try; must stop when the signal aborts
-   * @throws WindlassError: `deadline`, `unavailable` (no answer to any try, or ended by the
-   *   signal), or `internal` (DynamoDB doesn't accept the request: a bug)
+   * @param send makes one attempt; must stop when the signal aborts
+   * @throws WindlassError: `deadline`, `unavailable` (all attempts failed, or the signal aborted),
+   *   or `internal` (DynamoDB doesn't accept the request: a bug)
    */
   readonly call: <Output extends object>(
     spec: CallSpec,
@@ -99,7 +99,7 @@ export type CallerOptions = {
   readonly retry?: Partial<RetryPolicy>;
   /** For the jitter. */
   readonly random?: Pick<Random, 'next'>;
-  /** Called once after the end of each call. Must not throw. */
+  /** Called once after each call. Must not throw. */
   readonly onCall?: (report: CallReport) => void;
 };
 

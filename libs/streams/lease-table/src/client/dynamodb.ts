@@ -16,7 +16,7 @@ export type DynamodbOptions = CallerOptions & {
   readonly credentials?: NonNullable<DynamoDBClientConfig['credentials']>;
   /** For opening a connection. */
   readonly connectDeadlineMs?: number;
-  /** For one request and its answer. */
+  /** For one request and its response. */
   readonly attemptDeadlineMs?: number;
 };
 

@@ -1,10 +1,10 @@
-/** Sorts the errors of the AWS SDK. Read next: calls.ts. */
+/** Classifies the errors of the AWS SDK. Read next: calls.ts. */
 import { type AttributeValue, ConditionalCheckFailedException } from '@aws-sdk/client-dynamodb';
 import { isTransient } from '@windlass/errors';
 
 /** What a call can return instead of its result. Nothing was done. */
 export type DynamodbFailure =
-  /** DynamoDB throttled all tries. */
+  /** DynamoDB throttled all attempts. */
   | { readonly kind: 'throttled'; readonly tableName: string; readonly attemptCount: number }
   /** The table doesn't exist, or isn't ready yet. */
   | { readonly kind: 'table-missing'; readonly tableName: string }
@@ -19,11 +19,11 @@ export type ErrorClass =
   | { readonly kind: 'throttled' }
   | { readonly kind: 'table-missing' }
   | { readonly kind: 'access-denied' }
-  /** Somebody else is creating or changing the table. */
+  /** Another client is creating or changing the table. */
   | { readonly kind: 'table-busy' }
   /** Rejected because of this machine's clock, which the SDK has corrected. Nothing was done. */
   | { readonly kind: 'clock-corrected' }
-  /** No answer, or a temporary error. The call may have been done. */
+  /** A timeout or a transient error. The request may have succeeded. */
   | { readonly kind: 'unavailable' }
   /** Rejected permanently. The name is also a value of the metric label `outcome`. */
   | { readonly kind: 'refused' };

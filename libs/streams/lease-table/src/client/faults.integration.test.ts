@@ -1,4 +1,4 @@
-/** Lost answers, throttling and rejected calls between the client and a real dynalite. */
+/** Lost responses, throttling and rejected calls between the client and a real dynalite. */
 import type { UpdateItemInput } from '@aws-sdk/client-dynamodb';
 import {
   type Fault,
@@ -14,7 +14,7 @@ import type { CallReport } from './calls.ts';
 import type { Dynamodb, DynamodbOptions } from './dynamodb.ts';
 
 const server = testServer();
-const lost: Fault = { kind: 'lose-answer' };
+const lost: Fault = { kind: 'lose-response' };
 const throttled = rejection('ProvisionedThroughputExceededException');
 /** Longer than any test. */
 const hang: Fault = { kind: 'hold', ms: 3_600_000 };
@@ -56,7 +56,7 @@ async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}): 
   return { direct, table, lease: taken.lease, proxy, faults, reports };
 }
 
-describe('a lost answer', () => {
+describe('a lost response', () => {
   it('of a successful write causes no conflict', async () => {
     const { table, lease, faults } = await setUp();
     faults.push(lost);
@@ -141,7 +141,7 @@ describe('throttling', () => {
     ]);
   });
 
-  it('returns a value after the configured number of tries: the SDK adds none', async () => {
+  it('returns a value after the configured number of attempts: the SDK adds none', async () => {
     const { table, lease, proxy, faults } = await setUp();
     faults.push(...Array.from({ length: 50 }, () => throttled));
     const { tableName } = table;
@@ -173,14 +173,14 @@ describe('other failures', () => {
   });
 
   it('gives up a hanging request, and retries', async () => {
-    // Not shorter: the next tries have the same limit, and the machine may be busy.
+    // Not shorter: the next attempts have the same limit, and the machine may be busy.
     const { table, lease, faults, reports } = await setUp({ attemptDeadlineMs: 2_000 });
     faults.push(hang);
     expect(await table.renew(lease)).toMatchObject({ kind: 'done' });
     expect(reports[0]?.durationMs).toBeGreaterThanOrEqual(1_990);
   });
 
-  it('ends as soon as its signal aborts', async () => {
+  it('stops as soon as its signal aborts', async () => {
     const { table, lease, faults } = await setUp();
     faults.push(hang);
     const ended = table.renew(lease, { signal: AbortSignal.timeout(50) });
@@ -217,7 +217,7 @@ describe('the connection', () => {
 
 function rejection(exception: string, fields: object = {}): Fault {
   return {
-    kind: 'refuse',
+    kind: 'reject',
     status: 400,
     exception: `com.amazonaws.dynamodb.v20120810#${exception}`,
     fields,

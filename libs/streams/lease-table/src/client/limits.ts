@@ -3,21 +3,23 @@
 /** Enough for two round trips to another region, including the TLS handshake. */
 export const connectDeadlineMs = 1_000;
 
-/** DynamoDB answers calls for single rows in about 10 ms. After this, try another connection. */
+/** DynamoDB responds to single-row requests in about 10 ms. After this, try another connection. */
 export const attemptDeadlineMs = 2_000;
 
 /**
- * For a call with all its tries. Less than the failover time of leases (10 s by default), so that a
- * late renewal ends before it can do harm.
+ * For a call with all its attempts. Less than the failover time of leases (10 s by default), so
+ * that a late renewal ends before it can do harm.
  */
 export const callDeadlineMs = 6_000;
 
-/** With delays from 50 ms that double, 6 tries take up to 1.5 s. Most throttling is over then. */
+/**
+ * With delays from 50 ms that double, 6 attempts pick up to 1.5 s. Most throttling is over then.
+ */
 export const attemptsMax = 6;
 export const retryInitialMs = 50;
 export const retryMaxMs = 1_000;
 
-/** One connection per request in flight. More than the leases that a worker renews at once. */
+/** One connection per request in flight. More than the leases that a worker renews concurrently. */
 export const socketsMax = 50;
 
 /** DynamoDB needs 5 to 20 s for a new table. */

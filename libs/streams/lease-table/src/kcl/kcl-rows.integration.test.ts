@@ -222,7 +222,7 @@ describe('scanCoordinatorState', () => {
   it('returns the leader and the client version of KCL 3.4', async () => {
     const application = await olderTables();
     const [at] = buildKclLayout(application, 'none').leaderLocations;
-    if (at === undefined) throw new Error('no place');
+    if (at === undefined) throw new Error('no location');
     const noLeader = { leader: null, kclClientVersion: null, problems: [] };
     expect(await scanCoordinatorState(server.dynamodb(), at)).toEqual({
       kind: 'read',

@@ -1,5 +1,5 @@
 /**
- * KCL's row of a worker. It tells the leader that the worker is alive and can get leases. If it has
+ * KCL's row of a worker. It shows the leader that the worker is alive and can get leases. If it has
  * no metrics (`opr` and `sts` are empty), the leader balances by throughput.
  */
 import type { Result } from '@windlass/base';

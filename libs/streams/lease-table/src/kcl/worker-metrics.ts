@@ -32,7 +32,7 @@ export type WorkerMetricsScanned =
 
 /**
  * Writes a worker's row: alive now, without metrics. In the older tables, it has no `sup`. Then
- * KCL's leader doesn't start to move the tables while one of our workers is there.
+ * KCL's leader doesn't start to move the tables while one of our workers is running.
  *
  * @param nowMs wall clock. KCL's leader compares it with its own, and gives no leases to a worker
  *   with an old time
@@ -98,7 +98,7 @@ function keepNewest(newest: Map<string, WorkerMetrics>, metrics: WorkerMetrics):
   }
 }
 
-/** Called at a normal stop. KCL's leader then gives the worker no more leases. */
+/** Called on a graceful shutdown. KCL's leader then gives the worker no more leases. */
 export async function removeWorkerMetrics(
   dynamodb: Dynamodb,
   layout: KclLayout,

@@ -70,8 +70,8 @@ export function decodeLease(row: DynamodbRow): Result<Lease, RowProblem> {
  * Only Windlass uses this attribute. The time is in milliseconds since 1970:
  * `<sequence number>:<sub-sequence number>:<time>`
  *
- * It contains the checkpoint, so it no longer counts when somebody else has written a new one. A
- * broken value is ignored, and more records are read again.
+ * It contains the checkpoint, so it no longer counts when another writer has changed the
+ * checkpoint. A broken value is ignored, and more records are read again.
  */
 const readUntilPattern = /^(\d{1,129}|TRIM_HORIZON|LATEST):(\d{1,9}):(\d{1,15})$/;
 
@@ -85,7 +85,7 @@ function ofReadUntil({ checkpoint, ms }: ReadUntil) {
   return ofText(`${checkpoint.sequenceNumber}:${checkpoint.subSequenceNumber}:${ms}`);
 }
 
-/** Anybody can write to the table, but the planner compares checkpoints and hash keys by value. */
+/** Validates the value: other programs write to the table, and the planner relies on the format. */
 function decodeCheckpoint(row: DynamodbRow): Checkpoint {
   const sequenceNumber = text(row, 'checkpoint');
   const isValid = isSequenceNumber(sequenceNumber) || isSentinel(sequenceNumber);

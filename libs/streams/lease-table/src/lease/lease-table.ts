@@ -33,7 +33,7 @@ import {
 } from './lease-updates.ts';
 import { type LeaseTableView, toLeaseTableView } from './table-view.ts';
 
-/** Has the current lease. null: the row doesn't exist. */
+/** Contains the current lease. null: the row doesn't exist. */
 type LeaseConflict = Extract<Written<Lease>, { readonly kind: 'conflict' }>;
 
 export type LeaseWritten =
@@ -45,7 +45,7 @@ type LeaseDeleted = { readonly kind: 'done' } | LeaseConflict | DynamodbFailure;
 
 type LeasesScanned = ({ readonly kind: 'read' } & LeaseTableView) | DynamodbFailure;
 
-/** News about the shard. Missing values aren't written. */
+/** Statistics about the shard. Missing values aren't written. */
 type RenewOptions = CallOptions & Partial<ShardStats>;
 
 export type LeaseTable = {
@@ -54,7 +54,7 @@ export type LeaseTable = {
   readonly scan: (options?: CallOptions) => Promise<LeasesScanned>;
   /** Creates a lease. Conflict: it already exists. */
   readonly insert: (lease: NewLease, options?: CallOptions) => Promise<LeaseWritten>;
-  /** If `checkpointOwner` in a conflict is the caller, it is asked to hand over the lease. */
+  /** A conflict in which `checkpointOwner` is the caller is a handover request. */
   readonly renew: (lease: Lease, options?: RenewOptions) => Promise<LeaseWritten>;
   readonly renewDuringHandover: (lease: Lease, options?: RenewOptions) => Promise<LeaseWritten>;
   /** Also renews the lease. */
@@ -73,7 +73,7 @@ export type LeaseTable = {
     to: { readonly nextOwner: string; readonly checkpoint: Checkpoint },
     options?: CallOptions,
   ) => Promise<LeaseWritten>;
-  /** For a normal stop, if there is no worker to take over. */
+  /** For a graceful shutdown, if there is no worker to take over. */
   readonly unassign: (
     lease: Lease,
     checkpoint: Checkpoint,
@@ -173,7 +173,7 @@ function toConflict(row: DynamodbRow | null): LeaseConflict {
   return { kind: 'conflict', current: row === null ? null : decodeLeaseOrThrow(row) };
 }
 
-/** @throws WindlassError `conflict` if the row can't be read: somebody else has damaged it */
+/** @throws WindlassError `conflict` if the row is invalid */
 function decodeLeaseOrThrow(row: DynamodbRow): Lease {
   assert(isLeaseRow(row), `row ${row[leaseKeyName]?.S} is not a lease`);
   const lease = decodeLease(row);

@@ -154,7 +154,7 @@ export function completeHandoverUpdate(lease: Lease): RowUpdate {
  * Condition: counter and both owners unchanged.
  */
 export function unassignUpdate(lease: Lease, checkpoint: Checkpoint): RowUpdate {
-  assert(lease.owner !== null, 'only an owner can let go');
+  assert(lease.owner !== null, 'only an owner can release a lease');
   return {
     set: { ...nextCounter(lease), ...checkpointed(checkpoint) },
     remove: ['leaseOwner', 'checkpointOwner', ...pendingNames],

@@ -99,7 +99,7 @@ describe('the coordinator row', () => {
     expect(created).toMatchObject({ kind: 'done', coordinator: { createdAt: earlier } });
   });
 
-  it('has the same names and types as in the seed', async () => {
+  it('has the same names and types as older consumers use', async () => {
     const table = await newMetadataTable(server.dynamodb());
     await table.createCoordinator(coordinator(300, 3));
     const row = await rawRow(server.dynamodb(), table.tableName, 'coordinator', 'worker_id');
@@ -134,7 +134,7 @@ describe('worker rows', () => {
     expect(await table.scan()).toMatchObject({ workers: [{ workerId: 'w0' }] });
   });
 
-  it('show a process that another one has the same ID', async () => {
+  it('reveal to a process that another one has the same ID', async () => {
     const table = await newMetadataTable(server.dynamodb());
     await table.saveWorker(worker('w0', { version: '0.1.0' }));
     const second = worker('w0', { instanceId: 'second' });
@@ -165,7 +165,7 @@ describe('worker rows', () => {
     expect(kept).toMatchObject({ kind: 'conflict', current: { heartbeat: 2 } });
   });
 
-  it('can be read as the seed writes them, even next to a damaged row', async () => {
+  it('can be read as older consumers write them, even next to a damaged row', async () => {
     const table = await newMetadataTable(server.dynamodb());
     const seed = {
       worker_id: { S: 'old' },

@@ -34,13 +34,13 @@ import {
   workerIdName,
 } from './rows.ts';
 
-/** A conflict has the row of the worker that was faster. */
+/** A conflict contains the row of the worker that was faster. */
 type CoordinatorWritten =
   | { readonly kind: 'done'; readonly coordinator: CoordinatorRow }
   | { readonly kind: 'conflict'; readonly current: CoordinatorRow | null }
   | DynamodbFailure;
 
-/** A conflict has the row of the other process, or null if the row was deleted. */
+/** A conflict contains the row of the other process, or null if the row was deleted. */
 type WorkerWritten =
   | { readonly kind: 'done'; readonly worker: WorkerRow }
   | { readonly kind: 'conflict'; readonly current: WorkerRow | null }
@@ -61,7 +61,7 @@ type MetadataScanned =
     }
   | DynamodbFailure;
 
-/** A conflict has the stream that the tables belong to. */
+/** A conflict contains the stream that the tables belong to. */
 type StreamClaimed =
   | { readonly kind: 'done' }
   | { readonly kind: 'conflict'; readonly current: StreamIdentity }
@@ -101,8 +101,8 @@ export type MetadataTable = {
   /** Reads the coordinator row and all worker rows in one consistent scan. */
   readonly scan: (options?: CallOptions) => Promise<MetadataScanned>;
   /**
-   * For a normal stop, or for a worker that died long ago. Condition: process and heartbeat are
-   * still those of `seen`, so that a worker which is alive again keeps its row.
+   * For a graceful shutdown, or for a worker that died long ago. Condition: process and heartbeat
+   * are still those of `seen`, so that a worker which is alive again keeps its row.
    */
   readonly deleteWorker: (
     seen: Pick<WorkerRow, 'workerId' | 'instanceId' | 'heartbeat'>,

@@ -1,5 +1,5 @@
 /**
- * The rows of the metadata table: `coordinator`, with the maximum of leases and the numbers that it
+ * The rows of the metadata table: `coordinator`, with the lease limit and the numbers that it
  * was calculated from, and one row per worker, with its heartbeat.
  *
  * All rows have worker_id (S, key), shard_count, worker_count, max_leases_per_worker (N),
@@ -54,7 +54,7 @@ export function decodeCoordinator(row: DynamodbRow): Result<CoordinatorRow, RowP
   }));
 }
 
-/** A row without a heartbeat, as written by the seed's consumer, counts as heartbeat 0. */
+/** A row without a heartbeat, as written by older consumers, counts as heartbeat 0. */
 export function decodeWorker(row: DynamodbRow): Result<WorkerRow, RowProblem> {
   return decodeRow(row[workerIdName]?.S ?? '(without worker_id)', () => ({
     ...counts(row),

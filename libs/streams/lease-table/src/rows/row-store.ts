@@ -22,11 +22,11 @@ import {
 
 export type ReadRow = { readonly kind: 'read'; readonly row: DynamodbRow | null } | DynamodbFailure;
 
-/** A conflict has the current row. null: the row doesn't exist. */
+/** A conflict contains the current row. null: the row doesn't exist. */
 type RowConflict = {
   readonly kind: 'conflict';
   readonly row: DynamodbRow | null;
-  /** An earlier try got no answer. It may have been done, and somebody may have written since. */
+  /** An earlier attempt timed out. It may have succeeded, followed by another writer's change. */
   readonly mayHaveHappened?: true;
 };
 

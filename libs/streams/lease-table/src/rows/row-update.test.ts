@@ -61,7 +61,7 @@ describe('isDoneBy', () => {
   });
 
   it.each([
-    ['somebody took it', { leaseOwner: { S: 'other' } }],
+    ['another worker took it', { leaseOwner: { S: 'other' } }],
     ['it was never done', { leaseCounter: { N: '7' } }],
     ['a handover began since', { checkpointOwner: { S: 'me' } }],
     ['what it removes is there', { pendingCheckpoint: { S: '1' } }],

@@ -112,8 +112,8 @@ class Placeholders {
 }
 
 /**
- * Whether the row looks as the update leaves it. Used if a try got no answer and the condition of
- * the next one fails: the first one may have been done.
+ * Whether the row looks as the update leaves it. Used if an attempt timed out and the condition of
+ * the next one fails: the first one may have succeeded.
  */
 export function isDoneBy(update: RowUpdate, row: DynamodbRow): boolean {
   const { set = {}, add = {}, remove = [], when, proof = [] } = update;

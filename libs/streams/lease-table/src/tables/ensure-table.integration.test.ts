@@ -94,7 +94,7 @@ describe('ensureTable', () => {
     expect(calls).toEqual(['describe-table']);
   });
 
-  it('ends at its deadline', async () => {
+  it('times out at its deadline', async () => {
     const schema = metadataTableSchema(newName());
     const late = ensureTable(dynamodb, schema, { deadlineMs: 50 });
     await expect(late).rejects.toMatchObject({ code: 'deadline' });

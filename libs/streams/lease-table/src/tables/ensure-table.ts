@@ -1,4 +1,4 @@
-/** Creates a missing table, and waits until it can be used. Safe for many workers at once. */
+/** Creates a missing table, and waits until it can be used. Safe to call concurrently. */
 
 import {
   CreateTableCommand,

@@ -15,7 +15,9 @@ import { withSortedSets } from './rows.ts';
 
 export const testCredentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 
-/** On a busy machine, an answer can take seconds. Tests count the tries, so none may time out. */
+/**
+ * On a busy machine, a response can take seconds. Tests count the attempts, so none may time out.
+ */
 const responseMsMax = 60_000;
 
 export function connectTo(endpoint: string, { retry, ...more }: DynamodbOptions = {}): Dynamodb {

@@ -8,13 +8,13 @@ import { type KclRequest, kclRequest } from './golden.ts';
 type Key = Pick<Lease, 'leaseKey' | 'owner'>;
 
 export type KclWriter = {
-  /** Writes the row that says: no migration from 2.x to 3.x is in progress. */
+  /** Writes the row that indicates that no migration from 2.x to 3.x is in progress. */
   readonly arrive: () => Promise<void>;
   /** Writes its metrics: alive now. */
   readonly report: (nowMs: number) => Promise<void>;
   /** Takes the leader lock, which must be free. */
   readonly lead: () => Promise<void>;
-  /** As the leader, asks the owner to hand over. Its next renewal fails with the returned row. */
+  /** As the leader, requests a handover. The owner's next renewal fails with the returned row. */
   readonly requestHandover: (lease: Key, nextOwner: string) => Promise<Lease>;
   /** Renews its own lease: counter + 1. */
   readonly renew: (lease: Pick<Lease, 'counter' | 'leaseKey'>) => Promise<Lease>;

@@ -34,7 +34,7 @@ const changes: readonly Change[] = [
     },
   },
   {
-    name: 'a worker is told to go',
+    name: 'a worker is scaled down',
     before: (random) => balanced(random, random.integer(2, 6)),
     after: (view) => ({ ...view, replicas: view.replicas - 1 }),
   },
@@ -103,7 +103,7 @@ function buildView(state: PlanView, actor: string, workers: readonly WorkerView[
   return { ...state, workers: [...others, itself] };
 }
 
-/** The conditional write: refused if the owner has changed since it was read. */
+/** The conditional write: rejected if the owner has changed since it was read. */
 function written(state: PlanView, leaseKey: string, from: string | null, to: string): PlanView {
   const current = required(
     state.leases.find((each) => each.leaseKey === leaseKey),

@@ -1,7 +1,7 @@
 /**
- * Balances the load, once the numbers of leases are balanced. The busiest worker swaps a busy lease for a
- * quiet one of the least busy worker, so the numbers stay the same. There is only one swap at a time, so that
- * the next plan is based on its result.
+ * Balances the load, once the numbers of leases are balanced. The busiest worker swaps a hot shard
+ * for a cold shard of the least busy worker, so the numbers stay the same. There is only one swap
+ * at a time, so that the next plan is based on its result.
  *
  * Each of the two workers carries out one half of the swap, and their views can differ a little. If only one
  * half happens, a worker has one lease too many. It then gives back the lease that balances the load best.
@@ -50,7 +50,7 @@ export function settledLoads(leases: readonly LeaseView[]): ReadonlyMap<string, 
   return loads;
 }
 
-/** The leases that a worker with too many of them gives back for those that it got in a swap. */
+/** Picks the leases that a worker returns in exchange for those it received in a half-done swap. */
 export function pickLeasesToReturn(
   workerId: string,
   leases: readonly LeaseView[],

@@ -29,7 +29,10 @@ export type Lease = {
   readonly startingHashKey: string | null;
   readonly endingHashKey: string | null;
   readonly throughputKBps: number | null;
-  /** Can belong to an older checkpoint, because KCL and people write checkpoints without updating it. */
+  /**
+   * Can belong to an older checkpoint, because KCL and operators write checkpoints without updating
+   * it.
+   */
   readonly readUntil: ReadUntil | null;
 };
 

@@ -20,7 +20,7 @@ describe('maxLeasesPerWorker', () => {
     expect(maxLeasesPerWorker(shards, workers)).toBe(expected);
   });
 
-  it.each([Number.NaN, -1, 1.5, Number.POSITIVE_INFINITY])('refuses %d as a count', (count) => {
+  it.each([Number.NaN, -1, 1.5, Number.POSITIVE_INFINITY])('rejects %d as a count', (count) => {
     expect(() => maxLeasesPerWorker(count, 3)).toThrow('not a count');
     expect(() => maxLeasesPerWorker(30, count)).toThrow('not a count');
   });

@@ -1,4 +1,6 @@
-/** The maximum of leases per worker, which the metadata table's coordinator row publishes. */
+/**
+ * The maximum number of leases per worker, which the metadata table's coordinator row publishes.
+ */
 import { assert } from '@windlass/base';
 
 /** The published maximum is never higher than this. */

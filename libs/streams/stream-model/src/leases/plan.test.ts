@@ -75,7 +75,7 @@ describe('leases without a reader', () => {
     expect(plan.unassigned).toEqual([]);
   });
 
-  it('are taken at once, even if an unknown owner has others', () => {
+  it('are taken immediately, even if an unknown owner has others', () => {
     const leases = [...owned(10, 'kds-0'), ...owned(5, 'kds-1', 10), ...owned(5, null, 15)];
     const plan = planLeases({ leases, workers: pods(1), replicas: 2 }, coverage);
     expect(plan.moves).toHaveLength(5);
@@ -161,7 +161,7 @@ describe('more shards than the maximum allows', () => {
     expect(plan.alerts).toContainEqual({ kind: 'unread', leases: 60 });
   });
 
-  it('strict: a worker with too many leases gives up those that nobody has room for', () => {
+  it('strict: a worker with too many leases gives up those that no other worker has room for', () => {
     const view = { leases: owned(90, 'kds-0'), workers: pods(1), replicas: 1 };
     const plan = planLeases(view, strict);
     expect(plan.unassigned).toHaveLength(10);

@@ -6,15 +6,16 @@
  * - Shares (quotas.ts) depend on counts, and on an order that doesn't change while leases move.
  * - A worker with too many leases gives up the last ones in a fixed order (by a hash of the key). So if one
  *   plan moves fewer leases than another, they are among the same leases.
- * - The leases to place have one fixed order, and the workers with room are filled one after the other. So if
+ * - The leases to assign have one fixed order, and the workers with room are filled one after the other. So if
  *   a plan was carried out in part, the next plan contains the rest of it, unchanged.
- * - Leases of an unknown owner are included in the shares of the others. The owner may be a new worker that
- *   others have noticed a second earlier, and have given leases to. Then they don't get other leases in
- *   return. Or the owner is dead, and its leases are about to expire. Then there is already room for them.
+ * - Leases of an unknown owner are included in the shares of the known workers. If the owner is a
+ *   new worker that only some workers have noticed, this keeps those from getting leases in return
+ *   for the ones they gave it. If the owner is dead, there is already room for its leases when they
+ *   expire.
  *
  * When a worker starts, stops or is about to be removed, each lease moves at most once, even if some workers
- * notice it later than others (convergence.long.test.ts). As few leases as possible move: those that nobody
- * reads, those of workers that must give up all their leases, and those above a worker's share.
+ * notice it later than others (convergence.long.test.ts). As few leases as possible move: unowned
+ * leases, those of workers that must give up all their leases, and those above a worker's share.
  */
 import { required } from '@windlass/base';
 import { pickLeasesToReturn, planSwap, settledLoads } from './hot-shards.ts';
@@ -151,7 +152,7 @@ function assignLeases(allocation: Allocation, policy: PlanPolicy) {
   }
 }
 
-/** The leases to place, in the order in which they get room. */
+/** The leases to assign, in the order in which they get room. */
 function buildQueue(allocation: Allocation, policy: PlanPolicy): readonly Waiting[] {
   const free = allocation.free.map((lease): Waiting => {
     return { lease, reason: lease.owner === null ? 'unowned' : 'expired' };

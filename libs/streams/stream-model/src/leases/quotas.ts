@@ -7,8 +7,8 @@ export type Member = {
 };
 
 /**
- * The shares if some workers can't read. The others take over their leases, up to the maximum. The rest stays where
- * it is. If no worker can read, nothing moves.
+ * The shares if some workers can't read. The other workers take over their leases, up to the
+ * maximum. The rest stays where it is. If no worker can read, nothing moves.
  */
 export function computeQuotas(
   members: readonly (Member & { readonly isAble: boolean })[],

@@ -6,10 +6,10 @@
  * this happens in steps: the part `working` lets the caller do other work in between. Partition keys are
  * hashed later, when the sub-records are returned. `workMax` limits all steps except the MD5 of the whole.
  *
- * Memory: 4 bytes for the position of each entry of the two tables, and 1 byte for the verdict on its key. An
- * entry takes at least 2 bytes of the record, so this is at most 2.5 times the record's size. Sub-records are
- * created one at a time, and their data are views of the record. Time is proportional to the size: each byte
- * is read four times, and each key is hashed once.
+ * Memory: 4 bytes for the position of each entry of the two tables, and 1 byte for whether its key
+ * is in range. An entry takes at least 2 bytes of the record, so this is at most 2.5 times the
+ * record's size. Sub-records are created one at a time, and their data are views of the record.
+ * Time is proportional to the size: each byte is read four times, and each key is hashed once.
  */
 import { assert } from '@windlass/base';
 import { createHashKeyMatcher, type HashKeyMatcher, type KeyMatch } from './hash-keys.ts';

@@ -21,8 +21,8 @@ describe('a damaged aggregate', () => {
       const neighbours = [sound, damaged(sound, random), sound].map((data) => {
         const result = seen(data, range);
         const expected = referenceDisaggregate(data, range.start, range.end);
-        const [read, wanted] = [JSON.stringify(result), JSON.stringify(expected)];
-        assert(read === wanted, `seed ${seed}: ${read} instead of ${wanted}`);
+        const [read, reference] = [JSON.stringify(result), JSON.stringify(expected)];
+        assert(read === reference, `seed ${seed}: ${read} instead of ${reference}`);
         return result;
       });
       assert(neighbours[0] !== null && neighbours[2] !== null, `seed ${seed}: a neighbour is lost`);

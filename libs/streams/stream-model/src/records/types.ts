@@ -10,7 +10,10 @@
  *                    required bytes data = 3; repeated Tag tags = 4; }
  */
 
-/** Returns 16 bytes. The caller provides this function, because a core can't import `node:crypto`. */
+/**
+ * Returns 16 bytes. The caller provides this function, because a pure package can't import
+ * `node:crypto`.
+ */
 export type Md5 = (bytes: Uint8Array) => Uint8Array;
 
 export const magic: Uint8Array = new Uint8Array([0xf3, 0x89, 0x9a, 0xc2]);

@@ -1,6 +1,6 @@
 /** The rows that workers of the Kinesis Client Library (KCL) 3.x use to find each other. */
 
-/** Others can take the lock if its version number hasn't changed for its duration. */
+/** Another worker can take the lock if its version number hasn't changed for its duration. */
 export type LeaderLock = {
   readonly ownerName: string;
   /** A UUID that changes with each renewal. */
@@ -10,7 +10,7 @@ export type LeaderLock = {
   readonly released: boolean;
 };
 
-/** Tells KCL's leader that a worker is alive and can get leases. */
+/** Shows KCL's leader that a worker is alive and can get leases. */
 export type WorkerMetrics = {
   readonly workerId: string;
   /** `lut`: when the worker last wrote, by its own clock, in seconds since 1970. */

@@ -23,7 +23,7 @@ export type CoordinatorRow = Coordination & {
 
 export const workerStates = ['live', 'leaving', 'unable'] as const;
 
-/** What a worker tells the others. */
+/** What a worker reports to the other workers. */
 export type WorkerStatus = FleetCounts & {
   readonly workerId: string;
   /** ID of the process. If two processes have the same worker ID, the greater one continues. */
@@ -33,7 +33,7 @@ export type WorkerStatus = FleetCounts & {
   readonly leasesHeld: number;
   /**
    * `leaving`: the worker is stopping, and gets no more leases. `unable`: it can't reach the
-   * stream or the output, and others read its shards. Older versions treat this as `live`.
+   * stream or the output, and other workers read its shards. Older versions treat this as `live`.
    */
   readonly state: (typeof workerStates)[number];
 };

@@ -37,7 +37,7 @@ describe('compareSequenceNumbers', () => {
     expect(compareSequenceNumbers('0', '000')).toBe(0);
   });
 
-  it("refuses texts that aren't numbers", () => {
+  it("rejects texts that aren't numbers", () => {
     for (const text of ['', '-1', '1e3', 'LATEST', ' 1', '1'.repeat(130)]) {
       expect(isSequenceNumber(text)).toBe(false);
       expect(() => compareSequenceNumbers(text, '1')).toThrow('not a sequence number');

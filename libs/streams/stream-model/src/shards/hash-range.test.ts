@@ -55,7 +55,7 @@ describe('coversHashRange', () => {
     expect(coversHashRange(beyond)).toMatchObject({ error: { kind: 'bad-range' } });
   });
 
-  it('refuses a list that was read during a change', () => {
+  it('rejects a list that was read during a change', () => {
     const stream = testStream(2);
     stream.split(shardName(0));
     const shards = stream.list().filter(({ shardId }) => shardId !== shardName(3));

@@ -18,7 +18,7 @@ export type CoverageProblem = {
   readonly kind: 'hole' | 'overlap' | 'bad-range';
   /** The first hash key that no shard has (hole) or two shards have (overlap), or the start of a bad range. */
   readonly hashKey: string;
-  /** For people. */
+  /** For logs. */
   readonly message: string;
 };
 

@@ -21,8 +21,8 @@ describe.each(positions)('from %s', (kind) => {
   it('reads each record exactly once, parents before children', () => {
     let read = 0;
     for (let seed = 0; seed < historiesPerPosition; seed += 1) {
-      const { wanted, seen } = history(kind, seed);
-      assert(isEachOnce(wanted, seen), `${kind}, seed ${seed}: not each exactly once`);
+      const { expected, seen } = history(kind, seed);
+      assert(isEachOnce(expected, seen), `${kind}, seed ${seed}: not each exactly once`);
       assert(isOrderKept(seen), `${kind}, seed ${seed}: out of order`);
       read += seen.length;
     }
@@ -67,7 +67,7 @@ function history(kind: InitialPosition['kind'], seed: number) {
   for (let index = 0; index < actionsPerHistory; index += 1) random.pick(actions)();
   drain();
   const expected = records.filter(({ sequence }) => sequence >= firstExpected);
-  return { wanted: expected, seen };
+  return { expected, seen };
 
   function drain(): void {
     for (let turn = 0; turn < 1_000; turn += 1) {

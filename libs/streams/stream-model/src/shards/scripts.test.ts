@@ -8,7 +8,7 @@
  *   end 0                           the shard was read to its end
  *   drain                           ends every runnable lease of a closed shard, until none is left
  *   begin 5                         a record of the shard was read
- *   set 5 checkpoint=LATEST parents=(1,2)   a row that somebody else wrote
+ *   set 5 checkpoint=LATEST parents=(1,2)   a row that another program wrote
  *   forget 5                        a row is lost
  *   clean                           deletes the leases that are no longer needed
  *   leases | runnable | count

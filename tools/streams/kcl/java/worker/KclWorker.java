@@ -39,7 +39,7 @@ public final class KclWorker {
             settings.put(argument.substring(0, at), argument.substring(at + 1));
         }
         RecordFile file = new RecordFile(Path.of(settings.get("file")));
-        Scheduler scheduler = schedulerOf(settings, file);
+        Scheduler scheduler = createScheduler(settings, file);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(scheduler, file)));
         file.event("starting", "");
         scheduler.run();
@@ -56,7 +56,7 @@ public final class KclWorker {
         }
     }
 
-    private static Scheduler schedulerOf(Map<String, String> settings, RecordFile file) {
+    private static Scheduler createScheduler(Map<String, String> settings, RecordFile file) {
         AwsCredentialsProvider credentials =
                 StaticCredentialsProvider.create(AwsBasicCredentials.create("test", "test"));
         Region region = Region.US_EAST_1;
