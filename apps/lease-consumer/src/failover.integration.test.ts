@@ -55,7 +55,7 @@ describe('a worker', () => {
     expect(await second.metric('stream_duplicates_dropped_total')).toBe(0);
   });
 
-  it('that is killed is replaced when its leases have expired, and no record is lost or repeated', async () => {
+  it('that is killed loses its shards when its leases expire, and no record is lost or repeated', async () => {
     const { first, fleet, second, stop } = await loadedPair(quickFailover);
     const held = await readOwnedShards(fleet, 'consumer-0');
     await first.kill();

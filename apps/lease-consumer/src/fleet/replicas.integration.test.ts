@@ -12,7 +12,7 @@ import { type Replicas, watchReplicas } from './replicas.ts';
 const noResponse = null;
 
 it('the replicas are unknown until Kubernetes has responded', async () => {
-  const { respond, replicas } = await replicasBy(noResponse);
+  const { respond, replicas } = await watchWithResponse(noResponse);
   expect(replicas.current()).toBeNull();
   const kind = { apiVersion: 'apps/v1', kind: 'StatefulSet' };
   respond(200, { ...kind, metadata: { name: 'set' }, spec: { replicas: 3 } });
@@ -22,19 +22,19 @@ it('the replicas are unknown until Kubernetes has responded', async () => {
 it("the replicas are unknown if the StatefulSet doesn't exist yet", async () => {
   const details = { name: 'set', kind: 'statefulsets' };
   const body = { kind: 'Status', reason: 'NotFound', details };
-  const { lines, replicas } = await replicasBy(404, body);
+  const { lines, replicas } = await watchWithResponse(404, body);
   expect(lines.join('')).toContain('statefulset_missing');
   expect(replicas.current()).toBeNull();
 });
 
 it("the replicas are unknown without permission, so that a new pod doesn't override the fleet", async () => {
-  const { replicas } = await replicasBy(403, { reason: 'Forbidden' });
+  const { replicas } = await watchWithResponse(403, { reason: 'Forbidden' });
   expect(replicas.current()).toBeNull();
   expect(replicas.fallback).toBe(7);
 });
 
 /** Replicas with the fallback 7, from an API server that gives this response to all requests. */
-async function replicasBy(
+async function watchWithResponse(
   firstStatus: number | null,
   firstBody: object = {},
 ): Promise<{

@@ -45,8 +45,8 @@ afterAll(async () => {
 
 describe('if KCL has never used the tables', () => {
   it('only the scan is read, plus a check for older tables once a minute', async () => {
-    const { reconcile, passes, reads } = await opened({ isOlder: false });
-    expect(await reconcile()).toEqual({
+    const { readRows, passes, reads } = await opened({ isOlder: false });
+    expect(await readRows()).toEqual({
       workers: [],
       lock: null,
       assigns: false,
@@ -54,7 +54,7 @@ describe('if KCL has never used the tables', () => {
     });
     for (let second = 0; second < 150; second += 1) {
       passes(1_000);
-      await reconcile();
+      await readRows();
     }
     expect(reads()).toEqual(['detect-layout', 'detect-layout', 'detect-layout']);
   });
@@ -62,11 +62,11 @@ describe('if KCL has never used the tables', () => {
 
 describe('KCL rows in the lease table, as since 3.5', () => {
   it('show which workers are alive, who is the leader, and that leases can be assigned', async () => {
-    const { reconcile, tables } = await opened({
+    const { readRows, tables } = await opened({
       isOlder: false,
       leases: 'kcl351-3workers-lease.json',
     });
-    expect(await reconcile()).toMatchObject({
+    expect(await readRows()).toMatchObject({
       workers: [
         { workerId: 'A', lastUpdateSeconds: 1_795_191_583 },
         { workerId: 'B', lastUpdateSeconds: 1_795_191_565 },
@@ -85,41 +85,41 @@ describe('KCL rows in the lease table, as since 3.5', () => {
   });
 
   it('of a dead worker are deleted if they are unchanged', async () => {
-    const { reconcile, tables } = await opened({
+    const { readRows, tables } = await opened({
       isOlder: false,
       leases: 'kcl351-3workers-lease.json',
     });
     await tables.fleet.forgetWorker({ workerId: 'A', lastUpdateSeconds: 1_795_191_582 });
     await tables.fleet.forgetWorker({ workerId: 'B', lastUpdateSeconds: 1_795_191_565 });
-    expect((await reconcile()).workers.map(({ workerId }) => workerId)).toEqual(['A', 'C']);
+    expect((await readRows()).workers.map(({ workerId }) => workerId)).toEqual(['A', 'C']);
   });
 
   it('show that 3.x in 2.x mode cannot be assigned leases', async () => {
-    const { reconcile } = await opened({ isOlder: false, leases: 'kcl351-compat2x-lease.json' });
-    expect(await reconcile()).toMatchObject({ assigns: false, lock: null, hasHistory: true });
+    const { readRows } = await opened({ isOlder: false, leases: 'kcl351-compat2x-lease.json' });
+    expect(await readRows()).toMatchObject({ assigns: false, lock: null, hasHistory: true });
   });
 
   it('include a lock that can be taken, renewed and released if it is unchanged', async () => {
-    const { reconcile, tables } = await opened({ isOlder: false });
+    const { readRows, tables } = await opened({ isOlder: false });
     const { fleet } = tables;
     const taken = await fleet.takeLock('me', null);
     if (!taken.ok || taken.value === null) throw new Error('not taken');
     expect(await fleet.takeLock('other', null)).toEqual({ ok: true, value: null });
-    expect((await reconcile()).lock).toEqual(taken.value);
+    expect((await readRows()).lock).toEqual(taken.value);
     const renewed = await fleet.renewLock(taken.value);
     if (!renewed.ok || renewed.value === null) throw new Error('not renewed');
     expect(await fleet.renewLock(taken.value)).toEqual({ ok: true, value: null });
     expect(await fleet.releaseLock(taken.value)).toEqual({ ok: true, value: null });
-    expect((await reconcile()).lock).toEqual(renewed.value);
+    expect((await readRows()).lock).toEqual(renewed.value);
     await fleet.releaseLock(renewed.value);
-    expect((await reconcile()).lock).toBeNull();
+    expect((await readRows()).lock).toBeNull();
   });
 });
 
 describe('KCL rows in three tables, as until 3.4', () => {
   it('are read every 20 s, and written to the tables that KCL reads', async () => {
-    const { reconcile, passes, reads, tables } = await opened({ isOlder: true });
-    expect(await reconcile()).toMatchObject({
+    const { readRows, passes, reads, tables } = await opened({ isOlder: true });
+    expect(await readRows()).toMatchObject({
       workers: [{ workerId: 'A', lastUpdateSeconds: 1_795_190_792 }],
       lock: {
         ownerName: 'A',
@@ -134,17 +134,17 @@ describe('KCL rows in three tables, as until 3.4', () => {
     await tables.fleet.saveMetrics('B');
     for (let second = 0; second < 19; second += 1) {
       passes(1_000);
-      expect((await reconcile()).workers).toHaveLength(1);
+      expect((await readRows()).workers).toHaveLength(1);
     }
     expect(reads().filter((operation) => operation !== 'detect-layout')).toHaveLength(2);
     passes(1_000);
-    expect((await reconcile()).workers).toMatchObject([
+    expect((await readRows()).workers).toMatchObject([
       { workerId: 'A', lastUpdateSeconds: 1_795_190_792 },
       { workerId: 'B', lastUpdateSeconds: nowMs / 1_000 },
     ]);
     await tables.fleet.removeMetrics('B');
     passes(20_000);
-    expect((await reconcile()).workers).toHaveLength(1);
+    expect((await readRows()).workers).toHaveLength(1);
   });
 });
 
@@ -174,7 +174,7 @@ async function opened({ isOlder, leases }: { isOlder: boolean; leases?: string }
   const table = openLeaseTable(dynamodb, { tableName: application });
   return {
     tables,
-    reconcile: async () => {
+    readRows: async () => {
       const view = await table.scan();
       if (view.kind !== 'read') throw new Error(view.kind);
       return tables.rows(view);

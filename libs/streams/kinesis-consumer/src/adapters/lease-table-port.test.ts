@@ -55,8 +55,8 @@ it('if all rows are readable, a child is read when its parent is finished', asyn
 
 it('leases of a KCL application with several streams are ignored, and not deleted', async () => {
   const reported: string[] = [];
-  const alien = buildLease(`123456789012:orders:1700000000:${parent}`, grandparent);
-  const leases = await scanned([alien, buildLease(child, parent)], reported, []);
+  const foreignLease = buildLease(`123456789012:orders:1700000000:${parent}`, grandparent);
+  const leases = await scanned([foreignLease, buildLease(child, parent)], reported, []);
   expect(leases.map(({ leaseKey }) => leaseKey)).toEqual([child]);
   expect(reported).toHaveLength(1);
 });

@@ -14,9 +14,9 @@ it('reports the retention period at the start and after each check, even after e
 it('keeps checking without the permission, and reports this only once', async () => {
   const denied = fail({ kind: 'denied', message: 'no' } as const);
   const { failures, reported } = await followed([denied, denied, summary(24), denied]);
-  expect({ failures, onRetention }).toEqual({
+  expect({ failures, reported }).toEqual({
     failures: ['denied', 'denied'],
-    onRetention: [86_400_000],
+    reported: [86_400_000],
   });
 });
 

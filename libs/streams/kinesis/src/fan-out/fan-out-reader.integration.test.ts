@@ -143,9 +143,9 @@ describe('a subscription that ends too early', () => {
 
   const failure = exceptionFrame('InternalFailureException');
   it.each([
-    ['in order, as after 5 minutes', 'end'],
-    ['amid an event', 'cut'],
-    ['without a word', 'stall'],
+    ['normally, as after 5 minutes', 'end'],
+    ['in the middle of an event', 'cut'],
+    ['by stalling', 'stall'],
     ['with an exception', { frame: failure }],
   ] as const)('%s, is replaced, and each record comes once', async (_how, then) => {
     const { directory, put, shardId } = await filledShard(10);

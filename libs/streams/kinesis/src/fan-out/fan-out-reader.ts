@@ -290,9 +290,7 @@ class FanOutReader implements ShardReader {
     return { kind: 'throttled', refusals: rejections, message: failure.message };
   }
 
-  /**
-   * The shard, the stream or the consumer was not found. Only a missing shard counts as its end.
-   */
+  /** The shard, stream or consumer was not found. Only a missing shard counts as its end. */
   async #onMissing(
     failure: KinesisFailure,
     consumerArn: string | null,

@@ -147,7 +147,7 @@ describe('applications that read one shard', () => {
     const quota = new TokenBucket({ ratePerSecond: 5, capacity: 5 }, 0);
     const readers = responses.map((response) => {
       return {
-        respond: response,
+        response,
         pacing: new ShardPacing(defaultPacing, 0),
         reads: 0,
         rejections: 0,
@@ -164,7 +164,7 @@ describe('applications that read one shard', () => {
         }
         quota.take(1, nowMs);
         reader.reads += 1;
-        reader.pacing.onResponse(reader.respond, nowMs);
+        reader.pacing.onResponse(reader.response, nowMs);
       }
     }
     return readers.map(({ reads, rejections }) => ({ reads, rejections }));

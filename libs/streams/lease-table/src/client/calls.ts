@@ -85,7 +85,7 @@ type CallResult<Output> =
 export type Caller = {
   /**
    * @param send makes one attempt; must stop when the signal aborts
-   * @throws WindlassError: `deadline`, `unavailable` (all attempts failed, or the signal aborted),
+   * @throws WindlassError: `deadline` (timed out or cancelled), `unavailable` (all attempts failed),
    *   or `internal` (DynamoDB doesn't accept the request: a bug)
    */
   readonly call: <Output extends object>(

@@ -62,9 +62,9 @@ describe('isDoneBy', () => {
 
   it.each([
     ['another worker took it', { leaseOwner: { S: 'other' } }],
-    ['it was never done', { leaseCounter: { N: '7' } }],
+    ['it was never applied', { leaseCounter: { N: '7' } }],
     ['a handover began since', { checkpointOwner: { S: 'me' } }],
-    ['what it removes is there', { pendingCheckpoint: { S: '1' } }],
+    ['a removed attribute still exists', { pendingCheckpoint: { S: '1' } }],
   ])('is false when %s', (_why, change) => {
     expect(isDoneBy(renewal, { ...done, ...change })).toBe(false);
   });

@@ -20,7 +20,7 @@ type Change = {
 
 const changes: readonly Change[] = [
   {
-    name: 'a worker comes',
+    name: 'a worker joins',
     before: (random) => balanced(random, random.integer(1, 5)),
     after: (view) => ({ ...view, workers: pods(view.workers.length + 1) }),
   },

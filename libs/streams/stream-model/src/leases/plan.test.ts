@@ -175,11 +175,14 @@ describe('more shards than the maximum allows', () => {
 
 describe('hot shards', () => {
   const hot = { ...coverage, hotShards: hotShardPolicy };
-  const heats = (kbps: readonly number[], owner: string, first: number) =>
+  const busyLeases = (kbps: readonly number[], owner: string, first: number) =>
     kbps.map((throughputKBps, index) => lease(first + index, { owner, throughputKBps }));
 
   it('are swapped if this balances two workers, and the counts stay the same', () => {
-    const leases = [...heats([900, 700, 10], 'kds-0', 0), ...heats([10, 20, 30], 'kds-1', 3)];
+    const leases = [
+      ...busyLeases([900, 700, 10], 'kds-0', 0),
+      ...busyLeases([10, 20, 30], 'kds-1', 3),
+    ];
     const view = { leases, workers: pods(2), replicas: 2 };
     const plan = planLeases(view, hot);
     expect(
@@ -191,7 +194,7 @@ describe('hot shards', () => {
   });
 
   it('stay if the gain is too small', () => {
-    const leases = [...heats([100, 110], 'kds-0', 0), ...heats([90, 100], 'kds-1', 2)];
+    const leases = [...busyLeases([100, 110], 'kds-0', 0), ...busyLeases([90, 100], 'kds-1', 2)];
     const view = { leases, workers: pods(2), replicas: 2 };
     expect(planLeases(view, hot).moves).toEqual([]);
     const eager = { ...hot, hotShards: { hysteresisRatio: 0, gainKBpsMin: 0 } };
@@ -199,7 +202,7 @@ describe('hot shards', () => {
     // The gain is large compared with the average load, but too small in KB/s to interrupt two shards.
     const small = {
       ...view,
-      leases: heats([40, 40], 'kds-0', 0).concat(heats([1, 1], 'kds-1', 2)),
+      leases: busyLeases([40, 40], 'kds-0', 0).concat(busyLeases([1, 1], 'kds-1', 2)),
     };
     expect(
       planLeases(small, { ...hot, hotShards: { ...hotShardPolicy, gainKBpsMin: 0 } }).moves,
@@ -208,7 +211,11 @@ describe('hot shards', () => {
   });
 
   it('are only swapped when the counts are even and nothing is moving', () => {
-    const leases = [...heats([900, 700, 10], 'kds-0', 0), ...heats([1, 2], 'kds-1', 3), lease(5)];
+    const leases = [
+      ...busyLeases([900, 700, 10], 'kds-0', 0),
+      ...busyLeases([1, 2], 'kds-1', 3),
+      lease(5),
+    ];
     const unowned = { leases, workers: pods(2), replicas: 2 };
     expect(listReasons(planLeases(unowned, hot))).toEqual(['unowned']);
     const moving = [...leases.slice(0, 5), lease(5, { owner: 'kds-0', nextOwner: 'kds-1' })];
@@ -220,7 +227,7 @@ describe('hot shards', () => {
       const random = seededRandom(`hot/${seed}`);
       const workers = pods(random.integer(2, 5));
       const leases = workers.flatMap(({ workerId }, index) =>
-        heats(
+        busyLeases(
           Array.from({ length: 6 }, () => random.integer(0, 1_000)),
           workerId,
           6 * index,
@@ -242,8 +249,12 @@ describe('hot shards', () => {
   });
 
   it("aren't swapped again soon", () => {
-    const [first, ...others] = heats([900, 700, 10], 'kds-0', 0);
-    const leases = [{ ...first, isSwappable: false }, ...others, ...heats([1, 2, 3], 'kds-1', 3)];
+    const [first, ...others] = busyLeases([900, 700, 10], 'kds-0', 0);
+    const leases = [
+      { ...first, isSwappable: false },
+      ...others,
+      ...busyLeases([1, 2, 3], 'kds-1', 3),
+    ];
     const view = {
       leases: leases.map((each, at) => lease(at, each)),
       workers: pods(2),
@@ -260,8 +271,8 @@ describe('hot shards', () => {
     'are balanced by another lease if only the %s half of a swap was done',
     (_, moved, to, response) => {
       const leases = [
-        ...heats([900, 300, 200], 'kds-0', 0),
-        ...heats([1, 200, 250], 'kds-1', 3),
+        ...busyLeases([900, 300, 200], 'kds-0', 0),
+        ...busyLeases([1, 200, 250], 'kds-1', 3),
       ].map((each, at) => ({
         ...each,
         owner: at === moved ? to : each.owner,

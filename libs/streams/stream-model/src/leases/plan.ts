@@ -14,7 +14,7 @@
  *   expire.
  *
  * When a worker starts, stops or is about to be removed, each lease moves at most once, even if some workers
- * notice it later than others (convergence.long.test.ts). As few leases as possible move: unowned
+ * notice it later than others (convergence.long.test.ts). As few leases as possible move: unread
  * leases, those of workers that must give up all their leases, and those above a worker's share.
  */
 import { required } from '@windlass/base';

@@ -66,11 +66,11 @@ describe('an aggregate of very many sub-records', () => {
     const length = [(fields.length % 128) + 128, 0, 0];
     length[1] = (Math.floor(fields.length / 128) % 128) + 128;
     length[2] = Math.floor(fields.length / 128 / 128);
-    const amidRecord = new Uint8Array([0x1a, ...length, ...fields]);
+    const inRecord = new Uint8Array([0x1a, ...length, ...fields]);
     // Unknown fields are read four times: to count them, to find the tables, to check the records, to return them.
     expect(workOn(sealed(fields), workMax).steps).toBeGreaterThanOrEqual((4 * count) / workMax);
     // The same fields in one record, which has no key.
-    expect(workOn(sealed(amidRecord), workMax).steps).toBeGreaterThanOrEqual(count / workMax);
+    expect(workOn(sealed(inRecord), workMax).steps).toBeGreaterThanOrEqual(count / workMax);
     const keys = Array.from({ length: 5_000 }, (_, index) => ({
       partitionKey: `key ${index}`,
       explicitHashKey: null,

@@ -97,17 +97,17 @@ describe("a record that isn't an aggregate", () => {
       sealed(message).map((byte, at) => (at === 20 ? byte ^ 1 : byte)),
       'bad-digest',
     ],
-    ['a message that is cut', sealed(message.slice(0, -1)), 'malformed'],
+    ['a truncated message', sealed(message.slice(0, -1)), 'malformed'],
     ['a record without data', sealed([0x0a, 1, 0x61, 0x1a, 2, 0x08, 0]), 'malformed'],
     ['a record without a key', sealed([0x0a, 1, 0x61, 0x1a, 2, 0x1a, 0]), 'malformed'],
     ['an index out of range', sealed([0x0a, 1, 0x61, 0x1a, 4, 0x08, 1, 0x1a, 0]), 'malformed'],
     ['a field number 0', sealed([0x02, 0]), 'malformed'],
     ['a group', sealed([0x0b, 0x0c]), 'malformed'],
     ['a truncated varint', sealed([0x08, ...Array.from({ length: 11 }, () => 0xff)]), 'malformed'],
-    ['an explicit key that is none', one([record('a'), record('b', 'x', '1e3')]), 'malformed'],
+    ['an invalid explicit key', one([record('a'), record('b', 'x', '1e3')]), 'malformed'],
     ['an explicit key of 129 bits', one([record('a', 'x', String(2n ** 128n))]), 'malformed'],
     ['a megabyte of digits as a key', one([record('a', 'x', '1'.repeat(1_000_000))]), 'malformed'],
-    ['a partition key longer than any', one([record('k'.repeat(1_025), 'x')]), 'malformed'],
+    ['a partition key that is too long', one([record('k'.repeat(1_025), 'x')]), 'malformed'],
   ])('with %s is plain', (_, data, reason) => {
     expect(listParts(data)).toEqual([{ kind: 'plain', reason }]);
   });
