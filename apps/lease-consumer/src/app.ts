@@ -6,7 +6,12 @@
 import { hostname } from 'node:os';
 import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { getStreamName } from '@windlass/kinesis';
+import {
+  connectKinesis,
+  getStreamName,
+  type KinesisConnectionOptions,
+  streamDirectory,
+} from '@windlass/kinesis';
 import {
   type ConsumerSettings,
   fencedProcessor,
@@ -32,12 +37,13 @@ import { natsHints } from './fleet/hints.ts';
 import { type Replicas, watchReplicas } from './fleet/replicas.ts';
 import { publishStatus, type StatusPublisher } from './fleet/status-publisher.ts';
 import type { StatusTracker } from './fleet/status-tracker.ts';
-import { createConsumerMetrics } from './meters.ts';
-import { ensureStream } from './new-stream.ts';
+import { createConsumerMetrics } from './metrics.ts';
 import { jetstreamLog } from './output/jetstream-log.ts';
 import { keepOutputSpace } from './output/output-space.ts';
 import { messageBytesMax, recordStream } from './output/record-stream.ts';
 import { watchAws } from './readiness.ts';
+
+const createDeadlineMs = 60_000;
 
 export type LeaseConsumerDeps = {
   readonly settings: LeaseConsumerSettings;
@@ -54,7 +60,7 @@ export type LeaseConsumerDeps = {
 export async function startLeaseConsumer(deps: LeaseConsumerDeps): Promise<StreamConsumer> {
   const worker = deps.settings.workerId ?? hostname();
   const status = publishStatus(deps, worker);
-  // The last status says why the process ends.
+  // The last status reports why the process exits.
   const fail = (error: unknown) => {
     status.tracker.failed(error);
     deps.scope.fail(error);
@@ -115,10 +121,7 @@ async function startWorker(
     failed: scope.fail,
     signal: scope.signal,
   });
-  if (!opened.ok) {
-    const { state, tableName } = opened.error;
-    throw new WindlassError('unavailable', `${tableName}: ${state}`);
-  }
+  if (!opened.ok) throw new WindlassError('unavailable', opened.error.state);
   const { close, consumer } = opened.value;
   scope.onStop('aws', close);
   consumerMetrics.follow(consumer);
@@ -129,12 +132,12 @@ async function startWorker(
   });
   scope.onStop('consumer', () => consumer.stop());
   // Waits if the stream doesn't exist yet. Until then, the worker isn't ready, and logs the reason.
-  // A shutdown ends the wait.
+  // A shutdown cancels the wait.
   await Promise.race([consumer.start(), aborted(scope.signal)]);
   return consumer;
 }
 
-/** Keeps room in the JetStream stream, and returns where the records go. */
+/** Starts to manage the space in the JetStream stream, and returns the output for records. */
 function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
   const { bus, log, metrics, scope, settings } = deps;
   const { applicationName, natsSubjectPrefix } = settings;
@@ -166,7 +169,7 @@ function startOutput(deps: LeaseConsumerDeps, tracker: StatusTracker) {
 function warnAboutLargeRecords(bus: Bus, bucket: string, log: Log): void {
   const max_payload = payloadBytesMax(bus);
   if (max_payload >= messageBytesMax) return;
-  const hint = `larger records are put into the object store, bucket ${bucket}, and the stream gets a reference`;
+  const hint = `Larger records are stored in the object store (bucket ${bucket}), with a reference in the stream.`;
   log.warn('nats_max_payload_small', { max_payload, record_bytes_max: messageBytesMax, hint });
 }
 
@@ -232,4 +235,31 @@ function toRetrieval(settings: LeaseConsumerSettings): Retrieval {
   const { consumerArn, idleReadMs, readsPerSecondMax, retrievalMode } = settings;
   if (retrievalMode === 'polling') return { mode: 'polling', readsPerSecondMax, idleReadMs };
   return { mode: 'fanout', ...(consumerArn === null ? {} : { consumerArn }) };
+}
+
+/**
+ * Creates the Kinesis stream if it is missing and INITIAL_SHARD_COUNT is set.
+ * @throws WindlassError `unavailable`: the process exits, and retries after its restart
+ */
+async function ensureStream(
+  { initialShardCount, streamName }: LeaseConsumerSettings,
+  aws: KinesisConnectionOptions,
+  signal: AbortSignal,
+): Promise<void> {
+  if (initialShardCount === 0) return;
+  const kinesis = connectKinesis(aws);
+  try {
+    const directory = streamDirectory(kinesis, { streamName });
+    const made = await directory.ensure(initialShardCount, {
+      deadlineMs: createDeadlineMs,
+      signal,
+    });
+    if (made.ok || made.error.kind === 'aborted') return;
+    throw new WindlassError(
+      'unavailable',
+      `failed to create stream ${streamName}: ${made.error.message}`,
+    );
+  } finally {
+    kinesis.close();
+  }
 }

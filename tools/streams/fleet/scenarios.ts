@@ -2,7 +2,7 @@
 import { reshardTo } from '@windlass/kinesis/testing';
 import { maxLeasesPerWorker } from '@windlass/stream-model';
 import { kubectl } from '../pods/kubectl.ts';
-import { pollUntilOk } from './no-problem.ts';
+import { pollUntilOk } from './poll.ts';
 import type { FleetConnections } from './read-fleet.ts';
 import { leaseCounts } from './render.ts';
 import type { StreamsSettings } from './settings.ts';
@@ -19,9 +19,9 @@ export const scenarios = [
 ] as const;
 
 /**
- * What `make test-shards` or `make test-workers` aims for. Like the scenarios, it combines the new
- * number with the other one of a new stack, whatever an earlier test has left. The shards of a real
- * stream stay: they cost money, and its producers need them. Pure.
+ * What `make test-shards` or `make test-workers` aims for. Like the scenarios, it resets the other
+ * count to its initial value. The shards of a real stream stay: they cost money, and its producers
+ * need them. Pure.
  *
  * @returns null for a number that stays unchanged
  */

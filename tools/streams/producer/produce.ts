@@ -12,7 +12,6 @@ import { type KinesisConnection, type KinesisFailure, systemTiming } from '@wind
 import { aggregate } from '@windlass/stream-model';
 import { encodePayload } from './payload.ts';
 import { putBatch } from './put-batch.ts';
-import { RateGate } from './rate-gate.ts';
 
 export type ProduceOptions = {
   readonly streamName: string;
@@ -36,7 +35,7 @@ export type ProduceReport = {
   readonly records: number;
   /** Stored Kinesis records. */
   readonly kinesisRecords: number;
-  /** Kinesis records that were refused and sent again. */
+  /** Kinesis records that were rejected and sent again. */
   readonly repeated: number;
   /** Number of stored records per key. Their numbers are 0 to count - 1. */
   readonly counts: ReadonlyMap<string, number>;
@@ -98,7 +97,7 @@ export async function produce(
   });
 }
 
-/** Returns the failure that ended the lane, or null if all records are stored. */
+/** Returns the failure that stopped the lane, or null if all records are stored. */
 async function runLane(
   run: Run,
   lane: number,
@@ -168,11 +167,11 @@ function encodeData(
   isAggregated: boolean,
 ): Uint8Array {
   const [first] = payloads;
-  assert(first !== undefined, 'a record holds something');
+  assert(first !== undefined, 'there is at least one payload');
   if (!isAggregated) return first;
   const records = payloads.map((data) => ({ partitionKey: key, explicitHashKey: null, data }));
   const aggregates = aggregate(records, (bytes) => hash('md5', bytes, 'buffer'));
-  assert(aggregates.ok && aggregates.value.length === 1, 'one aggregate holds them all');
+  assert(aggregates.ok && aggregates.value.length === 1, 'all records fit into one aggregate');
   return required(aggregates.value[0], 'the aggregate').data;
 }
 
@@ -184,4 +183,33 @@ function entriesPerBatch(options: ProduceOptions, keysOfLane: number): number {
 /** Size of one Kinesis record. A payload without padding has at most 200 bytes. */
 function recordWeight(aggregateCount: number, payloadBytes: number): number {
   return aggregateCount * (Math.max(200, payloadBytes) + framingBytes);
+}
+
+/** Limits the records per second, for all lanes together. Pure: the time is a parameter. */
+export class RateGate {
+  readonly #ratePerSecond: number | null;
+  #level = 0;
+  #atMs: number;
+
+  /** Null: as fast as possible. */
+  constructor(ratePerSecond: number | null, nowMs: number) {
+    this.#ratePerSecond = ratePerSecond;
+    this.#atMs = nowMs;
+  }
+
+  /**
+   * Returns how many records may be made now, from 0 to `requested`, and counts them as made. It waits
+   * for a whole `unit`, so that aggregated records are full.
+   */
+  take(requested: number, nowMs: number, unit = 1): number {
+    if (this.#ratePerSecond === null) return requested;
+    const earned = (Math.max(0, nowMs - this.#atMs) * this.#ratePerSecond) / 1_000;
+    // After a stall of more than a second, the rest isn't made up for, so there is no burst.
+    this.#level = Math.min(Math.max(unit, this.#ratePerSecond), this.#level + earned);
+    this.#atMs = nowMs;
+    const whole = Math.min(unit, requested);
+    const taken = Math.min(requested, Math.floor(this.#level / whole) * whole);
+    this.#level -= taken;
+    return taken;
+  }
 }

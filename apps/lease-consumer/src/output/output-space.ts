@@ -1,7 +1,7 @@
 /**
- * Keeps room in the JetStream stream. If it fills up, records that all consumers have read are
- * deleted, and an error is logged before it is full. A full stream rejects records, and the fleet
- * stops reading.
+ * Manages the space in the JetStream stream. If it fills up, records that all consumers have read
+ * are deleted, and an error is logged before it is full. A full stream rejects records, and the
+ * fleet stops reading.
  *
  * All workers do this, without a leader, because doing it twice does no harm.
  */
@@ -10,7 +10,7 @@ import { type Bus, purgeAcknowledged, readStreamSpace, type StreamSpace } from '
 import type { Log, Metrics } from '@windlass/telemetry';
 import { computeForecast, computeUsedRatio } from './output-forecast.ts';
 
-/** 30 MB/s, more than most disks can sync, fills a seventh of the default space in this time. */
+/** Even at 30 MB/s, only a seventh of the default space fills up between two checks. */
 const pollMs = 5_000;
 /** Below this, records stay after they were read, so that they can be read again. */
 const purgeRatio = 0.5;
@@ -27,7 +27,7 @@ export type OutputSpaceDeps = {
   readonly maxAgeMs: number;
   readonly log: Log;
   readonly metrics: Metrics;
-  /** Called after each look, with a number from 0 to 1. */
+  /** Called after each check, with a number from 0 to 1. */
   readonly onUsed: (ratio: number) => void;
   readonly signal: AbortSignal;
 };
@@ -106,6 +106,6 @@ function toHours(ms: number): number {
 
 function suggestFix({ durableConsumers }: StreamSpace): string {
   return durableConsumers === 0
-    ? 'records are kept for OUTPUT_MAX_AGE_MS: read them with a durable consumer, or increase OUTPUT_BYTES_MAX'
-    : 'a consumer of the stream is behind, or not used any more: fix or delete it, or increase OUTPUT_BYTES_MAX';
+    ? 'Records are retained for OUTPUT_MAX_AGE_MS. Read them with a durable consumer, or increase OUTPUT_BYTES_MAX.'
+    : 'A JetStream consumer is lagging or unused. Fix or delete it, or increase OUTPUT_BYTES_MAX.';
 }

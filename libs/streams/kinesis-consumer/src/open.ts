@@ -2,7 +2,7 @@
  * Connects a worker to Kinesis and DynamoDB, and creates missing tables. The caller supplies the
  * processor, the number of workers, and hints to other workers.
  *
- * Read next: consumer.ts (the worker), or adapters/shard-source.ts (a record's way).
+ * Read next: consumer.ts (the worker), or adapters/shard-source.ts (the path of a record).
  */
 import { fail, newUuid, ok, type Result, systemClock, systemRandom } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
@@ -24,8 +24,8 @@ import {
   openLeaseTable,
   openMetadataTable,
 } from '@windlass/lease-table';
-import { describeDynamodbFailure } from './adapters/answers.ts';
 import { tableClaim } from './adapters/claim.ts';
+import { describeDynamodbFailure } from './adapters/dynamodb-failures.ts';
 import { fleetTablePort } from './adapters/fleet-table-port.ts';
 import { openKclTables } from './adapters/kcl-tables.ts';
 import { leaseTablePort } from './adapters/lease-table-port.ts';
@@ -53,7 +53,7 @@ export type KinesisConsumerOptions = {
   readonly failed: (error: unknown) => void;
   /** Aborts waiting for the tables. It doesn't stop an open consumer: use stop() and close(). */
   readonly signal?: AbortSignal;
-  /** By default, the AWS SDK finds them. */
+  /** Default: resolved by the AWS SDK. */
   readonly aws?: Pick<KinesisConnectionOptions, 'credentials' | 'endpoint' | 'region'>;
   /** Default: polling. */
   readonly retrieval?: Retrieval;
@@ -64,15 +64,15 @@ export type KinesisConsumerOptions = {
   /** Version of the program, for the worker's row. */
   readonly version?: string;
   /**
-   * Whether the storage that the processors write to responds. If it doesn't for the failover time,
-   * other workers read the shards of this one. By default, it always does.
+   * Checks whether the processors' storage is reachable. If it is unreachable for the failover
+   * time, other workers take over this worker's shards. Default: always true.
    */
   readonly reachesOutput?: () => Promise<boolean>;
   readonly observe?: (event: ConsumerEvent) => void;
   readonly onDynamodbCall?: (report: CallReport) => void;
   /**
    * The retention period of the stream. Called as soon as it is known, and again every few minutes.
-   * This needs permission for DescribeStreamSummary. Without it, there are no calls.
+   * This needs permission for DescribeStreamSummary. Without it, this is never called.
    */
   readonly onRetention?: (retentionMs: number) => void;
 };
@@ -84,7 +84,7 @@ export type KinesisConsumer = {
   readonly close: () => void;
 };
 
-/** A table that can't be used. `state` is the reason. */
+/** A table that can't be used. `state` explains why, in a sentence. */
 export type TableNotReady = {
   readonly kind: 'table-not-ready';
   readonly tableName: string;
@@ -114,7 +114,7 @@ export async function openKinesisConsumer(
     dynamodb.close();
     const state =
       made.kind === 'other-keys'
-        ? `another program uses this table (its key is ${made.keyNames.join(', ')}): use another application name`
+        ? `DynamoDB table ${schema.tableName} belongs to another program (its key is ${made.keyNames.join(', ')}). Use a different application name.`
         : describeDynamodbFailure(made);
     return fail({ kind: 'table-not-ready', tableName: schema.tableName, state });
   }
@@ -206,7 +206,7 @@ function checkCounts({
     if (Number.isInteger(count) && count >= 1) continue;
     throw new WindlassError(
       'validation-failed',
-      `settings.${name} must be a whole number of at least 1`,
+      `settings.${name} must be an integer of at least 1`,
     );
   }
 }

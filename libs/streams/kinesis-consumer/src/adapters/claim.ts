@@ -1,16 +1,15 @@
 /**
- * Makes sure that the tables belong to one stream. If two streams, or a KCL application with
- * several streams, used the same tables, some shards would stay unread, and leases of the others
- * would be deleted.
+ * Makes sure that the tables are used for only one stream. If several streams shared them, some
+ * shards would stay unread, and the leases of the other streams would be deleted.
  */
 import { fail, ok, type Result } from '@windlass/base';
 import type { StreamDirectory } from '@windlass/kinesis';
 import type { LeaseTable, MetadataTable, StreamIdentity } from '@windlass/lease-table';
 import type { Claim, Unavailable } from '../ports/index.ts';
-import { catchFailures } from './answers.ts';
+import { catchFailures } from './dynamodb-failures.ts';
 import { isShardId } from './lease-table-port.ts';
 
-/** DescribeStreamSummary allows 20 calls/s per account, and all workers may start at once. */
+/** DescribeStreamSummary allows 20 calls/s per account, and all workers may start together. */
 const describeDeadlineMs = 30_000;
 
 type ClaimDeps = {
@@ -19,7 +18,7 @@ type ClaimDeps = {
   /** When the lease table was created. null if unknown. */
   readonly leasesSince: Date | null;
   readonly metadata: Pick<MetadataTable, 'claim' | 'tableName'>;
-  /** Called without permission to describe the stream. Then only its name can be compared. */
+  /** Called if DescribeStreamSummary is denied. Only the stream's name is compared then. */
   readonly notDescribed: (reason: string) => void;
   readonly signal: AbortSignal;
 };
@@ -34,7 +33,7 @@ export function tableClaim(deps: ClaimDeps): Claim {
     const other = scanned.leases.find(({ leaseKey }) => !isShardId(leaseKey));
     if (other !== undefined) {
       const problem = `the table ${leases.tableName} belongs to an application that reads several streams`;
-      return ok(`${problem} (see its lease ${other.leaseKey}): ${otherName}`);
+      return ok(`${problem} (see lease ${other.leaseKey}). ${otherName}.`);
     }
     // If KCL created the table, LATEST means that time. Otherwise, records that arrived between KCL
     // and this worker would be skipped.
@@ -47,7 +46,7 @@ export function tableClaim(deps: ClaimDeps): Claim {
   };
 }
 
-const otherName = 'use another application name';
+const otherName = 'Use a different application name';
 
 async function identify(deps: ClaimDeps): Promise<Result<StreamIdentity, Unavailable>> {
   const { directory, notDescribed, signal } = deps;
@@ -70,11 +69,11 @@ function describeMismatch(
   const isSame =
     isArn(theirs) === isArn(own) ? theirs.stream === own.stream : getName(theirs) === getName(own);
   if (!isSame)
-    return `the table ${tableName} is for ${theirs.stream}, not for ${own.stream}: ${otherName}`;
+    return `the table ${tableName} is for ${theirs.stream}, not for ${own.stream}. ${otherName}.`;
   const [before, now] = [theirs.streamCreatedAt, own.streamCreatedAt];
   if (before === null || now === null || before === now) return null;
-  const problem = `${own.stream} was created again at ${now}, but the table ${tableName} is for the one of ${before}`;
-  return `${problem}: ${otherName}, or start again: delete both tables, and what was stored from the former stream`;
+  const problem = `${own.stream} was recreated at ${now}, but the table ${tableName} is for the stream created at ${before}`;
+  return `${problem}. ${otherName}, or delete both tables and the records stored from the old stream.`;
 }
 
 function isArn({ stream }: StreamIdentity): boolean {

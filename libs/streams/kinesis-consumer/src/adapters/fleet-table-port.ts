@@ -3,7 +3,7 @@ import { fail, ok } from '@windlass/base';
 import type { MetadataTable } from '@windlass/lease-table';
 import { parseOrdinal, type WorkerStatus } from '@windlass/stream-model';
 import type { FleetTable } from '../ports/index.ts';
-import { catchErrors, catchFailures } from './answers.ts';
+import { catchErrors, catchFailures } from './dynamodb-failures.ts';
 
 type FleetTableOptions = {
   readonly table: MetadataTable;
@@ -30,7 +30,7 @@ export function fleetTablePort(options: FleetTableOptions): FleetTable {
       if (written.kind === 'unavailable') return fail(written);
       const current = written.kind === 'done' ? written.coordinator : written.current;
       if (current !== null) return ok(current);
-      return fail({ kind: 'unavailable', reason: 'the coordinator row is gone' });
+      return fail({ kind: 'unavailable', reason: 'the coordinator row was deleted' });
     },
   };
 }
@@ -38,7 +38,7 @@ export function fleetTablePort(options: FleetTableOptions): FleetTable {
 function workerRows(options: FleetTableOptions): Pick<FleetTable, 'removeWorker' | 'saveWorker'> {
   const { table, version } = options;
   let ownInstanceId: string | null = null;
-  /** One heartbeat after the other, and none after the row has been deleted. */
+  /** Serializes heartbeats. None is sent after the row has been deleted. */
   let saving: Promise<unknown> = Promise.resolve();
   let isRemoved = false;
   /** The attributes of the worker's row that a heartbeat doesn't write. null before it is saved. */
@@ -60,10 +60,10 @@ function workerRows(options: FleetTableOptions): Pick<FleetTable, 'removeWorker'
     }
     const info = { updatedBy: workerId, ordinal: parseOrdinal(workerId), version };
     const row = { ...status, ...info, updatedAt: timestamp(options) };
-    const written = await catchErrors(() => table.saveWorker(row));
+    const written = await catchFailures(() => table.saveWorker(row));
     if (written.kind === 'unavailable') return fail(written);
     if (written.kind !== 'done') {
-      return fail({ kind: 'unavailable', reason: `the row was not written: ${written.kind}` });
+      return fail({ kind: 'unavailable', reason: 'DynamoDB rejected the worker row' });
     }
     savedRest = rest;
     return ok('saved');
@@ -82,7 +82,7 @@ function workerRows(options: FleetTableOptions): Pick<FleetTable, 'removeWorker'
         await saving;
       }
       const first = await catchErrors(() => table.deleteWorker(seen));
-      // An unanswered heartbeat of this worker may have been saved. The row then shows it.
+      // A heartbeat that timed out may still have changed the row.
       const newer = isOwn && first.kind === 'conflict' ? first.current : null;
       const outcome =
         newer?.instanceId === seen.instanceId

@@ -32,8 +32,8 @@ it('an unreadable row counts as an unfinished shard: its children wait, and no l
   const missing = leasesToCreate({ shards, leases, initialPosition: { kind: 'trim-horizon' } });
   expect(missing).toEqual({ ok: true, value: [] });
   expect(reported).toEqual([
-    'row shardId-01: checkpoint must be a string',
-    'row Leader: leaseDuration is missing',
+    'DynamoDB row shardId-01 is invalid: checkpoint must be a string',
+    'DynamoDB row Leader is invalid: leaseDuration is missing',
   ]);
 });
 
@@ -55,8 +55,8 @@ it('if all rows are readable, a child is read when its parent is finished', asyn
 
 it('leases of a KCL application with several streams are ignored, and not deleted', async () => {
   const reported: string[] = [];
-  const alien = buildLease(`123456789012:orders:1700000000:${parent}`, grandparent);
-  const leases = await scanned([alien, buildLease(child, parent)], reported, []);
+  const foreignLease = buildLease(`123456789012:orders:1700000000:${parent}`, grandparent);
+  const leases = await scanned([foreignLease, buildLease(child, parent)], reported, []);
   expect(leases.map(({ leaseKey }) => leaseKey)).toEqual([child]);
   expect(reported).toHaveLength(1);
 });

@@ -9,7 +9,7 @@ import {
 } from '@windlass/lease-table';
 import { type Lease, trimHorizon, unownedLease } from '@windlass/stream-model';
 import type { LeaseTable as LeaseTablePort, LeaseWrite } from '../ports/index.ts';
-import { catchFailures } from './answers.ts';
+import { catchFailures } from './dynamodb-failures.ts';
 import type { KclTables } from './kcl-tables.ts';
 
 /** @param unreadable called at each scan, for each row that can't be read */
@@ -60,7 +60,7 @@ const otherKeys = 'some lease keys are not shard IDs: another application uses t
 /**
  * A missing lease counts as finished: its children would be read, and the leases of its ancestors
  * would be created again. So a lease that can't be read is replaced by one that never finishes. It
- * is its own parent, so nobody can start or delete it.
+ * is its own parent, so it is never started or deleted.
  */
 function withPlaceholders(
   leases: readonly Lease[],

@@ -15,8 +15,7 @@ import { Link } from '../testing/link.ts';
 import { VirtualTime } from '../testing/virtual-time.ts';
 import { Coordinator } from './coordinator.ts';
 import { FleetView } from './fleet-view.ts';
-import { parentsFirst } from './parents-first.ts';
-import { ShardSync } from './shard-sync.ts';
+import { parentsFirst, ShardSync } from './shard-sync.ts';
 
 describe('a view of the fleet', () => {
   it('decides about expiry by the time of the read, not by the current time', () => {
@@ -28,7 +27,7 @@ describe('a view of the fleet', () => {
     expect(view.isExpired(owned, 11_000)).toBe(true);
   });
 
-  it('gives a live worker time if its row is suddenly missing, but not one that was stopping', () => {
+  it('keeps the leases of a live worker whose row disappears, unless it was stopping', () => {
     const isExpired = (state: WorkerStatus['state'], readMs: number) => {
       const view = new FleetView({ self: 'me', failoverMs: 10_000, renewal: 'worker' });
       const owned = buildLease('shardId-000000000000', { owner: 'other' });
@@ -51,7 +50,7 @@ describe('a view of the fleet', () => {
     expect(view.isAnyWorkerLate(9_000)).toBe(isLate);
   });
 
-  it('counts a worker as long dead after ten failover times, but never itself', () => {
+  it('counts a worker as abandoned after ten times the failover time, but never itself', () => {
     const view = new FleetView({ self: 'me', failoverMs: 1_000, renewal: 'lease' });
     view.sawWorkers([buildWorkerRow('me'), buildWorkerRow('other')], 0);
     expect(view.listAbandonedWorkers(9_999)).toEqual([]);
@@ -179,7 +178,7 @@ describe('missing leases', () => {
     expect(keys(1)).toEqual([['a'], ['b'], ['ab'], ['c'], ['d']]);
   });
 
-  it('of parents: a child without its parent only counts from the second scan on', () => {
+  it('delay a child until the second scan if its parent is missing', () => {
     const view = new FleetView({ self: 'me', failoverMs: 1_000, renewal: 'lease' });
     const child = buildLease('child', { parentShardIds: ['parent'] });
     const parent = buildLease('parent', {});

@@ -1,7 +1,7 @@
 /**
  * Keeps the lease table in sync with the stream: creates missing leases, and deletes those that are
- * no longer needed. Any worker can do this. To avoid that all write the same, the first live worker
- * does it at once. Each further one waits longer, and writes what is still missing.
+ * no longer needed. Any worker can do this. To avoid redundant writes, the first live worker does
+ * it immediately. Each further worker waits longer, and writes only what is still missing.
  */
 import {
   coversHashRange,
@@ -14,7 +14,6 @@ import {
   type Shard,
 } from '@windlass/stream-model';
 import type { ConsumerPorts } from '../ports/index.ts';
-import { parentsFirst } from './parents-first.ts';
 
 /** Rows written at the same time. Far below the limit of any table. */
 const concurrentWritesMax = 20;
@@ -62,10 +61,10 @@ export class ShardSync {
   }
 
   /**
-   * Lists the shards. Returns false without an answer. A list with gaps isn't used, either.
+   * Lists the shards. Returns false if the request failed, or if the list has gaps.
    *
    * @throws if the stream was deleted after the first list, even if there is a new one with the
-   *   same name: only a new start checks whether the tables belong to the stream
+   *   same name: only a restart checks whether the tables belong to the stream
    */
   async list(): Promise<boolean> {
     const { observe, shards } = this.#deps.ports;
@@ -74,12 +73,12 @@ export class ShardSync {
       const { isMissing, reason } = listed.error;
       observe({ kind: 'unavailable', what: 'shards', reason });
       if (isMissing === true && this.#shards !== null) {
-        throw new Error(`the stream was deleted: ${reason}`);
+        throw new Error(`the stream was deleted (${reason})`);
       }
       return false;
     }
     if (this.#shards !== null && isOtherStream(this.#shards, listed.value)) {
-      throw new Error('the stream was deleted and created again');
+      throw new Error('the stream was deleted and recreated');
     }
     const coverage = coversHashRange(listed.value);
     if (coverage.ok) {
@@ -126,7 +125,7 @@ export class ShardSync {
     if (time.monotonicMs() - this.#oldSinceMs >= oldListMs) return false;
     observe({
       kind: 'shards-incomplete',
-      reason: `the list is out of date: it lacks ${beyond.leaseKey}`,
+      reason: `${beyond.leaseKey} has a lease, but is not in the shard list`,
     });
     return true;
   }
@@ -199,4 +198,24 @@ function isOtherStream(before: readonly Shard[], now: readonly Shard[]): boolean
   const starts = new Map(before.map((shard) => [shard.shardId, shard.startingSequenceNumber]));
   const hasSame = now.some((shard) => starts.get(shard.shardId) === shard.startingSequenceNumber);
   return !hasSame && now.some(({ shardId }) => before.some((known) => shardId <= known.shardId));
+}
+
+/**
+ * Groups leases so that none is created before its parents. Write the groups in order. The leases
+ * within a group can be written concurrently.
+ * @param leases parents first
+ * @param sizeMax maximum size of a group
+ */
+export function parentsFirst(
+  leases: readonly NewLease[],
+  sizeMax: number,
+): readonly (readonly NewLease[])[] {
+  const groups: NewLease[][] = [];
+  for (const lease of leases) {
+    const group = groups.at(-1) ?? [];
+    const isAlone = !group.some(({ leaseKey }) => lease.parentShardIds.includes(leaseKey));
+    if (group.length > 0 && group.length < sizeMax && isAlone) group.push(lease);
+    else groups.push([lease]);
+  }
+  return groups;
 }

@@ -2,8 +2,8 @@
  * The records of one shard that are fetched but not yet processed. The next read starts while the
  * current one is processed.
  *
- * All shards share one budget. A shard that keeps the others waiting is evicted: it keeps only its
- * share, and drops the rest. It reads the dropped records again later, in smaller reads.
+ * All shards share one budget. A shard that keeps other shards waiting is evicted: it keeps only
+ * its share, and drops the rest. It reads the dropped records again later, in smaller reads.
  */
 import { type BackoffPolicy, backoffDelayMs, required } from '@windlass/base';
 import type { Position, ShardRead, ShardReader, ShardRecord } from '@windlass/kinesis';
@@ -125,7 +125,7 @@ export class ShardBuffer {
     if (this.#records.splice(count).length > 0 || this.#ahead !== null) {
       this.#stopReading();
       // Not after the record: only reading it again shows whether records have expired meanwhile.
-      const { sequenceNumber } = required(this.#records.at(-1), 'a kept record');
+      const { sequenceNumber } = required(this.#records.at(-1), 'a buffered record');
       this.#first = { sequenceNumber, isRepeated: true };
       this.#reading = new AbortController();
       this.#reader = shards.open({ shardId, from: { kind: 'at-sequence', sequenceNumber } });
@@ -189,8 +189,7 @@ export class ShardBuffer {
     budget.give(taken);
     if (result.kind !== 'aborted') {
       this.#failures += 1;
-      const reason =
-        result.kind === 'throttled' ? `throttled: ${result.message}` : result.failure.message;
+      const reason = result.kind === 'throttled' ? result.message : result.failure.message;
       observe({ kind: 'unavailable', what: shardId, reason });
       await time.sleep(backoffDelayMs(this.#failures, retryBackoff, random), signal);
     }

@@ -1,5 +1,12 @@
 /** Single calls to Kinesis, and calls with retries. The SDK itself never retries. */
-import { type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
+import {
+  type BackoffPolicy,
+  fail,
+  formatDuration,
+  fullJitterMs,
+  ok,
+  type Result,
+} from '@windlass/base';
 import { type KinesisFailure, toKinesisFailure } from './failure.ts';
 import type { Timing } from './timing.ts';
 
@@ -8,13 +15,14 @@ type SendOptions = { readonly abortSignal: AbortSignal };
 
 export type Send<Output> = (options: SendOptions) => Promise<Output>;
 
-/** Enough for short errors, but few enough to report an outage within seconds. */
+/** Enough for transient errors, but few enough to report an outage within seconds. */
 const unavailableAttemptsMax = 5;
 /** An account can make 5 calls per second (ListShards: 1,000), shared by all workers. */
 const retryDelays: BackoffPolicy = { initialMs: 100, maxMs: 3_000 };
 
 /**
- * Tries once. Returns at once when the signal aborts, even while the SDK reads the response body.
+ * Makes one attempt. Returns immediately when the signal aborts, even while the SDK reads the
+ * response body.
  */
 export async function callOnce<Output>(
   send: Send<Output>,
@@ -23,29 +31,26 @@ export async function callOnce<Output>(
 ): Promise<Result<Output, KinesisFailure>> {
   if (signal.aborted) return fail(aborted);
   const controller = new AbortController();
-  const ended = Promise.withResolvers<Result<Output, KinesisFailure>>();
+  const outcome = Promise.withResolvers<Result<Output, KinesisFailure>>();
   const giveUp = (failure: KinesisFailure) => {
-    ended.resolve(fail(failure));
+    outcome.resolve(fail(failure));
     controller.abort();
   };
   const onAbort = () => giveUp(aborted);
   const timer = setTimeout(() => {
-    giveUp({
-      kind: 'unavailable',
-      message: `no response within ${Math.round(attemptTimeoutMs)} ms`,
-    });
+    giveUp({ kind: 'unavailable', message: describeTimeout(attemptTimeoutMs) });
   }, attemptTimeoutMs);
   signal.addEventListener('abort', onAbort, { once: true });
   const request = async () => {
     try {
-      ended.resolve(ok(await send({ abortSignal: controller.signal })));
+      outcome.resolve(ok(await send({ abortSignal: controller.signal })));
     } catch (error) {
-      ended.resolve(fail(toKinesisFailure(error)));
+      outcome.resolve(fail(toKinesisFailure(error)));
     }
   };
   void request();
   try {
-    return await ended.promise;
+    return await outcome.promise;
   } finally {
     clearTimeout(timer);
     signal.removeEventListener('abort', onAbort);
@@ -54,15 +59,15 @@ export async function callOnce<Output>(
 
 export type RetryOptions = {
   readonly attemptTimeoutMs: number;
-  /** For all tries and the delays between them. */
+  /** For all attempts and the delays between them. */
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
   readonly timing: Timing;
 };
 
 /**
- * Retries with full jitter: after throttling until the deadline, and up to five tries if Kinesis is
- * unavailable. Use it only for idempotent calls.
+ * Retries with full jitter: after throttling until the deadline, and up to five attempts if Kinesis
+ * is unavailable. Use it only for idempotent calls.
  */
 export async function callWithRetries<Output>(
   send: Send<Output>,
@@ -83,11 +88,15 @@ export async function callWithRetries<Output>(
     if (timing.clock.monotonicMs() + pauseMs >= endMs) {
       return fail({
         kind: 'deadline',
-        message: `no success within ${Math.round(call.deadlineMs)} ms: ${message}`,
+        message: kind === 'throttled' ? message : describeTimeout(call.deadlineMs),
       });
     }
     await timing.sleep(pauseMs, signal);
   }
 }
 
-const aborted: KinesisFailure = { kind: 'aborted', message: 'aborted by the caller' };
+export function describeTimeout(timeoutMs: number): string {
+  return `Kinesis timed out after ${formatDuration(timeoutMs)}`;
+}
+
+const aborted: KinesisFailure = { kind: 'aborted', message: 'the request was cancelled' };

@@ -3,7 +3,7 @@
  *
  *   next ─▶ consumer's ARN ─▶ wait for pacing ─▶ subscribe ─▶ event ─▶ records
  *     ▲                            ▲                           │
- *     │                            └── ended, broken, silent ◀─┤ continues after the last event
+ *     │                            └── closed, failed, stale ◀─┤ continues after the last event
  *     └── throttled, failed, aborted ◀─────────────────────────┘
  *
  * A subscription ends after 5 minutes. Each event is returned completely or not at all, and the
@@ -17,16 +17,16 @@ import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
+import { checkMissingShard } from '../reader/missing-shard.ts';
+import { ReadGuard } from '../reader/read-guard.ts';
 import {
   endRead,
   notEnded,
   type ShardEnd,
   toChildShards,
   toShardRecord,
-} from '../reader/answers.ts';
-import { checkMissingShard } from '../reader/missing-shard.ts';
-import { ReadGuard } from '../reader/one-read.ts';
-import { positionAfterRejection, positionAfterRequest } from '../reader/place.ts';
+} from '../reader/responses.ts';
+import { positionAfterRejection, positionAfterRequest } from '../reader/shard-cursor.ts';
 import type {
   ChildShard,
   OpenShard,
@@ -55,8 +55,9 @@ export type FanOutOptions = {
 };
 
 /**
- * Half of what a shard can send per second. Events can be larger. But a quiet shard needs seconds
- * for its first event, and callers that share memory between shards would reserve more for nothing.
+ * Half of what a shard can send per second. Events can be larger. But an idle shard needs seconds
+ * for its first event, and callers that share memory between shards would waste a larger
+ * reservation.
  */
 const firstReadBytes = 1024 * 1024;
 
@@ -95,9 +96,9 @@ export function fanOutSource(
 
 /** Longer than the deadline of the registration. */
 const registrationWaitMs = 60_000;
-/** After this many quiet events (15 s with Kinesis), the list of shards is checked. */
+/** After this many empty events (15 s with Kinesis), the list of shards is checked. */
 const idleEventsUntilCheck = 3;
-/** A closed shard is finished after this many quiet events of a new subscription. */
+/** A closed shard is finished after this many empty events of a new subscription. */
 const idleEventsUntilEnd = 2;
 
 type OpenSubscription = {
@@ -227,7 +228,8 @@ class FanOutReader implements ShardReader {
   }
 
   /**
-   * Without a next position, an event is the last one if there are child shards or a closed shard.
+   * An event without a continuation number ends the shard if it has child shards, or if the shard
+   * is listed as closed.
    */
   #childrenAtEnd({ ChildShards }: SubscribeToShardEvent): readonly ChildShard[] | null {
     const result = toChildShards(ChildShards ?? []);
@@ -235,7 +237,7 @@ class FanOutReader implements ShardReader {
   }
 
   /**
-   * Kinesis reports the end of a shard, but the stand-in doesn't. So if a shard stays quiet, the
+   * Kinesis reports the end of a shard, but the stand-in doesn't. So if a shard stays idle, the
    * list of shards is checked. Waiting events can be from before the shard was closed. So only
    * events of a later subscription count.
    */
@@ -288,7 +290,7 @@ class FanOutReader implements ShardReader {
     return { kind: 'throttled', refusals: rejections, message: failure.message };
   }
 
-  /** The shard, the stream or the consumer is gone. Only a missing shard is an end. */
+  /** The shard, stream or consumer was not found. Only a missing shard counts as its end. */
   async #onMissing(
     failure: KinesisFailure,
     consumerArn: string | null,
@@ -335,10 +337,10 @@ class FanOutReader implements ShardReader {
 
 const withoutEvents: KinesisFailure = {
   kind: 'unavailable',
-  message: 'the subscription ended without an event',
+  message: 'Kinesis closed the subscription before its first event',
 };
 
 const incompleteEvent: KinesisFailure = {
   kind: 'unavailable',
-  message: 'an event has neither a next position nor child shards',
+  message: 'Kinesis sent an event with neither a continuation sequence number nor child shards',
 };

@@ -3,9 +3,9 @@
  *
  *   next ─▶ wait for pacing and back-off ─▶ iterator, if there is none ─▶ GetRecords ─▶ records
  *     ▲                                       │ expired: a new one, after the last record read
- *     └── throttled, failed, aborted ◀────────┘ unavailable: tries again, a few times
+ *     └── throttled, failed, aborted ◀────────┘ unavailable: retries a few times
  *
- * Read next: place.ts (the position), ../pacing/shard-pacing.ts (when the next call is allowed).
+ * Read next: shard-cursor.ts (the position), ../pacing/shard-pacing.ts (the rate limits).
  */
 import { GetRecordsCommand, GetShardIteratorCommand } from '@aws-sdk/client-kinesis';
 import { assert, type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
@@ -15,6 +15,8 @@ import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 import { defaultPacing, type PacingSettings, ShardPacing } from '../pacing/shard-pacing.ts';
+import { checkMissingShard } from './missing-shard.ts';
+import { ReadGuard } from './read-guard.ts';
 import {
   countBytes,
   endRead,
@@ -22,10 +24,8 @@ import {
   type ShardEnd,
   toChildShards,
   toShardRecord,
-} from './answers.ts';
-import { checkMissingShard } from './missing-shard.ts';
-import { ReadGuard } from './one-read.ts';
-import { iteratorInput, ShardCursor } from './place.ts';
+} from './responses.ts';
+import { iteratorInput, ShardCursor } from './shard-cursor.ts';
 import type { OpenShard, ShardRead, ShardReader, ShardSource } from './types.ts';
 
 export type PollingOptions = {
@@ -37,9 +37,9 @@ export type PollingOptions = {
 const responseBytesMax = 10 * 1024 * 1024;
 /** 10 MiB take 5 s at 2 MiB/s. */
 const attemptTimeoutMs = 15_000;
-/** If Kinesis is unavailable, a read returns the error after this many tries. */
+/** If Kinesis is unavailable, a read returns the error after this many attempts. */
 const attemptsMax = 4;
-/** New iterators per read. A new one can't have expired too. */
+/** New iterators per read. A new iterator should never be expired. */
 const renewalsMax = 2;
 /** The first delay is 200 ms on average. The rate limit of Kinesis requires that anyway. */
 const retryDelays: BackoffPolicy = { initialMs: 400, maxMs: 10_000 };
@@ -115,8 +115,8 @@ class PollingReader implements ShardReader {
         this.#cursor.loseIterator();
         continue;
       }
-      const told = await this.#onFailure(failure, attempts === attemptsMax, signal);
-      if (told !== null) return told;
+      const read = await this.#onFailure(failure, attempts === attemptsMax, signal);
+      if (read !== null) return read;
       attempts += 1;
     }
   }
@@ -203,7 +203,7 @@ class PollingReader implements ShardReader {
     });
   }
 
-  /** Returns the result for the caller, or null to try again. Sets the delay for the next call. */
+  /** Returns the result for the caller, or null to retry. Sets the delay for the next call. */
   async #onFailure(
     failure: KinesisFailure,
     isLastAttempt: boolean,

@@ -1,14 +1,21 @@
 /**
- * Calls to DynamoDB. This is the only place for retries, deadlines, the sorting of errors, and the
+ * Calls to DynamoDB. This is the only place for retries, deadlines, error classification, and the
  * reports for metrics. Everything else in this library uses `Dynamodb.call`.
  *
- * Throttled calls are retried with exponential backoff and full jitter. So are calls without an
- * answer. Such a write may have been done: `mayHaveHappened` then says that a failed condition can
- * be the result of this call's own write.
+ * Throttled calls are retried with exponential backoff and full jitter. So are calls that time out.
+ * Such a write may have succeeded. `mayHaveHappened` then indicates that this call's own write may
+ * have caused a failed condition.
  *
  * Read next: failures.ts, ../rows/row-store.ts.
  */
-import { fullJitterMs, pause, type Random, systemRandom, unreachable } from '@windlass/base';
+import {
+  formatDuration,
+  fullJitterMs,
+  pause,
+  type Random,
+  systemRandom,
+  unreachable,
+} from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import {
   classifyError,
@@ -20,7 +27,7 @@ import {
 import { attemptsMax, callDeadlineMs, retryInitialMs, retryMaxMs } from './limits.ts';
 
 export type CallOptions = {
-  /** Ends the call early. The deadline of the whole call still applies. */
+  /** Cancels the call. The deadline of the whole call still applies. */
   readonly signal?: AbortSignal;
 };
 
@@ -37,17 +44,17 @@ export type CallReport = {
   /** The result of each request, in order. A successful call can start with throttled requests. */
   readonly tries: readonly AttemptOutcome[];
   readonly durationMs: number;
-  /** Consumed capacity of the last try, if DynamoDB returns it. */
+  /** Consumed capacity of the last attempt, if DynamoDB returns it. */
   readonly units: number | null;
 };
 
 type RetryPolicy = {
   /** Maximum number of requests per call, including the first one. */
   readonly attemptsMax: number;
-  /** Upper limit of the first delay. Doubles with each try. */
+  /** Upper limit of the first delay. Doubles with each attempt. */
   readonly initialMs: number;
   readonly maxMs: number;
-  /** For a whole call, with all tries and delays. */
+  /** For a whole call, with all attempts and delays. */
   readonly callDeadlineMs: number;
 };
 
@@ -69,7 +76,7 @@ type CallResult<Output> =
   | {
       readonly kind: 'condition-failed';
       readonly item: DynamodbRow | null;
-      /** An earlier try got no answer. */
+      /** An earlier attempt timed out. */
       readonly mayHaveHappened: boolean;
     }
   | { readonly kind: 'table-busy' }
@@ -77,9 +84,9 @@ type CallResult<Output> =
 
 export type Caller = {
   /**
-   * @param send does one try; must stop when the signal aborts
-   * @throws WindlassError: `deadline`, `unavailable` (no answer to any try, or ended by the
-   *   signal), or `internal` (DynamoDB doesn't accept the request: a bug)
+   * @param send makes one attempt; must stop when the signal aborts
+   * @throws WindlassError: `deadline` (timed out or cancelled), `unavailable` (all attempts failed),
+   *   or `internal` (DynamoDB doesn't accept the request: a bug)
    */
   readonly call: <Output extends object>(
     spec: CallSpec,
@@ -92,7 +99,7 @@ export type CallerOptions = {
   readonly retry?: Partial<RetryPolicy>;
   /** For the jitter. */
   readonly random?: Pick<Random, 'next'>;
-  /** Called once after the end of each call. Must not throw. */
+  /** Called once after each call. Must not throw. */
   readonly onCall?: (report: CallReport) => void;
 };
 
@@ -103,18 +110,18 @@ export function newCaller(options: CallerOptions): Caller {
     call: async (spec, send, { signal } = {}) => {
       const startedMs = performance.now();
       const deadline = AbortSignal.timeout(policy.callDeadlineMs);
-      const ending = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
-      const { tries, result } = await sendWithRetries(policy, random, ending, send);
+      const combined = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
+      const { attempts, result } = await sendWithRetries(policy, random, combined, send);
       const failed = result.kind === 'failed';
       options.onCall?.({
         ...spec,
         outcome: failed ? result.outcome : result.kind,
-        tries,
+        tries: attempts,
         durationMs: performance.now() - startedMs,
         units: result.kind === 'done' ? getConsumedUnits(result.output) : null,
       });
-      if (failed) throw toError(spec, result, signal);
-      return withTable(result, spec.tableName, tries.length);
+      if (failed) throw toError(spec, result, signal, policy.callDeadlineMs);
+      return withTable(result, spec.tableName, attempts.length);
     },
   };
 }
@@ -149,7 +156,7 @@ async function sendWithRetries<Output>(
   random: Pick<Random, 'next'>,
   signal: AbortSignal,
   send: (signal: AbortSignal) => Promise<Output>,
-): Promise<{ readonly tries: readonly AttemptOutcome[]; readonly result: CallOutcome<Output> }> {
+): Promise<{ readonly attempts: readonly AttemptOutcome[]; readonly result: CallOutcome<Output> }> {
   const attempts: AttemptOutcome[] = [];
   let mayHaveHappened = false;
   for (;;) {
@@ -158,18 +165,18 @@ async function sendWithRetries<Output>(
       signal.throwIfAborted();
       const output = await send(signal);
       attempts.push('done');
-      return { tries: attempts, result: { kind: 'done', output, mayHaveHappened } };
+      return { attempts, result: { kind: 'done', output, mayHaveHappened } };
     } catch (error) {
       cause = error;
     }
     if (signal.aborted) {
       attempts.push('deadline');
-      return { tries: attempts, result: { kind: 'failed', outcome: 'deadline', cause } };
+      return { attempts, result: { kind: 'failed', outcome: 'deadline', cause } };
     }
     const classified = classifyError(cause);
     attempts.push(classified.kind);
     if (!isTransient(classified)) {
-      return { tries: attempts, result: toFinalResult(classified, cause, mayHaveHappened) };
+      return { attempts, result: toFinalResult(classified, cause, mayHaveHappened) };
     }
     mayHaveHappened ||= classified.kind === 'unavailable';
     if (attempts.length < policy.attemptsMax) {
@@ -181,7 +188,7 @@ async function sendWithRetries<Output>(
     const result: CallOutcome<Output> = throttled
       ? { kind: 'throttled' }
       : { kind: 'failed', outcome: 'unavailable', cause };
-    return { tries: attempts, result };
+    return { attempts, result };
   }
 }
 
@@ -236,17 +243,27 @@ function withTable<Output>(
   }
 }
 
-function toError(spec: CallSpec, failed: Failed, signal: AbortSignal | undefined): WindlassError {
-  const what = `${spec.operation} of the table ${spec.tableName}`;
+function toError(
+  spec: CallSpec,
+  failed: Failed,
+  signal: AbortSignal | undefined,
+  deadlineMs: number,
+): WindlassError {
+  const request = `${spec.operation} on table ${spec.tableName}`;
   const { cause } = failed;
   if (failed.outcome === 'refused') {
     // Also for mistakes that the SDK finds itself, such as a missing region.
     const reason = cause instanceof Error ? cause.message : String(cause);
-    return new WindlassError('internal', `${what} was refused: ${reason}`, { cause });
+    return new WindlassError('internal', `DynamoDB request failed (${request}): ${reason}`, {
+      cause,
+    });
   }
   if (failed.outcome === 'unavailable') {
-    return new WindlassError('unavailable', `${what}: DynamoDB did not answer`, { cause });
+    return new WindlassError('unavailable', `DynamoDB is unavailable (${request})`, { cause });
   }
   if (signal?.reason instanceof WindlassError) return signal.reason;
-  return new WindlassError('deadline', `${what}: stopped before DynamoDB answered`, { cause });
+  const what = signal?.aborted
+    ? 'request was cancelled'
+    : `timed out after ${formatDuration(deadlineMs)}`;
+  return new WindlassError('deadline', `DynamoDB ${what} (${request})`, { cause });
 }

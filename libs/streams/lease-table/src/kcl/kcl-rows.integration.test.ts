@@ -2,7 +2,7 @@
 import { DeleteItemCommand, PutItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import { describe, expect, it } from 'vitest';
 import { openLeaseTable } from '../lease/lease-table.ts';
-import { leaseTableSchema } from '../tables/forms.ts';
+import { leaseTableSchema } from '../tables/schemas.ts';
 import { kclRequest, readGoldenRows } from '../testing/golden.ts';
 import { newName, newTable, putRow, rawRow, testServer } from '../testing/harness.ts';
 import { scanCoordinatorState } from './coordinator-state.ts';
@@ -222,7 +222,7 @@ describe('scanCoordinatorState', () => {
   it('returns the leader and the client version of KCL 3.4', async () => {
     const application = await olderTables();
     const [at] = buildKclLayout(application, 'none').leaderLocations;
-    if (at === undefined) throw new Error('no place');
+    if (at === undefined) throw new Error('no location');
     const noLeader = { leader: null, kclClientVersion: null, problems: [] };
     expect(await scanCoordinatorState(server.dynamodb(), at)).toEqual({
       kind: 'read',

@@ -22,11 +22,11 @@ import {
 
 export type ReadRow = { readonly kind: 'read'; readonly row: DynamodbRow | null } | DynamodbFailure;
 
-/** A conflict has the current row. null: the row doesn't exist. */
+/** A conflict contains the current row. null: the row doesn't exist. */
 type RowConflict = {
   readonly kind: 'conflict';
   readonly row: DynamodbRow | null;
-  /** An earlier try got no answer. It may have been done, and somebody may have written since. */
+  /** An earlier attempt timed out. It may have succeeded, followed by another writer's change. */
   readonly mayHaveHappened?: true;
 };
 
@@ -177,7 +177,7 @@ type Unexpected = { readonly kind: 'condition-failed' } | { readonly kind: 'tabl
 
 function unconditional(result: Unexpected | DynamodbFailure): DynamodbFailure {
   if (result.kind === 'condition-failed' || result.kind === 'table-busy') {
-    throw new WindlassError('internal', `unexpected answer from DynamoDB: ${result.kind}`);
+    throw new WindlassError('internal', `DynamoDB returned an unexpected result (${result.kind})`);
   }
   return result;
 }

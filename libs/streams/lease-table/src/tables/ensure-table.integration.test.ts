@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import { connectTo, newName } from '../testing/harness.ts';
 import { ensureTable } from './ensure-table.ts';
-import { leaseTableSchema, metadataTableSchema } from './forms.ts';
+import { leaseTableSchema, metadataTableSchema } from './schemas.ts';
 
 let dynamodb: Dynamodb;
 let stop = async () => {};
@@ -94,7 +94,7 @@ describe('ensureTable', () => {
     expect(calls).toEqual(['describe-table']);
   });
 
-  it('ends at its deadline', async () => {
+  it('times out at its deadline', async () => {
     const schema = metadataTableSchema(newName());
     const late = ensureTable(dynamodb, schema, { deadlineMs: 50 });
     await expect(late).rejects.toMatchObject({ code: 'deadline' });

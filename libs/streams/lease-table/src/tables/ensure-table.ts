@@ -1,4 +1,4 @@
-/** Creates a missing table, and waits until it can be used. Safe for many workers at once. */
+/** Creates a missing table, and waits until it can be used. Safe to call concurrently. */
 
 import {
   CreateTableCommand,
@@ -75,7 +75,7 @@ export async function ensureTable(
     }
     await pause(tablePollMs, signal);
   }
-  throw new WindlassError('deadline', `the table ${schema.tableName} was not ready in time`, {
+  throw new WindlassError('deadline', `DynamoDB table ${schema.tableName} was not ready in time`, {
     cause: signal.reason,
   });
 }

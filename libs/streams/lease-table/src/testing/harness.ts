@@ -10,12 +10,14 @@ import { type LeaseTable, openLeaseTable } from '../lease/lease-table.ts';
 import { openMetadataTable } from '../metadata/metadata-table.ts';
 import { readRow } from '../rows/row-store.ts';
 import { ensureTable, type TableSchema } from '../tables/ensure-table.ts';
-import { leaseTableSchema, metadataTableSchema } from '../tables/forms.ts';
+import { leaseTableSchema, metadataTableSchema } from '../tables/schemas.ts';
 import { withSortedSets } from './rows.ts';
 
 export const testCredentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 
-/** On a busy machine, an answer can take seconds. Tests count the tries, so none may time out. */
+/**
+ * On a busy machine, a response can take seconds. Tests count the attempts, so none may time out.
+ */
 const responseMsMax = 60_000;
 
 export function connectTo(endpoint: string, { retry, ...more }: DynamodbOptions = {}): Dynamodb {

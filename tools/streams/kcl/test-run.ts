@@ -11,14 +11,14 @@ import { createStream, must } from '@windlass/kinesis/testing';
 import { type StreamServers, standInAws } from '@windlass/testkit/streams';
 import { produce } from '../producer/produce.ts';
 import { recordNames } from '../producer/produced-records.ts';
-import { collectDeliveries, type Deliveries } from './deliveries.ts';
 import {
   compareDeliveries,
   type DeliveryGap,
   findDeliveryGaps,
   lostMarks,
   type TableRows,
-} from './judge.ts';
+} from './checks.ts';
+import { collectDeliveries, type Deliveries } from './deliveries.ts';
 import {
   type KclVersion,
   startKcl,
@@ -29,14 +29,14 @@ import {
 import { findOwner, type TableWatch, watchTable } from './table-watch.ts';
 
 /** A requirement that wasn't met. The message is for the user. */
-export class ProofError extends Error {
-  override readonly name = 'ProofError';
+export class CheckError extends Error {
+  override readonly name = 'CheckError';
 }
 
 const shardsCount = 6;
 /** `aggregateCount` is the number of records in one aggregated record. */
 const producing = { ratePerSecond: 120, aggregateCount: 4, keysCount: 240, payloadBytes: 120 };
-/** KCL needs 176 s after its leader was killed, on a quiet machine. */
+/** KCL needs 176 s after its leader was killed, on an idle machine. */
 const stepDeadlineMs = 420_000;
 const pollMs = 100;
 /** All leases must keep live owners for this long. KCL's leader checks the table every 20 s. */
@@ -49,13 +49,13 @@ type StepReport = {
   readonly ownedMs: number;
   /** From the start of the step until every shard had delivered a record after that. */
   readonly deliveringMs: number;
-  /** The longest and the median silence of all shards during the step. */
+  /** The longest and the median delivery gap of all shards during the step. */
   readonly gapMaxMs: number;
   readonly gapMedianMs: number;
   readonly owners: string;
 };
 
-export class Proof {
+export class TestRun {
   readonly table: TableWatch;
   readonly #options: WorkerOptions;
   readonly #deliveries: Deliveries;
@@ -80,7 +80,7 @@ export class Proof {
     );
   }
 
-  static async begin(name: string, endpoints: StreamServers, root: string): Promise<Proof> {
+  static async begin(name: string, endpoints: StreamServers, root: string): Promise<TestRun> {
     const folder = join(root, name);
     mkdirSync(folder, { recursive: true });
     const connection = connect(endpoints);
@@ -89,7 +89,7 @@ export class Proof {
     must(await createStream({ connection, directory }, shardsCount, wait));
     connection.close();
     const options = { endpoints, stream: name, application: name, folder };
-    return new Proof(options, await collectDeliveries(options));
+    return new TestRun(options, await collectDeliveries(options));
   }
 
   async startKcl(name: string, version: KclVersion = '3'): Promise<void> {
@@ -103,7 +103,7 @@ export class Proof {
   async end(name: string): Promise<void> {
     this.#ended.add(name);
     const how = await this.#worker(name).end();
-    print(`  ${name} ended: ${how}`);
+    print(`  ${name} stopped: ${how}`);
   }
 
   async kill(name: string): Promise<void> {
@@ -122,19 +122,19 @@ export class Proof {
     this.#marked = await this.table.mark();
   }
 
-  /** Runs the action, and waits until the fleet has recovered. @throws ProofError on a timeout */
+  /** Runs the action, and waits until the fleet has recovered. @throws CheckError on a timeout */
   async step(label: string, action: () => Promise<void>): Promise<void> {
     const beganMs = Date.now();
     await action();
     const ownedMs = await this.#whenOwned(label, beganMs);
     const deliveringMs = await this.#whenDelivering(label, beganMs, beganMs + ownedMs);
-    const quiet = this.#findGaps(beganMs, Date.now());
+    const gaps = this.#findGaps(beganMs, Date.now());
     const report = {
       label,
       ownedMs,
       deliveringMs,
-      gapMaxMs: quiet[0]?.ms ?? 0,
-      gapMedianMs: quiet[Math.floor(quiet.length / 2)]?.ms ?? 0,
+      gapMaxMs: gaps[0]?.ms ?? 0,
+      gapMedianMs: gaps[Math.floor(gaps.length / 2)]?.ms ?? 0,
       owners: this.#owners(),
     };
     print(stepLine(report));
@@ -155,11 +155,11 @@ export class Proof {
     return Date.now() - beganMs;
   }
 
-  /** Stops the producer, waits for the remaining records, and checks them. @throws ProofError */
+  /** Stops the producer, waits for the remaining records, and checks them. @throws CheckError */
   async finish(): Promise<void> {
     this.#producing.abort();
     const produced = await this.#produced;
-    if (!produced.ok) throw new ProofError(`the producer failed: ${produced.error.message}`);
+    if (!produced.ok) throw new CheckError(`the producer failed: ${produced.error.message}`);
     const written = recordNames(produced.value.counts);
     const deadline = Date.now() + drainDeadlineMs;
     for (;;) {
@@ -171,16 +171,16 @@ export class Proof {
     print(`  ${JSON.stringify(totals)}`);
     const lost = lostMarks(this.#marked, this.table.rows());
     if (missing.length > 0) {
-      throw new ProofError(`${missing.length} records are missing, such as ${missing[0]}`);
+      throw new CheckError(`${missing.length} records are missing, such as ${missing[0]}`);
     }
     if (totals.twiceByWindlass > 0) {
-      throw new ProofError(`${totals.twiceByWindlass} records are in JetStream twice`);
+      throw new CheckError(`${totals.twiceByWindlass} records are in JetStream twice`);
     }
     if (totals.outOfOrder > 0) {
-      throw new ProofError(`${totals.outOfOrder} records are in JetStream in the wrong order`);
+      throw new CheckError(`${totals.outOfOrder} records are in JetStream in the wrong order`);
     }
     if (lost.length > 0) {
-      throw new ProofError(`attributes were lost from ${lost.length} rows, such as ${lost[0]}`);
+      throw new CheckError(`attributes were lost from ${lost.length} rows, such as ${lost[0]}`);
     }
   }
 
@@ -198,7 +198,9 @@ export class Proof {
     return worker;
   }
 
-  /** Waits until this is stable. KCL's leader may still give leases to a worker that has ended. */
+  /**
+   * Waits until this is stable. KCL's leader may still give leases to a worker that has stopped.
+   */
   async #whenOwned(label: string, beganMs: number): Promise<number> {
     let sinceMs: number | null = null;
     for (;;) {
@@ -208,8 +210,8 @@ export class Proof {
       sinceMs = isOwned && seenMs > beganMs ? (sinceMs ?? seenMs) : null;
       if (sinceMs !== null && seenMs - sinceMs >= settleMs) return sinceMs - beganMs;
       if (Date.now() - beganMs > stepDeadlineMs) {
-        const example = stray[0] ?? `only ${this.table.leases().size} leases are there`;
-        throw new ProofError(
+        const example = stray[0] ?? `only ${this.table.leases().size} leases exist`;
+        throw new CheckError(
           `${label}: ${stray.length} leases have no live owner after ` +
             `${seconds(stepDeadlineMs)}, such as ${example}; ${this.#owners()}`,
         );
@@ -236,7 +238,7 @@ export class Proof {
       if (Date.now() - beganMs > stepDeadlineMs) {
         const stalled = [...this.table.leases()].filter(([key]) => !first.has(key));
         const examples = stalled.map(([key, row]) => `${key} (${findOwner(row) ?? 'no owner'})`);
-        throw new ProofError(
+        throw new CheckError(
           `${label}: ${examples.length} shards deliver nothing after ${seconds(stepDeadlineMs)}, ` +
             `such as ${examples[0]}`,
         );
@@ -250,11 +252,11 @@ export class Proof {
     return findDeliveryGaps(this.#deliveries.all(), [...this.table.leases().keys()], fromMs, toMs);
   }
 
-  /** A worker that exits by itself is always a failure. */
+  /** A worker that exits unexpectedly is always a failure. */
   #assertAlive(): void {
     for (const { isRunning, name } of this.#workers.values()) {
       if (!isRunning() && !this.#ended.has(name))
-        throw new ProofError(`${name} exited unexpectedly`);
+        throw new CheckError(`${name} exited unexpectedly`);
     }
   }
 
@@ -271,7 +273,7 @@ function stepLine(step: StepReport): string {
   const times = [
     `owned ${seconds(step.ownedMs)}`,
     `delivering ${seconds(step.deliveringMs)}`,
-    `silence ${seconds(step.gapMedianMs)} / ${seconds(step.gapMaxMs)}`,
+    `gap ${seconds(step.gapMedianMs)} / ${seconds(step.gapMaxMs)}`,
   ];
   return `  ${step.label}: ${times.join(', ')}; ${step.owners}`;
 }

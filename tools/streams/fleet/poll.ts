@@ -1,10 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { formatDuration } from '@windlass/base';
 
 /** Each poll takes the stand-in for DynamoDB about 10 ms. */
 const pollMs = 150;
 
 /**
- * Polls until there is no problem any more. Resolves with the time since `startedMs`.
+ * Polls until `problem` returns null. Resolves with the time since `startedMs`.
  *
  * @throws Error with the last problem, after the deadline
  */
@@ -14,11 +15,12 @@ export async function pollUntilOk(
   startedMs = performance.now(),
 ): Promise<number> {
   for (;;) {
-    // If a table doesn't answer at the moment, it is read again.
+    // If a read fails, it is retried.
     const why = await problem().catch(String);
     const elapsedMs = performance.now() - startedMs;
     if (why === null) return elapsedMs;
-    if (elapsedMs > deadlineMs) throw new Error(`after ${deadlineMs} ms: ${why}`);
+    if (elapsedMs > deadlineMs)
+      throw new Error(`timed out after ${formatDuration(deadlineMs)}: ${why}`);
     await sleep(pollMs);
   }
 }
