@@ -1,7 +1,7 @@
 # The commands of Windlass. Their code is in tools/ and deploy/.
 # Set variables on the command line, as in `make run API_PORT=9000`, or in .env. See docs/setup.md.
 
-# Runs a command where the last `make run` or `make deploy` did.
+# Runs a command against the target of the last `make run` or `make deploy`: this machine or a cluster.
 do := @sh tools/stack/place.sh
 # `prepare` installs the Node.js version that package.json pins. SIGUSR1 would open its debugger.
 node := @sh tools/stack/stack.sh prepare && node_modules/.bin/node --disable-sigusr1
@@ -38,18 +38,18 @@ deploy: ## Deploy Windlass and its servers
 	$(do) deploy
 build-and-deploy: build deploy ## Build, then deploy
 
-##@ Inspect, where the last `make run` or `make deploy` was (CLUSTER=local: this machine)
+##@ Inspect the target of the last `make run` or `make deploy` (CLUSTER=local: this machine)
 status: ## Show the state of each component
 	$(do) status
 logs: ## Follow all logs (APP=worker: only the worker's)
 	$(do) logs
-leader: ## Show which process reconciles (CLEAR=1: end its term)
+leader: ## Show the reconciler's current leader (CLEAR=1: force a new election)
 	$(do) leader
 docs: ## List the documentation
 	@sh tools/stack/stack.sh docs
 
 ##@ Develop (see CONTRIBUTING.md)
-test: ## Run everything that CI checks
+test: ## Run all checks and tests, as CI does
 	$(node) tools/check/src/test.ts
 test-cluster: ## Test a release on real pods (CONTEXT=kind-kind REGISTRY=localhost:5001; ONLY=locks: one suite)
 	$(node) tools/cluster-test/src/main.ts
@@ -68,11 +68,11 @@ run-lockmgr: ## Run a lock manager in this terminal
 	$(do) run-lockmgr
 run-lease-consumer: ## Run a lease consumer in this terminal
 	$(do) run-lease-consumer
-release: ## Make a release (VERSION=0.1.0; REGISTRY=registry.example.com: also push images and charts)
+release: ## Build a release (VERSION=0.1.0; REGISTRY=registry.example.com: also push images and charts)
 	$(node) tools/release/src/main.ts
 
 ##@ Streams (see docs/streams)
-monitor: ## Show consumers, leases and lag, live
+monitor: ## Watch consumers, leases and lag
 	$(do) monitor
 metadata: ## Show the metadata table (FORMAT=json: as JSON)
 	$(do) metadata
@@ -86,8 +86,8 @@ test-all: ## Test four combinations of shards and consumers
 ##@ Benchmarks and fault tests
 bench: ## Run a benchmark (ARGS=locks)
 	$(node) tools/bench/src/main.ts $(ARGS)
-nemesis: ## Cause faults for 10 minutes, and check that nothing is lost
+nemesis: ## Inject faults for 10 minutes, and check that nothing is lost
 	$(node) tools/nemesis/src/main.ts $(ARGS)
-test-upgrade: ## Upgrade from the last release under load, and go back (FROM=v0.1.0: from this tag or commit)
+test-upgrade: ## Upgrade from the last release under load, then roll back (FROM=v0.1.0: from this tag or commit)
 	$(node) tools/infra/src/main.ts nats kubernetes kwok
 	@node_modules/.bin/node tools/nemesis/src/upgrade/main.ts $(FROM)

@@ -34,7 +34,7 @@ case $command in
   build | deploy)
     CLUSTER=${CLUSTER:-current}
     if [ "$CLUSTER" = local ]; then
-      echo "\`make $command\` is for a cluster: set CLUSTER to current, kind or minikube, or use \`make run\`" >&2
+      echo "\`make $command\` needs a cluster. Set CLUSTER to current, kind or minikube, or use \`make run\`." >&2
       exit 2
     fi
     ;;
@@ -98,6 +98,6 @@ case $command in
   status | logs | leader) exec sh deploy/inspect.sh "$command" ;;
   metadata | monitor | test-*) exec sh tools/stack/stack.sh "deployed-$command" ;;
   verify) exec sh tools/stack/verify.sh cluster ;;
-  run) echo '`make run` only works on this machine: add CLUSTER=local. For a cluster, use `make setup`' >&2; exit 1 ;;
-  *) echo "\`make $command\` only works on this machine: add CLUSTER=local" >&2; exit 1 ;;
+  run) echo '`make run` only works on this machine. Add CLUSTER=local. For a cluster, use `make setup`.' >&2; exit 1 ;;
+  *) echo "\`make $command\` only works on this machine. Add CLUSTER=local." >&2; exit 1 ;;
 esac

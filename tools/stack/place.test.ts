@@ -123,7 +123,7 @@ describe('make clean works', () => {
   });
 
   it.each(['build', 'deploy'])('only in a cluster, for make %s', async (command) => {
-    expect(await make(command, { CLUSTER: 'local' })).toContain('is for a cluster');
+    expect(await make(command, { CLUSTER: 'local' })).toContain('needs a cluster');
   });
 
   it('on another stack than that of make deploy', async () => {
@@ -140,8 +140,8 @@ describe('after make deploy', () => {
     ['status', 'inspect.sh status shared dep-manager'],
     ['logs', 'inspect.sh logs shared dep-manager'],
     ['test-workers', 'stack.sh deployed-test-workers shared dep-manager'],
-    ['stop', '`make stop` only works on this machine: add CLUSTER=local'],
-    ['run-worker', '`make run-worker` only works on this machine: add CLUSTER=local'],
+    ['stop', '`make stop` only works on this machine. Add CLUSTER=local.'],
+    ['run-worker', '`make run-worker` only works on this machine. Add CLUSTER=local.'],
   ])('make %s names the cluster first', async (command, expected) => {
     expect(await make(command)).toBe(`In the namespace dep-manager of shared\n${expected}`);
   });

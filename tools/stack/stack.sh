@@ -11,16 +11,16 @@ if [ -x "$pinned" ]; then
 elif command -v node >/dev/null 2>&1; then
   node=node
 else
-  echo "Node.js is missing: install version 20 or later, with npm; \`make verify\` checks all requirements" >&2
+  echo "Node.js is missing. Install version 20 or later, with npm. Run \`make verify\` to check all requirements." >&2
   exit 1
 fi
 # Syntax for any version of Node: an old one can't parse the next script.
 if ! "$node" -e 'process.exit(parseInt(process.versions.node, 10) >= 20 ? 0 : 1)'; then
   if ! version=$("$node" --version); then
-    echo "$node can't run: if node_modules is from another system, delete this folder, and run the command again" >&2
+    echo "$node can't run. If node_modules was copied from another system, delete it and run the command again." >&2
     exit 1
   fi
-  echo "Node.js $version is too old: install version 20 or later; \`make verify\` checks all requirements" >&2
+  echo "Node.js $version is too old. Install version 20 or later. Run \`make verify\` to check all requirements." >&2
   exit 1
 fi
 

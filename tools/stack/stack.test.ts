@@ -75,7 +75,7 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
   it('without Node.js', async () => {
     const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(output).toMatch(/^Node\.js is missing: install version 20 or later/);
+    expect(output).toMatch(/^Node\.js is missing\. Install version 20 or later/);
   });
 
   it('with a Node.js that is too old', async () => {
@@ -90,7 +90,7 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
     );
     const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(output).toMatch(/^Node\.js v12\.22\.9 is too old: install version 20 or later/);
+    expect(output).toMatch(/^Node\.js v12\.22\.9 is too old\. Install version 20 or later/);
   });
 
   it('with node_modules from another system', async () => {
@@ -100,7 +100,7 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
     writeFileSync(node, Buffer.from('cffaedfe0c000001', 'hex'), { mode: 0o755 });
     const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(output).toContain('if node_modules is from another system, delete this folder');
+    expect(output).toContain('If node_modules was copied from another system, delete it');
   });
 
   it('without Go, before it installs anything', async () => {
@@ -108,7 +108,7 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
     program('npm', `echo installed > ${checkout}/npm-ran`);
     const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(output).toMatch(/Go is missing: install Go 1\.\d+.* or later/);
+    expect(output).toMatch(/Go is missing\. Install Go 1\.\d+.* or later/);
     expect(existsSync(join(checkout, 'npm-ran'))).toBe(false);
   });
 
@@ -117,7 +117,7 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
     program('go', 'echo go version go1.19.8 linux/amd64');
     const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(output).toMatch(/Go 1\.19 is too old: install Go 1\.\d+.* or later/);
+    expect(output).toMatch(/Go 1\.19 is too old\. Install Go 1\.\d+.* or later/);
   });
 
   it('without npm', async () => {
@@ -125,7 +125,7 @@ describe('make run names a missing requirement, and exits with 1', { timeout }, 
     program('go', 'exit 0');
     const { exitCode, output } = await make('run');
     expect(exitCode).toBe(1);
-    expect(output).toContain('npm is missing: it comes with Node.js');
+    expect(output).toContain('npm is missing. It comes with Node.js');
   });
 });
 
@@ -151,7 +151,7 @@ describe('make run with packages that must be updated', { timeout }, () => {
     installedWith(JSON.stringify(ownIdentity()));
     const { output } = await make('run');
     expect(output).toContain(
-      'a stack is running: use make restart CLUSTER=local STACK=default first',
+      'a stack is running. Run make restart CLUSTER=local STACK=default first',
     );
     expect(existsSync(join(checkout, 'npm-ran'))).toBe(false);
   });

@@ -7,9 +7,9 @@ cd "$(dirname "$0")/../.."
 
 missing=0
 if [ "${1-}" = cluster ]; then
-  stack=optional cluster=needed what='Windlass can be deployed: make build-and-deploy'
+  stack=optional cluster=needed what='All requirements are met. To deploy Windlass, run: make build-and-deploy'
 else
-  stack=needed cluster=optional what='The local stack can run: make run'
+  stack=needed cluster=optional what='All requirements are met. To start Windlass, run: make run'
 fi
 
 # number TEXT: the first version number in the text, such as 1.26.8
@@ -78,7 +78,7 @@ check minikube optional any "install Minikube, or kind, for a cluster on this ma
 check kind optional any "install kind, or Minikube, for a cluster on this machine" kind version
 echo
 if [ "$missing" -gt 0 ]; then
-  echo "$missing missing"
+  echo "Missing requirements: $missing"
   exit 1
 fi
 echo "$what"

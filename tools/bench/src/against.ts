@@ -46,6 +46,6 @@ async function runOnce(root: string, argv: readonly string[]): Promise<Run> {
     lines.push(line);
   }
   const [code, signal] = await exited;
-  if (code !== 0) throw new Error(`the benchmark in ${root} ended with ${code ?? signal}`);
+  if (code !== 0) throw new Error(`the benchmark in ${root} exited with ${code ?? signal}`);
   return lines;
 }

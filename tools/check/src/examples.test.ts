@@ -14,7 +14,11 @@ it('finds examples that no longer fit the packages, on their lines in the docume
     '```',
   ].join('\n');
   expect(checkExamples(root, new Map([['docs/results.md', text]]))).toEqual([
-    { path: 'docs/results.md', line: 4, message: 'the example: Expected 1 arguments, but got 2.' },
+    {
+      path: 'docs/results.md',
+      line: 4,
+      message: "the example doesn't compile: Expected 1 arguments, but got 2.",
+    },
     expect.objectContaining({ path: 'docs/results.md', line: 5 }),
   ]);
 });

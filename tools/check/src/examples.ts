@@ -31,12 +31,14 @@ export function checkExamples(root: string, tree: SourceTree): readonly Finding[
     timeout: compilerDeadlineMs,
     env: toolEnvironment(root),
   });
-  if (status === null) throw new Error(`tsc gave no result within ${compilerDeadlineMs} ms`);
+  if (status === null) throw new Error(`tsc timed out after ${compilerDeadlineMs / 1_000} s`);
   const findings = stdout.split('\n').flatMap((line) => {
     const found = unknownNames.test(line) ? null : compilerLine.exec(line)?.groups;
     if (!found) return [];
     const { path = '', message = '' } = found;
-    return [{ path, line: Number(found['line']), message: `the example: ${message}` }];
+    return [
+      { path, line: Number(found['line']), message: `the example doesn't compile: ${message}` },
+    ];
   });
   rmSync(folder, { recursive: true, force: true });
   return sortFindings(findings);

@@ -18,11 +18,11 @@ type Check = {
 
 const checks: Readonly<Record<string, Check>> = {
   boundaries: {
-    help: 'import rules between projects, pure packages, readers of the environment',
+    help: 'import rules between projects, pure packages, access to environment variables',
     run: () => checkBoundaries(root),
   },
   tidy: {
-    help: 'file lengths, open marks, hosts and paths, READMEs',
+    help: 'file lengths, leftover task markers, hosts and paths, READMEs',
     run: () => checkTidy(readSourceTree(root)),
   },
   examples: {
@@ -48,6 +48,6 @@ if (check === undefined) {
 } else {
   const findings = await check.run(args);
   for (const finding of findings) console.error(formatFinding(finding));
-  console.log(`${name}: ${findings.length === 0 ? 'in order' : `${findings.length} findings`}`);
+  console.log(`${name}: ${findings.length === 0 ? 'passed' : `${findings.length} findings`}`);
   process.exitCode = findings.length === 0 ? 0 : 1;
 }

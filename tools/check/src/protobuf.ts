@@ -21,7 +21,7 @@ export function checkProtobuf(root: string): readonly Finding[] {
 function bufFindings(root: string, verb: string, args: readonly string[]): readonly Finding[] {
   const { exitCode, output } = run(root, join(root, protoFolder), 'buf', [verb, ...args]);
   if (exitCode === 0) return [];
-  const message = `buf ${verb} ended with ${exitCode}: ${output.trim()}`;
+  const message = `buf ${verb} exited with ${exitCode}: ${output.trim()}`;
   return [{ path: protoFolder, line: null, message }];
 }
 
@@ -50,7 +50,7 @@ function generatedFindings(root: string): readonly Finding[] {
 
 function differences(committed: SourceTree, fresh: SourceTree): readonly Finding[] {
   const names = new Set([...committed.keys(), ...fresh.keys()]);
-  if (names.size === 0) return [report('', 'nothing was generated: nothing was checked')];
+  if (names.size === 0) return [report('', 'no code was generated, so nothing was checked')];
   return [...names].flatMap((name) => {
     if (committed.get(name) === fresh.get(name)) return [];
     const fix = 'run `npm run generate --workspace @windlass/proto`';
@@ -58,7 +58,7 @@ function differences(committed: SourceTree, fresh: SourceTree): readonly Finding
     return [
       report(
         name,
-        fresh.has(name) ? `is out of date: ${fix}` : 'belongs to no contract: delete it',
+        fresh.has(name) ? `is out of date: ${fix}` : 'isn't generated from any .proto file: delete it',
       ),
     ];
   });

@@ -48,7 +48,7 @@ await bootApp(name, settings, async (context) => {
   scope.onStop('operator', operator.stop);
   const watchExit = async () => {
     const { code } = await operator.exited;
-    if (!signal.aborted) scope.fail(new Error(`the operator ended with code ${code}`));
+    if (!signal.aborted) scope.fail(new Error(`the operator exited with code ${code}`));
   };
   void watchExit();
   started();

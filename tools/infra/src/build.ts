@@ -81,7 +81,7 @@ export async function buildPart(
   const args = ['build', '-v', ...build.flags, '-ldflags', ldflags, '-o', binDir, ...packages];
   await runGo(build, args, (line) => {
     estimate.begins(line);
-    build.progress.show(`compiling ${part}: ${estimate.describe()}`);
+    build.progress.show(`Compiling ${part}: ${estimate.describe()}`);
   });
   for (const [index, name] of listPrograms(part).entries()) {
     // Go names a binary after its package, without the major version.
@@ -103,7 +103,7 @@ async function estimateCosts(
   build: Build,
   goPackages: readonly string[],
 ): Promise<Map<string, number>> {
-  build.progress.show('downloading sources');
+  build.progress.show('Downloading sources');
   const format =
     '{{if .Stale}}{{.ImportPath}}\t{{len .Deps}}{{range .GoFiles}}\t{{$.Dir}}/{{.}}{{end}}{{end}}';
   const args = ['list', '-deps', ...build.flags, '-f', format, ...goPackages];
@@ -182,7 +182,7 @@ async function runGo(
       return await runGoOnce(build, args, onLine);
     } catch (error) {
       if (!(error instanceof BuildError && downloadError.test(error.message))) throw error;
-      build.progress.show('a download failed; trying again');
+      build.progress.show('A download failed. Retrying.');
       await sleep(delayMs, undefined, { signal: build.signal }).catch(() => {});
       build.signal?.throwIfAborted();
     }
@@ -215,7 +215,7 @@ async function runGoOnce(
   const code = await waitForExit(child);
   build.signal?.throwIfAborted();
   if (code === 0) return stdout;
-  const outcome = code === null ? 'was ended by a signal' : `ended with code ${code}`;
+  const outcome = code === null ? 'was killed by a signal' : `exited with code ${code}`;
   throw new BuildError(`go ${args[0]} ${outcome}:\n${lastLines.join('\n')}`);
 }
 

@@ -38,7 +38,7 @@ export function describeFasterStart(file: string, env: NodeJS.ProcessEnv): strin
   if (!usesConda(env)) return null;
   const log = getFailureLog(file, env);
   return existsSync(log)
-    ? `This is faster with micromamba, but it has failed. To try again, read and delete ${log}`
+    ? `This would be faster with micromamba, but it failed earlier. To retry, read and delete ${log}`
     : 'For a faster start, put micromamba on the PATH: Kubernetes and Helm are then downloaded, not compiled.';
 }
 
@@ -60,8 +60,8 @@ export async function install(file: string, { env, signal }: BuildContext): Prom
     const log = getFailureLog(file, env);
     const cause = exitSignal === 'SIGKILL' ? `Killed; the limit is ${deadlineMs / 1_000} s. ` : '';
     writeFileSync(log, `${cause}${String(error)}\n`);
-    return `micromamba failed, so Windlass continues without it until you delete ${log}, which has the error`;
+    return `micromamba failed, so Windlass continues without it. The error is in ${log}. Delete this file to retry.`;
   }
   writeFileSync(join(prefix, condaMarker), '');
-  return `installed tools/infra/${file} from conda-forge`;
+  return `Installed tools/infra/${file} from conda-forge`;
 }

@@ -81,10 +81,10 @@ describe('ensureParts', () => {
     const { path, stagesDir } = locateServers(env);
     expect(existsSync(path('etcd'))).toBe(true);
     expect(readdirSync(join(stagesDir(), 'pod/general'))).toEqual(['stage.yaml']);
-    expect(written.join('')).toMatch(/^downloading.*compiled kwok in \d+ s\n$/s);
+    expect(written.join('')).toMatch(/^Downloading.*Compiled kwok in \d+ s\n$/s);
     rmSync(join(folder, 'tools/go'));
     await ensureParts(parts, { output, env });
-    expect(written.join('').match(/compiled/g)).toHaveLength(1);
+    expect(written.join('').match(/Compiled/g)).toHaveLength(1);
   });
 
   it('deletes the builds of other pins after two weeks without use', async () => {
@@ -97,14 +97,14 @@ describe('ensureParts', () => {
     utimesSync(infraDir('kwok', env), 0, 0);
     await ensureParts(parts, { output, env });
     expect(existsSync(old)).toBe(false);
-    expect(written.at(-1)).toContain(`removed ${old}`);
+    expect(written.at(-1)).toContain(`Removed ${old}`);
     expect(statSync(infraDir('kwok', env)).mtimeMs).toBeGreaterThan(Date.now() - 60_000);
   });
 
   it('builds only once if two callers ask at the same time', async () => {
     workingGo();
     await Promise.all([ensureParts(parts, { output, env }), ensureParts(parts, { output, env })]);
-    expect(written.join('').match(/compiled kwok/g)).toHaveLength(1);
+    expect(written.join('').match(/Compiled kwok/g)).toHaveLength(1);
     expect(readdirSync(dirname(infraDir('kwok', env)))).toHaveLength(1);
   });
 
@@ -114,7 +114,7 @@ describe('ensureParts', () => {
       '[ "$1" = build ] && { echo "kubernetes/main.go:1: broken" >&2; exit 1; }; echo go1.99.0',
     );
     await expect(ensureParts(parts, { output, env })).rejects.toThrow(
-      'go build ended with code 1:\nkubernetes/main.go:1: broken',
+      'go build exited with code 1:\nkubernetes/main.go:1: broken',
     );
     expect(readdirSync(dirname(infraDir('kwok', env)))).toEqual([]);
   });
@@ -129,7 +129,7 @@ describe('ensureParts', () => {
       fi
       ${go}`);
     await ensureParts(parts, { output, env });
-    expect(written.join('')).toContain('compiled kwok');
+    expect(written.join('')).toContain('Compiled kwok');
   });
 
   it('deletes the leftovers of a killed build, and builds again', async () => {
@@ -156,7 +156,7 @@ describe('ensureParts', () => {
     await expect(ensureParts(parts, { output, env, signal })).rejects.toMatchObject({
       name: 'AbortError',
     });
-    expect(written.join('')).toContain(`waiting for process ${process.pid}`);
+    expect(written.join('')).toContain(`Waiting for process ${process.pid}`);
     expect(existsSync(`${infraDir('kwok', env)}.lock`)).toBe(true);
   });
 
@@ -168,7 +168,7 @@ describe('ensureParts', () => {
 
   it('builds nothing if the PATH must be used', async () => {
     const onPath = { ...env, WINDLASS_INFRA: 'path' };
-    await expect(ensureParts(parts, { output, env: onPath })).rejects.toThrow(/the PATH has no/);
+    await expect(ensureParts(parts, { output, env: onPath })).rejects.toThrow(/is not on the PATH/);
   });
 });
 
@@ -197,7 +197,7 @@ describe('ensureParts, for programs from conda-forge', () => {
   it('compiles them without micromamba, and says how to get a faster start', async () => {
     workingGo();
     await ensureParts(['helm'], { output, env });
-    expect(written.join('')).toMatch(/^For a faster start, put micromamba.*compiled helm/s);
+    expect(written.join('')).toMatch(/^For a faster start, put micromamba.*Compiled helm/s);
   });
 
   it("compiles them if micromamba fails, and doesn't try again until the log is deleted", async () => {

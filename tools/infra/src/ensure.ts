@@ -51,7 +51,7 @@ export async function ensureParts(
     if (conda !== undefined && shouldInstall(conda, env)) {
       await withLock(condaPrefix(conda, env), context, async () => {
         if (!shouldInstall(conda, env)) return;
-        context.progress.show('installing programs from conda-forge');
+        context.progress.show('Installing programs from conda-forge');
         print(await install(conda, context));
       });
     }
@@ -82,7 +82,7 @@ function keepCacheSmall(env: NodeJS.ProcessEnv, output: Output): void {
   const nowMs = Date.now();
   for (const folder of used) markUsed(folder, nowMs);
   for (const removed of removeUnused(used, nowMs)) {
-    output.write(`removed ${removed}, which nothing has used for two weeks\n`);
+    output.write(`Removed ${removed} (unused for two weeks)\n`);
   }
 }
 
@@ -96,7 +96,7 @@ async function withLock(
   const [file, own] = [`${folder}.lock`, ownIdentity()];
   try {
     for (let holder = takeLock(file, own); holder !== null; holder = takeLock(file, own)) {
-      progress.show(`waiting for process ${holder.pid}, which prepares ${basename(folder)}`);
+      progress.show(`Waiting for process ${holder.pid}, which is preparing ${basename(folder)}`);
       await sleep(lockPollMs, undefined, { signal });
     }
   } finally {
@@ -122,7 +122,7 @@ async function build(part: InfraPart, context: BuildContext): Promise<string> {
   } finally {
     rmSync(building, { recursive: true, force: true });
   }
-  return `compiled ${part} in ${Math.round((performance.now() - startedMs) / 1_000)} s`;
+  return `Compiled ${part} in ${Math.round((performance.now() - startedMs) / 1_000)} s`;
 }
 
 /** Deletes what interrupted builds left behind. Only call it while holding the lock. */

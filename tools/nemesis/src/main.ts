@@ -138,7 +138,7 @@ async function runOnStack(
   const workload = combineWorkloads([deployments, people, locks, ...databases]);
   const durationMs = options.minutes * 60_000;
   const faults = [...processFaults(own, outageMs), ...workload.faults];
-  print(`nemesis on stack ${options.stack}, seed ${options.seed}`);
+  print(`Running the nemesis on stack ${options.stack} with seed ${options.seed}`);
   try {
     const run = await runNemesis({
       processes,
@@ -151,7 +151,7 @@ async function runOnStack(
       print,
     });
     if (interrupted.aborted) {
-      print('interrupted: all faults are ended, but nothing was checked');
+      print('Interrupted. All faults were reverted, but nothing was checked.');
       return exitCodes.interrupted;
     }
     const violations = [...crashes.check(), ...run.violations];
@@ -162,7 +162,7 @@ async function runOnStack(
       { name: 'claims lost to another worker', value: String(crashes.claimsLost()) },
     ];
     for (const line of summaryLines(result, rows)) print(line);
-    print(`repeat with: ${formatCommand(options)}`);
+    print(`To reproduce this run: ${formatCommand(options)}`);
     if (violations.length > 0) return exitCodes.violations;
     await workload.clear();
     return exitCodes.ok;
@@ -187,7 +187,7 @@ function interruption(): AbortSignal {
   for (const name of ['SIGINT', 'SIGTERM'] as const) {
     process.on(name, () => {
       if (controller.signal.aborted) process.exit(exitCodes.interrupted);
-      print(`${name}: ending all faults`);
+      print(`${name}: reverting all faults`);
       controller.abort();
     });
   }
@@ -204,7 +204,7 @@ function requireEnv(name: string): string {
   const value = process.env[name];
   if (value !== undefined) return value;
   throw new Error(
-    `the stack uses your own server: set ${name} to the same value as for \`make run\``,
+    `The stack uses an external server. Set ${name} to the same value as for \`make run\`.`,
   );
 }
 

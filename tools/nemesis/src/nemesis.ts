@@ -54,7 +54,7 @@ export async function runNemesis(options: RunOptions): Promise<RunResult> {
     await runSchedule({ ...options, log, startedMs, faultCounts });
   } finally {
     processes.thawAll();
-    log('ending all faults');
+    log('reverting all faults');
     await heal(processes, log);
     quiet.abort();
     await progressing;

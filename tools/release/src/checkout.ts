@@ -30,7 +30,7 @@ export async function inspectCheckout(
   const problems: string[] = [];
   if (changes !== '') {
     const shown = changes.split('\n').slice(0, changesShownMax).join('\n');
-    problems.push(`The checkout has changes. Commit or remove them first:\n${shown}`);
+    problems.push(`The checkout has uncommitted changes. Commit or remove them first:\n${shown}`);
   }
   if (notes === null) {
     problems.push(`CHANGELOG.md needs a section "## ${version}" that lists the changes`);

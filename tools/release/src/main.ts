@@ -16,7 +16,7 @@ process.env['PATH'] = path.join(delimiter);
 
 const problems = await run().catch((error: unknown) => {
   if (!(error instanceof ToolError)) throw error;
-  return [`${error.message}\nThe release isn't complete. You can repeat the command.`];
+  return [`${error.message}\nThe release isn't complete. It is safe to run the command again.`];
 });
 for (const problem of problems) console.error(`✗ ${problem}`);
 process.exitCode = problems.length > 0 ? 1 : 0;

@@ -140,7 +140,7 @@ it("pushes with podman if Docker doesn't run, to localhost without TLS", async (
 it('pushes no chart and sets no tag if an image fails, and can be repeated', async () => {
   const podman = '[ "$1" != build ] || [ -n "$REPAIRED" ]';
   const { run, calls, git } = prepare({ docker: 'exit 1', podman }, ['api']);
-  await expect(run({ registry: remote })).rejects.toThrow(/podman build .* ended with 1/);
+  await expect(run({ registry: remote })).rejects.toThrow(/podman build .* exited with 1/);
   expect(calls().join()).not.toContain('push');
   expect(git('tag')).toBe('');
   vi.stubEnv('REPAIRED', 'yes');

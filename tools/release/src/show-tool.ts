@@ -12,7 +12,7 @@ export function showTool(cwd: string, command: string, args: readonly string[]):
     child.once('error', (cause) => reject(new ToolError(cause.message, { cause })));
     child.once('exit', (code, signal) => {
       if (code === 0) resolve();
-      else reject(new ToolError(`${command} ${args.join(' ')} ended with ${code ?? signal}`));
+      else reject(new ToolError(`${command} ${args.join(' ')} exited with ${code ?? signal}`));
     });
   });
 }

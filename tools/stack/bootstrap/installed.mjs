@@ -24,7 +24,7 @@ export function whyInstall(wantedText, installedText, tools) {
     // Our own packages are links to folders of the checkout.
     if (entry.link && found.resolved !== entry.resolved) return `${name(path)} has moved`;
     if (found.version !== entry.version || found.integrity !== entry.integrity) {
-      return `${name(path)} is ${found.version}, the lock file has ${entry.version}`;
+      return `${name(path)} is ${found.version}, but the lock file has ${entry.version}`;
     }
   }
   const extra = Object.keys(installed).find(

@@ -80,14 +80,14 @@ async function prepare() {
     }
   } else if (!existsSync(PINNED_NODE)) {
     // Nothing can be running, unless the packages were removed after a start.
-    if (lockedStacks().length > 0) await install('the pinned Node is missing', false);
+    if (lockedStacks().length > 0) await install('the pinned Node.js is missing', false);
     else nothingRuns();
   }
 }
 
 /** Why the installed packages don't match the lock file; null if they do. */
 function whyNotAsLocked(tools) {
-  if (!existsSync(PINNED_NODE)) return 'the pinned Node is missing';
+  if (!existsSync(PINNED_NODE)) return 'the pinned Node.js is missing';
   return whyInstall(wantedLock(), installedLock(), tools);
 }
 
@@ -100,7 +100,7 @@ function installedLock() {
 }
 
 function nothingRuns() {
-  console.log('nothing is installed or running; `make run` installs and starts everything');
+  console.log('Nothing is installed or running. Run `make run` to install and start Windlass.');
   process.exit(command === 'stop' || command === 'clean' ? 0 : 1);
 }
 
@@ -116,8 +116,8 @@ function checkGo() {
   if (problem === null) return;
   const wanted = /^go (\S+)$/m.exec(readFileSync('tools/infra/go.mod', 'utf8'))?.[1];
   throw new Failure(
-    `${problem}: install Go ${wanted} or later, which builds the servers at the first start; ` +
-      '`make verify` checks all requirements',
+    `${problem}. Install Go ${wanted} or later, which is needed to build the local servers. ` +
+      'Run `make verify` to check all requirements.',
   );
 }
 
@@ -139,14 +139,14 @@ async function install(why, tools) {
   if (running.length > 0) {
     const commands = running.map((name) => `make restart CLUSTER=local STACK=${name}`).join(', ');
     throw new Failure(
-      `npm packages must be updated (${why}), but a stack is running: use ${commands} first`,
+      `npm packages must be updated (${why}), but a stack is running. Run ${commands} first.`,
     );
   }
   const startedMs = Date.now();
   const wanted = wantedFolders(wantedLock(), tools);
   const progress = showProgress(() => {
     const done = wanted.filter((path) => existsSync(join(path, 'package.json'))).length;
-    return `installing npm packages: ${done} of ${wanted.length}`;
+    return `Installing npm packages: ${done} of ${wanted.length}`;
   });
   try {
     // Unlike `npm ci`, this keeps installed packages. The result is checked below. The pinned Node
@@ -249,7 +249,7 @@ function warmCaches() {
     /** Waits for what the stack needs first. Stopping it would lose the work in progress. */
     waitForFirst: async () => {
       const what = usesConda ? ', and downloading programs from conda-forge' : '';
-      const progress = showProgress(() => `compiling NATS${what}`);
+      const progress = showProgress(() => `Compiling NATS${what}`);
       await Promise.all([nats, download]);
       progress.end();
     },
@@ -310,7 +310,7 @@ function execute(program, args) {
       reject(
         new Failure(
           error.code === 'ENOENT'
-            ? `${program} is missing: it comes with Node.js; \`make verify\` checks all requirements`
+            ? `${program} is missing. It comes with Node.js. Run \`make verify\` to check all requirements.`
             : `${program}: ${error.message}`,
         ),
       );
@@ -319,7 +319,7 @@ function execute(program, args) {
       if (code === 0) resolve(undefined);
       else
         reject(
-          new Failure(`${program} ${args.join(' ')} ended with ${code ?? signal}:\n${output}`),
+          new Failure(`${program} ${args.join(' ')} exited with ${code ?? signal}:\n${output}`),
         );
     });
   });

@@ -84,9 +84,7 @@ async function perform(
     case 'clean':
       return clean(folder);
     default:
-      printError(
-        `${name === '' ? 'a command is missing' : `${name} is not a command`}; see make help`,
-      );
+      printError(`Unknown command "${name}". Run \`make help\` to list the commands.`);
       return exitUsage;
   }
 }

@@ -165,7 +165,7 @@ describe('the lock managers', () => {
     expect(names).toHaveLength(5);
     expect(lockClusterProblem(settings({}), five)).toBeNull();
     expect(lockClusterProblem(settings({ LOCKMGRS: '5', LOCKMGR_PORT: '9190' }), five)).toBeNull();
-    expect(lockClusterProblem(settings({ LOCKMGRS: '3' }), five)).toMatch(/cluster of 5/);
+    expect(lockClusterProblem(settings({ LOCKMGRS: '3' }), five)).toMatch(/with LOCKMGRS=5/);
     expect(lockClusterProblem(settings({ LOCKMGR_PORT: '9090' }), five)).toMatch(/port 9190/);
   });
 
@@ -190,7 +190,7 @@ describe('the lock managers', () => {
     );
     expect(names.toSorted()).toEqual(Object.keys(kept).toSorted());
     expect(lockClusterProblem(settings({ REGIONS: '3', LOCKMGRS: '3' }), kept)).toBeNull();
-    expect(lockClusterProblem(settings({ REGIONS: '1' }), kept)).toMatch(/data of 3/);
+    expect(lockClusterProblem(settings({ REGIONS: '1' }), kept)).toMatch(/with REGIONS=3/);
   });
 
   it("don't run if the user's are used", async () => {
@@ -255,7 +255,7 @@ describe('describePortProblem', () => {
       /api can't use another one.*`make clean STACK=b`$/,
     );
     expect(describePortProblem({ ...problem, reason: 'repeated' }, 'b')).toMatch(
-      /^API_PORT=8000: another part/,
+      /^API_PORT=8000: another component/,
     );
   });
 });

@@ -135,16 +135,16 @@ export function lockClusterProblem(
 ): string | null {
   if (lockCluster === null || lockmgrAddress !== null) return null;
   const counts = lockManagerCounts({ lockmgrs, regions }, lockCluster);
-  const remedy = `remove the setting, or delete all data of the stack with ${makeCommand(stack, 'clean')}`;
+  const remedy = `Remove the setting, or run ${makeCommand(stack, 'clean')} to delete the stack's data.`;
   if (lockmgrs !== null && Number(lockmgrs) !== counts[0]) {
-    return `LOCKMGRS=${lockmgrs}: the stack has data of a cluster of ${counts[0]}; ${remedy}`;
+    return `LOCKMGRS=${lockmgrs}: this stack was created with LOCKMGRS=${counts[0]}. ${remedy}`;
   }
   if (regions !== null && Number(regions) !== counts.length) {
-    return `REGIONS=${regions}: the stack has data of ${counts.length}; ${remedy}`;
+    return `REGIONS=${regions}: this stack was created with REGIONS=${counts.length}. ${remedy}`;
   }
   const port = lockCluster['lockmgr'];
   if (lockmgrPort !== null && lockmgrPort !== port) {
-    return `LOCKMGR_PORT=${lockmgrPort}: the cluster's data contains port ${port}; ${remedy}`;
+    return `LOCKMGR_PORT=${lockmgrPort}: this stack was created with port ${port}. ${remedy}`;
   }
   return null;
 }
@@ -205,7 +205,7 @@ function awsChoice(settings: StackSettings): ServerChoice {
     url === null ? [] : [withoutSecrets(url)],
   );
   if (named.length > 0) return choice(named.join(', '));
-  return choice(settings.streams === 'aws' ? 'AWS, as its SDK finds it' : null);
+  return choice(settings.streams === 'aws' ? 'AWS (default SDK configuration)' : null);
 }
 
 /** No streams in the user's own cluster: the pods would need an image that they can pull. */
@@ -218,11 +218,11 @@ export function describePortProblem(problem: PortProblem, stack: string): string
   const { name, variable, port, reason } = problem;
   switch (reason) {
     case 'taken':
-      return `${variable}=${port}: the port is in use; stop the other program, or choose another port`;
+      return `${variable}=${port}: the port is in use. Stop the other program, or choose another port.`;
     case 'kept':
-      return `port ${port}: the port is in use, but ${name} can't use another one; stop the other program, or delete all data of the stack with ${makeCommand(stack, 'clean')}`;
+      return `Port ${port} is in use, but ${name} can't use another one. Stop the other program, or delete the stack's data with ${makeCommand(stack, 'clean')}`;
     case 'repeated':
-      return `${variable}=${port}: another part of the stack uses the same port; choose another one`;
+      return `${variable}=${port}: another component uses the same port. Choose a different one.`;
     default:
       return reason satisfies never;
   }

@@ -38,7 +38,7 @@ export const stackSettings = defineSettings('stack', 'The local stack of `make r
     env: 'STACK',
     default: 'default',
     pattern: stackName,
-    form: 'up to 31 of a-z, 0-9 and -, starting with a letter or digit',
+    form: 'up to 31 characters of a-z, 0-9 and -, starting with a letter or digit',
     description: 'Name of the stack. Each one has its own servers, data, ports and logs.',
   }),
   tour: setting.boolean({
@@ -79,7 +79,7 @@ export const stackSettings = defineSettings('stack', 'The local stack of `make r
   clear: setting.boolean({
     env: 'CLEAR',
     default: false,
-    description: 'For `make leader`: end the term of the leader.',
+    description: 'For `make leader`: force a new election.',
   }),
   readyDeadlineMs: setting.durationMs({
     env: 'READY_DEADLINE_MS',
@@ -95,8 +95,8 @@ export const stackSettings = defineSettings('stack', 'The local stack of `make r
     default: false,
     description: 'Run API, worker, watcher and reconciler as separate processes.',
   }),
-  workers: copies('WORKERS', 'workers; several are separate processes, as with `SPLIT=1`'),
-  watchers: copies('WATCHERS', 'watchers; several are separate processes, as with `SPLIT=1`'),
+  workers: copies('WORKERS', 'workers. More than one implies `SPLIT=1`'),
+  watchers: copies('WATCHERS', 'watchers. More than one implies `SPLIT=1`'),
   lockmgrs: setting.oneOf({
     env: 'LOCKMGRS',
     values: ['1', '3', '5'],
@@ -108,20 +108,20 @@ export const stackSettings = defineSettings('stack', 'The local stack of `make r
     values: ['1', '2', '3'],
     optional: true,
     description:
-      'Regions of the lock manager, chosen at the first start: each further one has one node. Default: 1.',
+      'Number of lock manager regions, chosen at the first start. Each additional region has one node. Default: 1.',
   }),
   operator: setting.oneOf({
     env: 'OPERATOR',
     values: operatorNames,
     optional: true,
     description:
-      'What runs databases, chosen at the first start. Default: kubedb, a stand-in for KubeDB.',
+      'Database operator, chosen at the first start. Default: kubedb, a stand-in for KubeDB.',
   }),
   apiPort: port('API_PORT', 'the API'),
   workerPort: port('WORKER_PORT', "the worker's metrics and probes"),
   watcherPort: port('WATCHER_PORT', "the watcher's metrics and probes"),
   reconcilerPort: port('RECONCILER_PORT', "the reconciler's metrics and probes"),
-  operatorPort: port('OPERATOR_PORT', "the databases' operator: its probes"),
+  operatorPort: port('OPERATOR_PORT', "the database operator's probes"),
   lockmgrPort: port('LOCKMGR_PORT', 'the first lock manager'),
   lockmgrHttpPort: port('LOCKMGR_HTTP_PORT', "the first lock manager's metrics and probes"),
   postgresPort: port('POSTGRES_PORT', 'PostgreSQL'),
@@ -129,19 +129,19 @@ export const stackSettings = defineSettings('stack', 'The local stack of `make r
   kubernetesPort: port('KUBERNETES_PORT', 'the Kubernetes API server'),
   kinesisPort: port('KINESIS_PORT', 'the stand-in for Kinesis'),
   dynamodbPort: port('DYNAMODB_PORT', 'the stand-in for DynamoDB'),
-  streamsPort: port('STREAMS_PORT', 'what runs a lease consumer for each pod'),
+  streamsPort: port('STREAMS_PORT', 'the process that manages the lease consumers'),
   streams: setting.oneOf({
     env: 'STREAMS',
     values: ['local', 'aws', 'off'],
     default: 'local',
-    description: 'Streams from a simulated Kinesis, from AWS, or none.',
+    description: 'Source of streams: a simulated Kinesis, AWS, or none.',
   }),
   natsSync: setting.oneOf({
     env: 'NATS_SYNC',
     values: ['always', 'interval'],
     default: 'always',
     description:
-      'When the local NATS writes a message to disk: before it confirms it, or within 10 s.',
+      'When the local NATS writes a message to disk: before acknowledging it, or within 10 s.',
   }),
   awsEndpointUrl: awsEndpoint('AWS_ENDPOINT_URL', 'Kinesis and DynamoDB'),
   kinesisEndpointUrl: awsEndpoint('AWS_ENDPOINT_URL_KINESIS', 'Kinesis'),

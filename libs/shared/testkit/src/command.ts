@@ -49,5 +49,5 @@ export async function succeed(
 ): Promise<string> {
   const { exitCode, stdout, stderr } = await run(program, args, options);
   if (exitCode === 0) return stdout;
-  throw new Error(`${program} ${args.join(' ')} ended with ${exitCode}\n${stderr}${stdout}`);
+  throw new Error(`${program} ${args.join(' ')} exited with ${exitCode}\n${stderr}${stdout}`);
 }

@@ -35,7 +35,7 @@ func main() {
 	namespace := flag.String("namespace", "default", "namespace of the objects")
 	prefix := flag.String("prefix", "bare", "prefix of their names")
 	count := flag.Int("count", 1000, "how many objects")
-	inFlight := flag.Int("in-flight", 16, "calls at the same time")
+	inFlight := flag.Int("in-flight", 16, "concurrent requests")
 	flag.Parse()
 	outcome, err := run(*kubeconfig, *namespace, *prefix, *count, *inFlight)
 	if err != nil {

@@ -39,7 +39,7 @@ func (client *unaryClient) Lock(ctx context.Context) error {
 		return err
 	}
 	if response.Grant == nil || response.Grant.Token <= client.token {
-		return errors.New("an acquire was answered without a new token")
+		return errors.New("the acquire response has no new token")
 	}
 	client.token = response.Grant.Token
 	return nil

@@ -26,7 +26,7 @@ export async function benchConsole(): Promise<void> {
     await using browser = await chromium.launch({ executablePath });
     const rows = [];
     for (let count = 0; count < loads; count += 1) rows.push(await load(browser, url));
-    printTable('The overview at 10 Mbit/s, with the processor slowed fourfold', rows);
+    printTable('Loading the overview at 10 Mbit/s with 4× CPU throttling', rows);
     const times = rows.map(({ filledMs }) => filledMs);
     printResult({ name: 'console.load', ours: percentile(times, 0.5), peer: null });
   } finally {

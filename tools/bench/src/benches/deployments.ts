@@ -124,7 +124,7 @@ async function readCompletionMs(pool: Pool, identifier: string): Promise<number>
        FROM revisions WHERE identifier = $1 AND status = 'SUCCESS'`,
     [identifier],
   );
-  if (rows[0] === undefined) throw new Error(`${identifier} has not ended`);
+  if (rows[0] === undefined) throw new Error(`${identifier} has not succeeded yet`);
   return rows[0].ms;
 }
 

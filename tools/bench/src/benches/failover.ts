@@ -67,7 +67,10 @@ async function benchLeaderLoss(
 ): Promise<void> {
   const leading = async () => [await cluster.leader()];
   const figures = await measureGaps(grants, { rounds, leading, how, calmMs: settleMs });
-  printTable(`The leader is ${part}: ms without a grant`, [{ rounds, ...figures }]);
+  printTable(
+    `Time without a grant after ${how === 'kill' ? 'SIGKILL' : 'SIGTERM'} of the leader (ms)`,
+    [{ rounds, ...figures }],
+  );
   printResult({ name: `failover.${part}.p50Ms`, ours: figures.p50, peer: null });
   printResult({ name: `failover.${part}.p99Ms`, ours: figures.p99, peer: null });
   printResult({ name: `failover.${part}.maxMs`, ours: figures.max, peer: null });
@@ -81,8 +84,8 @@ async function benchPaused({ cluster, rounds }: Bench): Promise<void> {
   }
   const sum = (name: keyof PausedResponses) =>
     responses.reduce((total, response) => total + response[name], 0);
-  printTable('Answers of a leader after a pause, when another node leads', [
-    { rounds, right: sum('current'), refused: sum('refused'), stale: sum('stale') },
+  printTable('Responses of a paused leader after another node has taken over', [
+    { rounds, current: sum('current'), rejected: sum('rejected'), stale: sum('stale') },
   ]);
   printResult({ name: 'failover.paused.stale', ours: sum('stale'), peer: null });
 }
@@ -104,7 +107,7 @@ async function benchBusy({ cluster, grants, lastsMs }: Bench): Promise<void> {
   const lost = (await countLeaderLosses(cluster)) - lostBefore;
   const longestMs = grants.longestGapMs();
   printTable(`One node is down and the machine is busy, for ${lastsMs / 1_000} s`, [
-    { grants: grants.count(), 'leaders lost': lost, 'longest without a grant, ms': longestMs },
+    { grants: grants.count(), 'leaders lost': lost, 'longest gap, ms': longestMs },
   ]);
   printResult({ name: 'failover.busy.leadersLost', ours: lost, peer: null });
   printResult({ name: 'failover.busy.maxMs', ours: longestMs, peer: null });

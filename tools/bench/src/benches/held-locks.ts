@@ -41,18 +41,18 @@ export async function benchHeldLocks(): Promise<void> {
     const whileFreed = await lag.longestMs();
     await lag.stop();
     printTable(
-      `${count} locks, taken in ${Math.round(holder.tookMs / 1_000)} s`,
+      `${count} locks, acquired in ${Math.round(holder.tookMs / 1_000)} s`,
       cluster.nodes.map((node, at) => ({
-        node: node === leader ? `${node.name} (leads)` : node.name,
+        node: node === leader ? `${node.name} (leader)` : node.name,
         'RSS before, MiB': empty[at] ?? 0,
         'RSS, MiB': memory[at]?.mebibytes ?? 0,
         'highest RSS, MiB': memory[at]?.highestMebibytes ?? 0,
-        'longest turn while taken, ms': whileTaking[at] ?? 0,
+        'event loop lag while acquiring, ms': whileTaking[at] ?? 0,
         'while held, ms': whileHeld[at] ?? 0,
-        'while freed, ms': whileFreed[at] ?? 0,
+        'while expiring, ms': whileFreed[at] ?? 0,
       })),
     );
-    printTable('Pairs of another client, one after the other, ms', [
+    printTable('Sequential lock and unlock by another client (ms)', [
       { when: 'held', ...summarize(latencies) },
       {
         when: `until all are free, ${(freeing.tookMs / 1_000).toFixed(1)} s after the kill`,
@@ -82,7 +82,7 @@ async function measureExpiry(
   do {
     latencies.push(...(await timePairs(user, 20)));
     if (performance.now() - beganMs > freedDeadlineMs)
-      throw new Error(`locks are still held after ${freedDeadlineMs} ms`);
+      throw new Error(`locks are still held after ${freedDeadlineMs / 1_000} s`);
   } while ((await countLocks(cluster)) > 0);
   return { tookMs: performance.now() - beganMs, latencies };
 }

@@ -35,7 +35,7 @@ export async function benchLeases(argv: readonly string[]): Promise<void> {
     for (const shards of counts) await measure(part, shards, options.value, measured);
   }
   const { drained, moves, steady } = measured;
-  if (drained !== null) printTable('Leases: a backlog', drained.rows);
+  if (drained !== null) printTable('Leases: draining a backlog', drained.rows);
   if (steady.length > 0) printTable('Leases: three workers under a steady load', steady);
   if (moves.length > 0)
     printTable('Leases: workers that join and leave, under the same load', moves);

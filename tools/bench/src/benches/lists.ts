@@ -79,7 +79,7 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
         rows.push(await measure(list, caller, api.url, createRequest));
       }
     }
-    printTable(`Pages of 50 with ${clients} in flight, ${calls} calls each`, [peer, ...rows]);
+    printTable(`Pages of 50 with ${clients} in flight, ${calls} requests each`, [peer, ...rows]);
     if (read.value.parts.includes('filters')) {
       await measureFilters(api.url, Math.ceil(calls / filterRequestsDivisor), clients);
     }
@@ -110,7 +110,7 @@ async function measureFilters(url: string, calls: number, clients: number): Prom
       });
     }
   }
-  printTable(`Filters with ${clients} in flight, ${calls} calls each`, rows);
+  printTable(`Filters with ${clients} in flight, ${calls} requests each`, rows);
 }
 
 async function measureAfterWarmUp(
@@ -213,7 +213,7 @@ async function checkPage(url: string, { path, headers }: HttpRequest): Promise<v
 /** @throws Error if an answer has another status */
 function computeFigures({ seconds, latenciesMs, statuses }: LoadOutcome, status: number) {
   if (statuses[status] !== latenciesMs.length) {
-    throw new Error(`calls have failed; answers by status: ${JSON.stringify(statuses)}`);
+    throw new Error(`some requests failed; responses by status: ${JSON.stringify(statuses)}`);
   }
   return {
     perSecond: latenciesMs.length / seconds,

@@ -56,7 +56,7 @@ async function measure(name: LockSideName, loads: readonly LockLoad[]): Promise<
     for (const load of loads) {
       const found = await side.run(load);
       if (found === null) {
-        console.error(`${name} ${formatLoadName(load)}: left out, because the machine is too busy`);
+        console.error(`${name} ${formatLoadName(load)}: skipped because the machine is too busy`);
         process.exitCode = 1;
         continue;
       }

@@ -57,9 +57,9 @@ async function measureEtcdPairs(seenAt: (port: number) => Promise<number>): Prom
 async function benchPairs(addresses: readonly string[], peer: Pairs): Promise<void> {
   const program = { command: process.execPath, args: () => [loadProgram, '--global'] };
   const ours = await measurePairs(addresses, program);
-  printTable(`Lock and unlock over three regions, ${roundTripMs} ms apart: ms at the median`, [
+  printTable(`Lock and unlock over three regions, ${roundTripMs} ms apart (median, ms)`, [
     { client: 'in the leading region', ours: ours.leadingMs, etcd: peer.leadingMs },
-    { client: 'in another one', ours: ours.otherMs, etcd: peer.otherMs },
+    { client: 'in another region', ours: ours.otherMs, etcd: peer.otherMs },
   ]);
   printResult({ name: 'regions.leading.p50Ms', ours: ours.leadingMs, peer: peer.leadingMs });
   printResult({ name: 'regions.other.p50Ms', ours: ours.otherMs, peer: peer.otherMs });
@@ -92,7 +92,9 @@ async function benchLost({ addresses, leading }: LockmgrRegions, rounds: number)
       how: 'kill',
       calmMs: settleMs,
     });
-    printTable('The leading region is killed: ms without a grant', [{ rounds, ...figures }]);
+    printTable('Time without a grant after the leading region is killed (ms)', [
+      { rounds, ...figures },
+    ]);
     printResult({ name: 'regions.lost.p99Ms', ours: figures.p99, peer: null });
   } finally {
     await grants.stop();

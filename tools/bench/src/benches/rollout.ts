@@ -70,12 +70,12 @@ export async function benchRollout(): Promise<void> {
         // The first round is the warm-up.
         if (round > 0) times[side].push(performance.now() - startMs);
         const found = await kubectl(`get deployment ${side} -o jsonpath=${rolloutState}`);
-        if (found !== `${image},1,1,1`) throw new Error(`${side} ended too early: ${found}`);
+        if (found !== `${image},1,1,1`) throw new Error(`${side} finished too early: ${found}`);
       }
     }
     const median = (side: (typeof sides)[number]) => percentile(times[side], 0.5);
     printTable(
-      `One image change, ${rounds} rounds in turns`,
+      `One image change, ${rounds} alternating rounds`,
       sides.map((side) => ({ side, p50Ms: median(side), maxMs: Math.max(...times[side]) })),
     );
     printResult({ name: 'rollout.kubectl', ours: median('windlass'), peer: median('kubectl') });

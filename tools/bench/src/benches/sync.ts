@@ -78,7 +78,7 @@ export async function benchSync(): Promise<void> {
       throw new Error(`${sides.length} of ${changes} changes were seen`);
     const ours = sides.map(({ rowMs }) => rowMs);
     const peer = sides.map(({ watchMs }) => watchMs);
-    printTable(`${changes} changes, since the patch was sent (milliseconds)`, [
+    printTable(`${changes} changes: time since the patch was sent (ms)`, [
       { what: 'watch event', p50: percentile(peer, 0.5), p99: percentile(peer, 0.99) },
       { what: 'row written', p50: percentile(ours, 0.5), p99: percentile(ours, 0.99) },
     ]);

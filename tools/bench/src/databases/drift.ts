@@ -120,7 +120,7 @@ async function measureLeader(platform: Platform) {
     found.push(difference(before, after));
     before = after;
   }
-  const [longestTurnMs = 0] = await lag.longestMs();
+  const [longestLagMs = 0] = await lag.longestMs();
   await lag.stop();
   const { highestMebibytes } = processMemory(pid);
   await reconciler.stop();
@@ -133,10 +133,10 @@ async function measureLeader(platform: Platform) {
     firstSeconds,
     p50Seconds: p50('seconds'),
     maxSeconds: Math.max(...found.map(({ seconds }) => seconds)),
-    ofItCalls: p50('callSeconds'),
+    kubeRequestSeconds: p50('callSeconds'),
     ownCpuSeconds: p50('cpuSeconds'),
-    calls: p50('calls'),
-    longestTurnMs,
+    kubeRequests: p50('calls'),
+    longestLagMs,
     highestMebibytes,
   };
 }
@@ -146,7 +146,7 @@ async function readCostAfter({ url, pid }: RunningApp, number: number): Promise<
   const timeoutAtMs = performance.now() + deadlineMs;
   while ((await readMetric(url, 'windlass_reconcile_seconds_count')) < number) {
     if (performance.now() > timeoutAtMs)
-      throw new Error(`no comparison ${number} within ${deadlineMs} ms`);
+      throw new Error(`comparison ${number} timed out after ${deadlineMs / 1_000} s`);
     await sleep(pollMs);
   }
   return {

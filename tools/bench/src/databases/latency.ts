@@ -84,7 +84,7 @@ async function untilHealth(url: string, id: string, health: string): Promise<voi
   const timeoutAtMs = performance.now() + deadlineMs;
   while ((await getDatabase(url, id)).healthStatus !== health) {
     if (performance.now() > timeoutAtMs)
-      throw new Error(`${id} isn't ${health} after ${deadlineMs} ms`);
+      throw new Error(`${id} isn't ${health} after ${deadlineMs / 1_000} s`);
     await sleep(pollMs);
   }
 }

@@ -27,12 +27,12 @@ export async function measureTakeover(platform: Platform, rounds: number): Promi
   };
   const timeOne = async (how: 'kill' | 'stop'): Promise<number> => {
     const { term, instance_id: name } = await readLeader(database);
-    const pod = required(pods.get(name ?? ''), 'the pod that leads');
+    const pod = required(pods.get(name ?? ''), 'the leader pod');
     const sentMs = performance.now();
     const ended = pod[how]();
     while ((await readLeader(database)).term === term) {
       if (performance.now() - sentMs > deadlineMs)
-        throw new Error(`no pod took over within ${deadlineMs} ms`);
+        throw new Error(`no pod took over within ${deadlineMs / 1_000} s`);
       await sleep(pollMs);
     }
     const takenMs = performance.now() - sentMs;
@@ -48,9 +48,9 @@ export async function measureTakeover(platform: Platform, rounds: number): Promi
       killed.push(await timeOne('kill'));
       ended.push(await timeOne('stop'));
     }
-    printTable('Takeover of the reconciliation by the other pod (milliseconds)', [
+    printTable('Reconciler failover to the other pod (milliseconds)', [
       toRow('leader killed (SIGKILL)', killed),
-      toRow('leader ended (SIGTERM)', ended),
+      toRow('leader stopped (SIGTERM)', ended),
     ]);
     printResult({ name: 'databases.killed-max-ms', ours: Math.max(...killed), peer: null });
     printResult({ name: 'databases.ended-max-ms', ours: Math.max(...ended), peer: null });
@@ -64,7 +64,7 @@ async function readLeader(database: Pool): Promise<Leader> {
   const { rows } = await database.query<Leader>(
     'SELECT term, instance_id FROM reconciler_leadership',
   );
-  return required(rows[0], 'the row of the leadership');
+  return required(rows[0], 'the leadership row');
 }
 
 function toRow(what: string, values: readonly number[]) {

@@ -25,7 +25,8 @@ export async function startBacklog(
   const child = spawn(process.execPath, args, { cwd: repository, stdio: [...stdio] });
   const url = await new Promise<string>((resolve, reject) => {
     const timer = setTimeout(
-      () => reject(new Error(`no backlog server within ${startDeadlineMs} ms`)),
+      () =>
+        reject(new Error(`the backlog server did not start within ${startDeadlineMs / 1_000} s`)),
       startDeadlineMs,
     );
     child.stdout?.once('data', (chunk: Buffer) => {

@@ -8,7 +8,7 @@ import type { Row } from '../parts/report.ts';
 export const kclFigures: readonly Row[] = [
   { what: 'a new application, all leases owned / all delivering', KCL: '54 s / 105 s' },
   { what: '1 → 3 workers, balanced', KCL: '285 s (160 shards: not within 300 s)' },
-  { what: 'silence of a moved shard', KCL: '10 to 15 s' },
+  { what: 'delivery gap of a moved shard', KCL: '10 to 15 s' },
   { what: 'SIGKILL of a worker, its leases owned', KCL: '52 s' },
   { what: 'SIGKILL of the leader, its leases owned', KCL: '176 s' },
   { what: 'SIGTERM of a worker, owned / delivering', KCL: '54 s / 63 s' },

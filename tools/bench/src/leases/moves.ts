@@ -135,10 +135,10 @@ async function underLoad(
         'with records': gaps.length,
         'owned s': (ownedMs - fromMs) / 1_000,
         'delivering s': (Math.max(...gaps.map(({ endedMs }) => endedMs)) - fromMs) / 1_000,
-        'moved: silent s': Math.max(...gaps.map(({ ms }) => ms)) / 1_000,
-        'others: silent s': Math.max(0, ...others) / 1_000,
+        'moved: gap s': Math.max(...gaps.map(({ ms }) => ms)) / 1_000,
+        'others: gap s': Math.max(0, ...others) / 1_000,
         records,
-        doubled: 0,
+        duplicates: 0,
       };
     });
   } finally {

@@ -46,16 +46,16 @@ export async function measureSteady(
     const { p50Ms, p99Ms } = computeEndToEndLatencies(stored);
     return {
       shards,
-      'reads/s and shard': computeReadsPerSecond(shards),
+      'reads/s per shard': computeReadsPerSecond(shards),
       'records/s': (after.count - before.count) / ((after.ms - before.ms) / 1_000),
       'worker CPU %': busy.workersCpuPercent / workersCount,
       'idle CPU %': idle.workersCpuPercent / workersCount,
       'worker MiB': mebibytes,
       'idle MiB': idleMebibytes,
       'stack CPU %': busy.stackCpuPercent,
-      'writes/lease and min': busy.writesPerLeaseMinute,
+      'writes/min per lease': busy.writesPerLeaseMinute,
       'idle writes': idle.writesPerLeaseMinute,
-      'heartbeats/worker and min': busy.beatsPerWorkerMinute,
+      'heartbeats/min per worker': busy.beatsPerWorkerMinute,
       'p50 ms': p50Ms,
       'p99 ms': p99Ms,
     };

@@ -35,7 +35,7 @@ function append(bytes: Buffer, done: () => void): void {
   writeSync(log, bytes, 0, bytes.length, logOffset);
   logOffset += bytes.length;
   fdatasync(log, (error) => {
-    assert(error === null, 'the disk takes it');
+    assert(error === null, 'fdatasync succeeds');
     syncs += 1;
     done();
   });

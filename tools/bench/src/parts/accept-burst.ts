@@ -15,6 +15,6 @@ export async function acceptBurst(url: string, prefix: string, count: number): P
   );
   if (statuses['202'] !== count)
     throw new Error(
-      `not all requests were accepted; answers by status: ${JSON.stringify(statuses)}`,
+      `not all requests were accepted; responses by status: ${JSON.stringify(statuses)}`,
     );
 }

@@ -67,7 +67,9 @@ function send(agent: Agent, hostname: string, port: string, options: HttpRequest
     },
   );
   sent.on('error', reject);
-  sent.on('timeout', () => sent.destroy(new Error(`no answer within ${responseDeadlineMs} ms`)));
+  sent.on('timeout', () =>
+    sent.destroy(new Error(`timed out after ${responseDeadlineMs / 1_000} s`)),
+  );
   sent.end(options.body);
   return promise;
 }

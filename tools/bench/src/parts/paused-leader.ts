@@ -12,7 +12,7 @@ export type PausedResponses = {
   /** Answers with the state of the new leader. */
   readonly current: number;
   /** Errors, which say nothing about the lock. */
-  readonly refused: number;
+  readonly rejected: number;
   /** Answers with the state before the pause. */
   readonly stale: number;
 };
@@ -56,10 +56,10 @@ export async function queryPausedLeader(
 }
 
 function count(responses: readonly PromiseSettledResult<boolean>[]): PausedResponses {
-  const given = { current: 0, refused: 0, stale: 0 };
+  const given = { current: 0, rejected: 0, stale: 0 };
   for (const response of responses) {
     if (response.status === 'fulfilled') given[response.value ? 'current' : 'stale'] += 1;
-    else if (response.reason instanceof GrpcError) given.refused += 1;
+    else if (response.reason instanceof GrpcError) given.rejected += 1;
     else throw response.reason;
   }
   return given;

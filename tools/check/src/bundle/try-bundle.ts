@@ -19,7 +19,7 @@ export function smokeTestBundle(appFolder: string): Result<string, string> {
       encoding: 'utf8',
       timeout: helpDeadlineMs,
     });
-    if (status !== 0) return fail(`--help ended with ${status ?? signal}\n${stdout}${stderr}`);
+    if (status !== 0) return fail(`--help exited with ${status ?? signal}\n${stdout}${stderr}`);
     return stdout.includes('Settings') ? ok(stdout) : fail(`--help shows no settings\n${stdout}`);
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -44,12 +44,12 @@ describe('tidy', () => {
       '`src/index.ts`, `src/gone.ts`, `errors.json`',
     ];
     expect(findings({ 'docs/a.md': text.join('\n') })).toEqual([
-      "docs/a.md:1: names gone.md, which doesn't exist",
-      "docs/a.md:2: names src/gone.ts, which doesn't exist",
+      "docs/a.md:1: refers to gone.md, which doesn't exist",
+      "docs/a.md:2: refers to src/gone.ts, which doesn't exist",
     ]);
     const code = "// See ../index.ts, gone.ts.\nimport './also-gone.ts';\n";
     expect(findings({ 'libs/base/src/a.ts': code })).toEqual([
-      "libs/base/src/a.ts:1: names gone.ts, which doesn't exist",
+      "libs/base/src/a.ts:1: refers to gone.ts, which doesn't exist",
     ]);
   });
 
@@ -71,10 +71,10 @@ describe('tidy', () => {
       'docs/a.md': text.join('\n'),
     };
     expect(findings(files)).toEqual([
-      "docs/a.md:1: names `make gone`, which doesn't exist",
-      "docs/a.md:1: names `npx nx run base:serve`, which doesn't exist",
-      "docs/a.md:3: names `make gone`, which doesn't exist",
-      "docs/a.md:5: names `npm run gone --workspace @windlass/base`, which doesn't exist",
+      "docs/a.md:1: refers to `make gone`, which doesn't exist",
+      "docs/a.md:1: refers to `npx nx run base:serve`, which doesn't exist",
+      "docs/a.md:3: refers to `make gone`, which doesn't exist",
+      "docs/a.md:5: refers to `npm run gone --workspace @windlass/base`, which doesn't exist",
     ]);
   });
 
@@ -106,10 +106,10 @@ describe('tidy', () => {
 
   it('finds tests that no script runs', () => {
     expect(findings({ 'libs/base/src/a.integration.test.ts': '' })).toEqual([
-      'libs/base/package.json: has no script `integration`, though there are tests',
+      'libs/base/package.json: has tests, but no script `integration`',
     ]);
     expect(findings({ 'libs/base/src/a.long.test.ts': '' })).toEqual([
-      'libs/base/package.json: has no script `test`, though there are tests',
+      'libs/base/package.json: has tests, but no script `test`',
     ]);
   });
 });

@@ -46,7 +46,7 @@ export function testScriptFindings(project: Project, tree: SourceTree): readonly
     .map(([script]) => ({
       path: `${project.folder}/package.json`,
       line: null,
-      message: `has no script \`${script}\`, though there are tests`,
+      message: `has tests, but no script \`${script}\``,
     }));
 }
 

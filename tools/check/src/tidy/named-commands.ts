@@ -35,7 +35,7 @@ export function namedCommandFindings(
         .map(([command]) => command)
         .filter((command) => isExample || command.startsWith('`'))
         .map((command) => {
-          const message = `names \`${command.replace(/^[ `]+/, '')}\`, which doesn't exist`;
+          const message = `refers to \`${command.replace(/^[ `]+/, '')}\`, which doesn't exist`;
           return { path, line: index + 1, message };
         });
     });

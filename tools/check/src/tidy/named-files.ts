@@ -21,7 +21,11 @@ export function namedFileFindings(tree: SourceTree): readonly Finding[] {
       return [
         ...links.filter((to) => !isKnown(posix.join(posix.dirname(path), to))),
         ...names.filter((name) => !isGenerated(name) && !isKnown(name.replace(/^[./]+/, ''))),
-      ].map((name) => ({ path, line: index + 1, message: `names ${name}, which doesn't exist` }));
+      ].map((name) => ({
+        path,
+        line: index + 1,
+        message: `refers to ${name}, which doesn't exist`,
+      }));
     });
   });
 }

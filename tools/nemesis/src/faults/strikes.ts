@@ -73,5 +73,5 @@ function describeProcesses(
   found: readonly { readonly component: string; readonly pid: number }[],
 ): string {
   const list = found.map(({ component, pid }) => `${component} (pid ${pid})`).join(', ');
-  return list === '' ? 'nothing, because nothing is running' : list;
+  return list === '' ? 'no process (none is running)' : list;
 }

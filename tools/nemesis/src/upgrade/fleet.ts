@@ -51,7 +51,7 @@ export async function createFleet(servers: Servers, data: string, logs: string):
     const exit = await started.exited;
     const wasStopped = running.get(name) !== started;
     if (wasStopped && exit.code === 0) return;
-    const detail = wasStopped ? 'it has failed after SIGTERM' : 'it has ended by itself';
+    const detail = wasStopped ? 'it failed after SIGTERM' : 'it exited unexpectedly';
     crashes.push({ rule: 'crashed', subject: name, detail, fields: exit });
   };
   const replace = async (member: Member, version: Version) => {

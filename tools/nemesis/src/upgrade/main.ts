@@ -27,7 +27,7 @@ process.exit(await main());
 async function main(): Promise<number> {
   const from = process.argv[2] ?? (await findDefaultBaseline(repository));
   if (!(await isCommit(repository, from))) {
-    print(`FROM=${from} is not a tag or commit here. In a shallow clone: git fetch --unshallow`);
+    print(`FROM=${from} is not a tag or commit. In a shallow clone, run: git fetch --unshallow`);
     return exitCodes.usage;
   }
   const data = temporaryFolder().path;
@@ -59,7 +59,7 @@ async function upgradeFrom(from: string, data: string, logs: string) {
   const fleet = await createFleet(servers, data, logs);
   await Promise.all(members.map((member) => fleet.replace(member, versions.old)));
   const workloads = await createLoad(servers, fleet, join(logs, 'nemesis.log'));
-  log('requests that were accepted and carried out after each step:');
+  log('requests that were accepted and completed after each step:');
   const violations = await runUpgrade({ versions, databaseUrl, fleet, workloads, log });
   // After an early end, the summary would be incomplete.
   if (violations.length > 0) return violations;

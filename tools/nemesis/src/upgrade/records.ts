@@ -55,7 +55,7 @@ export async function createRecordsWorkload(servers: StreamServers): Promise<Cou
       const stored = producedRecords(await log.all());
       // The stream isn't resharded, so no shard has a parent.
       const { missing, doubled, outOfOrder } = checkStored(stored, names, []);
-      return Object.entries({ lost: missing, doubled, order: outOfOrder })
+      return Object.entries({ lost: missing, duplicated: doubled, order: outOfOrder })
         .filter(([, count]) => count > 0)
         .map(([rule, count]) => {
           return { rule, subject: output, detail: `${count} of ${written} records`, fields: {} };

@@ -3,7 +3,7 @@ import type { Fault } from '../faults/fault.ts';
 
 /** A broken promise, with the details that help to investigate it. */
 export type Violation = {
-  /** Name of the rule: `lost`, `doubled`, `stuck`, … */
+  /** Name of the rule: `lost`, `duplicated`, `stuck`, … */
   readonly rule: string;
   /** The deployment, request or other object that it is about. */
   readonly subject: string;

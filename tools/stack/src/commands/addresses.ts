@@ -45,7 +45,7 @@ export function addressLines(folder: StackFolder, state: StackState): string[] {
   const { plan, connections } = state;
   const api = getApiUrl(state);
   const named = (choice: typeof plan.postgres, own: string | null) =>
-    choice.kind === 'external' ? choice.shown : (own ?? 'not up');
+    choice.kind === 'external' ? choice.shown : (own ?? 'not running');
   return formatTable([
     ['console', `${api}/console/`],
     ['command line', `${windlassCommand(folder.stack)} status`],

@@ -14,6 +14,6 @@ export async function buildConsole(): Promise<void> {
   try {
     await promisify(execFile)(process.execPath, ['apps/console/scripts/build.ts'], options);
   } catch (error) {
-    warn(`the console could not be built: ${errorMessage(error)}`);
+    warn(`The console could not be built: ${errorMessage(error)}`);
   }
 }

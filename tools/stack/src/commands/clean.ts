@@ -11,6 +11,6 @@ export async function clean(folder: StackFolder): Promise<number> {
   const exitCode = await stop(folder);
   if (exitCode !== 0) return exitCode;
   rmSync(folder.path, { recursive: true, force: true });
-  printSuccess(`removed ${relative(repositoryDir, folder.path)}`);
+  printSuccess(`Removed ${relative(repositoryDir, folder.path)}`);
   return 0;
 }

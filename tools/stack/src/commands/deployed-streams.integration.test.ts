@@ -46,5 +46,5 @@ it('reads the tables in the cluster', async () => {
 it('says if there are no streams in the cluster', async () => {
   const { stderr } = await metadataWith(`*port-forward*) echo 'services not found' >&2; exit 1 ;;`);
   expect(stderr).toContain('services not found');
-  expect(stderr).toContain('there is no connection to service/kinesis');
+  expect(stderr).toContain('Unable to connect to service/kinesis');
 });

@@ -46,7 +46,7 @@ function connect(args: readonly string[]): { port: Promise<number>; close: () =>
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const port = new Promise<number>((resolve, reject) => {
-    const fail = () => reject(new CommandFailure(`there is no connection to ${args.at(-2)}`));
+    const fail = () => reject(new CommandFailure(`Unable to connect to ${args.at(-2)}`));
     setTimeout(fail, connectDeadlineMs).unref();
     kubectl.once('error', fail);
     kubectl.once('exit', fail);

@@ -8,17 +8,17 @@ import { runningState } from '../state/stack.ts';
 import { getApiUrl } from './addresses.ts';
 
 const documentPaths = [
-  ['README.md', 'what it is, and the first five minutes'],
+  ['README.md', 'overview and quick start'],
   ['docs/differences.md', 'what differs from the original specifications'],
-  ['docs/setup.md', 'run it on this machine'],
+  ['docs/setup.md', 'run Windlass on this machine'],
   ['docs/local-stack.md', 'ports, several stacks, your own servers'],
   ['docs/make.md', 'all commands, and a cluster for development'],
   ['docs/install.md', 'install a release'],
-  ['docs/cluster.md', 'set it up in a cluster'],
+  ['docs/cluster.md', 'set up Windlass in a cluster'],
   ['docs/architecture.md', 'the components, and the path of a request'],
   ['docs/glossary.md', 'the terms that Windlass uses'],
   ['docs/api.md', 'the REST API'],
-  ['docs/schema.md', 'the tables'],
+  ['docs/schema.md', 'the database schema'],
   ['docs/databases.md', 'databases for teams'],
   ['docs/single-pod.md', 'everything but locks and streams in one process'],
   ['docs/locks.md', 'the lock manager, and what a client must do'],
@@ -28,7 +28,7 @@ const documentPaths = [
   ['docs/design-decisions', 'design decisions and their reasons'],
   ['docs/observability.md', 'alerts, the dashboard and metrics'],
   ['docs/runbooks', 'what to do when something goes wrong'],
-  ['docs/howto', 'how to extend it'],
+  ['docs/howto', 'how to extend Windlass'],
   ['CONTRIBUTING.md', 'how the code is organized and tested'],
 ] as const;
 

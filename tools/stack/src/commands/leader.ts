@@ -14,7 +14,7 @@ export function leader(folder: StackFolder, clear: boolean): number {
   const connections = runningState(folder)?.connections;
   if (connections === undefined) {
     const start = makeCommand(folder.stack, 'run');
-    throw new CommandFailure(`the stack is not running; start it with ${start}`);
+    throw new CommandFailure(`The stack is not running. Start it with ${start}.`);
   }
   const environment = { base: process.env, connections, folder: folder.path, port: null };
   const { status } = spawnSync(

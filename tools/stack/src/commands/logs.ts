@@ -69,8 +69,8 @@ function logNames(folder: StackFolder, component: string | null): string[] {
   const names = present.filter((name) => name.endsWith('.log')).map((name) => name.slice(0, -4));
   if (component === null) return names.sort();
   if (names.includes(component)) return [component];
-  const known = names.length > 0 ? `; choose one of ${names.sort().join(', ')}` : '';
-  throw new CommandFailure(`stack ${folder.stack} has no log for ${component}${known}`);
+  const known = names.length > 0 ? ` Choose one of: ${names.sort().join(', ')}` : '';
+  throw new CommandFailure(`Stack ${folder.stack} has no log for ${component}.${known}`);
 }
 
 /** Shows new lines until the command is interrupted. */

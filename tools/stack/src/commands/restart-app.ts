@@ -23,29 +23,29 @@ export async function restartApp(
   const known = names.filter((name) => getComponentApp(name) !== null);
   const app = resolveComponent(known, requested);
   if (!known.includes(app)) {
-    throw new CommandFailure(`APP=${requested} is not an app; choose one of ${known.join(', ')}`);
+    throw new CommandFailure(`APP=${requested} is not an app. Choose one of: ${known.join(', ')}`);
   }
   const before = findProcess(folder, app);
   if (before === null) {
     const see = makeCommand(folder.stack, 'status');
-    throw new CommandFailure(`${app} is not running; see ${see}`);
+    throw new CommandFailure(`${app} is not running. See ${see}.`);
   }
   signalProcess(before, 'SIGTERM');
   const until = performance.now() + stopDeadlineMs;
   while (findProcess(folder, app)?.startTime === before.startTime) {
-    if (performance.now() > until) throw new CommandFailure(`${app} does not stop`);
+    if (performance.now() > until) throw new CommandFailure(`${app} did not stop in time.`);
     await sleep(pollMs);
   }
   const { readyDeadlineMs: deadlineMs } = settings;
   await waitUntilReady(folder, { deadlineMs, only: (name) => name === app });
-  printSuccess(`${app} has restarted`);
+  printSuccess(`Restarted ${app}`);
   return 0;
 }
 
 /** A part of the single pod can only be restarted together with the other parts. */
 function resolveComponent(known: readonly string[], requested: string): string {
   if (known.includes(requested) || !partNames.some((part) => part === requested)) return requested;
-  print(`the ${requested} shares a process with other apps, so all of them restart`);
+  print(`The ${requested} shares a process with other apps, so all of them will restart.`);
   return 'app';
 }
 

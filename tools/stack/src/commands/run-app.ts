@@ -42,14 +42,14 @@ export async function runApp(
   const running = runningState(folder)?.components;
   if (app === 'app' && running?.some(({ name }) => name === app) === false) {
     const see = makeCommand(folder.stack, 'status');
-    throw new CommandFailure(`the apps run as separate processes; see ${see}`);
+    throw new CommandFailure(`The apps are running as separate processes. See ${see}.`);
   }
   makeStackFolder(folder);
   const isPart = partNames.some((part) => part === app);
   // The single pod in a terminal runs all parts.
   const holder = readHold(folder.holds, app) ?? (isPart ? readHold(folder.holds, 'app') : null);
   if (holder !== null) {
-    throw new CommandFailure(`${app} is already running in a terminal, pid ${holder.pid}`);
+    throw new CommandFailure(`${app} is already running in a terminal (pid ${holder.pid}).`);
   }
   writeHold(folder.holds, app, ownIdentity());
   try {
@@ -75,7 +75,7 @@ async function untilHandedOver(folder: StackFolder, app: AppName): Promise<void>
     if (status?.state === ComponentState.Foreground) return;
     if (performance.now() > until) {
       throw new CommandFailure(
-        `the supervised ${app} did not stop (${status?.state ?? 'no state'})`,
+        `The background ${app} did not stop (${status?.state ?? 'state unknown'}).`,
       );
     }
     await sleep(pollMs);
@@ -88,9 +88,9 @@ function foregroundEnvironment(folder: StackFolder, state: StackState, app: AppN
   // Otherwise, the single pod becomes separate processes now, and one process again at the end.
   const othersStay = plan.split || !partNames.some((part) => part === app);
   const others = othersStay
-    ? ', and the other apps keep running'
-    : '. The other apps restart now and after Ctrl-C, so the API may not answer for some seconds';
-  print(`${app} on 127.0.0.1:${plan.ports[app]}; Ctrl-C stops it${others}`);
+    ? 'The other apps keep running.'
+    : 'The other apps restart now and after Ctrl-C, so the API may be unavailable for a few seconds.';
+  print(`Running ${app} on 127.0.0.1:${plan.ports[app]}. Press Ctrl-C to stop it. ${others}`);
   const port = plan.ports[httpPortName(app)] ?? null;
   return { connections, port, special: componentEnvironment(folder, plan, app) };
 }

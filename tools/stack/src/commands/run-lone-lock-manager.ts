@@ -26,12 +26,14 @@ export async function runStandaloneLockManager(
   makeStackFolder(folder);
   const holder = readHold(folder.holds, standaloneLockManager);
   if (holder !== null) {
-    throw new CommandFailure(`a lock manager is already running in a terminal, pid ${holder.pid}`);
+    throw new CommandFailure(
+      `A lock manager is already running in a terminal (pid ${holder.pid}).`,
+    );
   }
   writeHold(folder.holds, standaloneLockManager, ownIdentity());
   try {
     const { grpc, http } = await ports(settings);
-    print(`lockmgr, a cluster of one, on 127.0.0.1:${grpc}; Ctrl-C stops it`);
+    print(`Running a single lock manager on 127.0.0.1:${grpc}. Press Ctrl-C to stop it.`);
     const special = standaloneEnvironment(folder, grpc);
     const environment = { connections: noServers, port: http, special };
     return await runInForeground({

@@ -13,6 +13,6 @@ it('refuses a KUBECONFIG without a file before it compiles anything', async () =
   const KUBECONFIG = `${repository}/a:${repository}/b`;
   const settings = loadSettings(stackSettings, { argv: [], env: { KUBECONFIG } });
   await expect(bringUp(stackFolder('test', repository), settings, 'everything')).rejects.toThrow(
-    `KUBECONFIG=${KUBECONFIG}: there is no such file; to use a local cluster`,
+    `KUBECONFIG=${KUBECONFIG}: no such file. To use a local cluster`,
   );
 });

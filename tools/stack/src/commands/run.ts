@@ -65,16 +65,16 @@ export async function run(folder: StackFolder, settings: StackSettings): Promise
   const isNew = await bringUp(folder, settings, 'everything');
   process.once('SIGINT', () => {
     const see = ['status', 'stop'].map((command) => makeCommand(folder.stack, command));
-    print(`\nthe stack keeps running in the background: see ${see.join(', ')}`);
+    print(`\nThe stack keeps running in the background. See ${see.join(' and ')}.`);
     process.exit(exitInterrupted);
   });
   const [state] = await Promise.all([waitForStart(folder, settings), buildConsole()]);
   const readyAfter = formatDuration(performance.now() - startedMs);
-  if (isNew) printSuccess(`everything is ready after ${readyAfter}`);
-  else print('everything is ready');
+  if (isNew) printSuccess(`Windlass is ready (${readyAfter})`);
+  else print('Windlass is ready.');
   if (settings.tour && isNew) {
     printAddresses(folder, state);
-    print('\nYou can use it now, in a second terminal. A demo of all features follows here.');
+    print('\nYou can use Windlass now from a second terminal. Here is a tour of its features.');
     await runTour(folder, state, settings);
   }
   printAddresses(folder, state);
@@ -100,7 +100,7 @@ export async function bringUp(
   const supervisor = await waitForOtherStart(folder);
   if (supervisor !== null) {
     if (what === 'everything') {
-      print(`stack ${folder.stack} is already running (supervisor ${supervisor.pid})`);
+      print(`Stack ${folder.stack} is already running (supervisor pid ${supervisor.pid}).`);
       warnOfOtherSettings(folder, settings);
       setInfrastructureOnly(folder.holds, false);
       wakeSupervisor(folder);
@@ -129,8 +129,7 @@ async function waitForOtherStart(folder: StackFolder): Promise<ProcessIdentity |
       return supervisor;
     }
     if (other === null) return null;
-    if (!isReported)
-      print(`waiting for another command that starts the stack (process ${other.pid})`);
+    if (!isReported) print(`Waiting for another command to start the stack (pid ${other.pid})`);
     isReported = true;
     await sleep(startPollMs);
   }
@@ -144,7 +143,7 @@ async function startStack(
   const last = readKnownState(folder.stateFile);
   const { survivors } = await cleanUp(folder, 'but-terminals');
   if (survivors > 0)
-    throw new CommandFailure('some processes of an earlier start could not be stopped');
+    throw new CommandFailure('Some processes from an earlier run could not be stopped.');
   const operator = chooseOperator(settings, last);
   await ensurePrograms(settings, operator);
   const plan = await planStart(folder, { ...settings, operator }, last);
@@ -171,26 +170,28 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
   const restart = makeCommand(folder.stack, 'restart');
   for (const { explicit, name, preferred, variable } of listPortRequests(settings)) {
     if (!explicit || plan.ports[name] === preferred) continue;
-    warn(`${variable}=${preferred} needs a restart: run ${restart} with the same settings`);
+    warn(
+      `${variable}=${preferred} takes effect after a restart. Run ${restart} with this setting.`,
+    );
   }
   for (const [variable, url, { kind }] of [
     ['DATABASE_URL', settings.databaseUrl, plan.postgres],
     ['NATS_URL', settings.natsUrl, plan.nats],
   ] as const) {
     if (url === null || kind === 'external') continue;
-    warn(`${variable} needs a restart: run ${restart} with the same settings`);
+    warn(`${variable} takes effect after a restart. Run ${restart} with this setting.`);
   }
   if (settings.kubeconfig === null && plan.kubernetes.kind === 'external') {
     const { shown } = plan.kubernetes;
-    warn(`the stack uses your cluster, ${shown}; ${restart} switches to a local one`);
+    warn(`The stack is using your cluster: ${shown}. Run ${restart} to switch to a local one.`);
   }
   if (settings.kubeconfig !== null && plan.kubernetes.kind === 'own') {
-    warn(`the stack uses its own cluster; ${restart} switches to yours (KUBECONFIG)`);
+    warn(`The stack is using its own cluster. Run ${restart} to switch to the one in KUBECONFIG.`);
   }
   const running = appComponentNames(plan).map(getComponentApp);
   if (settings.split !== plan.split) {
     const form = settings.split ? 'one process' : 'separate processes';
-    warn(`the stack runs as ${form}; ${restart} with the same settings changes this`);
+    warn(`The stack is running as ${form}. Run ${restart} with these settings to change that.`);
   }
   const requestedCounts = {
     app: plan.split ? null : settings.replicas,
@@ -205,7 +206,7 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
     const count = running.filter((each) => each === app).length;
     const requested = requestedCounts[app];
     if (requested === null || count === requested) continue;
-    warn(`${app}s: ${count} run, not ${requested}; ${restart} with the same settings changes this`);
+    warn(`The ${app} count is ${count}, not ${requested}. Run ${restart} with these settings.`);
   }
 }
 
@@ -216,8 +217,8 @@ function chooseOperator({ operator, stack }: StackSettings, last: StackState | n
   const present = last?.plan.operator ?? null;
   if (operator !== null && present !== null && operator !== present) {
     throw new CommandFailure(
-      `OPERATOR=${operator}: the databases of this stack belong to ${present}; ` +
-        `choose another stack with STACK, or delete all data of this one with ${makeCommand(stack, 'clean')}`,
+      `OPERATOR=${operator}: the databases of this stack are managed by ${present}. ` +
+        `Set STACK to use another stack, or run ${makeCommand(stack, 'clean')} to delete this one's data.`,
     );
   }
   return operator ?? present ?? 'kubedb';
@@ -233,7 +234,7 @@ async function ensurePrograms(
 ): Promise<void> {
   // Otherwise Kubernetes might be compiled first, only to run kubectl.
   if (kubeconfig !== null && !kubeconfig.split(delimiter).some((file) => existsSync(file))) {
-    throw badKubeconfig(stack, kubeconfig, 'there is no such file');
+    throw badKubeconfig(stack, kubeconfig, 'no such file');
   }
   const compiled: InfraPart[] = natsUrl === null ? ['nats'] : [];
   if (kubeconfig === null && operator === 'cloudnative-pg') compiled.push('cnpg');
@@ -284,17 +285,17 @@ async function describeUserCluster(
 }
 
 function badKubeconfig(stack: string, kubeconfig: string, why: string): CommandFailure {
-  const remedy = `to use a local cluster, run ${makeCommand(stack, 'run KUBECONFIG=')}`;
-  return new CommandFailure(`KUBECONFIG=${kubeconfig}: ${why}; ${remedy}`);
+  const remedy = `To use a local cluster, run ${makeCommand(stack, 'run KUBECONFIG=')}.`;
+  return new CommandFailure(`KUBECONFIG=${kubeconfig}: ${why}. ${remedy}`);
 }
 
 function announce(plan: StackPlan): void {
   for (const { name, from, to } of plan.moved) {
-    warn(`port ${from} is in use, so ${name} listens on ${to}`);
+    warn(`Port ${from} is in use, so ${name} will listen on ${to}.`);
   }
   for (const name of ['postgres', 'nats', 'kubernetes', 'lockmgr', 'aws'] as const) {
     const choice = plan[name];
-    if (choice.kind === 'external') warn(`${name}: uses your own, ${choice.shown}`);
+    if (choice.kind === 'external') warn(`Using external ${name}: ${choice.shown}`);
   }
 }
 

@@ -14,7 +14,7 @@ export function status(folder: StackFolder): number {
   const state = readState(folder.stateFile);
   if (state === null) {
     const start = makeCommand(folder.stack, 'run');
-    print(`stack ${folder.stack} was never started; start it with ${start}`);
+    print(`Stack ${folder.stack} has not been started. Start it with ${start}.`);
     return 1;
   }
   const view = statusView(state, Date.now(), isAlive);

@@ -22,10 +22,10 @@ export async function stop(folder: StackFolder): Promise<number> {
   if (supervisor !== null) await stopSupervisor(supervisor, folder);
   const cleaned = await cleanUp(folder, 'everything');
   if (cleaned.survivors > 0) return 1;
-  if (supervisor === null && cleaned.ended === 0) print(`stack ${folder.stack} is not running`);
+  if (supervisor === null && cleaned.ended === 0) print(`Stack ${folder.stack} is not running.`);
   else
     printSuccess(
-      `stack ${folder.stack} is stopped (${formatDuration(performance.now() - startedMs)})`,
+      `Stopped stack ${folder.stack} (${formatDuration(performance.now() - startedMs)})`,
     );
   return 0;
 }
@@ -41,10 +41,10 @@ export async function cleanUp(
   const found = findLeftovers(folder, readKnownState(folder.stateFile));
   const leftovers = found.filter(({ inTerminal }) => what === 'everything' || !inTerminal);
   for (const { pid, name, inTerminal } of leftovers) {
-    warn(`stopping process ${pid} (${name}), ${inTerminal ? 'in a terminal' : 'left behind'}`);
+    warn(`Stopping ${inTerminal ? 'foreground' : 'orphaned'} process ${pid} (${name})`);
   }
   const survivors = await stopLeftovers(folder, leftovers);
-  for (const { pid, name } of survivors) printError(`process ${pid} (${name}) can't be stopped`);
+  for (const { pid, name } of survivors) printError(`Unable to stop process ${pid} (${name})`);
   return { ended: leftovers.length - survivors.length, survivors: survivors.length };
 }
 
@@ -56,7 +56,7 @@ async function stopSupervisor(supervisor: ProcessIdentity, folder: StackFolder):
   while (isAlive(supervisor)) {
     showStopped(readKnownState(folder.stateFile), shown);
     if (performance.now() > until) {
-      warn(`the supervisor did not stop within ${supervisorDeadlineMs / 1_000} s: killing it`);
+      warn(`The supervisor did not stop within ${supervisorDeadlineMs / 1_000} s. Killing it.`);
       signalProcess(supervisor, 'SIGKILL');
     }
     await sleep(pollMs);

@@ -55,11 +55,11 @@ export async function runLeaseConsumer(folder: StackFolder): Promise<number> {
   const worker = process.env['WORKER_ID'] ?? `${statefulSet}-0`;
   const holder = readHold(folder.holds, worker);
   if (holder !== null) {
-    throw new CommandFailure(`${worker} is already running in a terminal, pid ${holder.pid}`);
+    throw new CommandFailure(`${worker} is already running in a terminal (pid ${holder.pid}).`);
   }
   writeHold(folder.holds, worker, ownIdentity());
   wakeSupervisor(folder);
-  print(`${worker} in this terminal; Ctrl-C stops it, and the other apps keep running`);
+  print(`Running ${worker}. Press Ctrl-C to stop it. The other apps keep running.`);
   try {
     return await inTerminal(consumerMainFile, {
       STREAM_NAME: 'test-stream',
@@ -80,10 +80,10 @@ function stateWithStreams(folder: StackFolder): StackState {
   const state = runningState(folder);
   if (state === null) {
     const start = makeCommand(folder.stack, 'run');
-    throw new CommandFailure(`the stack is not running; start it with ${start}`);
+    throw new CommandFailure(`The stack is not running. Start it with ${start}.`);
   }
   if (state.plan.streams) return state;
   throw new CommandFailure(
-    'the stack runs without streams (STREAMS, KUBECONFIG); see docs/setup.md',
+    'Streams are disabled in this stack by STREAMS or KUBECONFIG. See docs/setup.md.',
   );
 }

@@ -64,7 +64,7 @@ function describeEarlyAccess(stack: string, state: StackState): string[] {
   const hint = hasKubernetes ? null : describeFasterStart(condaFile, process.env);
   return [
     '',
-    'The API and the locks work already. Try them in a second terminal, in this folder:',
+    'The API and the locks are already available. Try them in a second terminal, in this folder:',
     '',
     `  ${windlassCommand(stack)} deploy hello --image nginx:1.27 --create --no-wait`,
     '',
@@ -73,7 +73,7 @@ function describeEarlyAccess(stack: string, state: StackState): string[] {
     hasKubernetes
       ? 'etcd and KWOK are being compiled. This takes about 2 minutes on two cores, only once.'
       : 'Kubernetes is being compiled. This takes 5 to 10 minutes on two cores, only once.',
-    'Then your deployment is applied, and everything else starts.',
+    'After that, the remaining components start, and your deployment is applied.',
     ...(hint === null ? [] : [hint]),
     '',
   ];

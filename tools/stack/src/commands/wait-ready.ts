@@ -50,12 +50,12 @@ export async function waitUntilReady(folder: StackFolder, wait: ReadyWait): Prom
     showFailures(components, failures);
     if (state !== null && components.every(isSettled)) return state;
     const stuck = components.find(({ startFailures }) => startFailures >= startFailuresMax);
-    if (stuck !== undefined) throw toStartFailure(folder, stuck, 'does not start');
+    if (stuck !== undefined) throw toStartFailure(folder, stuck, 'failed to start');
     if (elapsedMs > deadlineMs) {
       const late = components.find((each) => !isSettled(each) && each.state !== 'waiting');
       const why = `is not ready after ${formatDuration(deadlineMs)} (READY_DEADLINE_MS)`;
       if (late !== undefined) throw toStartFailure(folder, late, why);
-      throw new CommandFailure(`the stack ${why}`);
+      throw new CommandFailure(`The stack ${why}.`);
     }
     whileWaiting?.(components);
     await sleep(pollMs);
@@ -69,7 +69,7 @@ function isSettled(status: ComponentStatus): boolean {
 function checkSupervisor(folder: StackFolder, elapsedMs: number): void {
   if (liveHolder(folder.lockFile) !== null || elapsedMs < supervisorDeadlineMs) return;
   const logFile = getLogFile(folder, supervisorName);
-  throw new CommandFailure(withTail('the supervisor does not start', logFile));
+  throw new CommandFailure(withTail('The supervisor failed to start.', logFile));
 }
 
 /** The five processes of the control plane start together and share one line. */
@@ -92,7 +92,7 @@ function readyLine(name: string, members: readonly ComponentStatus[]): string {
   const port = members.find((each) => each.port !== null)?.port;
   const label = name.padEnd(11);
   const [first] = members;
-  if (first?.state === ComponentState.External) return `${label} your own`;
+  if (first?.state === ComponentState.External) return `${label} external`;
   if (first?.state === ComponentState.Foreground) return `${label} ${first.reason}`;
   const at = port === undefined || port === null ? '' : `  127.0.0.1:${port}`;
   return `${label} ${formatDuration(tookMs).padStart(7)}${at}`.trimEnd();
@@ -102,7 +102,7 @@ function showFailures(components: readonly ComponentStatus[], failures: Map<stri
   for (const { name, startFailures, reason } of components) {
     if (startFailures <= (failures.get(name) ?? 0)) continue;
     failures.set(name, startFailures);
-    warn(`${name}: ${reason}; restarting it`);
+    warn(`Restarting ${name}: ${reason}`);
   }
 }
 
@@ -123,5 +123,5 @@ function toStartFailure(folder: StackFolder, status: ComponentStatus, why: strin
 function withTail(message: string, logFile: string): string {
   const lines = tailOfFile(logFile, tailLinesMax).map((line) => `  | ${line}`);
   const shownPath = relative(repositoryDir, logFile);
-  return [message, `the end of ${shownPath}:`, ...lines].join('\n');
+  return [message, `Last lines of ${shownPath}:`, ...lines].join('\n');
 }

@@ -132,7 +132,7 @@ function nodeComponent(
     launch: async () => {
       // Otherwise, the probe would mistake the other program's answers for the app's.
       if (port !== null && (await acceptsConnections(port))) {
-        throw new Error(`another program listens on port ${port}`);
+        throw new Error(`port ${port} is in use by another program`);
       }
       return spawnInstance({
         command: process.execPath,

@@ -21,9 +21,9 @@ export async function probeHttp(url: string, signal: AbortSignal): Promise<strin
     const body = await response.text();
     if (response.status === 200) return null;
     const shown = body.replaceAll(/\s+/g, ' ').slice(0, bodyShownMax);
-    return `${new URL(url).pathname} answers ${response.status} ${shown}`.trimEnd();
+    return `${new URL(url).pathname} returned ${response.status} ${shown}`.trimEnd();
   } catch (error) {
-    return `${new URL(url).pathname} ${describe(error)}`;
+    return `${new URL(url).pathname}: ${describe(error)}`;
   }
 }
 
@@ -46,10 +46,10 @@ export function probeApiServer(port: number, signal: AbortSignal): Promise<strin
       (response) => {
         const { statusCode = 0 } = response;
         response.resume();
-        resolve(statusCode === 200 || statusCode === 401 ? null : `/readyz answers ${statusCode}`);
+        resolve(statusCode === 200 || statusCode === 401 ? null : `/readyz returned ${statusCode}`);
       },
     );
-    probe.once('error', (error) => resolve(`/readyz ${describe(error)}`));
+    probe.once('error', (error) => resolve(`/readyz: ${describe(error)}`));
     probe.end();
   });
 }
@@ -66,23 +66,23 @@ export function probePostgres(port: number, signal: AbortSignal): Promise<string
       socket.destroy();
       resolve(reason);
     };
-    const stop = () => finish('was interrupted');
+    const stop = () => finish('interrupted');
     signal.addEventListener('abort', stop, { once: true });
-    socket.setTimeout(probeDeadlineMs, () => finish('gives no answer'));
+    socket.setTimeout(probeDeadlineMs, () => finish('timed out'));
     socket.once('error', (error) => finish(describe(error)));
-    socket.once('end', () => finish('closed the connection'));
+    socket.once('end', () => finish('connection closed'));
     socket.once('connect', () => socket.write(Buffer.from([0, 0, 0, 8, 4, 210, 22, 47])));
     socket.once('data', (response) => {
       const known = response[0] === 'S'.charCodeAt(0) || response[0] === 'N'.charCodeAt(0);
-      finish(known ? null : 'is not PostgreSQL');
+      finish(known ? null : 'not a PostgreSQL server');
     });
   });
 }
 
 function describe(error: unknown): string {
-  if (!(error instanceof Error)) return 'fails';
-  if (error.name === 'TimeoutError') return 'gives no answer';
+  if (!(error instanceof Error)) return 'failed';
+  if (error.name === 'TimeoutError') return 'timed out';
   // fetch has the connection error in its `cause`.
   const code = errorCode(error.cause) ?? errorCode(error);
-  return code === 'ECONNREFUSED' ? connectionRefused : `fails: ${code ?? error.message}`;
+  return code === 'ECONNREFUSED' ? connectionRefused : (code ?? error.message);
 }

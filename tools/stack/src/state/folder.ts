@@ -36,7 +36,7 @@ export const stackName = /^[a-z0-9][a-z0-9-]{0,30}$/;
 export function stackFolder(stack: string, repository: string = repositoryDir): StackFolder {
   if (!stackName.test(stack)) {
     throw new RangeError(
-      `STACK=${stack} is not valid: use up to 31 of a-z, 0-9 and -, starting with a letter or digit`,
+      `STACK=${stack} is not valid: use up to 31 characters of a-z, 0-9 and -, starting with a letter or digit`,
     );
   }
   const path = join(repository, '.windlass', stack);

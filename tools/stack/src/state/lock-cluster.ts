@@ -25,7 +25,7 @@ export function readLockCluster(folder: StackFolder): LockCluster | null {
   const value: unknown = JSON.parse(text);
   if (isLockCluster(value)) return value;
   throw new Error(
-    `${path} contains no valid ports; ${makeCommand(folder.stack, 'clean')} deletes it`,
+    `${path} contains no valid ports. Run ${makeCommand(folder.stack, 'clean')} to delete it.`,
   );
 }
 

@@ -79,7 +79,7 @@ export function readState(path: string): StackState | null {
   const state = parseState(text);
   if (state !== null) return state;
   const restart = makeCommand(basename(dirname(path)), 'restart');
-  throw new Error(`${path} is not a state file of this version; ${restart} creates a new one`);
+  throw new Error(`${path} is invalid or from another version. Run ${restart} to recreate it.`);
 }
 
 /** The state. Null if there is none of this version. For callers that can do without it. */

@@ -63,8 +63,8 @@ describe('the status table', () => {
     const all = [status('api', {}), status('worker', { process: { pid: 101, startTime: 'c' } })];
     const { lines, allHealthy } = view(all, [100]);
     expect(allHealthy).toBe(false);
-    expect(lines[1]).toMatch(/^api +left behind +100/);
+    expect(lines[1]).toMatch(/^api +orphaned +100/);
     expect(lines[2]).toMatch(/^worker +stopped +-/);
-    expect(lines.at(-1)).toBe('the supervisor is not running; 1 processes are left behind');
+    expect(lines.at(-1)).toBe('The supervisor is not running. Orphaned processes: 1.');
   });
 });

@@ -36,8 +36,8 @@ export function statusView(
   const orphans = state.components.filter(({ process }) => process !== null && alive(process));
   const lines = formatTable([header, ...rows]);
   if (!supervised) {
-    const left = orphans.length > 0 ? `; ${orphans.length} processes are left behind` : '';
-    lines.push('', `the supervisor is not running${left}`);
+    const left = orphans.length > 0 ? ` Orphaned processes: ${orphans.length}.` : '';
+    lines.push('', `The supervisor is not running.${left}`);
   }
   return { lines, allHealthy: supervised && state.components.every(isHealthy) };
 }
@@ -50,7 +50,7 @@ function row(
 ): string[] {
   const { name, process, port, startedAtMs, restarts, reason } = status;
   const lives = process !== null && alive(process);
-  const shown = supervised ? status.state : lives ? 'left behind' : ComponentState.Stopped;
+  const shown = supervised ? status.state : lives ? 'orphaned' : ComponentState.Stopped;
   const running = supervised && startedAtMs !== null && process !== null;
   return [
     name,

@@ -43,7 +43,7 @@ export type Component = {
 };
 
 /** The end of a probe's answer if nothing listens on the component's port. */
-export const connectionRefused = 'refuses connections';
+export const connectionRefused = 'connection refused';
 
 export function describeExit(code: number | null, signal: NodeJS.Signals | null): string {
   return signal === null ? `exit code ${code}` : `killed by ${signal}`;

@@ -26,7 +26,7 @@ export function findHold(
   if (getComponentApp(name) === null && name !== streamsName) return null;
   if (isPodOrPart(name)) {
     const isUsed = usedApps(plan, holds);
-    if (!isUsed(name)) return { state: ComponentState.Off, reason: 'not used at the moment' };
+    if (!isUsed(name)) return { state: ComponentState.Off, reason: 'not in use' };
     // The API has the same port in both forms.
     const old = statuses.find((each) => each.process !== null && !isUsed(each.name));
     if (old !== undefined) {
@@ -35,10 +35,13 @@ export function findHold(
   }
   const holder = readHold(holds, name);
   if (holder !== null) {
-    return { state: ComponentState.Foreground, reason: `runs in a terminal, pid ${holder.pid}` };
+    return {
+      state: ComponentState.Foreground,
+      reason: `running in a terminal (pid ${holder.pid})`,
+    };
   }
   return isInfrastructureOnly(holds)
-    ? { state: ComponentState.Off, reason: `${makeCommand(stack, 'run')} starts it` }
+    ? { state: ComponentState.Off, reason: `start it with ${makeCommand(stack, 'run')}` }
     : null;
 }
 

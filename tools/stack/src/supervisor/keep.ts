@@ -62,7 +62,7 @@ export async function keepRunning(component: Component, context: KeepContext): P
       reason: outcome.reason,
     });
     const afterSeconds = (next.delayMs / 1_000).toFixed(1);
-    note(component, `${outcome.reason}; starts again in ${afterSeconds} s (restart ${starts})`);
+    note(component, `${outcome.reason}; restarting in ${afterSeconds} s (restart ${starts})`);
     await raceAbort(
       context,
       () => isStopping() || findHold(component.name) !== null,
@@ -80,7 +80,7 @@ async function waitUntilStartable(component: Component, context: KeepContext): P
   await changes.until(() => {
     const hold = findHold(component.name);
     const needs = missing();
-    const reason = hold?.reason ?? (needs.length > 0 ? `needs ${needs.join(', ')}` : '');
+    const reason = hold?.reason ?? (needs.length > 0 ? `waiting for ${needs.join(', ')}` : '');
     if (isStopping() || reason === '') return true;
     if (reason !== shown) {
       shown = reason;
@@ -125,7 +125,7 @@ async function runOnce(
   if (becameReady.kind === 'late') {
     await instance.stop();
     const { readyDeadlineMs } = component;
-    const reason = `not ready ${readyDeadlineMs / 1_000} s after its start: ${becameReady.reason}`;
+    const reason = `not ready after ${readyDeadlineMs / 1_000} s: ${becameReady.reason}`;
     return { kind: 'failed', reason, readyForMs: null };
   }
   const tookMs = Math.round(clock.monotonicMs() - startedMs);
@@ -191,7 +191,7 @@ async function untilReady(
       lastResult = result;
       if (result === null && !isOnce) return { kind: 'ready' };
       if (context.clock.monotonicMs() >= deadlineMs) {
-        return { kind: 'late', reason: result ?? 'still at work' };
+        return { kind: 'late', reason: result ?? 'still running' };
       }
       await sleep(intervalMs, undefined, { signal });
     }

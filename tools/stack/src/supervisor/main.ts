@@ -54,7 +54,7 @@ makeStackFolder(folder);
 const own = ownIdentity();
 const other = takeLock(folder.lockFile, own);
 if (other !== null) {
-  log(`supervisor ${other.pid} already runs this stack`);
+  log(`supervisor ${other.pid} is already running this stack`);
   process.exit(exitAnother);
 }
 
@@ -67,7 +67,7 @@ const components: readonly Component[] = [
   ...streamsComponents({ ...context, servers: [...servers.storage, servers.cluster] }),
 ];
 
-log(`supervisor ${own.pid} starts`);
+log(`supervisor ${own.pid} started`);
 let statuses: readonly ComponentStatus[] = [];
 let areWritten = true;
 const supervision = supervise({
@@ -100,30 +100,30 @@ process.on('SIGHUP', supervision.wake);
 process.on('SIGTERM', () => void shutDown('SIGTERM', 0));
 process.on('SIGINT', () => void shutDown('SIGINT', 0));
 process.on('uncaughtException', (error) => {
-  log(`a bug in the supervisor: ${error.stack ?? String(error)}`);
-  void shutDown('a bug', 1);
+  log(`uncaught exception: ${error.stack ?? String(error)}`);
+  void shutDown('uncaught exception', 1);
 });
 
 let isStopping = false;
 async function shutDown(why: string, exitCode: number): Promise<void> {
   if (isStopping) return;
   isStopping = true;
-  log(`stops everything: ${why}`);
+  log(`shutting down: ${why}`);
   for (const timer of timers) clearInterval(timer);
   // If something still runs after the deadline, this process exits anyway. The keepers then stop
   // the servers, and the command that waits for this process stops the apps.
-  setTimeout(() => exit('stopping took too long', 1), stopDeadlineMs);
+  setTimeout(() => exit('shutdown timed out', 1), stopDeadlineMs);
   try {
     await supervision.stop();
     await servers.close();
     exit(why, exitCode);
   } catch (error) {
-    exit(`stopping failed: ${errorMessage(error)}`, 1);
+    exit(`shutdown failed: ${errorMessage(error)}`, 1);
   }
 }
 
 function exit(why: string, exitCode: number): never {
-  log(`supervisor ${own.pid} ends: ${why}`);
+  log(`supervisor ${own.pid} exiting: ${why}`);
   releaseLock(folder.lockFile, own);
   process.exit(exitCode);
 }

@@ -106,7 +106,7 @@ describe('supervise', () => {
     const app = fake('app', ['database']);
     const stack = start([database.component, app.component]);
     await stack.state('app', Waiting);
-    expect(stack.of('app')?.reason).toBe('needs database');
+    expect(stack.of('app')?.reason).toBe('waiting for database');
     expect(app.events).toEqual([]);
     database.setProblem(null);
     await stack.state('app', Running);
@@ -120,8 +120,8 @@ describe('supervise', () => {
     app.end('killed by SIGKILL');
     await stack.until(() => stack.of('app')?.restarts === 1 && stack.of('app')?.state === Running);
     expect(app.events).toEqual(['launch', 'launch']);
-    const line = stack.notes.find((note) => note.includes('starts again'));
-    expect(line).toMatch(/^app: killed by SIGKILL; starts again in 0\.0 s \(restart 1\)$/);
+    const line = stack.notes.find((note) => note.includes('restarting in'));
+    expect(line).toMatch(/^app: killed by SIGKILL; restarting in 0\.0 s \(restart 1\)$/);
     await stack.supervision.stop();
   });
 
@@ -150,7 +150,7 @@ describe('supervise', () => {
     app.setProblem('still loading');
     const stack = start([app.component]);
     await stack.until(() => (stack.of('app')?.startFailures ?? 0) >= 2);
-    expect(stack.of('app')?.reason).toBe('not ready 0 s after its start: still loading');
+    expect(stack.of('app')?.reason).toBe('not ready after 0 s: still loading');
     expect(app.events.slice(0, 3)).toEqual(['launch', 'stop', 'launch']);
     await stack.supervision.stop();
   });
@@ -172,7 +172,7 @@ describe('supervise', () => {
     const app = fake('app');
     const stack = start([app.component]);
     await stack.state('app', Running);
-    app.setProblem('/healthcheck refuses connections');
+    app.setProblem('/healthcheck: connection refused');
     await stack.until(() => app.events.length === 3);
     app.setProblem(null);
     await stack.state('app', Running);

@@ -45,7 +45,7 @@ describe('the tour', () => {
   it('explains in jwt mode why it is skipped without a token', () => {
     expect(accessWith({ AUTH_MODE: 'jwt' })).toEqual({
       kind: 'missing',
-      message: expect.stringMatching(/skipped: with AUTH_MODE=jwt, .* TOUR_TOKEN/),
+      message: expect.stringMatching(/Skipping the tour: with AUTH_MODE=jwt, .* TOUR_TOKEN/),
     });
   });
 });

@@ -20,7 +20,7 @@ export function tourAccess({
   if (authMode === 'header') return { kind: 'granted', credentials: { userId: tourUser } };
   if (tourToken !== null) return { kind: 'granted', credentials: { token: tourToken } };
   const message =
-    'the tour is skipped: with AUTH_MODE=jwt, it needs a token from your provider in TOUR_TOKEN; ' +
-    'it then creates and deletes a deployment as that user';
+    'Skipping the tour: with AUTH_MODE=jwt, it needs a token from your provider in TOUR_TOKEN. ' +
+    'The tour creates and deletes a deployment as that user.';
   return { kind: 'missing', message };
 }

@@ -35,7 +35,7 @@ export async function tourDatabases(context: TourContext, show: Show): Promise<v
 async function deleteLeftovers(context: TourContext): Promise<string | null> {
   if ((await find(context)) === null) return null;
   await remove(context);
-  return 'deleted what an earlier tour had left behind';
+  return 'Deleted leftovers from an earlier tour';
 }
 
 async function create({ api, namespace, ...context }: TourContext): Promise<string> {
@@ -43,7 +43,7 @@ async function create({ api, namespace, ...context }: TourContext): Promise<stri
   const { operation } = await bodyOf(api.POST('/api/v1/databases', { body }));
   await waitForOperation({ api, namespace, ...context }, operation.id);
   const { spec, operator } = await getDatabase({ api, namespace, ...context });
-  return `created ${name}: PostgreSQL ${spec.version} on ${operator}, healthy`;
+  return `Created database ${name} (PostgreSQL ${spec.version} on ${operator}). It is healthy`;
 }
 
 async function use(context: TourContext): Promise<string> {
@@ -68,7 +68,7 @@ async function use(context: TourContext): Promise<string> {
   } finally {
     await client.end();
   }
-  return `connected to ${host}:${port} with the credentials from the API, wrote a row and read it`;
+  return `Connected to ${host}:${port} with credentials from the API, wrote a row and read it back`;
 }
 
 /**
@@ -78,7 +78,9 @@ async function use(context: TourContext): Promise<string> {
 async function findPrimaryAddress(context: TourContext): Promise<string> {
   const { operator, resourceName } = await getDatabase(context);
   if (operator === 'kubedb') {
-    throw new TourFailure('no server is left for another database: delete one of yours');
+    throw new TourFailure(
+      'the limit of local database servers is reached. Delete one of your databases',
+    );
   }
   const labels = `cnpg.io/cluster=${resourceName},cnpg.io/instanceRole=primary`;
   const { cluster, namespace } = context;
@@ -102,7 +104,7 @@ async function driftAndRepair(context: TourContext): Promise<string> {
     found = page.items.find(({ origin, status }) => origin === 'drift' && status === 'done');
     return found !== undefined;
   });
-  return `changed its replicas with kubectl: Windlass repaired this with the operation ${found?.type}`;
+  return `Changed its replicas with kubectl. Windlass repaired the drift (operation: ${found?.type})`;
 }
 
 async function deployClient({ api, namespace, ...context }: TourContext): Promise<string> {
@@ -122,19 +124,19 @@ async function deployClient({ api, namespace, ...context }: TourContext): Promis
   const { status } = await api.waitForRequest(request.id, { deadlineMs: stepDeadlineMs });
   if (status !== 'SUCCESS') throw new TourFailure(`the deployment is ${status}`);
   await removeRequest({ api, namespace, ...context }, request.id, clientIdentifier);
-  return 'deployed an app that gets its address and password';
+  return 'Deployed an app with the database address and password in its environment';
 }
 
 async function remove(context: TourContext): Promise<string> {
   const params = { path: { id: name }, query: { data: 'delete' as const } };
   const { operation } = await bodyOf(context.api.DELETE('/api/v1/databases/{id}', { params }));
   await waitForOperation(context, operation.id);
-  return 'deleted, with its data';
+  return 'Deleted the database and its data';
 }
 
 async function waitForOperation({ api, stepDeadlineMs }: TourContext, id: string): Promise<void> {
   const { status, reason } = await api.waitForOperation(id, { deadlineMs: stepDeadlineMs });
-  if (status !== 'done') throw new TourFailure(`the operation is ${status} ${reason}`);
+  if (status !== 'done') throw new TourFailure(`the operation is ${status}: ${reason}`);
 }
 
 async function find({ api }: TourContext): Promise<Database | null> {
@@ -148,6 +150,6 @@ async function find({ api }: TourContext): Promise<Database | null> {
 
 async function getDatabase(context: TourContext): Promise<Database> {
   const database = await find(context);
-  if (database === null) throw new TourFailure('the API does not show the database');
+  if (database === null) throw new TourFailure('the database was not found');
   return database;
 }

@@ -34,7 +34,7 @@ export async function tourLocks(tour: LocksTour): Promise<void> {
   await using ada = createLockClient({ addresses, ttlMs, clientName: 'tour: ada', ...tls });
   await using bob = createLockClient({ addresses, ttlMs, clientName: 'tour: bob', ...tls });
   const taking = ada.acquire(key, { waitMs });
-  await show(taking.then(({ token }) => `locked ${key}: ada holds it, with token ${token}`));
+  await show(taking.then(({ token }) => `ada acquired the lock ${key} (fencing token ${token})`));
   const first = await taking;
 
   const waiting = bob.acquire(key, { waitMs });
@@ -50,23 +50,27 @@ export async function tourLocks(tour: LocksTour): Promise<void> {
   const guard = createFencingGuard();
   guard.check(second);
   if (guard.check(first).ok) {
-    throw new TourFailure(`token ${first.token} is accepted after ${second.token}`);
+    throw new TourFailure(`token ${first.token} was accepted after ${second.token}`);
   }
   await second.release();
   await show(
-    Promise.resolve(`a write by ada is refused now: ${first.token} is below ${second.token}`),
+    Promise.resolve(
+      `A late write by ada is rejected: token ${first.token} is lower than ${second.token}`,
+    ),
   );
   if (!hasRegions) return;
   await using everywhere = createLockClient({ addresses, scope: 'global', clientName: 'tour' });
   const locked = everywhere.withLock(key, ({ token }) => Promise.resolve(token), { waitMs });
-  await show(locked.then((token) => `locked it in all regions, with token ${token}`));
+  await show(
+    locked.then((token) => `Acquired the lock across all regions (fencing token ${token})`),
+  );
 }
 
 async function untilQueued(client: LockClient): Promise<string> {
   const endMs = performance.now() + queuedDeadlineMs;
   for (;;) {
     const { waiterCount } = (await client.get(key)).lock;
-    if (waiterCount > 0) return `bob waits for it, ${waiterCount} in the queue`;
+    if (waiterCount > 0) return `bob is waiting for the lock (queue length: ${waiterCount})`;
     if (performance.now() > endMs) throw new TourFailure('the second client is not in the queue');
     await sleep(pollMs);
   }
@@ -75,5 +79,5 @@ async function untilQueued(client: LockClient): Promise<string> {
 function describeHandover(before: number, after: number, releasedMs: number): string {
   if (after <= before) throw new TourFailure(`token ${after} was granted after ${before}`);
   const took = Math.round(performance.now() - releasedMs);
-  return `released, and handed over in ${took} ms: bob holds it, with token ${after}`;
+  return `ada released the lock, and bob acquired it ${took} ms later (fencing token ${after})`;
 }

@@ -27,7 +27,7 @@ export async function deleteLeftovers(context: TourContext): Promise<string | nu
     if (found.type !== 'DELETE' || found.status !== 'SUCCESS') open.push(found.id);
   }
   for (const id of open) await removeRequest(context, id, tourIdentifier);
-  return open.length === 0 ? null : 'deleted what an earlier tour had left behind';
+  return open.length === 0 ? null : 'Deleted leftovers from an earlier tour';
 }
 
 /** Requests the deployment. Returns the request's ID and the line to show. */
@@ -36,19 +36,19 @@ export async function request(context: TourContext): Promise<{ id: string; line:
   const { id, status } = (await context.api.createRequest(body)).request;
   return {
     id,
-    line: `requested ${tourIdentifier} (${tourImage}): accepted, request ${id} ${status}`,
+    line: `Requested deployment ${tourIdentifier} (${tourImage}). Request ${id} is ${status}`,
   };
 }
 
 export async function waitUntilApplied(context: TourContext, id: string): Promise<string> {
   await untilSuccess(context, id);
-  return 'the request is SUCCESS: applied to the cluster';
+  return 'Applied the request to the cluster. Its status is SUCCESS';
 }
 
 export async function waitForRollout(context: TourContext): Promise<string> {
   await untilReady(context, 1);
   const image = await clusterField(context, '{.spec.template.spec.containers[0].image}');
-  return `rolled out: the API says Healthy, 1 of 1 ready; the cluster runs ${image}`;
+  return `Rolled out ${image}. The deployment is Healthy, and 1 of 1 pods is ready`;
 }
 
 export async function scale(context: TourContext): Promise<string> {
@@ -61,12 +61,12 @@ export async function scale(context: TourContext): Promise<string> {
   if (ready !== String(replicasScaled)) {
     throw new TourFailure(`the cluster shows ${ready} ready pods, not ${replicasScaled}`);
   }
-  return `scaled: ${ready} of ${replicasScaled} ready, in the API and on the cluster`;
+  return `Scaled up. The API and the cluster both report ${ready} of ${replicasScaled} pods ready`;
 }
 
 export async function deleteDeployment(context: TourContext, id: string): Promise<string> {
   await removeRequest(context, id, tourIdentifier);
-  return 'deleted: gone from the cluster and from the API';
+  return 'Deleted the deployment from the cluster and the API';
 }
 
 /** Deletes a deployment, and waits until it is gone. */
@@ -77,7 +77,7 @@ export async function removeRequest(
 ): Promise<void> {
   await context.api.DELETE('/api/v1/deployments/requests/{id}', { params: { path: { id } } });
   await untilSuccess(context, id);
-  await until(context, 'the deployment is still on the cluster', async () => {
+  await until(context, 'the deployment is still in the cluster', async () => {
     const { namespace, cluster } = context;
     const name = `deployment/${identifier}`;
     return (await cluster.run('get', name, '-n', namespace, '--ignore-not-found')) === '';
@@ -99,7 +99,7 @@ async function untilSuccess(context: TourContext, id: string): Promise<void> {
 }
 
 async function untilReady(context: TourContext, replicas: number): Promise<void> {
-  let seen = 'nothing of it';
+  let seen = 'no such deployment';
   await until(
     context,
     () => `the API shows ${seen}`,

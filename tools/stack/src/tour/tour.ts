@@ -54,17 +54,17 @@ export async function runTour(
 
 async function showStreamsTour(folder: StackFolder, state: StackState): Promise<void> {
   print();
-  print('The tour, streams:');
+  print('Tour of streams:');
   if ((await runStreamsTour(folder, state)) === 0) return;
   const see = ['logs', 'monitor'].map((command) => makeCommand(folder.stack, command));
-  throw new CommandFailure(`the tour of streams failed; see ${see.join(', ')}`);
+  throw new CommandFailure(`The tour of streams failed. See ${see.join(' and ')}.`);
 }
 
 async function showLocksTour(state: StackState, settings: StackSettings): Promise<void> {
   const { lockmgrAddress, lockmgrTlsCaFile } = settings;
   const own = getLockAddresses(state);
   print();
-  print('The tour, locks:');
+  print('Tour of locks:');
   try {
     await tourLocks({
       addresses: own ?? lockmgrAddress ?? [],
@@ -73,17 +73,17 @@ async function showLocksTour(state: StackState, settings: StackSettings): Promis
       show,
     });
   } catch (error) {
-    throw toTourFailure('the tour of locks', error, settings.stack);
+    throw toTourFailure('locks', error, settings.stack);
   }
 }
 
 async function showDatabasesTour(context: TourContext, { stack }: StackSettings): Promise<void> {
   print();
-  print('The tour, databases:');
+  print('Tour of databases:');
   try {
     await tourDatabases(context, show);
   } catch (error) {
-    throw toTourFailure('the tour of databases', error, stack);
+    throw toTourFailure('databases', error, stack);
   }
 }
 
@@ -112,14 +112,14 @@ async function showDeploymentsTour(
   };
   print();
   const where = isExternal ? `${state.plan.kubernetes.shown}, namespace ${tourNamespace}` : '';
-  const title = 'The tour, deployments';
+  const title = 'Tour of deployments';
   print(isExternal ? `${title}, on ${where} (TOUR=0 skips it):` : `${title}:`);
   try {
     if (isExternal) await ensureNamespace(context);
     await runDeploymentSteps(context);
   } catch (error) {
     await cleanUpAfterFailure(context);
-    throw toTourFailure('the tour', error, settings.stack);
+    throw toTourFailure('deployments', error, settings.stack);
   } finally {
     if (isExternal) {
       await cluster.run('delete', 'namespace', tourNamespace, '--ignore-not-found', '--wait=false');
@@ -152,7 +152,7 @@ async function cleanUpAfterFailure(context: TourContext): Promise<void> {
   try {
     await deleteLeftovers({ ...context, stepDeadlineMs: 10_000 });
   } catch (error) {
-    warn(`the tour may have left objects behind: ${describe(error)}; the next tour deletes them`);
+    warn(`Cleanup failed: ${describe(error)}. The next tour deletes any leftovers.`);
   }
 }
 
@@ -163,7 +163,7 @@ async function ensureNamespace({ cluster, namespace }: TourContext): Promise<voi
 
 function toTourFailure(what: string, error: unknown, stack: string): CommandFailure {
   const see = makeCommand(stack, 'logs');
-  return new CommandFailure(`${what} failed: ${describe(error)}; see ${see}`);
+  return new CommandFailure(`The tour of ${what} failed: ${describe(error)}. See ${see}.`);
 }
 
 function describe(error: unknown): string {

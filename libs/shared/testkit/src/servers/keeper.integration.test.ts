@@ -116,7 +116,7 @@ describe('a keeper', { timeout }, () => {
       port,
       durable: false,
     });
-    await expect(start).rejects.toThrow(/postgres ended while it started\n.*could not bind/s);
+    await expect(start).rejects.toThrow(/postgres exited during startup\n.*could not bind/s);
     holder.close();
     folder.remove();
   });

@@ -160,7 +160,7 @@ function handleKeeperExit(keeper: Keeper): void {
   if (current === keeper) current = null;
   for (const child of keeper.kept.values()) {
     if (child.pid === null) {
-      child.refused('its keeper ended');
+      child.refused('its keeper exited');
       continue;
     }
     signalTree(child.pid, 'SIGKILL');

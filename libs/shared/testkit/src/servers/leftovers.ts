@@ -39,13 +39,13 @@ export async function killLeftover(file: string): Promise<void> {
   if (isAlive(server)) {
     if (isAlive(keeper)) {
       throw new Error(
-        `${file}: process ${server.pid} is still in use, kept by process ${keeper.pid}`,
+        `${file}: process ${server.pid} is still in use, under keeper process ${keeper.pid}`,
       );
     }
     signalTree(server.pid, 'SIGKILL');
   }
   if (!(await waitUntilGone(server, killDeadlineMs))) {
-    throw new Error(`process ${server.pid} didn't end within ${killDeadlineMs} ms`);
+    throw new Error(`process ${server.pid} didn't exit within ${killDeadlineMs / 1_000} s`);
   }
   rmSync(file, { force: true });
 }

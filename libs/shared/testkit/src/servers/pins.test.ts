@@ -56,7 +56,7 @@ describe('linkerFlags', () => {
         '-X helm.sh/helm/v4/internal/version.version=v4.3.1 ' +
         '-X helm.sh/helm/v3/internal/version.version=v3.22.0 -X main.version=v1.9.3',
     );
-    expect(() => linkerFlags(goMod.slice(1).join('\n'))).toThrow('go.mod requires no k8s.io/kube');
+    expect(() => linkerFlags(goMod.slice(1).join('\n'))).toThrow("doesn't require k8s.io/kube");
   });
 });
 
@@ -79,7 +79,7 @@ describe('locateServers', () => {
   it('prefers a complete conda environment to a build, and to the npm package', () => {
     const env = { XDG_CACHE_HOME: newFolder(), PATH: '' };
     const { path } = locateServers(env);
-    expect(() => path('kubectl')).toThrow(/^kubectl is missing; get it once.*kubernetes$/);
+    expect(() => path('kubectl')).toThrow(/^kubectl is missing\. Install it.*kubernetes$/);
     const built = fillBin(infraDir('kubernetes', env), ['kubectl']);
     const conda = fillBin(condaPrefix(condaFile, env), ['kubectl', 'postgres']);
     expect(path('kubectl')).toBe(join(built, 'kubectl'));
@@ -100,7 +100,7 @@ describe('locateServers', () => {
     fillBin(infraDir('kwok', env), []);
     const { path, stagesDir } = locateServers({ ...env, WINDLASS_INFRA: 'path' });
     expect(path('kubectl')).toBe(join(bin, 'kubectl'));
-    expect(() => path('etcd')).toThrow('the PATH has no etcd');
+    expect(() => path('etcd')).toThrow('etcd is not on the PATH');
     expect(stagesDir).toThrow(`must be in ${folder}/stages`);
     mkdirSync(join(folder, 'stages'));
     expect(stagesDir()).toBe(`${folder}/stages`);

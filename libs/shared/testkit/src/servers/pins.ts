@@ -105,7 +105,7 @@ export function getInfraPart(program: ProgramName): InfraPart {
 export function pinnedVersion(goMod: string, module: string): string {
   const line = goMod.split('\n').find((each) => each.trim().startsWith(`${module} v`));
   const version = line?.trim().split(' ')[1];
-  if (version === undefined) throw new Error(`go.mod requires no ${module}`);
+  if (version === undefined) throw new Error(`go.mod doesn't require ${module}`);
   return version;
 }
 

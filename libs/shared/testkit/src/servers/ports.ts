@@ -26,7 +26,7 @@ export async function freePorts(count: number): Promise<number[]> {
     if ((await isFree(port)) && (await reserve(port))) ports.add(port);
   }
   if (ports.size < count) {
-    throw new Error(`no ${count} free ports of 127.0.0.1 between ${portMin} and ${portMax}`);
+    throw new Error(`unable to find ${count} free ports between ${portMin} and ${portMax}`);
   }
   return [...ports];
 }

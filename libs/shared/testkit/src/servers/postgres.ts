@@ -157,7 +157,7 @@ async function initialise(initialisation: Initialisation): Promise<void> {
     ...(options.durable === false ? ['--no-sync'] : []),
   ]);
   const exit = await initdb.exited;
-  if (exit.code !== 0) throw startError(initdb, logOffset, 'ended with an error');
+  if (exit.code !== 0) throw startError(initdb, logOffset, 'failed');
   renameSync(newDir, dataDir);
 }
 

@@ -54,9 +54,9 @@ export async function whenReady(readiness: Readiness): Promise<void> {
     const deadline = performance.now() + readiness.deadlineMs;
     while (!(await readiness.check())) {
       signal?.throwIfAborted();
-      if (hasExited) throw failure('ended while it started');
+      if (hasExited) throw failure('exited during startup');
       if (performance.now() > deadline) {
-        throw failure(`wasn't ready within ${readiness.deadlineMs} ms`);
+        throw failure(`wasn't ready within ${readiness.deadlineMs / 1_000} s`);
       }
       await sleep(pollMs);
     }

@@ -99,14 +99,14 @@ function checkDeleted(
   const findings: Finding[] = [];
   if (resource !== null) {
     findings.push({
-      rule: 'not-gone',
+      rule: 'not-deleted',
       detail: `the row says ${row.status}, but the resource exists`,
     });
   }
   const last = operations.findLast(({ status }) => status === 'done');
   if (last?.type === 'delete') return findings;
   const detail = `the row says ${row.status}, but the last successful operation was ${last?.type ?? 'none'}`;
-  return [...findings, { rule: 'not-there', detail }];
+  return [...findings, { rule: 'wrongly-deleted', detail }];
 }
 
 /** Only a deletion that asks for it removes data, and then all of it. */
@@ -119,7 +119,7 @@ function checkData(
   const creations = operations.slice(removed + 1).filter(isCreation);
   const hasData = volumes.has(resourceName) && credentials.has(resourceName);
   if (creations.some((row) => row.status === 'done') && !hasData) {
-    return [{ rule: 'data-lost', detail: 'its data is gone, but nobody requested that' }];
+    return [{ rule: 'data-lost', detail: 'its data is gone, but no request deleted it' }];
   }
   // A creation that has failed may have left some data.
   if (creations.length > 0) return [];
@@ -129,5 +129,7 @@ function checkData(
       : [{ rule: 'data-left', detail: 'its data should have been deleted' }];
   }
   if (status !== 'deleted' || removed === -1) return [];
-  return [{ rule: 'data-gone', detail: 'the row says that its data is kept, but it is gone' }];
+  return [
+    { rule: 'data-gone', detail: 'the row says that its data is retained, but the data is gone' },
+  ];
 }

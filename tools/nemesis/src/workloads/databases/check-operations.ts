@@ -14,9 +14,9 @@ export function checkOperations(ledger: Ledger, snapshot: Snapshot): readonly Vi
   return [
     ...ledger.incidents,
     ...[...ledger.pending].map(([key, { database, type }]) => ({
-      rule: 'unanswered',
+      rule: 'no-response',
       subject: database,
-      detail: `${type} got no answer, although it was repeated`,
+      detail: `${type} got no response despite retries`,
       fields: { key },
     })),
     ...findLost(ledger, operations),
@@ -38,7 +38,7 @@ function findLost({ accepted }: Ledger, operations: readonly OperationRow[]): re
     const isTakenUp = type === 'create' && found?.type === 'recreate';
     if (found?.type === type || isTakenUp) return [];
     return found === undefined
-      ? [{ rule: 'lost', subject, detail: `${type} ${operationId} isn't there`, fields: promise }]
+      ? [{ rule: 'lost', subject, detail: `${type} ${operationId} doesn't exist`, fields: promise }]
       : [{ rule: 'changed', subject, detail: `${type} became ${found.type}`, fields: promise }];
   });
 }
@@ -55,8 +55,8 @@ function findDuplicates(
     const subject = databases.get(row.databaseId)?.name ?? row.databaseId;
     const isKnown = acceptedIds.has(row.id) || open.has(subject) || rejectedLate.has(row.key ?? '');
     if (row.origin !== 'user' || isKnown) return [];
-    const detail = `no accepted call requested this ${row.type}`;
-    return [{ rule: 'doubled', subject, detail, fields: { ...row } }];
+    const detail = `no accepted request matches this ${row.type}`;
+    return [{ rule: 'duplicated', subject, detail, fields: { ...row } }];
   });
 }
 
@@ -85,7 +85,7 @@ function checkOutcome(
     !hasExisted(operations, row);
   return isExplained
     ? []
-    : violation('refused', `${type} is ${status}, although it was valid: ${reason}`);
+    : violation('rejected', `${type} is ${status}, although it was valid: ${reason}`);
 }
 
 function wasDisrupted(
@@ -128,7 +128,7 @@ function findNeedlessRequests(
   return requests
     .filter(({ name }) => !requested.has(name))
     .map((request) => ({
-      rule: 'doubled',
+      rule: 'duplicated',
       subject: request.resourceName,
       detail: `the request ${request.name} belongs to no operation`,
       fields: request,

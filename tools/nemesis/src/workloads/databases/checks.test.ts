@@ -99,19 +99,19 @@ describe('the checks of the databases workload', () => {
     expect(operationsBrokenBy({ operations: changed })).toEqual(['changed']);
     const forget = ({ pending }: Ledger) =>
       void pending.set('key-9', { database: name, type: 'restart' });
-    expect(operationsBrokenBy({}, forget)).toEqual(['unanswered']);
+    expect(operationsBrokenBy({}, forget)).toEqual(['no-response']);
   });
 
   it('find an operation, and a request to the operator, that nobody asked for', () => {
     const again = { ...scaling, id: deletion.id };
-    expect(operationsBrokenBy({ operations: [creation, scaling, again] })).toEqual(['doubled']);
+    expect(operationsBrokenBy({ operations: [creation, scaling, again] })).toEqual(['duplicated']);
     const repair = { ...again, origin: 'drift' };
     expect(operationsBrokenBy({ operations: [creation, scaling, repair] })).toEqual([]);
     const rejectLate = (ledger: Ledger) => ledger.rejectedLate.add('key-2');
     const late = { ...again, key: 'key-2' };
     expect(operationsBrokenBy({ operations: [creation, scaling, late] }, rejectLate)).toEqual([]);
     const other = { ...request, name: `${resourceName}-0000000000ff` };
-    expect(operationsBrokenBy({ requests: [request, other] })).toEqual(['doubled']);
+    expect(operationsBrokenBy({ requests: [request, other] })).toEqual(['duplicated']);
   });
 
   it('find unfinished operations and unsent messages', () => {
@@ -125,19 +125,19 @@ describe('the checks of the databases workload', () => {
       operationsBrokenBy({ operations: [creation, { ...scaling, ...end }] }, disrupt);
     const failed = { status: 'failed', reason: 'The operator failed.' };
     expect(ends({ ...failed, reason: '' })).toEqual(['no-reason']);
-    expect(ends(failed)).toEqual(['refused']);
+    expect(ends(failed)).toEqual(['rejected']);
     const disrupt =
       (fromMs: number, whose = resourceName) =>
       ({ disruptions }: Ledger) =>
         void disruptions.push({ resourceName: whose, what: 'failed', fromMs, toMs: fromMs });
     expect(ends(failed, disrupt(creation.createdAtMs))).toEqual([]);
-    expect(ends(failed, disrupt(creation.deadlineMs))).toEqual(['refused']);
-    expect(ends(failed, disrupt(creation.createdAtMs, 'other'))).toEqual(['refused']);
+    expect(ends(failed, disrupt(creation.deadlineMs))).toEqual(['rejected']);
+    expect(ends(failed, disrupt(creation.createdAtMs, 'other'))).toEqual(['rejected']);
     const cancelled = { status: 'cancelled', reason: 'It was cancelled before it began.' };
-    expect(ends(cancelled)).toEqual(['refused']);
+    expect(ends(cancelled)).toEqual(['rejected']);
     expect(ends({ ...cancelled, isCancelled: true })).toEqual([]);
     const late = { status: 'deadline', reason: 'The deadline passed.' };
-    expect(ends(late)).toEqual(['refused']);
+    expect(ends(late)).toEqual(['rejected']);
     expect(ends({ ...late, endedAtMs: creation.deadlineMs })).toEqual([]);
   });
 
@@ -166,9 +166,9 @@ describe('the checks of the databases workload', () => {
     expect(databasesBrokenBy({ databases: [] })).toEqual(['orphan']);
     const databases = [{ ...database, status: 'deleted' }];
     const operations = [creation, deletion];
-    expect(databasesBrokenBy({ databases, operations })).toEqual(['not-gone']);
+    expect(databasesBrokenBy({ databases, operations })).toEqual(['not-deleted']);
     expect(databasesBrokenBy({ databases, operations, cluster: [] })).toEqual([]);
-    expect(databasesBrokenBy({ databases, cluster: [] })).toEqual(['not-there']);
+    expect(databasesBrokenBy({ databases, cluster: [] })).toEqual(['wrongly-deleted']);
   });
 
   it('find data that is lost, and data that is left', () => {

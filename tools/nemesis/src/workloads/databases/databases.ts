@@ -91,11 +91,11 @@ function summary(ledger: Ledger, last: Snapshot | null): readonly SummaryRow[] {
   const finished = [...byStatus].map(([status, rows]) => [status, rows.length] as const);
   return [
     { name: 'database operations accepted', value: String(accepted.length) },
-    { name: 'database operations ended, with repairs', value: counted(finished) },
+    { name: 'database operations finished, including repairs', value: counted(finished) },
     { name: 'repairs of direct edits', value: String(repairs) },
     { name: 'cancelled, retried', value: `${cancellations}, ${retries}` },
-    { name: 'database calls repeated', value: String(retriedRequests) },
-    { name: 'database calls refused', value: counted(refused) },
+    { name: 'database requests retried', value: String(retriedRequests) },
+    { name: 'database requests rejected', value: counted(refused) },
     { name: 'direct edits and operator faults', value: String(disruptions.length) },
   ];
 }
@@ -116,6 +116,6 @@ SELECT o.status, count(*)::int AS count
     );
     return [`accepted ${accepted}`, ...rows.map((row) => `${row.status} ${row.count}`)].join(', ');
   } catch {
-    return `accepted ${accepted}, the rest is unknown: PostgreSQL is unavailable`;
+    return `accepted ${accepted} (PostgreSQL is unavailable)`;
   }
 }

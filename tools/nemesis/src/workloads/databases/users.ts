@@ -195,7 +195,7 @@ function recordRejection(
   ledger.incidents.push({
     rule: 'unexpected-answer',
     subject: slot.name,
-    detail: `${what} got the answer ${status} ${code}`,
+    detail: `${what} returned ${status} ${code}`,
     fields: { userId: slot.userId, body },
   });
 }

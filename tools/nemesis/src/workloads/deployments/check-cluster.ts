@@ -14,7 +14,7 @@ export function checkCluster(snapshot: Snapshot): readonly Violation[] {
     ...orphans.map((object) => ({
       rule: 'orphan',
       subject: object.identifier,
-      detail: 'the Deployment exists, but nobody requested it',
+      detail: 'the Deployment exists, but was never requested',
       fields: { ...object },
     })),
     ...checkShown(snapshot),
@@ -56,7 +56,7 @@ function checkDeployment(
   }
   if (lastGood?.operation === 'DELETE') {
     const detail = `deleted by revision ${lastGood.revision}, but it exists with revision ${object.revision}`;
-    return violation('not-gone', detail);
+    return violation('not-deleted', detail);
   }
   const expected = possible.map(({ revision }) => revision).join(' or ');
   return violation('older', `the cluster shows revision ${object.revision}, not ${expected}`);
@@ -77,7 +77,9 @@ function checkShown(snapshot: Snapshot): readonly Violation[] {
         : items.length === 1 && shownNames.every((name) => items[0]?.[name] === expected[name]);
     if (isEqual) return [];
     const detail = 'GET /deployments differs from the cluster';
-    return [{ rule: 'shown', subject: identifier, detail, fields: { shown: items, expected } }];
+    return [
+      { rule: 'api-differs', subject: identifier, detail, fields: { shown: items, expected } },
+    ];
   });
 }
 

@@ -29,9 +29,9 @@ export function checkRequests(
 
 function findPending({ pending: requests }: Ledger): readonly Violation[] {
   return [...requests].map(([key, { identifier, operation }]) => ({
-    rule: 'unanswered',
+    rule: 'no-response',
     subject: identifier,
-    detail: `${operation} got no answer, although it was repeated`,
+    detail: `${operation} got no response despite retries`,
     fields: { key },
   }));
 }
@@ -46,16 +46,16 @@ function findLost({ accepted }: Ledger, snapshot: Snapshot): readonly Violation[
     const violation = (rule: string, detail: string): readonly Violation[] => [
       { rule, subject: identifier, detail, fields: { ...promise } },
     ];
-    if (!requests.has(requestId)) return violation('lost', `request ${requestId} isn't there`);
+    if (!requests.has(requestId)) return violation('lost', `request ${requestId} doesn't exist`);
     const stored = keys.get(`${userId} ${key}`);
     if (stored === undefined)
       return violation('lost', `no revision is stored for the request ID ${key}`);
     // Only the call that queued the revision knows its number for certain.
     if (status === 202 && stored !== revision) {
-      return violation('changed', `revision ${revision} was promised, but ${stored} is stored`);
+      return violation('changed', `revision ${revision} was acknowledged, but ${stored} is stored`);
     }
     const row = revisions.get(`${identifier} ${stored}`);
-    if (row === undefined) return violation('lost', `revision ${stored} isn't there`);
+    if (row === undefined) return violation('lost', `revision ${stored} doesn't exist`);
     const isDeletion = row.operation === 'DELETE';
     const differs = after === null || isDeletion ? null : difference(after, row.intent);
     if (isDeletion !== (after === null) || differs !== null) {
@@ -76,7 +76,7 @@ function findDuplicates(ledger: Ledger, snapshot: Snapshot): readonly Violation[
   for (const [key, rows] of Map.groupBy(snapshot.requests, (row) => `${row.userId} ${row.key}`)) {
     if (rows.length < 2) continue;
     violations.push({
-      rule: 'doubled',
+      rule: 'duplicated',
       subject: rows[0]?.identifier ?? '',
       detail: `${rows.length} requests have the same request ID ${key}`,
       fields: { ids: rows.map(({ id }) => id) },
@@ -91,9 +91,9 @@ function findDuplicates(ledger: Ledger, snapshot: Snapshot): readonly Violation[
     const pendingCount = open.get(identifier)?.length ?? 0;
     if (requested <= promises.length + pendingCount) continue;
     violations.push({
-      rule: 'doubled',
+      rule: 'duplicated',
       subject: identifier,
-      detail: `${requested} revisions were made from ${promises.length} accepted calls`,
+      detail: `${requested} revisions were made from ${promises.length} accepted requests`,
       fields: { revisions: rows.map(({ revision, operation }) => `${revision} ${operation}`) },
     });
   }
@@ -117,7 +117,7 @@ function findNeedlessRepeats(
   return needless.map((entry) => ({
     rule: 'repeated',
     subject: entry.target,
-    detail: `revision ${entry.revision} repeats the one before, although the cluster wasn't set back`,
+    detail: `revision ${entry.revision} repeats the one before, although the cluster didn't regress`,
     fields: { ...entry },
   }));
 }
@@ -161,7 +161,7 @@ function checkFailures(snapshot: Snapshot): readonly Violation[] {
     if (request?.revision === row.revision && request.deadLettered) {
       return violation('dead-letter-missing', `${name} isn't in /dead-letters`);
     }
-    return violation('refused', `${name} failed, although it was valid: ${row.errorMessage}`);
+    return violation('rejected', `${name} failed, although it was valid: ${row.errorMessage}`);
   });
 }
 
@@ -176,7 +176,7 @@ function findOutOfOrder({ revisions }: Snapshot): readonly Violation[] {
       violations.push({
         rule: 'order',
         subject: identifier,
-        detail: `revision ${row.revision} ended before revision ${before.revision}`,
+        detail: `revision ${row.revision} finished before revision ${before.revision}`,
         fields: { earlier: before, later: row },
       });
     }

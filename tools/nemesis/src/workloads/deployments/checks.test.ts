@@ -127,7 +127,7 @@ describe('the checks of the deployments workload', () => {
     const broken = brokenBy(({ requests }) => ({
       requests: [...requests, ...requests.map((request) => ({ ...request, id: 'request-2' }))],
     }));
-    expect(broken).toEqual(['doubled']);
+    expect(broken).toEqual(['duplicated']);
   });
 
   it('find a revision that nobody asked for, but allow the platform to repair what was set back', () => {
@@ -142,7 +142,7 @@ describe('the checks of the deployments workload', () => {
         setBack,
       );
     };
-    expect(more('request.update')).toEqual(['doubled']);
+    expect(more('request.update')).toEqual(['duplicated']);
     expect(more('request.reopen')).toEqual(['repeated']);
     expect(more('request.reopen', new Set([identifier]))).toEqual([]);
   });
@@ -160,7 +160,7 @@ describe('the checks of the deployments workload', () => {
   it('find a failure that is not in the dead letters', () => {
     const failed = { ...row(2), status: 'FAILURE', errorCode: 'x', errorMessage: 'invalid' };
     const revisions = [row(1, 'CREATE'), failed];
-    expect(brokenBy(() => ({ revisions }))).toEqual(['refused']);
+    expect(brokenBy(() => ({ revisions }))).toEqual(['rejected']);
     const withoutReason = [row(1, 'CREATE'), { ...failed, errorMessage: null }];
     expect(brokenBy(() => ({ revisions: withoutReason }))).toEqual(['no-reason']);
     const missing = (snapshot: Snapshot) => ({
@@ -188,7 +188,7 @@ describe('the checks of the deployments workload', () => {
     const deleted = { ...snapshot, revisions: [row(1, 'CREATE'), row(2, 'DELETE')] };
     expect(rules(ledger, { ...deleted, cluster: [], shown: [] })).toEqual([]);
     const there = { cluster: [object(1)], shown: [toShownDeployment(object(1))] };
-    expect(rules(ledger, { ...deleted, ...there })).toEqual(['not-gone']);
+    expect(rules(ledger, { ...deleted, ...there })).toEqual(['not-deleted']);
     const foreign = { ...object(1), identifier: 'other' };
     const withForeign = [object(2), foreign];
     expect(
@@ -197,9 +197,9 @@ describe('the checks of the deployments workload', () => {
   });
 
   it('find a list that differs from the cluster', () => {
-    expect(brokenBy(() => ({ shown: [] }))).toEqual(['shown']);
+    expect(brokenBy(() => ({ shown: [] }))).toEqual(['api-differs']);
     const stale = { ...toShownDeployment(object(2)), resourceVersion: '99' };
-    expect(brokenBy(() => ({ shown: [stale] }))).toEqual(['shown']);
+    expect(brokenBy(() => ({ shown: [stale] }))).toEqual(['api-differs']);
   });
 
   it('find revisions that ended in the wrong order, and missing or extra audit entries', () => {
@@ -212,6 +212,6 @@ describe('the checks of the deployments workload', () => {
   it('report calls that were never answered', () => {
     const { ledger, snapshot } = valid();
     ledger.pending.set('key-9', { identifier, operation: 'SCALE' });
-    expect(rules(ledger, snapshot)).toEqual(['unanswered']);
+    expect(rules(ledger, snapshot)).toEqual(['no-response']);
   });
 });

@@ -94,12 +94,12 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
       const rejections = [...ledger.refused].map(([code, count]) => `${count} ${code}`).join(', ');
       return Promise.resolve([
         ...(last === null ? [] : outcomes(last, ledger.accepted)),
-        { name: 'calls repeated until answered', value: String(ledger.retriedRequests) },
-        { name: 'expected refusals', value: rejections === '' ? '0' : rejections },
-        { name: 'slowest answer', value: seconds(ledger.slowestResponseMs) },
+        { name: 'requests retried', value: String(ledger.retriedRequests) },
+        { name: 'expected rejections', value: rejections === '' ? '0' : rejections },
+        { name: 'slowest response', value: seconds(ledger.slowestResponseMs) },
         {
-          name: 'wakes published twice',
-          value: `${counts.published} (${counts.notPublished} not)`,
+          name: 'wake-up messages published twice',
+          value: `${counts.published} (${counts.notPublished} dropped)`,
         },
         { name: 'races of 50 clients', value: String(ledger.racesRun) },
       ]);
@@ -132,7 +132,7 @@ function outcomes(
       value: String(snapshot.audit.filter(({ action }) => action === 'request.reopen').length),
     },
     {
-      name: 'longest time from accepted to ended',
+      name: 'longest time from accepted to finished',
       value:
         slowest === undefined
           ? 'none'
@@ -162,6 +162,6 @@ SELECT status, count(*)::int AS count FROM revisions WHERE identifier LIKE $1 GR
     const count = (status: string) => rows.find((row) => row.status === status)?.count ?? 0;
     return `accepted ${accepted}, succeeded ${count('SUCCESS')}, failed ${count('FAILURE')}, pending ${count('OPEN')}`;
   } catch {
-    return `accepted ${accepted}, the rest is unknown: PostgreSQL is unavailable`;
+    return `accepted ${accepted} (PostgreSQL is unavailable)`;
   }
 }

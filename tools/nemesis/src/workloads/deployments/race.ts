@@ -63,9 +63,9 @@ async function race(
   const others = given.filter(({ status }) => status !== 202 && status !== 200);
   if (ids.size > 1 || accepted > 1 || others.length > 0) {
     ledger.incidents.push({
-      rule: 'doubled',
+      rule: 'duplicated',
       subject: identifier,
-      detail: `${clients} clients with one id got ${accepted} × 202, ${ids.size} request ids and ${others.length} other answers`,
+      detail: `${clients} clients with one id got ${accepted} × 202, ${ids.size} request ids and ${others.length} other responses`,
       fields: { userId, key, ids: [...ids], others: others.slice(0, 3) },
     });
   }

@@ -165,7 +165,7 @@ async function sendMutation(
   ledger.incidents.push({
     rule: 'unexpected-answer',
     subject: identifier,
-    detail: `${operation} got the answer ${response.status} ${code} after ${response.attempts} tries`,
+    detail: `${operation} returned ${response.status} ${code} after ${response.attempts} attempts`,
     fields: { userId, key, body: response.body },
   });
 }

@@ -33,7 +33,7 @@ describe('the nodes of a healed cluster', () => {
       ['b', null],
       ['c', astray],
     ]);
-    expect(rules(checkStatuses(statuses))).toEqual(['node-silent', 'no-leader']);
+    expect(rules(checkStatuses(statuses))).toEqual(['node-unresponsive', 'no-leader']);
     expect(rules(checkStatuses(new Map([['b', follower]])))).toEqual(['no-leader']);
   });
 
@@ -76,7 +76,9 @@ describe('the locks of a healed cluster', () => {
 
   it('can be taken, with a token higher than all others', async () => {
     expect(await checkAvailable(session(granted(8)), wishes, 7)).toEqual([]);
-    expect(rules(await checkAvailable(session(granted(7)), wishes, 7))).toEqual(['token-fell']);
+    expect(rules(await checkAvailable(session(granted(7)), wishes, 7))).toEqual([
+      'token-decreased',
+    ]);
     expect(rules(await checkAvailable(session({ kind: 'not-granted' }), wishes, 7))).toEqual([
       'stuck',
     ]);

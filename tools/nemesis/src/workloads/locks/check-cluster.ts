@@ -34,7 +34,7 @@ export function checkStatuses(statuses: Statuses): readonly Violation[] {
   const leader = findLeader(statuses);
   for (const [address, status] of statuses) {
     if (status === null) {
-      violations.push(violation('node-silent', address, "the node doesn't answer", {}));
+      violations.push(violation('node-unresponsive', address, "the node doesn't respond", {}));
     } else if (leader === undefined || status.leaderId !== leader.memberId) {
       const detail = `the node follows ${status.leaderId}, but the leader is ${leader?.memberId ?? 'unknown'}`;
       violations.push(violation('no-leader', address, detail, { term: Number(status.term) }));
@@ -99,7 +99,7 @@ export async function checkAvailable(
     const { token } = outcome.held;
     if (token <= floorToken) {
       const detail = `token ${token} was granted after token ${floorToken}`;
-      violations.push(violation('token-fell', wish.key, detail, {}));
+      violations.push(violation('token-decreased', wish.key, detail, {}));
     }
     await outcome.held.release();
   }

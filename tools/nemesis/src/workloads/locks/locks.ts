@@ -121,7 +121,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
       stopping.abort();
       await Promise.race([Promise.all(users.values()), sleep(stopDeadlineMs)]);
       for (const name of users.keys()) {
-        checker.report('unanswered', name, 'the user still waits for an answer');
+        checker.report('no-response', name, 'the user is still waiting for a response');
       }
     },
     progress: () => {
@@ -182,16 +182,16 @@ function chooseKind(name: LockName, random: Random): LockKind {
 
 function summary(counts: LockCounts, slowestMs: number): readonly SummaryRow[] {
   return [
-    { name: 'locks granted', value: `${counts.grants} (${counts.notGranted} not in time)` },
+    { name: 'locks granted', value: `${counts.grants} (${counts.notGranted} timed out)` },
     { name: 'locks released', value: String(counts.releases) },
     {
       name: 'lock sessions',
-      value: `${counts.sessions} (${counts.sessionsLost} ended while in use)`,
+      value: `${counts.sessions} (${counts.sessionsLost} expired while in use)`,
     },
     {
-      name: 'writes after the end of a session',
-      value: `${counts.lateWrites} (${counts.lateWritesRejected} refused by their token)`,
+      name: 'writes after session expiry',
+      value: `${counts.lateWrites} (${counts.lateWritesRejected} rejected by fencing)`,
     },
-    { name: 'slowest answer of a lock manager', value: `${(slowestMs / 1_000).toFixed(1)} s` },
+    { name: 'slowest lock manager response', value: `${(slowestMs / 1_000).toFixed(1)} s` },
   ];
 }

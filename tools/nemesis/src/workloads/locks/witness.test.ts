@@ -77,7 +77,7 @@ describe('the witness', () => {
   it('finds a token below one that was granted before it was asked for, on any key', () => {
     checker.granted({ ...holding('ada', 9), key: 'other' }, 0);
     checker.granted(holding('bob', 8), checker.floorToken());
-    expect(rules()).toEqual(['token-fell']);
+    expect(rules()).toEqual(['token-decreased']);
   });
 
   it('accepts a lower token if both grants were in flight at the same time', () => {
@@ -96,6 +96,6 @@ describe('the witness', () => {
     expect(checker.writes(asleep)).toBe(false);
     expect(rules()).toEqual([]);
     expect(checker.writes(holding('cyd', 1))).toBe(false);
-    expect(rules()).toEqual(['holder-refused']);
+    expect(rules()).toEqual(['holder-rejected']);
   });
 });

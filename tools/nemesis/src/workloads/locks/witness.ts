@@ -49,7 +49,7 @@ export function createLockChecker(): LockChecker {
     }
     if (token <= floorBeforeAcquire) {
       const detail = `token ${token} was granted after token ${floorBeforeAcquire}`;
-      report('token-fell', key, detail, { user });
+      report('token-decreased', key, detail, { user });
     }
     tokens.add(token);
     floorToken = Math.max(floorToken, token);
@@ -84,8 +84,8 @@ export function createLockChecker(): LockChecker {
     }
     const leftMs = holding.remainingMs();
     if (leftMs > 0) {
-      const detail = `a write by ${user} was refused, but it holds the lock for ${Math.round(leftMs)} ms more`;
-      report('holder-refused', key, detail, { token, highest });
+      const detail = `a write by ${user} was rejected, but it holds the lock for ${Math.round(leftMs)} ms more`;
+      report('holder-rejected', key, detail, { token, highest });
     }
     return false;
   }

@@ -51,7 +51,7 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
       if (signal.aborted) return;
       subject.done.push(`${name}: ${subject.image} x ${subject.replicas}`);
       counts.set(name, (counts.get(name) ?? 0) + 1);
-      if (problem !== null) found.push(violation('refused', subject, problem, {}));
+      if (problem !== null) found.push(violation('rejected', subject, problem, {}));
       await pause(own.integer(0, pauseMsMax), signal);
       if (!signal.aborted) await verify(subject);
     }
@@ -69,7 +69,7 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
       shown = await readFromApi(clients, subject);
       if (shown !== null && matchesSubject(subject, shown)) return;
       if (Date.now() > untilMs) {
-        found.push(violation('untrue', subject, 'the API shows other values', shown ?? {}));
+        found.push(violation('stale', subject, 'the API shows other values', shown ?? {}));
         return;
       }
       await pause(retryMs, signal);

@@ -75,5 +75,5 @@ async function create(requester: KubeRequester, path: string, object: unknown): 
 
 function throwIfFailed(response: KubeResponse): void {
   if (response.status < 300) return;
-  throw new Error(`the API server answered ${response.status}: ${response.text}`);
+  throw new Error(`the API server returned ${response.status}: ${response.text}`);
 }
