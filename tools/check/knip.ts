@@ -1,7 +1,7 @@
 /**
  * knip finds most entry points itself: in package.json, in the tests, and in `new URL('…',
- * import.meta.url)`. These are the others. A final `!` marks production code: only that may be the
- * reason for `dependencies`.
+ * import.meta.url)`. This file lists the rest. A final `!` marks production code: only that may be
+ * the reason for `dependencies`.
  */
 import type { KnipConfig } from 'knip';
 

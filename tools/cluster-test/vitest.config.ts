@@ -4,7 +4,7 @@ export default {
   test: {
     include: ['src/*.cluster.test.ts'],
     setupFiles: ['src/each-suite.test-support.ts'],
-    // Starts local servers, only for the suites that ask for them.
+    // Starts local servers, only for the suites that need them.
     globalSetup: ['../../libs/shared/testkit/src/vitest-setup.ts'],
     reporters: ['verbose'],
     // The suites install the same releases.

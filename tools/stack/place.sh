@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs a command of the Makefile where the last `make run` or `make deploy` worked: on this machine, or in a cluster.
-# CLUSTER and NAMESPACE mean a cluster, and CLUSTER=local this machine. The first line of the output says which.
+# Runs a Makefile command against the target of the last `make run` or `make deploy`: this machine or a cluster.
+# CLUSTER and NAMESPACE select a cluster, and CLUSTER=local this machine. The first line of output names the target.
 set -eu
 cd "$(dirname "$0")/../.."
 command=$1
@@ -15,7 +15,7 @@ for name in CLUSTER NAMESPACE STACK KUBECONFIG; do
 done
 
 # Standard output of `make metadata FORMAT=json` is for scripts.
-say() { if [ "${FORMAT-}" = json ]; then echo "$1" >&2; else echo "$1"; fi; }
+announce() { if [ "${FORMAT-}" = json ]; then echo "$1" >&2; else echo "$1"; fi; }
 
 # The first value with this key in the lease consumer's values.yaml. Nothing if it is "" or 0.
 chart_value() {
@@ -51,11 +51,11 @@ esac
 case ${CLUSTER:-local} in
   local)
     export PLACE="this machine, stack ${STACK:-default}"
-    say "On $PLACE"
+    announce "On $PLACE"
     if [ "$command" = verify ]; then exec sh tools/stack/verify.sh; fi
     exec sh tools/stack/stack.sh "$command"
     ;;
-  # By its name, which stays the same while the command runs.
+  # Resolve the context's name now, so that it can't change while the command runs.
   current)
     context=${context:-$(kubectl config current-context 2>/dev/null || true)}
     # These clusters only find the images that `make build` has loaded into them.
@@ -68,14 +68,14 @@ case ${CLUSTER:-local} in
   minikube) context=${MINIKUBE_PROFILE:-minikube} ;;
   *) echo "CLUSTER=$CLUSTER: must be current, kind, minikube or local" >&2; exit 2 ;;
 esac
-# The namespace of the last `make deploy` is only meant in its cluster.
+# The namespace of the last `make deploy` only applies to that cluster.
 if [ "$context" != "$last_context" ]; then last_namespace=; fi
 namespace=${NAMESPACE:-${last_namespace:-$(chart_value namespace)}}
 export NAMESPACE="${namespace:-dep-manager}" KUBE_CONTEXT="$context"
-# `make deploy` and the commands for streams must mean the same stream. Empty: test-stream with 30 shards.
+# `make deploy` and the commands for streams must use the same stream. Empty: test-stream with 30 shards.
 export STREAM_NAME="${STREAM_NAME:-$(chart_value name)}" INITIAL_SHARDS="${INITIAL_SHARDS:-$(chart_value initialShardCount)}"
 case $command in test-*) export INITIAL_REPLICAS="${INITIAL_REPLICAS:-$(chart_value replicaCount)}" ;; esac
-# Also if it's empty: the last `make deploy` may have worked without the KUBECONFIG that .env names now.
+# Export it even if it's empty: the last `make deploy` may have run without the KUBECONFIG that .env names now.
 export KUBECONFIG="${KUBECONFIG-}"
 export PLACE="the namespace $NAMESPACE of ${context:-the current cluster}"
 
@@ -85,7 +85,7 @@ if [ "$command" = setup ]; then
   command=deploy
 fi
 if [ "$command" = deploy ]; then
-  # If no cluster answers, the other commands keep working where they did.
+  # If the cluster is unreachable, keep the previous target.
   kubectl ${context:+--context "$context"} version >/dev/null
   mkdir -p .windlass
   printf '%s\n' "$NAMESPACE" "$context" "${KUBECONFIG-}" >"$last"
@@ -93,7 +93,7 @@ fi
 case $command in
   build | deploy | restart | clean) exec sh deploy/deploy.sh "$command" ;;
 esac
-say "In $PLACE"
+announce "In $PLACE"
 case $command in
   status | logs | leader) exec sh deploy/inspect.sh "$command" ;;
   metadata | monitor | test-*) exec sh tools/stack/stack.sh "deployed-$command" ;;

@@ -1,4 +1,4 @@
-/** Where a command of the Makefile works. Programs that print how they are called stand for the commands. */
+/** Tests which target a Makefile command runs against. Stubs print how they were called. */
 import { execFile } from 'node:child_process';
 import {
   cpSync,
@@ -23,7 +23,7 @@ beforeEach(() => {
   for (const command of commands) script(command, prints);
   script(
     'bin/kubectl',
-    'if [ "$1" = config ]; then echo "$CURRENT"; else [ "$CURRENT" != away ]; fi',
+    'if [ "$1" = config ]; then echo "$CURRENT"; else [ "$CURRENT" != unreachable ]; fi',
   );
   copy('tools/stack/place.sh', values);
 });
@@ -42,7 +42,7 @@ function script(path: string, text: string): void {
 
 type Variables = Readonly<Record<string, string>>;
 
-/** Both outputs of a command, without what stands for nothing. */
+/** The stdout and stderr of a command, without trailing spaces. */
 function make(command: string, variables: Variables = {}): Promise<string> {
   const path = [join(checkout, 'bin'), process.env['PATH']].join(delimiter);
   const env = { PATH: path, CURRENT: 'shared', ...variables };
@@ -56,7 +56,7 @@ function make(command: string, variables: Variables = {}): Promise<string> {
 
 const here = 'On this machine, stack default\nstack.sh clean';
 
-describe('make clean works', () => {
+describe('make clean runs', () => {
   it('on this machine, if nothing was deployed', async () => {
     expect(await make('clean')).toBe(here);
   });
@@ -71,8 +71,8 @@ describe('make clean works', () => {
     expect(await make('clean')).toBe(here);
   });
 
-  it('on this machine, if the cluster of the last make deploy did not answer', async () => {
-    await make('deploy', { CURRENT: 'away' });
+  it('on this machine, if the cluster of the last make deploy was unreachable', async () => {
+    await make('deploy', { CURRENT: 'unreachable' });
     expect(await make('clean')).toBe(here);
   });
 
@@ -82,7 +82,7 @@ describe('make clean works', () => {
     [{ CLUSTER: 'minikube', NAMESPACE: 'x' }, 'deploy.sh clean minikube x'],
     [{ CLUSTER: 'local', NAMESPACE: 'x' }, 'On this machine, stack default\nstack.sh clean  x'],
     [{ CLUSTER: 'prod' }, 'CLUSTER=prod: must be current, kind, minikube or local'],
-  ])('where %o says, also in .env', async (variables: Variables, expected) => {
+  ])('where %o selects, also from .env', async (variables: Variables, expected) => {
     expect(await make('clean', variables)).toBe(expected);
     const lines = Object.entries(variables).map(([name, value]) => `${name}="${value}" # mine\n`);
     writeFileSync(join(checkout, '.env'), lines.join(''));
@@ -106,7 +106,7 @@ describe('make clean works', () => {
     expect(await make('clean')).toBe('deploy.sh clean shared dep-manager');
   });
 
-  it.each(['fb env', 'fb_env', '../fb'])('with STACK=%s of .env as it is', async (stack) => {
+  it.each(['fb env', 'fb_env', '../fb'])('with STACK=%s from .env, unchanged', async (stack) => {
     const expected = `On this machine, stack ${stack}\nstack.sh clean`;
     expect(await make('clean', { STACK: stack })).toBe(expected);
     for (const value of [stack, `"${stack}"`, `${stack} # mine`]) {
@@ -115,7 +115,7 @@ describe('make clean works', () => {
     }
   });
 
-  it('in the last namespace and cluster, as far as the variables say nothing else', async () => {
+  it('in the last namespace and cluster, unless the variables override them', async () => {
     await make('deploy', { CLUSTER: 'kind', NAMESPACE: 'mine' });
     expect(await make('clean', { NAMESPACE: 'x' })).toBe('deploy.sh clean kind-kind x');
     expect(await make('clean', { CLUSTER: 'kind' })).toBe('deploy.sh clean kind-kind mine');
@@ -126,7 +126,7 @@ describe('make clean works', () => {
     expect(await make(command, { CLUSTER: 'local' })).toContain('needs a cluster');
   });
 
-  it('on another stack than that of make deploy', async () => {
+  it('locally, if STACK differs from that of make deploy', async () => {
     await make('deploy');
     expect(await make('clean', { STACK: 'b' })).toBe('On this machine, stack b\nstack.sh clean');
     expect(await make('clean')).toBe('deploy.sh clean shared dep-manager');
@@ -146,7 +146,7 @@ describe('after make deploy', () => {
     expect(await make(command)).toBe(`In the namespace dep-manager of shared\n${expected}`);
   });
 
-  it('make run starts Windlass on this machine, unless CLUSTER says something else', async () => {
+  it('make run starts Windlass on this machine, unless CLUSTER is set', async () => {
     expect(await make('run', { CLUSTER: 'kind' })).toContain('only works on this machine');
     expect(existsSync(join(checkout, '.windlass/default.deployed'))).toBe(true);
     expect(await make('run', { NAMESPACE: 'x' })).toContain('stack.sh run');

@@ -14,7 +14,7 @@ else
   echo "Node.js is missing. Install version 20 or later, with npm. Run \`make verify\` to check all requirements." >&2
   exit 1
 fi
-# Syntax for any version of Node: an old one can't parse the next script.
+# This syntax works in any version of Node.js. An old version can't parse the next script.
 if ! "$node" -e 'process.exit(parseInt(process.versions.node, 10) >= 20 ? 0 : 1)'; then
   if ! version=$("$node" --version); then
     echo "$node can't run. If node_modules was copied from another system, delete it and run the command again." >&2

@@ -147,7 +147,7 @@ describe('the first make run', { timeout }, () => {
 });
 
 describe('make run with packages that must be updated', { timeout }, () => {
-  it('refuses to update them while a stack is running', async () => {
+  it('fails to update them while a stack is running', async () => {
     installedWith(JSON.stringify(ownIdentity()));
     const { output } = await make('run');
     expect(output).toContain(

@@ -39,8 +39,8 @@ check() {
   if ! command -v "$1" >/dev/null 2>&1; then
     state="missing"
   else
-    said=$("$@" 2>&1 </dev/null | head -n 5)
-    have=$(number "$said")
+    output=$("$@" 2>&1 </dev/null | head -n 5)
+    have=$(number "$output")
     if [ -z "$have" ]; then
       state="found, but \`$*\` prints no version"
       [ "$want" = any ] && { printf '  ok       %-10s %s\n' "$label" "$state"; return 0; }
@@ -60,14 +60,14 @@ check() {
   return 1
 }
 
-go_wanted=$(sed -n 's/^go \([0-9.]*\)$/\1/p' tools/infra/go.mod)
+go_version=$(sed -n 's/^go \([0-9.]*\)$/\1/p' tools/infra/go.mod)
 
 echo "For the local stack (make run):"
 check make needed 3.81 "install GNU make, with your system's package manager" make --version
 check node "$stack" 20 "install Node.js 20 or later; the project then installs its own version 24" node --version
 check npm "$stack" 9 "it comes with Node.js" npm --version
 # Go 1.21 and later download the version that go.mod requires.
-check go "$stack" 1.21 "install Go $go_wanted or later; the first start compiles some of the local servers" go version
+check go "$stack" 1.21 "install Go $go_version or later; the first start compiles some of the local servers" go version
 check micromamba optional any "with it, the first start downloads Kubernetes, and is minutes faster" micromamba --version
 echo
 echo "To install Windlass in a cluster (see docs/cluster.md). The local stack doesn't need these:"

@@ -63,7 +63,7 @@ describe('make verify', () => {
     );
   });
 
-  it('checks what a cluster needs instead, if the commands work there', async () => {
+  it('checks what a cluster needs instead, if that is the target', async () => {
     program('make', 'GNU Make 4.3');
     program('docker', '27.5.1');
     const { exitCode, lines } = await verify(bin, 'cluster');
@@ -82,7 +82,7 @@ describe('make verify', () => {
     expect(lines).toContain('  ok       helm       in tools/bin');
   });
 
-  it('says what is too old', async () => {
+  it('reports versions that are too old', async () => {
     installNeeded();
     program('node', 'v18.9.0');
     const { exitCode, lines } = await verify();

@@ -1,6 +1,6 @@
 /**
- * `--against=COMMIT`: runs a benchmark of this checkout and of another commit in turns. Each version
- * runs its own benchmark code, with its own packages.
+ * `--against=COMMIT`: runs a benchmark of this checkout and of another commit alternately. Each
+ * version runs its own benchmark code, with its own packages.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,7 +11,7 @@ import { compareRuns, type Run } from './parts/compare-runs.ts';
 import { repository } from './parts/image.ts';
 import { printResult, printTable } from './parts/report.ts';
 
-/** Both versions are equally early on average, so a machine that slows down favours neither. */
+/** The order is balanced, so a machine that slows down favours neither. */
 const runOrder = ['theirs', 'ours', 'ours', 'theirs', 'ours', 'theirs', 'theirs', 'ours'] as const;
 
 /** @param argv the name of the benchmark, and its options */

@@ -14,7 +14,7 @@ const definition = defineSettings('demo', 'Shows settings.', {
 });
 
 describe('chartValues', () => {
-  it('has exactly one place for each setting', () => {
+  it('has exactly one path for each setting', () => {
     expect(chartValues(definition).map(({ path }) => path)).toEqual([
       'http.host',
       'http.port',
@@ -86,7 +86,7 @@ describe('updateSchema', () => {
     });
   });
 
-  it.each([null, {}, { properties: { settings: {}, secrets: {} } }])('refuses %j', (schema) => {
+  it.each([null, {}, { properties: { settings: {}, secrets: {} } }])('rejects %j', (schema) => {
     expect(updateSchema(schema, definition)).toBeNull();
   });
 });

@@ -11,7 +11,7 @@ import {
 } from '@windlass/config';
 import { isRecord, type Json } from './json.ts';
 
-/** The place of a setting in a chart's values. */
+/** The path of a setting in a chart's values. */
 export type ChartValue = {
   /** Such as `settings.LOG_LEVEL`. */
   readonly path: string;
@@ -124,7 +124,7 @@ function findOwnValue(app: string, { env }: Setting<unknown>): OwnValue | undefi
 
 /**
  * All settings of an app that a chart accepts, in the order of the definition. Each has exactly one
- * place.
+ * path.
  */
 export function chartValues(definition: SettingsDefinition<AnySettings>): readonly ChartValue[] {
   return Object.values(definition.settings).flatMap((setting) => {

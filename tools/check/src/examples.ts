@@ -1,6 +1,6 @@
 /**
- * The TypeScript examples in the documentation: each must compile against today's packages. Names that an example
- * doesn't declare, such as `settings`, are taken for the reader's own.
+ * The TypeScript examples in the documentation: each must compile against the current packages.
+ * Names that an example doesn't declare, such as `settings`, are assumed to be the reader's own.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';

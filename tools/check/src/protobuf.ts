@@ -56,10 +56,7 @@ function differences(committed: SourceTree, fresh: SourceTree): readonly Finding
     const fix = 'run `npm run generate --workspace @windlass/proto`';
     if (!committed.has(name)) return [report(name, `is missing: ${fix}`)];
     return [
-      report(
-        name,
-        fresh.has(name) ? `is out of date: ${fix}` : 'isn't generated from any .proto file: delete it',
-      ),
+      report(name, fresh.has(name) ? `is out of date: ${fix}` : 'has no .proto source: delete it'),
     ];
   });
 }

@@ -18,7 +18,7 @@ describe('replaceTable', () => {
     closing,
     `${closing}${opening}`,
     `${opening}${closing}${opening}${closing}`,
-  ])('refuses %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(replaceTable(text, 'x')).toBeNull();
   });
 });

@@ -25,7 +25,7 @@ describe('the last line', () => {
       '0 passed, 1 failed, 3 skipped',
     ],
     [
-      'the run was ended',
+      'the run was interrupted',
       [],
       { 'raft:test': report(3, 3, 0) },
       false,

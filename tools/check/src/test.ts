@@ -13,8 +13,8 @@ import { summarize, type TaskRecord, type TestReport } from './test-summary.ts';
 import { toolEnvironment } from './tool-path.ts';
 
 /**
- * Only stops a run that hangs. CI ends after 90 minutes, including the installation. The summary
- * must be printed before that, because it names the task that hangs.
+ * Only stops a run that hangs. CI times out after 90 minutes, including the installation. The
+ * summary must be printed before that, because it names the task that hangs.
  */
 const deadlineMs = 80 * 60_000;
 

@@ -38,7 +38,7 @@ const servedPollMs = 100;
 const owned = { fieldManager, force: true } as const;
 
 /**
- * Creates the definitions, and waits until the API server serves all of them. The operator ends if
+ * Creates the definitions, and waits until the API server serves all of them. The operator exits if
  * one is missing.
  */
 export async function installDefinitions(
@@ -84,7 +84,7 @@ type WebhookConfiguration = KubeInput & {
 export type WebhookServer = { readonly port: number; readonly authority: string };
 
 /**
- * Makes the API server ask the operator about each change of its resources.
+ * Registers the operator's admission webhooks with the API server.
  *
  * @returns a function that removes the webhooks; without the operator, they would block all changes
  */

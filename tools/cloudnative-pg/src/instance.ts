@@ -27,7 +27,8 @@ export type InstanceOptions = {
 const statusPort = 8000;
 const postgresPort = 5432;
 /**
- * Few of the four million addresses are in use. If this many tries fail, there is another reason.
+ * Few of the four million addresses are in use. If this many attempts fail, there is another
+ * reason.
  */
 const attemptsMax = 20;
 

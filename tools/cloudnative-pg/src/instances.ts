@@ -42,7 +42,7 @@ type Running = { readonly instance: Instance; readonly podUid: string; startedWi
 /** By namespace and name of the pod. */
 type AllRunning = Map<string, Running>;
 
-/** @returns a promise that resolves after the signal, when nothing runs any more */
+/** @returns a promise that resolves when the signal has aborted and all work has finished */
 export async function runInstances(options: InstancesOptions): Promise<void> {
   const { kube, log, signal } = options;
   const running: AllRunning = new Map();
@@ -70,7 +70,7 @@ export async function runInstances(options: InstancesOptions): Promise<void> {
     // The name of an instance is the name of its cluster and a number.
     watch(pods, instanceSelector, (name) => name.replace(/-\d+$/, '')),
   ]);
-  await queue.ended();
+  await queue.finished();
   await Promise.all([...running.values()].map(({ instance }) => instance.close()));
 }
 

@@ -31,7 +31,7 @@ export type CloudNativePgOptions = {
 
 export type CloudNativePg = {
   readonly stop: () => Promise<void>;
-  /** Resolves when the operator's process has ended for any reason. */
+  /** Resolves when the operator's process has exited for any reason. */
   readonly exited: Promise<ProcessExit>;
 };
 

@@ -27,7 +27,7 @@ export type VolumesOptions = {
   readonly signal: AbortSignal;
 };
 
-/** @returns a promise that resolves after the signal, when nothing runs any more */
+/** @returns a promise that resolves when the signal has aborted and all work has finished */
 export async function provideVolumes({ kube, log, signal }: VolumesOptions): Promise<void> {
   const queue = createWorkQueue({
     work: (namespace, name) => reconcile(kube, namespace, name),
@@ -43,7 +43,7 @@ export async function provideVolumes({ kube, log, signal }: VolumesOptions): Pro
     signal,
     onEvent: ({ namespace, name }) => queue.wake(namespace, name),
   }).stopped;
-  await queue.ended();
+  await queue.finished();
 }
 
 async function reconcile(kube: KubeClient, namespace: string, name: string): Promise<void> {

@@ -25,7 +25,7 @@ type Client<Result> = {
 };
 
 const namespace = 'windlass-clients';
-/** The limit of a suite. It also ends the programs of a run that was killed. */
+/** The limit of a suite. It also stops the programs of a run that was killed. */
 const podSecondsMax = 1_200;
 
 export async function createClientPod(name: string): Promise<ClientPod> {

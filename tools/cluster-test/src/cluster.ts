@@ -6,7 +6,7 @@ import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, freePorts, isFree, succeed } from '@windlass/testkit';
 
-/** Helm waits for five minutes. Its own error says more than ours. */
+/** Helm waits for five minutes. Its own error is more helpful than ours. */
 export const commandDeadlineMs = 360_000;
 /** The first pod of an image includes its download. */
 export const podTimeout = '--timeout=5m';

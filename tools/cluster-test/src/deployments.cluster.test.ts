@@ -1,4 +1,6 @@
-/** What `apply`, `status`, `why` and `logs` say about real pods that serve, crash or never start. */
+/**
+ * What `apply`, `status`, `why` and `logs` report about real pods that serve, crash or never start.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@windlass/testkit';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
@@ -205,7 +207,7 @@ describe.concurrent('a deployment', () => {
     ['exits', shell('echo fatal; exit 1'), /exit code 1/, /\| fatal/],
     ['exits-soon', shell('echo fatal; sleep 2; exit 1'), /exit code 1/, /\| fatal/],
     ['finishes', shell('true'), /Completed, exit code 0/, /is empty/],
-  ])('fails to apply, and says why: %s', async (name, spec, problem, advice) => {
+  ])('fails to apply, and reports why: %s', async (name, spec, problem, advice) => {
     const output = await deploy(name, spec, 1);
     expect(output).toMatch(problem);
     expect(output).toMatch(advice);

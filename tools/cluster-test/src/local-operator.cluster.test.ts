@@ -70,7 +70,7 @@ describe.runIf(process.platform === 'linux')('a Cluster of CloudNativePG', () =>
     await isHealthyWith(3);
   });
 
-  it('is refused when it is invalid', async () => {
+  it('is rejected when it is invalid', async () => {
     const invalid = { metadata: { ...key, name: 'none' }, spec: { instances: 1, storage: {} } };
     await expect(kube.create(clusters, invalid, write)).rejects.toThrow(/storage/);
   });

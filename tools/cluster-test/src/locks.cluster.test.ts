@@ -14,7 +14,7 @@ const [east, west] = ['lockmgr-us-east', 'lockmgr-us-west'];
 const runbook = 'docs/runbooks/lock-members.md';
 /**
  * The target is for restarts. While members change, the suite also starts many processes, and a
- * client may give up a node after 800 ms of silence.
+ * client may give up on a node after 800 ms without a response.
  */
 const gapMsMax = {
   eviction: 1_000,
@@ -127,7 +127,7 @@ function startClients(namespace: string, count: number) {
   return pod.start<LockLoad>('lock-load', `lockmgr.${namespace}.svc:9090`, String(count));
 }
 
-/** So many that some of them connect to each pod. */
+/** Starts enough clients to reach every pod. */
 async function expectNewClients(): Promise<void> {
   const clients = await startClients(east, 8);
   expect((await clients.finish()).failures).toEqual([]);

@@ -48,7 +48,7 @@ type Build = BuildContext & {
 const errorLinesMax = 40;
 /**
  * A first build downloads hundreds of modules, and Go gives up at the first interrupted download.
- * Another try only downloads the rest. With these delays, the network may fail for 15 s.
+ * A retry only downloads the rest. With these delays, the network may fail for 15 s.
  */
 const retryDelaysMs = [1_000, 2_000, 4_000, 8_000];
 /** Go names the address in each error of a download. */
@@ -169,7 +169,7 @@ async function checkGo(build: Build): Promise<void> {
 }
 
 /**
- * Runs go in the module and returns its output. Each line of its stderr goes to `onLine`. Repeats
+ * Runs go in the module and returns its output. Each line of its stderr goes to `onLine`. Retries
  * the command if a download fails.
  */
 async function runGo(

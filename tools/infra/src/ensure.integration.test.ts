@@ -101,7 +101,7 @@ describe('ensureParts', () => {
     expect(statSync(infraDir('kwok', env)).mtimeMs).toBeGreaterThan(Date.now() - 60_000);
   });
 
-  it('builds only once if two callers ask at the same time', async () => {
+  it('builds only once if two callers request it at the same time', async () => {
     workingGo();
     await Promise.all([ensureParts(parts, { output, env }), ensureParts(parts, { output, env })]);
     expect(written.join('').match(/Compiled kwok/g)).toHaveLength(1);
@@ -119,7 +119,7 @@ describe('ensureParts', () => {
     expect(readdirSync(dirname(infraDir('kwok', env)))).toEqual([]);
   });
 
-  it('repeats a failed download', async () => {
+  it('retries a failed download', async () => {
     workingGo();
     const go = readFileSync(join(folder, 'tools/go'), 'utf8');
     fakeGo(`if [ "$1 $2" = "list -deps" ] && [ ! -e ${folder}/failed ]; then
@@ -140,7 +140,7 @@ describe('ensureParts', () => {
     expect(readdirSync(dirname(infraDir('kwok', env)))).toHaveLength(1);
   });
 
-  it('ends the compiler when it is interrupted', async () => {
+  it('stops the compiler when it is interrupted', async () => {
     fakeGo('[ "$1" = env ] && { echo go1.99.0; exit; }; exec sleep 30');
     const signal = AbortSignal.timeout(100);
     await expect(ensureParts(parts, { output, env, signal })).rejects.toMatchObject({
@@ -160,7 +160,7 @@ describe('ensureParts', () => {
     expect(existsSync(`${infraDir('kwok', env)}.lock`)).toBe(true);
   });
 
-  it('says what to do without Go', async () => {
+  it('explains what to do without Go', async () => {
     await expect(ensureParts(parts, { output, env })).rejects.toThrow(
       /Go 1\.\d+\.\d+ or later is needed.*Install Go, or put the servers on the PATH/s,
     );
@@ -194,7 +194,7 @@ describe('ensureParts, for programs from conda-forge', () => {
     expect(locateServers(env).path('helm')).toBe(join(getPrefix(), 'bin/helm'));
   });
 
-  it('compiles them without micromamba, and says how to get a faster start', async () => {
+  it('compiles them without micromamba, and explains how to get a faster start', async () => {
     workingGo();
     await ensureParts(['helm'], { output, env });
     expect(written.join('')).toMatch(/^For a faster start, put micromamba.*Compiled helm/s);

@@ -70,7 +70,7 @@ function linuxCommand(pid: string): string {
   try {
     return readFileSync(`/proc/${pid}/cmdline`, 'utf8');
   } catch {
-    return ''; // It has ended in the meantime.
+    return ''; // It has exited in the meantime.
   }
 }
 

@@ -1,4 +1,6 @@
-/** Compares the stand-in with Kubernetes, which refuses the CronJob of a wrong backup schedule. */
+/**
+ * Compares the stand-in with Kubernetes, which rejects the CronJob of an invalid backup schedule.
+ */
 import { randomUUID } from 'node:crypto';
 import { kubeStashKinds } from '@windlass/database-model';
 import { connectKube, type KubeClient, type Resource } from '@windlass/kube';

@@ -101,7 +101,7 @@ async function configure(
       begin();
     }
   }
-  // KubeStash waits for the CronJob, which Kubernetes refuses.
+  // KubeStash waits for the CronJob, which Kubernetes rejects.
   const status =
     next?.ok === false
       ? { phase: 'NotReady', conditions: [{ type: 'SchedulerEnsured', message: next.error }] }

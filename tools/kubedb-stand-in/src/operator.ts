@@ -1,6 +1,6 @@
 /**
- * Moves databases through KubeDB's phases and carries out its OpsRequests, as far as Windlass can
- * see them. It is for machines without a KubeDB licence, never for production.
+ * Moves databases through KubeDB's phases and runs its OpsRequests, as far as Windlass can see
+ * them. It is for machines without a KubeDB licence, never for production.
  *
  * To simulate faults, set annotations on the database's resource:
  *

@@ -8,20 +8,23 @@ import type { Log } from '@windlass/telemetry';
 
 type WorkQueue = {
   readonly wake: (namespace: string, name: string) => void;
-  /** Resolves after the signal, when nothing runs any more. */
-  readonly ended: () => Promise<void>;
+  /** Resolves when the signal has aborted and all tasks have finished. */
+  readonly finished: () => Promise<void>;
 };
 
 type WorkQueueOptions = {
   readonly work: (namespace: string, name: string) => Promise<void>;
   readonly log: Log;
-  /** Names of the log events for a task that failed: by a call to Kubernetes, or by anything else. */
+  /**
+   * Names of the log events for a task that failed: with a Kubernetes error, or with any other
+   * error.
+   */
   readonly events: { readonly retry: string; readonly failed: string };
   readonly signal: AbortSignal;
 };
 
 /** `again`: woken since the task started. */
-type Task = { again: boolean; ended: Promise<void> };
+type Task = { again: boolean; finished: Promise<void> };
 
 const retryMs = 500;
 
@@ -51,12 +54,12 @@ export function createWorkQueue({ work, log, events, signal }: WorkQueueOptions)
         present.again = true;
         return;
       }
-      const task: Task = { again: true, ended: Promise.resolve() };
+      const task: Task = { again: true, finished: Promise.resolve() };
       running.set(key, task);
-      task.ended = run(key, task, namespace, name);
+      task.finished = run(key, task, namespace, name);
     },
-    ended: async () => {
-      await Promise.all([...running.values()].map((each) => each.ended));
+    finished: async () => {
+      await Promise.all([...running.values()].map((each) => each.finished));
     },
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Finds apps that ended with an unexpected exception. If a server is unavailable, an app may only
+ * Finds apps that crashed with an unexpected exception. If a server is unavailable, an app may only
  * wait, or exit in an orderly way and log the reason. Also counts how often a worker woke up so
  * late that another worker had taken its revision. Both are read from the logs.
  */
@@ -10,7 +10,7 @@ import type { Violation } from './workloads/workload.ts';
 export type CrashWatch = {
   /** The crashes since the watch began. */
   readonly check: () => readonly Violation[];
-  /** How often a worker wanted to finish or return a revision that another worker had taken. */
+  /** How often a worker tried to finish or return a revision that another worker had taken. */
   readonly claimsLost: () => number;
 };
 

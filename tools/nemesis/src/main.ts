@@ -1,4 +1,4 @@
-/** `npm run nemesis`: causes faults in the running stack, and checks its guarantees. */
+/** `npm run nemesis`: injects faults in the running stack, and checks its guarantees. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { seededRandom } from '@windlass/base';
@@ -79,7 +79,7 @@ async function runOnStack(
   { apiUrls, databaseUrl, kubeconfigPath, lockAddresses, natsUrl }: Endpoints,
 ): Promise<number> {
   const processes = stackProcesses(folder);
-  // Runs whenever this process ends, except after SIGKILL. For that, there are the guards.
+  // Runs whenever this process exits, except after SIGKILL. thaw-guard.ts covers that case.
   process.on('exit', processes.thawAll);
   const own = processes.own();
   const crashes = watchCrashes(
@@ -181,7 +181,7 @@ function listApiUrls({ plan }: StackState): readonly string[] {
   return [...new Set(ports)].map((port) => `http://127.0.0.1:${port}`);
 }
 
-/** Aborts at the first SIGINT or SIGTERM; a second one ends the process at once. */
+/** Aborts at the first SIGINT or SIGTERM; a second one exits immediately. */
 function interruption(): AbortSignal {
   const controller = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM'] as const) {

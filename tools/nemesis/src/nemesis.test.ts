@@ -66,7 +66,7 @@ function setUp(results: readonly (readonly Violation[])[]) {
 }
 
 describe('runNemesis', () => {
-  it('ends all faults after an interruption, and checks nothing', async () => {
+  it('reverts all faults after an interruption, and checks nothing', async () => {
     const { events, fault, run } = setUp([[stuck]]);
     const result = await run([fault], 60_000);
     expect(events).toEqual(['start', 'inject', 'undo', 'thaw all', 'stop']);

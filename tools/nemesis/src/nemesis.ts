@@ -1,6 +1,6 @@
 /**
- * One run: the workload runs, faults happen as scheduled, and all of them end. Then the checks are
- * repeated until they pass, or until the deadline.
+ * One run: the workload runs, and faults are injected and reverted as scheduled. Then the checks
+ * are repeated until they pass, or until the deadline.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pause, type Random } from '@windlass/base';
@@ -17,7 +17,7 @@ export type RunOptions = {
   readonly settleMs: number;
   /** Each fault gets a child of it. */
   readonly random: Random;
-  /** Aborts the run: all faults end, and nothing is checked. */
+  /** Aborts the run: all faults are reverted, and nothing is checked. */
   readonly signal: AbortSignal;
   readonly print: (line: string) => void;
 };
@@ -31,7 +31,7 @@ export type RunResult = {
 };
 
 const progressMs = 10_000;
-/** The supervisor waits up to 15 s before it restarts a process that keeps ending. */
+/** The supervisor waits up to 15 s before it restarts a process that keeps exiting. */
 const healDeadlineMs = 180_000;
 const healPollMs = 500;
 const checkPauseMs = 2_000;
@@ -71,7 +71,7 @@ type ScheduleOptions = RunOptions & {
   readonly faultCounts: Map<string, number>;
 };
 
-/** Starts and ends each fault on time. Resolves when all have ended. */
+/** Injects and reverts each fault on time. Resolves when all are reverted. */
 async function runSchedule(options: ScheduleOptions): Promise<void> {
   const { schedule, signal, startedMs, durationMs } = options;
   const until = (atMs: number) =>

@@ -5,7 +5,7 @@ export type Options = {
   readonly stack: string;
   readonly seed: number;
   readonly minutes: number;
-  /** Calls per second. */
+  /** Requests per second. */
   readonly rate: number;
   readonly settleMinutes: number;
   /** How long a server is frozen or kept down: minimum and maximum. */

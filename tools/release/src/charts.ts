@@ -38,7 +38,7 @@ export async function pushChart(file: string, { address, isLocal }: Registry): P
   await runTool('.', 'helm', ['push', file, `oci://${address}/windlass/charts`, ...options]);
 }
 
-/** Whoever runs `helm show readme` has a registry, but not this repository. */
+/** A user of `helm show readme` has a registry, but not this repository. */
 async function rewriteReadme({ folder }: Chart, name: string, version: string): Promise<void> {
   const path = join(folder, 'README.md');
   const registry = 'registry.example.com';

@@ -13,19 +13,19 @@ it("finds the commit, and the version's part of the changelog", async () => {
   });
 });
 
-it.each(['.gitignore', 'new.ts'])('refuses a checkout with a change of %s', async (file) => {
+it.each(['.gitignore', 'new.ts'])('rejects a checkout with a change of %s', async (file) => {
   const { root, git, write } = testCheckout();
   git('config', 'status.showUntrackedFiles', 'no');
   write(file, 'changed');
   expect(await inspectCheckout(root, '0.1.0')).toEqual(failure(file));
 });
 
-it.each(['0.3.0', '0.2.0', '0.1.1'])('refuses %s, which has no changes listed', async (version) => {
+it.each(['0.3.0', '0.2.0', '0.1.1'])('rejects %s, which has no changes listed', async (version) => {
   const { root } = testCheckout();
   expect(await inspectCheckout(root, version)).toEqual(failure(`"## ${version}"`));
 });
 
-it('refuses a version only if its tag is on another commit', async () => {
+it('rejects a version only if its tag is on another commit', async () => {
   const { root, git, commit } = testCheckout();
   git('tag', '--annotate', '--message=release', 'v0.1.0');
   expect(await inspectCheckout(root, '0.1.0')).toMatchObject({ ok: true });

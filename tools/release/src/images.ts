@@ -65,7 +65,7 @@ async function pushWithPodman(
 
 /**
  * Writes a Dockerfile whose first stage runs on the builder's platform, so that nothing is emulated.
- * The sources can't say this themselves: Docker's legacy builder fails on `$BUILDPLATFORM`.
+ * The sources can't specify this: Docker's legacy builder fails on `$BUILDPLATFORM`.
  */
 async function dockerfileOptions(app: string, build: ImageBuild): Promise<readonly string[]> {
   const { engine, source } = build;
@@ -84,7 +84,10 @@ async function dockerfileOptions(app: string, build: ImageBuild): Promise<readon
   return [`--file=${file}`, ...(hasOwn ? [] : [`--build-arg=APP=${app}`])];
 }
 
-/** Some systems install podman as `docker`. It then answers as buildah, which can't `--push`. */
+/**
+ * Some systems install podman as `docker`. It then identifies itself as buildah, which can't
+ * `--push`.
+ */
 function hasBuildx(root: string): Promise<boolean> {
   return runTool(root, 'docker', ['buildx', 'version']).then(
     (output) => output.includes('buildx'),

@@ -150,7 +150,7 @@ it('pushes no chart and sets no tag if an image fails, and can be repeated', asy
   expect(git('tag')).toBe(`v${version}`);
 });
 
-it('refuses a registry before it builds anything, if there is no engine', async () => {
+it('rejects a registry before it builds anything, if there is no engine', async () => {
   const { run, outDir } = prepare({ docker: 'exit 1', podman: 'exit 1' }, ['api']);
   const error = [expect.stringContaining('REGISTRY needs podman')];
   expect(await run({ registry: remote })).toEqual({ ok: false, error });

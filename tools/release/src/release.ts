@@ -29,7 +29,7 @@ export type Folders = {
 };
 
 /**
- * The error lists the reasons for a refusal. Nothing was pushed then.
+ * The error lists the reasons why the release was rejected. In that case, nothing was pushed.
  *
  * @throws ToolError if a program fails
  */

@@ -1,7 +1,7 @@
 export function whyInstall(
-  wantedText: string,
+  lockText: string,
   installedText: string | null,
   tools: boolean,
 ): string | null;
 export function hasTools(installedText: string | null): boolean;
-export function wantedFolders(wantedText: string, tools: boolean): string[];
+export function listRequiredFolders(lockText: string, tools: boolean): string[];

@@ -4,17 +4,17 @@
  * As its last step, npm writes a lock file of the installed packages into node_modules. It doesn't
  * exist after an interrupted install, and doesn't contain packages for other platforms.
  *
- * @param {string} wantedText package-lock.json
+ * @param {string} lockText package-lock.json
  * @param {string | null} installedText node_modules/.package-lock.json; null if it doesn't exist
  * @param {boolean} tools whether the packages for tests and checks are needed too
  * @returns {string | null} why an install is needed; null if none is
  */
-export function whyInstall(wantedText, installedText, tools) {
+export function whyInstall(lockText, installedText, tools) {
   if (installedText === null) return 'nothing is installed';
-  const wanted = packagesOf(wantedText);
-  const installed = packagesOf(installedText);
-  for (const [path, entry] of Object.entries(wanted)) {
-    // Workspaces are linked. They are no dependencies.
+  const locked = parsePackages(lockText);
+  const installed = parsePackages(installedText);
+  for (const [path, entry] of Object.entries(locked)) {
+    // Workspaces are linked, not installed.
     if (!path.includes('node_modules/')) continue;
     const found = installed[path];
     if (found === undefined) {
@@ -28,7 +28,7 @@ export function whyInstall(wantedText, installedText, tools) {
     }
   }
   const extra = Object.keys(installed).find(
-    (path) => path.includes('node_modules/') && wanted[path] === undefined,
+    (path) => path.includes('node_modules/') && locked[path] === undefined,
   );
   return extra === undefined ? null : `${name(extra)} is no longer in the lock file`;
 }
@@ -39,18 +39,20 @@ export function whyInstall(wantedText, installedText, tools) {
  * @param {string | null} installedText
  */
 export function hasTools(installedText) {
-  return installedText !== null && Object.values(packagesOf(installedText)).some(({ dev }) => dev);
+  return (
+    installedText !== null && Object.values(parsePackages(installedText)).some(({ dev }) => dev)
+  );
 }
 
 /**
  * The folders of all packages, except those that may not support this machine.
  *
- * @param {string} wantedText
+ * @param {string} lockText
  * @param {boolean} tools
  * @returns {string[]}
  */
-export function wantedFolders(wantedText, tools) {
-  return Object.entries(packagesOf(wantedText))
+export function listRequiredFolders(lockText, tools) {
+  return Object.entries(parsePackages(lockText))
     .filter(([path, entry]) => path.includes('node_modules/') && !entry.link)
     .filter(([, entry]) => !isOptional(entry) && (tools || !entry.dev))
     .map(([path]) => path);
@@ -61,7 +63,7 @@ function isOptional(entry) {
 }
 
 /** @param {string} lockText */
-function packagesOf(lockText) {
+function parsePackages(lockText) {
   return JSON.parse(lockText).packages ?? {};
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hasTools, wantedFolders, whyInstall } from './installed.mjs';
+import { hasTools, listRequiredFolders, whyInstall } from './installed.mjs';
 
 const lock = (packages: Record<string, object>) => JSON.stringify({ packages });
 const expected = lock({
@@ -66,7 +66,7 @@ describe('whyInstall', () => {
     expect(hasTools(lock(installed))).toBe(false);
     expect(hasTools(withTool)).toBe(true);
     const folders = ['node_modules/a', 'node_modules/a/node_modules/@b/c'];
-    expect(wantedFolders(withTool, false)).toEqual(folders);
-    expect(wantedFolders(withTool, true)).toEqual([...folders, 'node_modules/linter']);
+    expect(listRequiredFolders(withTool, false)).toEqual(folders);
+    expect(listRequiredFolders(withTool, true)).toEqual([...folders, 'node_modules/linter']);
   });
 });

@@ -8,9 +8,9 @@ import { createHash, randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { constants, homedir, setPriority, tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
-import { hasTools, wantedFolders, whyInstall } from './installed.mjs';
+import { hasTools, listRequiredFolders, whyInstall } from './installed.mjs';
 
-// By their paths, because npm hasn't installed the packages yet.
+// Imported by path, because npm hasn't installed the packages yet.
 const fromInfra = (file) => import(String(new URL(`../../infra/${file}`, import.meta.url)));
 const { compilerEnvironment, compilerFlags, quickCompilerFlags } = await fromInfra('go-flags.mjs');
 const { micromambaArguments } = await fromInfra('micromamba.mjs');
@@ -36,7 +36,7 @@ const NEEDS_PACKAGES = new Set([
 const NEEDS_TOOLS = 'prepare';
 const NATS = 'github.com/nats-io/nats-server/v2';
 const ETCD_AND_KWOK = ['go.etcd.io/etcd/server/v3', 'sigs.k8s.io/kwok/cmd/kwok'];
-/** What Go and micromamba haven't done by then, tools/infra does later, and shows the progress. */
+/** After this time, tools/infra takes over from Go and micromamba, and shows its progress. */
 const WARM_UP_DEADLINE_MS = 180_000;
 /** Go 1.21 and later download the version that go.mod requires. */
 const GO_MINOR_MIN = 21;
@@ -67,8 +67,8 @@ async function prepare() {
   if (command === 'run' || command === 'setup') checkGo();
   const needsPackages = NEEDS_PACKAGES.has(command) || command.startsWith('deployed-');
   if (needsPackages || command === NEEDS_TOOLS) {
-    const tools = command === NEEDS_TOOLS || hasTools(installedLock());
-    const why = whyNotAsLocked(tools);
+    const tools = command === NEEDS_TOOLS || hasTools(readInstalledLock());
+    const why = findLockMismatch(tools);
     const isFirstStart = why !== null && ['run', 'setup'].includes(command) && !wasBuiltOnce();
     const caches = isFirstStart ? warmCaches() : null;
     try {
@@ -81,25 +81,25 @@ async function prepare() {
   } else if (!existsSync(PINNED_NODE)) {
     // Nothing can be running, unless the packages were removed after a start.
     if (lockedStacks().length > 0) await install('the pinned Node.js is missing', false);
-    else nothingRuns();
+    else exitNotInstalled();
   }
 }
 
 /** Why the installed packages don't match the lock file; null if they do. */
-function whyNotAsLocked(tools) {
+function findLockMismatch(tools) {
   if (!existsSync(PINNED_NODE)) return 'the pinned Node.js is missing';
-  return whyInstall(wantedLock(), installedLock(), tools);
+  return whyInstall(readLock(), readInstalledLock(), tools);
 }
 
-function wantedLock() {
+function readLock() {
   return readFileSync('package-lock.json', 'utf8');
 }
 
-function installedLock() {
+function readInstalledLock() {
   return readOrNull('node_modules/.package-lock.json');
 }
 
-function nothingRuns() {
+function exitNotInstalled() {
   console.log('Nothing is installed or running. Run `make run` to install and start Windlass.');
   process.exit(command === 'stop' || command === 'clean' ? 0 : 1);
 }
@@ -114,9 +114,9 @@ function checkGo() {
   if (others.some((name) => process.env[name] || dotEnv.includes(name)) || wasBuiltOnce()) return;
   const problem = whyNoGo();
   if (problem === null) return;
-  const wanted = /^go (\S+)$/m.exec(readFileSync('tools/infra/go.mod', 'utf8'))?.[1];
+  const version = /^go (\S+)$/m.exec(readFileSync('tools/infra/go.mod', 'utf8'))?.[1];
   throw new Failure(
-    `${problem}. Install Go ${wanted} or later, which is needed to build the local servers. ` +
+    `${problem}. Install Go ${version} or later, which is needed to build the local servers. ` +
       'Run `make verify` to check all requirements.',
   );
 }
@@ -129,7 +129,7 @@ function whyNoGo() {
   return Number(minor) < GO_MINOR_MIN ? `Go 1.${minor} is too old` : null;
 }
 
-function isThere(program) {
+function isOnPath(program) {
   return spawnSync(program, ['--version'], { stdio: 'ignore' }).error === undefined;
 }
 
@@ -143,10 +143,10 @@ async function install(why, tools) {
     );
   }
   const startedMs = Date.now();
-  const wanted = wantedFolders(wantedLock(), tools);
+  const folders = listRequiredFolders(readLock(), tools);
   const progress = showProgress(() => {
-    const done = wanted.filter((path) => existsSync(join(path, 'package.json'))).length;
-    return `Installing npm packages: ${done} of ${wanted.length}`;
+    const done = folders.filter((path) => existsSync(join(path, 'package.json'))).length;
+    return `Installing npm packages: ${done} of ${folders.length}`;
   });
   try {
     // Unlike `npm ci`, this keeps installed packages. The result is checked below. The pinned Node
@@ -163,9 +163,9 @@ async function install(why, tools) {
         "doesn't omit optional dependencies. Then run the command again.",
     );
   }
-  const still = whyNotAsLocked(tools);
-  if (still !== null) {
-    throw new Failure(`package.json and package-lock.json don't match: ${still}`);
+  const mismatch = findLockMismatch(tools);
+  if (mismatch !== null) {
+    throw new Failure(`package.json and package-lock.json don't match: ${mismatch}`);
   }
   console.log(`✓ npm packages (${Math.round((Date.now() - startedMs) / 1000)} s)`);
 }
@@ -187,7 +187,7 @@ function showProgress(describe) {
 /** Stacks with a supervisor, dead or alive. */
 function lockedStacks() {
   if (!existsSync('.windlass')) return [];
-  return readdirSync('.windlass').filter((name) => existsSync(lockFileOf(name)));
+  return readdirSync('.windlass').filter((name) => existsSync(getLockFile(name)));
 }
 
 /**
@@ -203,7 +203,7 @@ function fromTestkit(file) {
 
 async function runningStacks() {
   const { liveHolder } = await fromTestkit('process-identity.ts');
-  return lockedStacks().filter((name) => liveHolder(lockFileOf(name)) !== null);
+  return lockedStacks().filter((name) => liveHolder(getLockFile(name)) !== null);
 }
 
 /**
@@ -213,13 +213,13 @@ async function runningStacks() {
 async function stopSupervisor() {
   const { parseEnv } = await import('node:util');
   const { liveHolder } = await fromTestkit('process-identity.ts');
-  const { endProcess } = await fromTestkit('end-process.ts');
+  const { stopProcess } = await fromTestkit('end-process.ts');
   const name = process.env.STACK || parseEnv(readOrNull('.env') ?? '').STACK || 'default';
-  const supervisor = liveHolder(lockFileOf(name));
-  if (supervisor !== null) await endProcess(supervisor, { graceMs: STOP_DEADLINE_MS });
+  const supervisor = liveHolder(getLockFile(name));
+  if (supervisor !== null) await stopProcess(supervisor, { graceMs: STOP_DEADLINE_MS });
 }
 
-function lockFileOf(name) {
+function getLockFile(name) {
   return join('.windlass', name, 'supervisor.lock');
 }
 
@@ -228,7 +228,7 @@ function lockFileOf(name) {
  * is missing or fails, tools/infra reports the reason later.
  */
 function warmCaches() {
-  const usesConda = (process.env.WINDLASS_INFRA ?? 'auto') === 'auto' && isThere('micromamba');
+  const usesConda = (process.env.WINDLASS_INFRA ?? 'auto') === 'auto' && isOnPath('micromamba');
   const stopping = new AbortController();
   setTimeout(() => stopping.abort(), WARM_UP_DEADLINE_MS).unref();
   const start = (program, args) => runInBackground(program, args, stopping.signal);
@@ -261,7 +261,7 @@ function warmCaches() {
   };
 }
 
-/** Resolves when the program has ended, in whatever way. */
+/** Resolves when the program has exited, successfully or not. */
 async function runInBackground(program, args, signal) {
   if (signal.aborted) return;
   const child = spawn(program, args, {

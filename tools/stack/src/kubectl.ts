@@ -14,12 +14,12 @@ export type Kubectl = {
   readonly create: (object: object) => Promise<string>;
 };
 
-/** Each call is short. This limit is for a cluster that doesn't answer. */
+/** Each call is short. This limit is for a cluster that doesn't respond. */
 const deadlineMs = 30_000;
 
 /**
- * The user's kubectl supports the user's way to log in, and saves compiling ours. If it is the one
- * in tools/bin, it is compiled now, and shows its progress.
+ * The user's kubectl supports the user's authentication plugins, and avoids compiling ours. If it
+ * is the one in tools/bin, it is compiled now, and shows its progress.
  */
 export function hasOwnKubectl(): boolean {
   const args = ['version', '--client', '--output=json'];
@@ -42,7 +42,7 @@ export function kubectl(cluster: {
     try {
       const options = { env, encoding: 'utf8', timeout: deadlineMs } as const;
       const running = promisify(execFile)(program, [...base, ...args], options);
-      // If kubectl ends before it has read the input, its own error says why.
+      // If kubectl exits before it has read the input, its own error says why.
       if (input !== null) running.child.stdin?.on('error', () => undefined).end(input);
       return (await running).stdout.trim();
     } catch (error) {

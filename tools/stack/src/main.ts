@@ -38,7 +38,7 @@ try {
   const settings = loadSettings(stackSettings, { argv, env: process.env });
   const folder = stackFolder(settings.stack);
   const exitCode = await perform(command, folder, settingsFor(folder, settings));
-  // A pipe such as `make logs | grep` may not have taken everything yet, and the rest would be lost.
+  // A pipe such as `make logs | grep` may not have read everything yet, and the rest would be lost.
   await new Promise((resolve) => process.stdout.write('', resolve));
   process.exit(exitCode);
 } catch (error) {

@@ -143,7 +143,7 @@ describe('the lock managers', () => {
     expect(new Set(ports).size).toBe(6);
   });
 
-  it('keep the ports from their data, or the start is refused', async () => {
+  it('keep the ports from their data, or the start fails', async () => {
     const requests = listPortRequests(settings({}), cluster);
     expect(requests.filter(({ isFixed }) => isFixed)).toMatchObject(
       Object.entries(cluster).map(([name, preferred]) => ({ name, preferred, explicit: true })),
@@ -154,7 +154,7 @@ describe('the lock managers', () => {
       (port) => Promise.resolve(port !== 9200),
       () => Promise.resolve(40_000),
     );
-    expect(taken).toMatchObject({ ok: false, error: [{ name: 'lockmgr-2', reason: 'kept' }] });
+    expect(taken).toMatchObject({ ok: false, error: [{ name: 'lockmgr-2', reason: 'fixed' }] });
   });
 
   it('keep their number and ports if they have data', () => {
@@ -169,7 +169,7 @@ describe('the lock managers', () => {
     expect(lockClusterProblem(settings({ LOCKMGR_PORT: '9090' }), five)).toMatch(/port 9190/);
   });
 
-  it('run in several regions if this is set, and stay there', async () => {
+  it('run in several regions if REGIONS is set, and keep them', async () => {
     const plan = await makePlan(settings({ REGIONS: '3' }), {}, null);
     if (!plan.ok) throw new Error(JSON.stringify(plan.error));
     const { ports } = plan.value;
@@ -184,13 +184,13 @@ describe('the lock managers', () => {
     });
     expect(getLockAddresses({ plan: plan.value })).toHaveLength(3);
 
-    const kept = toLockCluster(plan.value);
-    const names = listPortRequests(settings({}), kept).flatMap((request) =>
+    const saved = toLockCluster(plan.value);
+    const names = listPortRequests(settings({}), saved).flatMap((request) =>
       request.isFixed ? request.name : [],
     );
-    expect(names.toSorted()).toEqual(Object.keys(kept).toSorted());
-    expect(lockClusterProblem(settings({ REGIONS: '3', LOCKMGRS: '3' }), kept)).toBeNull();
-    expect(lockClusterProblem(settings({ REGIONS: '1' }), kept)).toMatch(/with REGIONS=3/);
+    expect(names.toSorted()).toEqual(Object.keys(saved).toSorted());
+    expect(lockClusterProblem(settings({ REGIONS: '3', LOCKMGRS: '3' }), saved)).toBeNull();
+    expect(lockClusterProblem(settings({ REGIONS: '1' }), saved)).toMatch(/with REGIONS=3/);
   });
 
   it("don't run if the user's are used", async () => {
@@ -246,12 +246,12 @@ describe('makePlan', () => {
 });
 
 describe('describePortProblem', () => {
-  it('says which variable to change', () => {
+  it('names the variable to change', () => {
     const problem = { name: 'api', port: 8000, variable: 'API_PORT' } as const;
     expect(describePortProblem({ ...problem, reason: 'taken' }, 'b')).toMatch(
       /^API_PORT=8000: the port is in use/,
     );
-    expect(describePortProblem({ ...problem, reason: 'kept' }, 'b')).toMatch(
+    expect(describePortProblem({ ...problem, reason: 'fixed' }, 'b')).toMatch(
       /api can't use another one.*`make clean STACK=b`$/,
     );
     expect(describePortProblem({ ...problem, reason: 'repeated' }, 'b')).toMatch(

@@ -30,7 +30,7 @@ const highestPort = 65_535;
 const lockManagersDefault = 3;
 
 /**
- * One wish for each port that the stack needs with these settings.
+ * One request for each port that the stack needs with these settings.
  *
  * @param lockCluster the lock managers that have data
  */
@@ -219,7 +219,7 @@ export function describePortProblem(problem: PortProblem, stack: string): string
   switch (reason) {
     case 'taken':
       return `${variable}=${port}: the port is in use. Stop the other program, or choose another port.`;
-    case 'kept':
+    case 'fixed':
       return `Port ${port} is in use, but ${name} can't use another one. Stop the other program, or delete the stack's data with ${makeCommand(stack, 'clean')}`;
     case 'repeated':
       return `${variable}=${port}: another component uses the same port. Choose a different one.`;

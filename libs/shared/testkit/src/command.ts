@@ -1,8 +1,8 @@
-/** Runs a program such as helm, kubectl or npm, and waits for its end. */
+/** Runs a program such as helm, kubectl or npm, and waits until it exits. */
 import { execFile } from 'node:child_process';
 
 export type CommandOutcome = {
-  /** Null if a signal or the timeout ended it. */
+  /** Null if a signal or the timeout stopped it. */
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -35,7 +35,7 @@ export function run(
       if (error !== null && typeof error.code === 'string') reject(error);
       else resolve({ exitCode: child.exitCode, stdout, stderr });
     });
-    // A program that reads no input may end first.
+    // A program that reads no input may exit first.
     child.stdin?.on('error', () => undefined);
     child.stdin?.end(input ?? '');
   });

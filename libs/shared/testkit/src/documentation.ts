@@ -25,7 +25,7 @@ function readExamples(document: string, language: 'sh' | 'ts'): readonly string[
 
 /**
  * Runs a script until its first error, with the repository's programs in the PATH, and returns its output. Event
- * streams, which never end by themselves, end after a second.
+ * streams, which never end, are closed after a second.
  */
 export async function runExample(
   script: string,

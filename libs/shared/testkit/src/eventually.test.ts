@@ -13,16 +13,16 @@ describe('eventually', () => {
     const attempt = eventually(
       () => {
         attempts += 1;
-        throw new Error(`try ${attempts}`);
+        throw new Error(`attempt ${attempts}`);
       },
       { deadlineMs: 60 },
     );
-    await expect(attempt).rejects.toThrow(/^try \d+$/);
+    await expect(attempt).rejects.toThrow(/^attempt \d+$/);
     expect(attempts).toBeGreaterThan(1);
     await expect(eventually(() => false, { deadlineMs: 1 })).rejects.toThrow(/still false/);
   });
 
-  it('gives up on an attempt that never ends', async () => {
+  it('gives up on an attempt that never settles', async () => {
     const attempt = eventually(() => new Promise(() => undefined), { deadlineMs: 50 });
     await expect(attempt).rejects.toThrow('one attempt was still running after 50 ms');
   });

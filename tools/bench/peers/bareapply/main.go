@@ -1,8 +1,8 @@
 // Command bareapply creates objects with server-side apply, as fast as possible with a fixed number
-// of calls in flight. Benchmarks compare Windlass with it.
+// of requests in flight. Benchmarks compare Windlass with it.
 //
 // It reads a manifest from standard input, and replaces NAME with the name of each object. It prints
-// one line of JSON: the number of objects, the duration in seconds, and the latencies of the calls.
+// one line of JSON: the number of objects, the duration in seconds, and the latencies of the requests.
 package main
 
 import (

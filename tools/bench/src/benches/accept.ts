@@ -61,7 +61,7 @@ export async function benchAccept(): Promise<void> {
   }
 }
 
-/** Checks that both sides did the work: each answer needs a row. */
+/** Checks that both sides did the work: each response needs a row. */
 async function checkRows(database: Pool, expected: number): Promise<void> {
   for (const table of ['bench_bare', 'deployment_requests']) {
     const { rows } = await database.query<{ count: number }>(

@@ -15,7 +15,7 @@ const network = {
   uploadThroughput: 1_250_000,
 };
 const cpuSlowdown = 4;
-/** Part of the API's answer. */
+/** Part of the API's response. */
 const filledText = 'outbox empty';
 
 export async function benchConsole(): Promise<void> {

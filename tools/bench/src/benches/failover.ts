@@ -1,6 +1,6 @@
 /**
  * How long no client gets a lock after the leader of three nodes is killed or stopped, and while
- * one node is down on a busy machine. Also checks that a leader gives no outdated answers after a
+ * one node is down on a busy machine. Also checks that a leader returns no stale responses after a
  * pause. There is no peer.
  */
 import { readFile } from 'node:fs/promises';

@@ -1,7 +1,7 @@
 /**
- * The cost of very many held locks: the memory of each of three nodes, and the longest turn of
- * their event loops while locks are taken and snapshots are written. Also how fast another client
- * gets a lock after that, and while the sessions of the killed holder expire. There is no peer.
+ * The cost of very many held locks: the memory of each of three nodes, and their longest event loop
+ * lag while locks are taken and snapshots are written. Also how fast another client gets a lock
+ * after that, and while the sessions of the killed holder expire. There is no peer.
  */
 import { createLockClient, type LockClient } from '@windlass/lock-client';
 import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';

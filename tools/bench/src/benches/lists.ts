@@ -37,7 +37,7 @@ const filters = [
   'audit?since=2000-01-01T00:00:00Z',
   'overview',
 ];
-/** Filters get fewer calls, because there are many of them. */
+/** Filters get fewer requests, because there are many of them. */
 const filterRequestsDivisor = 10;
 const options = {
   calls: { default: '2000', min: 1, max: 1_000_000 },
@@ -210,7 +210,7 @@ async function checkPage(url: string, { path, headers }: HttpRequest): Promise<v
   if (page.items?.length !== 50) throw new Error(`${path} has no full page`);
 }
 
-/** @throws Error if an answer has another status */
+/** @throws Error if a response has another status */
 function computeFigures({ seconds, latenciesMs, statuses }: LoadOutcome, status: number) {
   if (statuses[status] !== latenciesMs.length) {
     throw new Error(`some requests failed; responses by status: ${JSON.stringify(statuses)}`);

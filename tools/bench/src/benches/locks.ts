@@ -45,9 +45,8 @@ export async function benchLocks(argv: readonly string[]): Promise<void> {
 }
 
 /**
- * Starts new servers for each side, and runs it alone, so that no side profits from the page cache
- * of another. If the machine is too busy for a load, the load is left out, and the exit status is
- * 1.
+ * Starts new servers for each side, and runs it alone, so that no side benefits from the page cache
+ * of another. If the machine is too busy for a load, the load is skipped, and the exit status is 1.
  */
 async function measure(name: LockSideName, loads: readonly LockLoad[]): Promise<Measured> {
   const side = await startSide(name);

@@ -1,6 +1,6 @@
 /**
- * GLOBAL locks over three regions, against etcd with one member in each of three places at the same
- * distance. Also how long no client gets a lock after the leading region is lost.
+ * GLOBAL locks over three regions, against etcd with one member in each region. Also how long no
+ * client gets a lock after the leading region is lost.
  */
 import { createLockClient } from '@windlass/lock-client';
 import { createDistance, type LockmgrRegions, startRegions } from '@windlass/testkit';

@@ -1,4 +1,4 @@
-/** Calls to /api/v1/databases, as a user makes them. */
+/** Requests to /api/v1/databases, as a user makes them. */
 
 export type Database = {
   readonly id: string;

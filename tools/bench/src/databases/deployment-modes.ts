@@ -10,9 +10,9 @@ import { unlimited } from '../parts/unlimited.ts';
 import { untilSucceeded } from '../parts/until-succeeded.ts';
 
 const idleMs = 30_000;
-/** Size of the warm-up, as a part of the burst. New processes still compile their code. */
+/** Size of the warm-up, as a fraction of the burst. New processes still compile their code. */
 const warmUpFraction = 0.25;
-/** The modes take turns, because the speed of the machine changes from minute to minute. */
+/** The modes alternate, because the speed of the machine changes from minute to minute. */
 const roundsOfEach = 2;
 
 const separateApps: readonly AppName[] = ['api', 'worker', 'watcher', 'reconciler'];

@@ -3,8 +3,8 @@
  * costs.
  *
  * The dry run reports the differences that it found. Its time is that of the whole process. A
- * reconciler that leads has metrics for each comparison: seconds, calls, memory and turns of the
- * event loop. It only reports differences.
+ * leading reconciler has metrics for each comparison: duration, requests, memory and event loop
+ * lag. It repairs nothing here.
  */
 import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -25,7 +25,7 @@ import { createDatabase, getDatabase } from './api-calls.ts';
 import { type DatabaseResource, namespace, openCluster, postgreses, setPhase } from './cluster.ts';
 import { addDatabases, countEdited } from './many-databases.ts';
 
-/** After the first one, in which the new process still compiles its code. */
+/** Not counting the first one, which is the warm-up. */
 const comparisonsCount = 5;
 /**
  * Less than the second between two comparisons, so none is missed. Not much less, because each poll
@@ -38,7 +38,9 @@ const deadlineMs = 120_000;
 type Cost = {
   readonly seconds: number;
   readonly calls: number;
-  /** Time spent waiting for the API server, from the start of a call to the end of its answer. */
+  /**
+   * Time spent waiting for the API server, from the start of a request to the end of its response.
+   */
   readonly callSeconds: number;
   readonly cpuSeconds: number;
 };
@@ -112,7 +114,7 @@ async function measureLeader(platform: Platform) {
   let before = await readCostAfter(reconciler, 1);
   const firstSeconds = before.seconds;
   const lag = watchEventLoopLag([url]);
-  // Ignores the turns during the start.
+  // Ignores the lag during startup.
   await lag.longestMs();
   const found: Cost[] = [];
   for (let number = 2; number < comparisonsCount + 2; number += 1) {

@@ -29,31 +29,31 @@ export async function measureTakeover(platform: Platform, rounds: number): Promi
     const { term, instance_id: name } = await readLeader(database);
     const pod = required(pods.get(name ?? ''), 'the leader pod');
     const sentMs = performance.now();
-    const ended = pod[how]();
+    const exited = pod[how]();
     while ((await readLeader(database)).term === term) {
       if (performance.now() - sentMs > deadlineMs)
         throw new Error(`no pod took over within ${deadlineMs / 1_000} s`);
       await sleep(pollMs);
     }
     const takenMs = performance.now() - sentMs;
-    await ended;
+    await exited;
     await start(name ?? '');
     return takenMs;
   };
   try {
     for (const name of podNames) await start(name);
     const killed: number[] = [];
-    const ended: number[] = [];
+    const stopped: number[] = [];
     for (let round = 0; round < rounds; round += 1) {
       killed.push(await timeOne('kill'));
-      ended.push(await timeOne('stop'));
+      stopped.push(await timeOne('stop'));
     }
     printTable('Reconciler failover to the other pod (milliseconds)', [
       toRow('leader killed (SIGKILL)', killed),
-      toRow('leader stopped (SIGTERM)', ended),
+      toRow('leader stopped (SIGTERM)', stopped),
     ]);
     printResult({ name: 'databases.killed-max-ms', ours: Math.max(...killed), peer: null });
-    printResult({ name: 'databases.ended-max-ms', ours: Math.max(...ended), peer: null });
+    printResult({ name: 'databases.ended-max-ms', ours: Math.max(...stopped), peer: null });
   } finally {
     await database.end();
   }

@@ -44,7 +44,7 @@ const outputBytesMax = 4 * 2 ** 30;
 const nodeOptions = [...imageRuntime.nodeOptions, '--max-semi-space-size=4'];
 
 /**
- * Each GetRecords takes the stand-in for Kinesis about 5 ms of CPU time. With more calls per
+ * Each GetRecords takes the stand-in for Kinesis about 5 ms of CPU time. With more requests per
  * second, for all workers together, the benchmark would measure the stand-in.
  */
 const standInReadsPerSecond = 150;

@@ -1,6 +1,6 @@
 /**
  * Workers that join, are killed and are stopped, under load: when the leases have new owners, and
- * how long shards are silent.
+ * how long shards deliver no records.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
@@ -11,7 +11,7 @@ import { findLongestGaps } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
 import { payloadBytes } from './steady.ts';
 
-/** Load before and after a change, so that each silence has a start and an end. */
+/** Load before and after a change, so that each gap has a start and an end. */
 const settleMs = 4_000;
 
 /** Average number of records per shard before the change, for the same reason. */
@@ -30,7 +30,7 @@ type Change = {
 type Moved = {
   /** Shards with a new owner. */
   readonly moved: ReadonlySet<string>;
-  /** The other shards. If they are silent, the leases aren't the reason. */
+  /** The other shards. If they have gaps, the leases aren't the reason. */
   readonly stayed: ReadonlySet<string>;
 };
 

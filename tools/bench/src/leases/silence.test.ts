@@ -11,7 +11,7 @@ const stored = (shardId: string, storedMs: number, madeMs = 0): ProducedRecord =
   storedMs,
 });
 
-describe('the longest silence', () => {
+describe('the longest gap', () => {
   const records = [
     stored('a', 0),
     stored('a', 900),

@@ -1,4 +1,4 @@
-/** Calculates silences and latencies from the times of stored records. Pure. */
+/** Calculates delivery gaps and latencies from the times of stored records. Pure. */
 import { checkPositions } from '@windlass/testkit/streams';
 import type { ProducedRecord } from '@windlass/tool-streams';
 import { percentile } from '../parts/percentile.ts';
@@ -41,7 +41,7 @@ export function computeEndToEndLatencies(stored: readonly ProducedRecord[]): Lat
   return { p50Ms: percentile(ms, 0.5), p99Ms: percentile(ms, 0.99) };
 }
 
-/** The number of different records, and what is wrong with their places. */
+/** The number of different records, and what is wrong with their order. */
 export function countRecords(stored: readonly ProducedRecord[]) {
   return { records: new Set(stored.map(({ name }) => name)).size, ...checkPositions(stored) };
 }

@@ -1,6 +1,6 @@
 /**
  * The servers of `leases`: stand-ins for Kinesis and DynamoDB, and a NATS that syncs each batch to
- * disk, as in the local stack. The stand-ins only have to answer.
+ * disk, as in the local stack. The stand-ins don't need to be durable.
  */
 import { join } from 'node:path';
 import {

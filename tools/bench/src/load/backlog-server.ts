@@ -1,10 +1,11 @@
 /**
  * Stands in for Kinesis when a backlog is drained. It has a fixed number of records and shards, and
- * answers as fast as a consumer asks. kinesis-local takes a third of a second of CPU time per
- * megabyte, so it would be the bottleneck. Only the calls of readers work. Prints its address.
+ * responds as fast as a consumer can read. kinesis-local takes a third of a second of CPU time per
+ * megabyte, so it would be the bottleneck. It only supports the operations that readers need.
+ * Prints its address.
  *
- * All shards have the same numbered records, each with its own text. The answer to GetRecords is a
- * slice of bytes that were prepared before.
+ * All shards have the same numbered records, each with its own text. The response to GetRecords is
+ * a slice of bytes that were prepared before.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { parseArgs } from 'node:util';
@@ -85,7 +86,7 @@ async function readBody(request: IncomingMessage): Promise<Request> {
   return JSON.parse(Buffer.concat(chunks).toString() || '{}');
 }
 
-/** Null for a call that readers don't need. */
+/** Null for an operation that readers don't need. */
 function buildResponse(action: string, body: Request): readonly Buffer[] | null {
   switch (action) {
     case 'GetRecords':

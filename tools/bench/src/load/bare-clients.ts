@@ -1,4 +1,4 @@
-/** Clients of the `bare` side of `locks`. A lock is one message and its answer, like a release. */
+/** Clients of the `bare` side of `locks`. A lock is one round trip, and so is a release. */
 import { connect, openExchange } from '../parts/bare-exchange.ts';
 import type { LoadSettings, OpenedClients } from './stream-clients.ts';
 

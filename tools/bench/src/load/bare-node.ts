@@ -1,9 +1,9 @@
 /**
  * A node of the `bare` side of `locks`. It only does what any lock manager on grpc-js must do. The
  * messages that clients send in one turn of the event loop are one write to the disk, and one
- * message to each follower. They are answered when two of the three disks have them.
+ * message to each follower. They are acknowledged when two of the three disks have them.
  *
- * Started by ../parts/bare-locks.ts, and ends with it. Arguments: a file for its log. The leader
+ * Started by ../parts/bare-locks.ts, and exits with it. Arguments: a file for its log. The leader
  * also gets the addresses of the followers.
  */
 import { fdatasync, openSync, unlinkSync, writeSync } from 'node:fs';
@@ -17,9 +17,9 @@ type Operation = { readonly client: Stream; readonly bytes: Buffer };
 
 type Entry = { readonly operations: readonly Operation[]; copies: number };
 
-/** The log is overwritten again and again, because a growing file is slower. */
+/** The log is overwritten in a loop, because a growing file is slower. */
 const logBytes = 16 * 1024 * 1024;
-/** An entry starts with its number. Followers answer with this number only. */
+/** An entry starts with its number. Followers respond with this number only. */
 const numberBytes = 4;
 const quorum = 2;
 
@@ -75,7 +75,7 @@ function lead(): (client: Stream) => void {
   }
 
   function copied(number: Buffer): void {
-    // The third copy arrives after the entry was answered.
+    // The third copy arrives after the entry was acknowledged.
     if (inFlight === null || number.readUInt32LE() !== newest) return;
     inFlight.copies += 1;
     if (inFlight.copies < quorum) return;

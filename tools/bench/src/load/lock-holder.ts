@@ -1,6 +1,6 @@
 /**
  * Takes locks with many sessions, prints a line when it holds all of them, and keeps them until it
- * is killed. It is a separate process, so that all its sessions can fall silent at once.
+ * is killed. It is a separate process, so that all its sessions can stop renewing at the same time.
  */
 import { parseArgs } from 'node:util';
 import { createLockClient } from '@windlass/lock-client';

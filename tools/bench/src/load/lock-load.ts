@@ -1,7 +1,7 @@
 /**
- * Makes the load of `locks` with our library, or with bare clients. The Go programs make the same
- * load (peers/lockload). It takes and releases locks as fast as possible, and prints one line of
- * JSON. It is a separate process, so that its CPU time is that of the clients.
+ * Generates the load of `locks` with our library, or with bare clients. The Go programs generate
+ * the same load (peers/lockload). It takes and releases locks as fast as possible, and prints one
+ * line of JSON. It is a separate process, so that its CPU time is that of the clients.
  */
 import { parseArgs } from 'node:util';
 import type { Latencies, PrintedFigures } from '../parts/lock-side.ts';

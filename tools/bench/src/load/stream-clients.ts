@@ -1,4 +1,4 @@
-/** Clients that use our library. lock-load.ts makes their load. */
+/** Clients that use our library. lock-load.ts generates their load. */
 import { createLockClient, type Lock, type LockClientOptions } from '@windlass/lock-client';
 
 export type LoadSettings = {

@@ -47,7 +47,7 @@ async function startNodes(): Promise<LockServers> {
   };
 }
 
-/** The next number that the node sends. Rejects if the node ends first. */
+/** The next number that the node sends. Rejects if the node exits first. */
 function receiveNumber(node: ChildProcess): Promise<number> {
   return new Promise((resolve, reject) => {
     const exited = () => reject(new Error('a bare node has exited'));

@@ -13,7 +13,7 @@ const writing = 'while :; do dd if=/dev/zero of="$0" bs=1M count=100 conv=fsync;
 
 /**
  * @param folder on the disk that should be busy
- * @returns a function that ends the processes
+ * @returns a function that kills the processes
  */
 export function makeBusy(folder: string): () => Promise<void> {
   const count = loopsPerProcessor * availableParallelism();
@@ -24,7 +24,7 @@ export function makeBusy(folder: string): () => Promise<void> {
   return async () => void (await Promise.all(loops.map(killLoop)));
 }
 
-/** Starts a process group, so that child processes end with the loop. */
+/** Starts a process group, so that child processes are killed with the loop. */
 function startLoop(script: string, file: string): ChildProcess {
   return spawn('sh', ['-c', script, file], { stdio: 'ignore', detached: true });
 }

@@ -71,14 +71,14 @@ export function watchGrants(client: LockClient): GrantTimes {
 
 export type Losses = {
   readonly rounds: number;
-  /** The nodes that end in a round. They are started again after the next grant. */
+  /** The nodes that are stopped in a round. They are started again after the next grant. */
   readonly leading: () => Promise<readonly LockmgrNode[]>;
   readonly how: 'kill' | 'stop';
-  /** Time for the restarted nodes to catch up, and for elections to end. */
+  /** Time for the restarted nodes to catch up, and for elections to finish. */
   readonly calmMs: number;
 };
 
-/** How long there is no grant after the leading nodes have ended, in milliseconds. */
+/** How long there is no grant after the leading nodes have stopped, in milliseconds. */
 export async function measureGaps(
   grants: GrantTimes,
   { calmMs, how, leading, rounds }: Losses,

@@ -10,16 +10,16 @@ export type HttpRequest = {
 
 export type LoadOutcome = {
   readonly seconds: number;
-  /** Time until each answer, in milliseconds. */
+  /** Time until each response, in milliseconds. */
   readonly latenciesMs: readonly number[];
-  /** Number of answers, by status. */
+  /** Number of responses, by status. */
   readonly statuses: Readonly<Record<string, number>>;
 };
 
-/** If an answer takes longer, the benchmark fails. */
+/** If a response takes longer, the benchmark fails. */
 const responseDeadlineMs = 30_000;
 
-/** @param createRequest returns the call with this number, from 0 to count - 1 */
+/** @param createRequest returns the request with this number, from 0 to count - 1 */
 export async function httpLoad(
   baseUrl: string,
   count: number,

@@ -8,7 +8,7 @@ const takenDeadlineMs = 300_000;
 
 export type LockHolder = {
   readonly tookMs: number;
-  /** Does nothing if the holder has already ended. */
+  /** Does nothing if the holder has already exited. */
   readonly kill: () => Promise<void>;
 };
 

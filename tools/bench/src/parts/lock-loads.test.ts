@@ -90,18 +90,18 @@ describe('selectLocks', () => {
 
   it.each([
     ['the peer alone', ['--sides=etcd']],
-    ['loads that no side of ours takes', ['--sides=etcd,unary', '--loads=64-on-1']],
+    ['loads that none of our sides supports', ['--sides=etcd,unary', '--loads=64-on-1']],
     ['nothing at all', ['--loads=']],
-  ])('refuses %s: there would be no result', (_what, argv) => {
+  ])('rejects %s: there would be no result', (_what, argv) => {
     expect(problems(...argv)).toHaveLength(1);
   });
 
-  it('refuses an option that does not exist', () => {
+  it('rejects an option that does not exist', () => {
     expect(() => selectLocks(['--load=64-on-1'])).toThrow(TypeError);
   });
 });
 
-describe('takes', () => {
+describe('supportsLoad', () => {
   it('gives the peer every load of every other side, so that each has its ratio', () => {
     for (const load of lockLoads) expect(supportsLoad('etcd', load)).toBe(true);
   });

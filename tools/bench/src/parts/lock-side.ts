@@ -1,6 +1,6 @@
 /**
- * One side of `locks`: its servers, and the program that makes the load. All programs take the same
- * arguments and print the same figures, and the cost of a pair is calculated in the same way.
+ * One side of `locks`: its servers, and the program that generates the load. All programs take the
+ * same arguments and print the same figures, and the cost of a pair is calculated in the same way.
  *
  * The loads are in lock-loads.ts, and the programs in peers/etcdlock, peers/windlasslock and
  * load/lock-load.ts.
@@ -70,7 +70,7 @@ export type LockServers = {
   readonly stop: () => Promise<void>;
 };
 
-/** The program that makes the load from Node.js. */
+/** The program that generates the load from Node.js. */
 export const loadProgram = resolve(import.meta.dirname, '../load/lock-load.ts');
 
 export type LockProgram = {
@@ -141,7 +141,7 @@ export function createLockSide(servers: LockServers, program: LockProgram): Lock
 }
 
 type Execution = {
-  /** Null if a signal or the timeout ended it. */
+  /** Null if a signal or the timeout stopped it. */
   readonly exitStatus: number | null;
   readonly stdout: string;
   readonly stderr: string;

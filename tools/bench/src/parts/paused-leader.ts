@@ -1,6 +1,6 @@
 /**
  * Pauses a leader until another node has granted a lock. When the old leader continues, it first
- * sees the requests that were sent during the pause. It must not answer them from memory.
+ * sees the requests that were sent during the pause. It must not serve them from its stale state.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GrpcError } from '@windlass/grpc';
@@ -9,11 +9,11 @@ import { nodeClients } from '@windlass/lock-client/testing';
 import type { LockmgrCluster } from '@windlass/testkit';
 
 export type PausedResponses = {
-  /** Answers with the state of the new leader. */
+  /** Responses with the state of the new leader. */
   readonly current: number;
   /** Errors, which say nothing about the lock. */
   readonly rejected: number;
-  /** Answers with the state before the pause. */
+  /** Responses with the state before the pause. */
   readonly stale: number;
 };
 

@@ -1,4 +1,7 @@
-/** The value that the given part (0 to 1) of the values is below. The values can have any order. */
+/**
+ * The value below which the given fraction (0 to 1) of the values falls. The values can have any
+ * order.
+ */
 export function percentile(values: readonly number[], fraction: number): number {
   const sorted = values.toSorted((left, right) => left - right);
   const index = Math.min(sorted.length - 1, Math.floor(sorted.length * fraction));

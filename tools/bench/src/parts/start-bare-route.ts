@@ -5,7 +5,7 @@ import { eventually, freePorts } from '@windlass/testkit';
 
 const bareRouteFile = fileURLToPath(new URL('bare-route.ts', import.meta.url));
 
-/** Resolves when it answers. */
+/** Resolves when it responds. */
 export async function startBareRoute(
   databaseUrl: string,
   poolMax: number,

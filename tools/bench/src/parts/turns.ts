@@ -1,4 +1,4 @@
-/** The longest turns of event loops, from the metrics of the processes. */
+/** The longest event loop lag, from the metrics of the processes. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { readMetric } from './metrics.ts';
 
@@ -12,8 +12,8 @@ const metric = 'nodejs_eventloop_lag_max_seconds';
 
 export type EventLoopLag = {
   /**
-   * The longest turn of each process since the last call, in milliseconds. If the machine is busy,
-   * turns take longer.
+   * The longest lag of each process since the last call, in milliseconds. A busy machine increases
+   * it.
    */
   readonly longestMs: () => Promise<readonly number[]>;
   readonly stop: () => Promise<void>;

@@ -1,6 +1,6 @@
 /**
  * Our sides of `locks`: three nodes as processes. The library (load/lock-load.ts) or the Go program
- * windlasslock makes the load.
+ * windlasslock generates the load.
  */
 import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';
 import {

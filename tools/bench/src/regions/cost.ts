@@ -1,6 +1,6 @@
 /**
- * What the group over all regions costs a region: the rate of its own locks while nobody uses GLOBAL ones, and the memory
- * of its nodes when both kinds are held.
+ * The overhead of GLOBAL locks for a region: the rate of its own locks while no GLOBAL locks are
+ * used, and the memory of its nodes when both kinds are held.
  */
 import { startRegions } from '@windlass/testkit';
 import { takeLocks } from '../parts/lock-holder.ts';
@@ -10,10 +10,10 @@ import { printResult, printTable, type Row } from '../parts/report.ts';
 import { libraryProgram, startLibraryLocks, toLockServers } from '../parts/windlass-locks.ts';
 
 const load = { mode: 'own', clients: 64, connections: 64, librarySessions: 64 } as const;
-/** One after the other, because this machine is faster in some minutes than in others. */
+/** The two setups alternate, because the speed of the machine changes from minute to minute. */
 const roundsOfEach = 2;
 
-/** The most that the chart allows, in the memory that it gives. */
+/** The chart's default limits. They must fit into the chart's default memory. */
 const held = { regional: 500_000, global: 100_000 };
 const chartOptions = '--max-semi-space-size=2 --max-old-space-size=352';
 const ttlMs = 60_000;

@@ -7,9 +7,7 @@ import { fail, ok, type Result } from '@windlass/base';
 
 const helpDeadlineMs = 60_000;
 
-/**
- * Returns the output of `--help`, run from an empty folder. The error says what happened instead.
- */
+/** Returns the output of `--help`, run from an empty folder. If that fails, returns the reason. */
 export function smokeTestBundle(appFolder: string): Result<string, string> {
   const folder = mkdtempSync(join(tmpdir(), 'windlass-bundle-'));
   try {

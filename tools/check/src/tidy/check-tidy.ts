@@ -1,4 +1,7 @@
-/** Checks that the repository is tidy: file lengths, open marks, hosts, paths and READMEs. */
+/**
+ * Checks that the repository is tidy: file lengths, leftover task markers, hosts, paths and
+ * READMEs.
+ */
 import { type Finding, sortFindings } from '../finding.ts';
 import { isGenerated, type SourceTree } from '../source-tree.ts';
 import { readWorkspace } from '../workspace.ts';

@@ -38,7 +38,7 @@ const testFilesByScript = {
   integration: /\.integration\.test\.ts$/,
 };
 
-/** Without its script, Nx would leave out the tests of a project, and nobody would notice. */
+/** Without its script, Nx would silently skip the tests of a project. */
 export function testScriptFindings(project: Project, tree: SourceTree): readonly Finding[] {
   const paths = [...tree.keys()].filter((path) => path.startsWith(`${project.folder}/`));
   return Object.entries(testFilesByScript)

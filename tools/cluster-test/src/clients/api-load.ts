@@ -1,4 +1,7 @@
-/** Reads and changes a deployment on kept-alive connections, without retries. Argument: the API's URL. */
+/**
+ * Reads and changes a deployment on keep-alive connections, without retries. Argument: the API's
+ * URL.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 export type ApiLoad = {

@@ -1,6 +1,6 @@
 /**
  * Clients of REGIONAL and of GLOBAL locks, each with its own connection. Each one holds a lock all
- * the time, and takes another one again and again. Arguments: the address, and clients per scope.
+ * the time, and takes another one in a loop. Arguments: the address, and clients per scope.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,7 +9,7 @@ import { createLockClient } from '@windlass/lock-client';
 export type LockLoad = {
   /** The longest time between two grants of one client, including `pauseMs`. */
   readonly gapMs: { regional: number; global: number };
-  /** Failed calls, lost locks, and tokens that went back. */
+  /** Failed calls, lost locks, and tokens that decreased. */
   readonly failures: string[];
 };
 

@@ -7,7 +7,7 @@ export type Undo = () => Promise<void>;
 
 export type FaultContext = {
   readonly processes: StackProcesses;
-  /** Makes the workload send many calls at once, so that the fault hits a busy component. */
+  /** Makes the workload send a burst of requests, so that the fault hits a busy component. */
   readonly burst: () => void;
   /** Adds details to the fault's log line. */
   readonly note: (text: string) => void;
@@ -24,7 +24,7 @@ export type Fault = {
   readonly isOutage: boolean;
   /** The component that it affects. A component has one fault at a time. Null: no component. */
   readonly component: string | null;
-  /** @param random a separate stream, the same for the same seed and place in the schedule */
+  /** @param random a separate stream, the same for the same seed and position in the schedule */
   readonly inject: (context: FaultContext, random: Random) => Promise<Undo>;
 };
 

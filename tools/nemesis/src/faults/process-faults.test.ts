@@ -10,7 +10,7 @@ const find = (own: readonly string[], name: string) =>
   processFaults(own, outageMs).find((fault) => fault.name === name);
 
 describe('processFaults', () => {
-  it('freezes one of two workers, which is no outage', () => {
+  it('freezes one of two workers, without an outage', () => {
     const name = 'freeze worker past its lease';
     expect(find([...servers, 'worker'], name)).toMatchObject({ isOutage: true });
     const several = [...servers, 'worker', 'worker-2'];

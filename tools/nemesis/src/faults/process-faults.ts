@@ -1,6 +1,6 @@
 /**
- * Faults of the stack's processes: they are killed, kept down, or paused as if the machine stood
- * still. Each replica of an app has its own faults.
+ * Faults of the stack's processes: they are killed, kept down, or frozen with SIGSTOP. Each replica
+ * of an app has its own faults.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { getComponentApp } from '@windlass/tool-stack';
@@ -19,7 +19,7 @@ type Target = {
   /** Frozen while it is busy, until its claims have expired. It wakes up during a write. */
   readonly isLate: boolean;
   readonly isOutage: boolean;
-  /** Stops it in an orderly way. On SIGTERM, PostgreSQL waits for its clients. */
+  /** The signal for a graceful stop. On SIGTERM, PostgreSQL waits for its clients. */
   readonly soft: 'SIGTERM' | 'SIGINT';
 };
 
@@ -74,7 +74,7 @@ function listTargets(own: readonly string[], outageMs: Span): readonly Target[] 
 /** A process that was asked to stop is killed after this time. */
 const graceMs = seconds(10, 15);
 
-/** Time after a burst of calls, so that the worker has started some of them, but not all. */
+/** Time after a burst of requests, so that the worker has started some of them, but not all. */
 const midWorkDelayMs = { min: 20, max: 200 };
 
 /**

@@ -21,7 +21,7 @@ const durationMs = 600_000;
 const plan = (seed: number) => planSchedule(faults, durationMs, seededRandom(seed));
 
 describe('planSchedule', () => {
-  it('is the same for the same seed, and another for another', () => {
+  it('is the same for the same seed, and differs between seeds', () => {
     expect(plan(42)).toEqual(plan(42));
     expect(plan(42)).not.toEqual(plan(43));
   });

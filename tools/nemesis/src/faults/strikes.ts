@@ -39,7 +39,7 @@ export function freeze(
   };
 }
 
-/** Connections to the components are refused at once. A frozen one just doesn't answer. */
+/** Connections to the components are refused immediately. A frozen component would hang instead. */
 export function keepDown({ processes, note }: FaultContext, components: readonly string[]): Undo {
   let kills = 0;
   const strike = () => {

@@ -28,11 +28,11 @@ export type Fleet = {
    */
   readonly replace: (member: Member, version: Version) => Promise<void>;
   readonly modules: () => Observed['modules'];
-  /** Processes that have ended by themselves, or with an error when they were stopped. */
+  /** Processes that have exited unexpectedly, or with an error after SIGTERM. */
   readonly crashes: () => readonly Violation[];
 };
 
-/** Ten apps start at once. */
+/** Ten apps start in parallel. */
 const readyDeadlineMs = 120_000;
 /** Longer than the grace periods of the apps. */
 const stopDeadlineMs = 60_000;

@@ -14,7 +14,9 @@ import type { Servers } from './servers.ts';
 
 const runId = 'upgrade';
 const seed = 42;
-/** Calls per second. With more, operations on databases queue up, and each step waits for them. */
+/**
+ * Requests per second. With more, operations on databases queue up, and each step waits for them.
+ */
 const rates = { deployments: 3, databases: 0.6 } as const;
 
 export async function createLoad(

@@ -1,6 +1,6 @@
 /**
  * `make test-upgrade FROM=<tag or commit>`: upgrades that version to this checkout under load, and
- * goes back. Read next: plan.ts, upgrade.ts.
+ * rolls back. Read next: plan.ts, upgrade.ts.
  */
 import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,7 +21,7 @@ import { findDefaultBaseline, migrate, readVersion } from './versions.ts';
 const exitCodes = { ok: 0, violations: 1, usage: 2 } as const;
 const repository = resolve(import.meta.dirname, '../../../..');
 
-// When this process ends, also after Ctrl-C, testkit stops the others and deletes the folder.
+// When this process exits, even after Ctrl-C, testkit stops its children and deletes the folder.
 process.exit(await main());
 
 async function main(): Promise<number> {
@@ -61,7 +61,7 @@ async function upgradeFrom(from: string, data: string, logs: string) {
   const workloads = await createLoad(servers, fleet, join(logs, 'nemesis.log'));
   log('requests that were accepted and completed after each step:');
   const violations = await runUpgrade({ versions, databaseUrl, fleet, workloads, log });
-  // After an early end, the summary would be incomplete.
+  // After an early failure, the summary would be incomplete.
   if (violations.length > 0) return violations;
   const rows = await combineWorkloads(workloads).summary();
   for (const line of formatTable(rows.map(({ name, value }) => [name, value]))) print(`  ${line}`);

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { members, planSteps } from './plan.ts';
 
-it('migrates first, upgrades one member after the other, and takes all back but lock managers', () => {
+it('migrates first, upgrades one member after the other, and rolls back all but the lock managers', () => {
   const steps = planSteps();
   expect(steps.map(({ schema }) => schema).lastIndexOf('old')).toBe(0);
   expect(steps.map(({ upgraded }) => upgraded.length).join(' ')).toBe(

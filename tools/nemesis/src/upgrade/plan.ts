@@ -45,7 +45,7 @@ export function planSteps(): readonly Step[] {
     });
   };
   for (const member of members) replace(member, 'new');
-  // Lock managers don't go back: they may have begun to use a new format.
+  // Lock managers aren't rolled back: they may have begun to use a new format.
   for (const member of members) if (member.app !== 'lockmgr-node') replace(member, 'old');
   return steps;
 }

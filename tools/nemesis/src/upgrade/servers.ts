@@ -15,7 +15,7 @@ export type Servers = StreamServers & {
   readonly kubeconfigPath: string;
 };
 
-/** The servers end with this process. */
+/** The servers stop when this process exits. */
 export async function startServers(data: string, logs: string): Promise<Servers> {
   const serverOptions = (name: string) => ({
     dataDir: join(data, name),

@@ -1,4 +1,4 @@
-/** Takes the steps of the plan while the clients work, and then runs the checks of the nemesis. */
+/** Runs the steps of the plan while the clients work, and then runs the checks of the nemesis. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { settle } from '../nemesis.ts';
 import { queryOnce } from '../workloads/query.ts';
@@ -27,7 +27,7 @@ const appliedText = `
 SELECT migration_name AS name FROM _prisma_migrations
  WHERE finished_at IS NOT NULL AND rolled_back_at IS NULL`;
 
-/** Ends at the first step that fails. */
+/** Stops at the first step that fails. */
 export async function runUpgrade(upgrade: Upgrade): Promise<readonly Violation[]> {
   const { fleet, log, workloads } = upgrade;
   const workload = combineWorkloads(workloads);
@@ -58,8 +58,8 @@ async function act({ action }: Step, { databaseUrl, fleet, versions }: Upgrade):
 }
 
 /**
- * Waits until each workload has had a new request accepted and carried out. Otherwise, apps that
- * refuse everything would lose nothing, and pass.
+ * Waits until each workload has had a new request accepted and completed. Otherwise, apps that
+ * reject everything would lose nothing, and pass.
  */
 async function awaitRequests(step: Step, { log, workloads }: Upgrade): Promise<Violation[]> {
   const counters = workloads.map(({ countFromNow, name }) => ({ name, read: countFromNow() }));

@@ -1,4 +1,4 @@
-/** Calls of the platform's REST API, repeated with the same ID until they get an answer. */
+/** Requests to the REST API, retried with the same ID until they get a response. */
 import { setMaxListeners } from 'node:events';
 import { backoffDelayMs, pause, required, systemRandom } from '@windlass/base';
 
@@ -17,16 +17,16 @@ export type ApiRequest = {
   readonly body: unknown;
 };
 
-/** A frozen server never answers. A healthy one does so within this time, even under load. */
+/** A frozen server never responds. A healthy one does so within this time, even under load. */
 const attemptDeadlineMs = 5_000;
 const backoff = { initialMs: 200, maxMs: 3_000 };
 /** Worth a retry: the API asks for one, or something that it needs is unavailable. */
 const transientStatuses: ReadonlySet<number> = new Set([408, 429, 502, 503, 504]);
 
 export type Api = {
-  /** One attempt. Rejects if there is no answer. */
+  /** One attempt. Rejects if there is no response. */
   readonly once: (request: ApiRequest, signal: AbortSignal) => Promise<ApiResponse>;
-  /** Null if there was no final answer before the signal aborted. */
+  /** Null if there were only transient failures until the signal aborted. */
   readonly sendWithRetries: (
     request: ApiRequest,
     signal: AbortSignal,
@@ -34,10 +34,10 @@ export type Api = {
 };
 
 /**
- * If a call times out, it is repeated at the same replica. A frozen replica may still carry out the
- * first attempt when it resumes, even if another replica has refused the second one.
+ * If a request times out, it is retried at the same replica. A frozen replica may still process the
+ * first attempt when it resumes, even if another replica has rejected the second one.
  *
- * @param baseUrls of all replicas, which take turns
+ * @param baseUrls of all replicas, which are used round-robin
  */
 export function createApi(baseUrls: readonly string[]): Api {
   let turns = 0;
@@ -64,7 +64,7 @@ export function createApi(baseUrls: readonly string[]): Api {
   return {
     once: (request, signal) => send(request, turns++, signal),
     sendWithRetries: async (request, signal) => {
-      // All calls in progress listen to the same signal.
+      // All requests in progress listen to the same signal.
       setMaxListeners(0, signal);
       let turn = turns++;
       for (let attempts = 1; !signal.aborted; attempts += 1) {
@@ -83,12 +83,12 @@ export function createApi(baseUrls: readonly string[]): Api {
   };
 }
 
-/** A member of a response body. Undefined if it doesn't exist. */
+/** A field of a response body. Undefined if it doesn't exist. */
 export function getField(body: unknown, name: string): unknown {
   return typeof body === 'object' && body !== null ? Reflect.get(body, name) : undefined;
 }
 
-/** A list with more pages has a cursor that goes round in a circle. */
+/** More pages than this mean that the cursor is looping. */
 const pagesMax = 1_000;
 
 /** All items of a list. Rejects if a page can't be read. */

@@ -1,7 +1,7 @@
 /** Reads PostgreSQL for the checks. */
 import { Client } from 'pg';
 
-/** A healthy server answers in well under a second. */
+/** A healthy server responds in well under a second. */
 const queryDeadlineMs = 20_000;
 
 /** Runs the statements on a new connection, because the server may have restarted. */
@@ -16,7 +16,7 @@ export async function queryOnce<Row extends object>(
     query_timeout: deadlineMs,
     application_name: 'nemesis',
   });
-  // The query itself also rejects. Without this listener, the error event would end the process.
+  // The query itself also rejects. Without this listener, the error event would crash the process.
   client.on('error', () => undefined);
   await client.connect();
   try {

@@ -22,14 +22,14 @@ const workload = (name: string, check: Workload['check']): Workload => ({
   close: () => Promise.resolve(),
 });
 
-describe('workloads together', () => {
+describe('combined workloads', () => {
   it('report all violations, even if one of them fails to check', async () => {
     const both = combineWorkloads([
-      workload('left', () => Promise.reject(new Error('nobody answers'))),
+      workload('left', () => Promise.reject(new Error('timed out'))),
       workload('right', () => Promise.resolve([violation('x')])),
     ]);
     expect(await both.check()).toMatchObject([
-      { rule: 'unreadable', subject: 'left', detail: expect.stringContaining('nobody answers') },
+      { rule: 'unreadable', subject: 'left', detail: expect.stringContaining('timed out') },
       { rule: 'lost', subject: 'x' },
     ]);
   });

@@ -1,7 +1,7 @@
 /** Uses the platform during the faults, records what was promised, and checks it at the end. */
 import type { Fault } from '../faults/fault.ts';
 
-/** A broken promise, with the details that help to investigate it. */
+/** A broken guarantee, with the details that help to investigate it. */
 export type Violation = {
   /** Name of the rule: `lost`, `duplicated`, `stuck`, … */
   readonly rule: string;
@@ -25,15 +25,15 @@ export type Workload = {
   /** Faults of this workload. The schedule mixes them with the others. */
   readonly faults: readonly Fault[];
   readonly start: () => Promise<void>;
-  /** Sends as many calls as possible at once, in the background. */
+  /** Sends as many requests as possible at once, in the background. */
   readonly burst: () => void;
-  /** Starts nothing new, and waits for calls in progress, within a deadline. */
+  /** Starts nothing new, and waits for requests in progress, within a deadline. */
   readonly stop: () => Promise<void>;
   /** One line: accepted, succeeded, failed, pending. Never rejects. */
   readonly progress: () => Promise<string>;
   /**
    * The current violations. Called repeatedly until there are none, or until the deadline. Rejects
-   * if the platform can't be read, which together() turns into a violation.
+   * if the platform can't be read, which combineWorkloads() turns into a violation.
    */
   readonly check: () => Promise<readonly Violation[]>;
   readonly summary: () => Promise<readonly SummaryRow[]>;

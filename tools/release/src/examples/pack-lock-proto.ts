@@ -9,7 +9,7 @@ import { runTool } from '../run-tool.ts';
 const lockProto = 'proto/windlass/lock/v1/lock.proto';
 const examplesFolder = 'libs/locks/lock-client/examples';
 
-/** Not the whole folders: whoever runs an example may leave files there. */
+/** Not the whole folders: running an example may leave files there. */
 const exampleFiles = [
   'go/gen',
   'go/go.mod',

@@ -68,7 +68,7 @@ function buildTsdownConfig(root: string, build: Build, tsconfig: string) {
     deps: {
       alwaysBundle: ['@windlass/**'],
       neverBundle: true,
-      // Fails if code of others is bundled all the same. We would have to add its licence.
+      // Fails if third-party code is bundled anyway. We would have to add its licence.
       onlyBundle: [],
       // Fails for an import that the packed package.json wouldn't declare.
       onlyImport: [...build.dependencies.keys()],

@@ -1,4 +1,4 @@
-/** Uses the packed files as a stranger does, in a folder outside the checkout. */
+/** Uses the packed files as a user would, in a folder outside the checkout. */
 import { execFile } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, delimiter, dirname, join, resolve } from 'node:path';
@@ -196,7 +196,7 @@ function save(file: string, text: string): string {
   return join(project.path, file);
 }
 
-/** Rejects unless the program ends with the code 0. */
+/** Rejects unless the program exits with code 0. */
 function node(file: string, program: string, env: Readonly<Record<string, string>> = {}) {
   const options = { env: { ...plainEnv(), ...env }, timeout: programDeadlineMs };
   return promisify(execFile)(process.execPath, [save(file, program)], options);

@@ -1,5 +1,5 @@
 /**
- * `make metadata` after `make deploy`. The test's cluster runs no containers, so a script stands for
+ * `make metadata` after `make deploy`. The test's cluster runs no containers, so a script replaces
  * kubectl, and connects to a stand-in for DynamoDB on this machine.
  */
 import { execFile } from 'node:child_process';
@@ -21,7 +21,7 @@ function metadataWith(portForward: string): Promise<Outcome> {
     PATH: [folder.path, process.env['PATH']].join(delimiter),
     CLUSTER: 'current',
     NAMESPACE: 'test',
-    // Would redirect the calls to another server.
+    // Would redirect the requests to another server.
     AWS_ENDPOINT_URL: 'http://127.0.0.1:1',
   };
   return new Promise((resolve) => {
@@ -43,7 +43,7 @@ it('reads the tables in the cluster', async () => {
   expect(stdout).toBe('In the namespace test of shared\nno worker has written anything yet\n');
 });
 
-it('says if there are no streams in the cluster', async () => {
+it('reports that there are no streams in the cluster', async () => {
   const { stderr } = await metadataWith(`*port-forward*) echo 'services not found' >&2; exit 1 ;;`);
   expect(stderr).toContain('services not found');
   expect(stderr).toContain('Unable to connect to service/kinesis');

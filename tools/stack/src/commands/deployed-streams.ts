@@ -40,7 +40,7 @@ export async function runDeployedScript(script: string): Promise<number> {
   }
 }
 
-/** Connects a free port of this machine with a service. kubectl prints why it can't. */
+/** Forwards a free local port to a service. kubectl prints its own errors. */
 function connect(args: readonly string[]): { port: Promise<number>; close: () => void } {
   const kubectl = spawn('kubectl', ['port-forward', ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],

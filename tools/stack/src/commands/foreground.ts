@@ -1,6 +1,6 @@
 /**
- * Runs an app in this terminal. The app gets Ctrl-C itself. Its hold keeps the supervisor from
- * starting another copy.
+ * Runs an app in this terminal. The app receives Ctrl-C directly. Its hold (state/holds.ts) keeps
+ * the supervisor from starting another copy.
  */
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';

@@ -49,7 +49,7 @@ export async function logs(folder: StackFolder, options: LogsOptions): Promise<n
   return 0;
 }
 
-/** The part of the single pod that the user asked for. Its lines are in the pod's log. */
+/** The part of the single pod that the user selected. Its lines are in the pod's log. */
 function findPodPart(folder: StackFolder, component: string | null): PartName | null {
   const state = readKnownState(folder.stateFile);
   if (state?.components.some(({ name }) => name === 'app') !== true) return null;

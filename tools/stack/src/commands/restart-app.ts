@@ -9,7 +9,7 @@ import { runningState } from '../state/stack.ts';
 import { CommandFailure } from './failure.ts';
 import { waitUntilReady } from './wait-ready.ts';
 
-/** From the signal until the supervisor reports the end: the app's grace period, plus a margin. */
+/** From the signal until the supervisor reports the exit: the app's grace period, plus a margin. */
 const stopDeadlineMs = 20_000;
 const pollMs = 50;
 

@@ -1,7 +1,7 @@
 /**
  * `make run-api`, `run-worker`, `run-watcher`, `run-reconciler`, `run-lockmgr`: runs one app in
  * this terminal, with the stack's servers. It replaces the supervised app, or its first copy if
- * there are several. When it ends, the supervisor starts its own again, if it ran before.
+ * there are several. When it exits, the supervisor restarts its own copy, if there was one.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ownIdentity } from '@windlass/testkit';
@@ -27,7 +27,7 @@ import { runStandaloneLockManager } from './run-lone-lock-manager.ts';
 import { waitForStart } from './wait-for-start.ts';
 import { wakeSupervisor } from './wake.ts';
 
-/** The supervised copy ends within its own grace period, or is killed. */
+/** The supervised copy exits within its own grace period, or is killed. */
 const handoverDeadlineMs = 20_000;
 const pollMs = 50;
 

@@ -1,5 +1,5 @@
 /**
- * `make run-lockmgr` if the stack's lock managers don't run: starts a cluster of one in this
+ * `make run-lockmgr` if the stack's lock managers don't run: starts a single-node cluster in this
  * terminal, with its own data. It needs no other server. A stack that is started later doesn't
  * touch it.
  */

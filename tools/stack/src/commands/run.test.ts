@@ -7,7 +7,7 @@ import { stackSettings } from '../settings.ts';
 import { stackFolder } from '../state/folder.ts';
 import { bringUp } from './run.ts';
 
-it('refuses a KUBECONFIG without a file before it compiles anything', async () => {
+it('rejects a missing KUBECONFIG file before it compiles anything', async () => {
   const repository = mkdtempSync(join(tmpdir(), 'stack-run-'));
   onTestFinished(() => rmSync(repository, { recursive: true }));
   const KUBECONFIG = `${repository}/a:${repository}/b`;

@@ -210,9 +210,7 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
   }
 }
 
-/**
- * The operator of the stack's existing databases, if there are any: another one wouldn't know them.
- */
+/** A stack keeps its operator, because another one couldn't manage the existing databases. */
 function chooseOperator({ operator, stack }: StackSettings, last: StackState | null): OperatorName {
   const present = last?.plan.operator ?? null;
   if (operator !== null && present !== null && operator !== present) {

@@ -9,8 +9,8 @@ import { ComponentState, readKnownState, type StackState } from '../state/state-
 
 /**
  * Apps stop within their grace period. Then the servers stop, one layer after the other, each with
- * its own deadline. Together this takes less than the limit here. A supervisor that takes longer
- * hangs, and is killed.
+ * its own deadline. Together this takes less than the limit here. A supervisor that takes longer is
+ * stuck, and is killed.
  */
 const supervisorDeadlineMs = 90_000;
 const pollMs = 50;

@@ -48,7 +48,7 @@ function scriptEnvironment(folder: StackFolder, state: StackState): NodeJS.Proce
   return environment;
 }
 
-/** `make run-lease-consumer`. When it ends, the supervisor starts its own again. */
+/** `make run-lease-consumer`. When it exits, the supervisor restarts its own copy. */
 export async function runLeaseConsumer(folder: StackFolder): Promise<number> {
   const state = stateWithStreams(folder);
   const statefulSet = process.env['STATEFULSET_NAME'] ?? 'kds-consumer';

@@ -15,9 +15,7 @@ import { isHealthy } from '../state/view.ts';
 import { windlassCommand } from './addresses.ts';
 import { waitUntilReady } from './wait-ready.ts';
 
-/**
- * The compiler has its own deadline. This one is for a compiler that is restarted again and again.
- */
+/** The compiler has its own deadline. This one is for a compiler that keeps being restarted. */
 const buildDeadlineMs = 2 * 3_600_000;
 
 /**

@@ -130,7 +130,7 @@ function nodeComponent(
     logFile,
     external: false,
     launch: async () => {
-      // Otherwise, the probe would mistake the other program's answers for the app's.
+      // Otherwise, the probe would mistake the other program's responses for the app's.
       if (port !== null && (await acceptsConnections(port))) {
         throw new Error(`port ${port} is in use by another program`);
       }

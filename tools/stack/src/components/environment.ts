@@ -30,10 +30,12 @@ const userNatsSettings = /^NATS_(?:URL|TLS_.*|CREDENTIALS_FILE|TOKEN.*)$/;
 const tourSettings = /^TOUR_TOKEN/;
 const userClusterSettings = /^(?:KUBECONFIG|KUBE_CONTEXT)$/;
 
-/** The admin of a stack in which anybody can call as any user. */
+/** The admin of a stack that accepts any user name. */
 export const localAdmin = 'admin';
 
-/** False with a real proxy or identity provider, whose users must get no rights by a default. */
+/**
+ * False with a real proxy or identity provider, whose users must not get permissions by default.
+ */
 export function acceptsAnyUser(base: EnvironmentInput['base']): boolean {
   const proxySettings = ['TRUSTED_PROXIES', 'PROXY_SHARED_SECRET', 'PROXY_SHARED_SECRET_FILE'];
   return base['AUTH_MODE'] !== 'jwt' && proxySettings.every((name) => (base[name] ?? '') === '');

@@ -17,11 +17,9 @@ export type Infrastructure = {
   readonly components: readonly Component[];
   /** Names of PostgreSQL and NATS. Every app needs them, except lock managers. */
   readonly storage: readonly string[];
-  /** Name of the component that is ready when the cluster answers. */
+  /** Name of the component that is ready when the cluster responds. */
   readonly cluster: string;
-  /**
-   * Addresses of the servers that are up. The cluster's own address is there from the beginning.
-   */
+  /** Addresses of the servers that are up. The cluster's own address is known from the start. */
   readonly connections: () => Connections;
   /** Stops what is left of the servers after their components have stopped. */
   readonly close: () => Promise<void>;

@@ -1,7 +1,7 @@
 /**
  * The stack's own control plane as components, and its compilation, if this machine hasn't compiled
  * it yet. The cluster's address and the administrator's credentials exist from the beginning. So
- * apps that can wait for a cluster start at once, and connect when it is up.
+ * apps that can wait for a cluster start immediately, and connect when it is up.
  */
 import { join } from 'node:path';
 import {

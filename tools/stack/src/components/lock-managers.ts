@@ -1,4 +1,4 @@
-/** Builds the environment of the stack's lock managers, with the addresses of the others. Pure. */
+/** Builds the environment of the stack's lock managers, including their peers' addresses. Pure. */
 import { join } from 'node:path';
 import { loopbackHost } from '../ports/probe.ts';
 import type { StackFolder } from '../state/folder.ts';
@@ -49,7 +49,7 @@ export function lockClientEnvironment(plan: StackPlan): Record<string, string> {
   return { LOCKS_ADDRESS: lockManagerAddresses(plan).join(','), LOCKS_CA_FILE: '' };
 }
 
-/** The ports on which the plan's lock managers know each other. */
+/** The ports that the plan's lock managers use to reach each other. */
 export function toLockCluster(plan: Pick<StackPlan, 'ports' | 'split'>): LockCluster {
   const names = lockManagerNames(plan).flatMap((name) => [name, regionPortName(name)]);
   const known = names.flatMap((name) => {

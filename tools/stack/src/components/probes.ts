@@ -8,7 +8,7 @@ import { loopbackHost } from '../ports/probe.ts';
 import { connectionRefused } from '../supervisor/component.ts';
 import { errorCode } from '../system-errors.ts';
 
-/** A ready component on loopback answers in milliseconds. A suspended one never does. */
+/** A ready component on loopback responds in milliseconds. A suspended one never does. */
 const probeDeadlineMs = 2_000;
 /** How much of a response body fits on a line of `make status`. */
 const bodyShownMax = 160;
@@ -28,7 +28,7 @@ export async function probeHttp(url: string, signal: AbortSignal): Promise<strin
 }
 
 /**
- * Ready if the API server answers. The probe doesn't log in, so it accepts 401 too. The launcher
+ * Ready if the API server responds. The probe doesn't log in, so it accepts 401 too. The launcher
  * has already waited for /readyz: this probe shows that the server still runs and isn't suspended.
  */
 export function probeApiServer(port: number, signal: AbortSignal): Promise<string | null> {
@@ -40,7 +40,7 @@ export function probeApiServer(port: number, signal: AbortSignal): Promise<strin
         path: '/readyz',
         agent: false,
         signal: AbortSignal.any([signal, AbortSignal.timeout(probeDeadlineMs)]),
-        // The probe only checks for an answer, and sends nothing secret.
+        // The probe only checks for a response, and sends nothing secret.
         rejectUnauthorized: false,
       },
       (response) => {
@@ -55,8 +55,8 @@ export function probeApiServer(port: number, signal: AbortSignal): Promise<strin
 }
 
 /**
- * Ready if the server answers an SSLRequest (PostgreSQL's protocol, "SSL Session Encryption"): then
- * it accepts connections and starts a process for each.
+ * Ready if the server responds to an SSLRequest (PostgreSQL's protocol, "SSL Session Encryption"):
+ * then it accepts connections and starts a process for each.
  */
 export function probePostgres(port: number, signal: AbortSignal): Promise<string | null> {
   return new Promise((resolve) => {

@@ -36,7 +36,7 @@ export async function spawnInstance(options: SpawnOptions): Promise<Instance> {
       );
     });
     await once(child, 'spawn');
-    // Null if it has already ended.
+    // Null if it has already exited.
     const identity = identify(child.pid ?? 0);
     return {
       process: identity,

@@ -23,7 +23,7 @@ const readyDeadlineMs = 120_000;
 const killMarginMs = 2_000;
 
 /**
- * The stand-in for Kinesis needs about 5 ms of CPU per call. If 30 shards were read 5 times a
+ * The stand-in for Kinesis needs about 5 ms of CPU per request. If 30 shards were read 5 times a
  * second, as Kinesis allows, that would use up a core.
  */
 const throttledReads = { READS_PER_SECOND_MAX: '2', IDLE_READ_MS: '3000' };
@@ -117,8 +117,8 @@ export function getConsumersFile(folder: StackFolder): string {
 }
 
 /**
- * Adds the access to stand-ins on these ports of this machine. Settings of the user's AWS account
- * must not reach a stand-in, or redirect calls away from it.
+ * Adds the settings for stand-ins on these local ports. Settings of the user's AWS account must not
+ * reach a stand-in, or redirect requests away from it.
  */
 export function withStandIns(
   base: Readonly<Record<string, string | undefined>>,

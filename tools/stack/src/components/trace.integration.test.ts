@@ -76,7 +76,7 @@ describe('the trace of a request', () => {
       identifier: 'traced',
       image: 'nginx:1.27',
     });
-    // The worker doesn't run yet. When it starts, one wake-up carries out both revisions.
+    // The worker doesn't run yet. When it starts, one wake-up applies both revisions.
     await send(api.url, 'PATCH', `/api/v1/deployments/requests/${created}`, changing, {
       image: 'nginx:1.28',
     });
@@ -90,7 +90,7 @@ describe('the trace of a request', () => {
       },
       { deadlineMs: 60_000 },
     );
-    // A process exports its remaining spans when it ends.
+    // A process exports its remaining spans when it exits.
     await Promise.all([api, worker, watcher].map((app) => app.stop()));
 
     const creation = pathFrom(incoming, `POST ${createPath}`);

@@ -53,7 +53,7 @@ describe('choosePorts', () => {
     expect(result).toEqual({ ok: true, value: { nats: { port: 4222, insteadOf: null } } });
   });
 
-  it('reports all ports of the user that are in use or repeated at once', async () => {
+  it('reports all configured ports that are in use or repeated', async () => {
     const requests = [
       request('api', 9000, true),
       request('worker', 9001, true),

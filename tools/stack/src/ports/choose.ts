@@ -1,11 +1,11 @@
 /**
- * Chooses the ports of the stack. A port that the user set is used or refused, never replaced. Any
- * other port is replaced if it is in use.
+ * Chooses the ports of the stack. A port that the user set is never replaced: if it is in use, that
+ * is an error. Any other port is replaced if it is in use.
  */
 import { fail, ok, type Result } from '@windlass/base';
 
 export type PortRequest = {
-  /** Name of the listener, such as `api`. Unique among the wishes. */
+  /** Name of the listener, such as `api`. Unique among the requests. */
   readonly name: string;
   readonly preferred: number;
   /** The user set this port: use it or fail. */
@@ -27,10 +27,10 @@ export type PortProblem = {
   readonly port: number;
   readonly variable: string;
   /**
-   * `taken`: another program uses the port. `kept`: the same, but the port can't change.
+   * `taken`: another program uses the port. `fixed`: the same, but the port can't change.
    * `repeated`: two listeners were given the same port.
    */
-  readonly reason: 'taken' | 'kept' | 'repeated';
+  readonly reason: 'taken' | 'fixed' | 'repeated';
 };
 
 /**
@@ -41,8 +41,8 @@ const portStep = 10;
 const stepsMax = 10;
 
 /**
- * Chooses a port for each wish. The first of these that is possible: the port that the user set,
- * the one of the last start, the preferred one, one near it, any. Returns all problems at once.
+ * Chooses a port for each request, in this order: the port that the user set, the port of the last
+ * start, the preferred port, a nearby port, any free port. Returns all problems together.
  *
  * @param remembered ports of the stack's last start, by name; 0 for none
  * @param isFree whether something could listen on the port now
@@ -68,7 +68,7 @@ export async function choosePorts(
     const { name, preferred: port, variable } = request;
     if (taken.has(port)) problems.push({ name, port, variable, reason: 'repeated' });
     else if (!(await isFree(port))) {
-      problems.push({ name, port, variable, reason: request.isFixed === true ? 'kept' : 'taken' });
+      problems.push({ name, port, variable, reason: request.isFixed === true ? 'fixed' : 'taken' });
     }
     taken.add(port);
     chosen[name] = { port, insteadOf: null };

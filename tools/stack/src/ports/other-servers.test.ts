@@ -4,11 +4,11 @@ import { stackSettings } from '../settings.ts';
 import { describeOtherServers } from './other-servers.ts';
 
 it.each([
-  { ports: [], env: {}, wanted: [] },
-  { ports: [5432, 4222], env: {}, wanted: ['DATABASE_URL', 'NATS_URL', 'KUBECONFIG'] },
-  { ports: [4222], env: { KUBECONFIG: '/x' }, wanted: ['NATS_URL'] },
-  { ports: [5432, 4222], env: { POSTGRES_PORT: '6000', NATS_URL: 'nats://n:4222' }, wanted: [] },
-])('suggests $wanted for servers on $ports, with $env', async ({ ports, env, wanted }) => {
+  { ports: [], env: {}, expected: [] },
+  { ports: [5432, 4222], env: {}, expected: ['DATABASE_URL', 'NATS_URL', 'KUBECONFIG'] },
+  { ports: [4222], env: { KUBECONFIG: '/x' }, expected: ['NATS_URL'] },
+  { ports: [5432, 4222], env: { POSTGRES_PORT: '6000', NATS_URL: 'nats://n:4222' }, expected: [] },
+])('suggests $expected for servers on $ports, with $env', async ({ ports, env, wanted }) => {
   const settings = loadSettings(stackSettings, { argv: [], env });
   const listening = new Set<number>(ports);
   const lines = await describeOtherServers(settings, (port) =>

@@ -1,6 +1,6 @@
 /**
  * Servers on the usual ports of PostgreSQL and NATS, as after `kubectl port-forward`. The stack never
- * uses one by itself, because it may hold somebody's real data.
+ * uses one automatically, because it may hold real data.
  */
 import { homedir } from 'node:os';
 import { join } from 'node:path';

@@ -5,12 +5,12 @@ import { freePorts, isFree } from '@windlass/testkit';
 
 export const loopbackHost = '127.0.0.1';
 
-/** Loopback answers in microseconds. If it takes longer, a packet filter drops the connection. */
+/** Loopback responds in microseconds. If it takes longer, a packet filter drops the connection. */
 const connectDeadlineMs = 500;
 
-/** True if the port can be used now, and nothing answers there. */
+/** True if the port can be used now, and nothing listens on it. */
 export async function isPortFree(port: number): Promise<boolean> {
-  // Both checks are needed. Some systems allow to bind a port next to a listener on all interfaces:
+  // Both checks are needed. Some systems allow binding a port next to a listener on all interfaces:
   // then only a connection shows that the port is in use.
   return (await isFree(port)) && !(await acceptsConnections(port));
 }

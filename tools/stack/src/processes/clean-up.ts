@@ -1,4 +1,4 @@
-/** Finds and stops what a dead supervisor left behind. */
+/** Finds and stops the orphaned processes of a dead supervisor. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -38,7 +38,7 @@ function readEnvironment(pid: number): string | null {
     return readFileSync(`/proc/${pid}/environ`, 'utf8');
   } catch (error) {
     const code = errorCode(error);
-    // The process has ended, or belongs to another user and so isn't ours.
+    // The process has exited, or belongs to another user and so isn't ours.
     if (code === 'ENOENT' || code === 'ESRCH' || code === 'EACCES' || code === 'EPERM') return null;
     throw error;
   }

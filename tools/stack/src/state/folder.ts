@@ -58,8 +58,7 @@ export function stackFolder(stack: string, repository: string = repositoryDir): 
  * them.
  */
 export function makeStackFolder(folder: StackFolder): void {
-  // Another user must be able to open the servers' folders, because PostgreSQL refuses to run as
-  // root.
+  // Another user must be able to open the servers' folders, because PostgreSQL won't run as root.
   mkdirSync(folder.path, { recursive: true, mode: 0o711 });
   mkdirSync(folder.data, { recursive: true, mode: 0o711 });
   for (const path of [folder.holds, folder.logs]) mkdirSync(path, { recursive: true, mode: 0o700 });

@@ -1,7 +1,8 @@
 /**
  * Holds tell the supervisor which apps it must not run. A hold is a file that names a process, such
- * as `make run-api`. While this process lives, it is responsible for the app. When it is gone, for
- * whatever reason, the supervisor takes over again. The file `infrastructure-only` holds all apps.
+ * as `make run-api`. While that process is running, it is responsible for the app. When it is gone,
+ * for whatever reason, the supervisor takes over again. The file `infrastructure-only` holds all
+ * apps.
  */
 import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

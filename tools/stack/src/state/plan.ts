@@ -81,7 +81,7 @@ export function httpPortName(component: string): string {
   return getComponentApp(component) === 'lockmgr' ? `${component}-http` : component;
 }
 
-/** Name of the port on which other regions reach the region that begins with this lock manager. */
+/** Name of the port on which other regions reach this lock manager's region. */
 export function regionPortName(component: string): string {
   return `${component}-region`;
 }

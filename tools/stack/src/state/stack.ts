@@ -1,4 +1,4 @@
-/** A stack as the commands see it: its folder, its state, and whether its supervisor lives. */
+/** A stack as the commands see it: its folder, its state, and whether its supervisor is running. */
 
 import { liveHolder, type ProcessIdentity } from '@windlass/testkit';
 import type { StackFolder } from './folder.ts';

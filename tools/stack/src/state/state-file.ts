@@ -19,7 +19,7 @@ export const ComponentState = {
   Running: 'running',
   /** Was ready, but the last probe failed. */
   Unready: 'unready',
-  /** Ended by itself. Will be restarted after a delay. */
+  /** Exited unexpectedly. Will be restarted after a delay. */
   BackingOff: 'backing-off',
   /** Runs only once, and has succeeded. */
   Done: 'done',
@@ -50,7 +50,7 @@ export type ComponentStatus = {
   readonly restarts: number;
   /** Failed starts in a row, in which it never became ready. */
   readonly startFailures: number;
-  /** Why it last ended, isn't ready, or waits. Null if there is nothing to report. */
+  /** Why it last exited, isn't ready, or is waiting. Null if there is nothing to report. */
   readonly reason: string | null;
   readonly logFile: string;
 };
@@ -100,8 +100,8 @@ export function parseState(text: string): StackState | null {
 }
 
 /**
- * The version vouches for the other fields, because only the supervisor writes the file, always as
- * a whole.
+ * Checking the version is enough, because only the supervisor writes the file, and it does so
+ * atomically.
  */
 function isStackState(value: unknown): value is StackState {
   return (

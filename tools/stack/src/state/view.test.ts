@@ -46,13 +46,13 @@ describe('the status table', () => {
     expect(allHealthy).toBe(false);
   });
 
-  it("is well when everything runs, is done, is the user's or in a terminal", () => {
+  it('is healthy if every component is running, done, external or in the foreground', () => {
     const { Done, External, Foreground, Running } = ComponentState;
     const healthy = [Running, Done, External, Foreground].map((state) => status(state, { state }));
     expect(view(healthy).allHealthy).toBe(true);
   });
 
-  it('is not well while one component is in any other state', () => {
+  it('is unhealthy while one component is in any other state', () => {
     const { Waiting, Starting, Unready, BackingOff, Off, Stopping, Stopped } = ComponentState;
     for (const state of [Waiting, Starting, Unready, BackingOff, Off, Stopping, Stopped]) {
       expect(view([status('api', {}), status('x', { state })]).allHealthy).toBe(false);

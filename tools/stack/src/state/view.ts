@@ -20,7 +20,7 @@ export function isHealthy(status: ComponentStatus): boolean {
 
 export type StatusView = {
   readonly lines: readonly string[];
-  /** True if the supervisor lives and every component is well. */
+  /** True if the supervisor is running and every component is healthy. */
   readonly allHealthy: boolean;
 };
 

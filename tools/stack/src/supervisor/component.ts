@@ -4,7 +4,7 @@ import type { ProcessIdentity } from '@windlass/testkit';
 export type Instance = {
   /** Null if the component isn't a process of ours. */
   readonly process: ProcessIdentity | null;
-  /** Resolves with the reason when it has ended. Never rejects. */
+  /** Resolves with the reason when it has exited. Never rejects. */
   readonly exited: Promise<Exit>;
   /** Asks it to stop, and kills it after its own deadline. Resolves when it is gone. */
   readonly stop: () => Promise<void>;
@@ -23,7 +23,7 @@ export type Component = {
   readonly after: readonly string[];
   readonly port: number | null;
   readonly logFile: string;
-  /** `once`: it is ready when it has ended without an error. */
+  /** `once`: it is ready when it has exited without an error. */
   readonly runs: 'always' | 'once';
   /** The user's own server. It is only probed, never started. */
   readonly external: boolean;
@@ -42,7 +42,7 @@ export type Component = {
   readonly readyDeadlineMs: number;
 };
 
-/** The end of a probe's answer if nothing listens on the component's port. */
+/** The suffix of a probe's result if nothing listens on the component's port. */
 export const connectionRefused = 'connection refused';
 
 export function describeExit(code: number | null, signal: NodeJS.Signals | null): string {

@@ -15,7 +15,7 @@ afterEach(() => rmSync(holds, { recursive: true }));
 
 const apps = ['app', 'app-2', ...partNames, 'lockmgr'];
 
-/** What the supervisor may run, while the processes of these apps live. */
+/** What the supervisor may run, while these apps are running. */
 function allowed(split: boolean, ...living: readonly string[]): readonly string[] {
   const statuses = apps.map((name) => ({
     name,
@@ -35,7 +35,7 @@ it('runs the single pod, or its other parts while some are in terminals', () => 
   expect(allowed(false)).toEqual(['app', 'app-2', 'lockmgr']);
 });
 
-it('starts nothing before the processes that it replaces have ended', () => {
+it('starts nothing before the processes that it replaces have exited', () => {
   expect(allowed(false, 'watcher')).toEqual(['lockmgr']);
   writeHold(holds, 'worker', ownIdentity());
   expect(allowed(false, 'app-2')).toEqual(['lockmgr']);

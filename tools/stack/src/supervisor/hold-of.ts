@@ -45,7 +45,7 @@ export function findHold(
     : null;
 }
 
-/** Tells whether a component is used now. Of the single pod and its parts, only one form is. */
+/** Returns a test for whether a component is in use. Either the single pod is, or its parts are. */
 export function usedApps(
   { split }: Pick<StackPlan, 'split'>,
   holds: string,

@@ -1,5 +1,5 @@
 /**
- * The life of one component under the supervisor:
+ * The lifecycle of one component under the supervisor:
  *
  *   waiting → starting → running ⇄ unready
  *                │          │
@@ -85,7 +85,7 @@ async function waitUntilStartable(component: Component, context: KeepContext): P
     if (reason !== shown) {
       shown = reason;
       const state = hold?.state ?? ComponentState.Waiting;
-      // Not now, because this runs within a notification.
+      // Deferred, because this runs within a notification.
       queueMicrotask(() => shown === reason && update({ state, reason, process: null }));
     }
     return false;
@@ -93,7 +93,7 @@ async function waitUntilStartable(component: Component, context: KeepContext): P
   shown = '';
 }
 
-/** Starts the component, and watches it until it ends. */
+/** Starts the component, and watches it until it exits. */
 async function runOnce(
   component: Component,
   context: KeepContext,
@@ -181,7 +181,8 @@ async function untilReady(
 ): Promise<Readiness> {
   const deadlineMs = context.clock.monotonicMs() + component.readyDeadlineMs;
   const probing = async (signal: AbortSignal): Promise<Readiness> => {
-    // A component that runs once is ready when it ends. Until then, its probe reports the progress.
+    // A component that runs once is ready when it exits. Until then, its probe reports the
+    // progress.
     const isOnce = component.runs === 'once';
     const intervalMs = isOnce ? context.probeIntervalMs : startProbeIntervalMs;
     let lastResult: string | null = null;
@@ -204,11 +205,11 @@ async function untilReady(
   return outcome ?? { kind: 'halted' };
 }
 
-/** Deaf: its process lives, but nothing listens on its port any more. */
+/** `isNotListening`: the process is still running, but nothing listens on its port. */
 type Failure = Exit & { readonly isNotListening?: true };
 
 /**
- * Probes the running component. Returns how it ended, or null if it has to stop. If its port
+ * Probes the running component. Returns how it failed, or null if it has to stop. If its port
  * refuses connections for too long, returns the reason to restart it.
  */
 async function watch(

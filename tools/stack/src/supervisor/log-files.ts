@@ -11,8 +11,8 @@ export const supervisorName = 'supervisor';
 export const noteMark = '[stack]';
 
 /**
- * Lasts for days in a quiet stack, and for minutes at debug level. With the older part, a log needs
- * up to twice this.
+ * Lasts for days in a quiet stack, and for minutes at debug level. With its rotated copy, a log
+ * needs up to twice this size.
  */
 export const logBytesMax = 32 * 1024 * 1024;
 

@@ -23,7 +23,7 @@ import { restartPolicy } from './restart-policy.ts';
 import { planVariable } from './start-arguments.ts';
 import { supervise } from './supervise.ts';
 
-/** Exit code if another supervisor already runs the stack. */
+/** Exit code if another supervisor is already running the stack. */
 const exitAnother = 3;
 
 /** Short enough to keep `make status` up to date, long enough to cost nothing. */

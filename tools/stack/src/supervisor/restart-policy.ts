@@ -1,4 +1,4 @@
-/** Decides when a component that ended is restarted. Pure: time and randomness are inputs. */
+/** Decides when a component that exited is restarted. Pure: time and randomness are inputs. */
 import { backoffDelayMs, type Random } from '@windlass/base';
 
 export type RestartPolicy = {
@@ -26,7 +26,7 @@ export type RestartHistory = {
 export const noFailures: RestartHistory = { failures: 0, startFailures: 0 };
 
 /**
- * Decides what happens after the component has ended.
+ * Decides what happens after the component has exited.
  *
  * @param readyForMs how long it was ready; null if it never was
  */

@@ -47,7 +47,7 @@ function program(name: string, script: string, graceMs = 2_000): Component {
         graceMs,
       }),
     probe: () =>
-      Promise.resolve(readFileSync(logFile, 'utf8').includes('up') ? null : 'says nothing yet'),
+      Promise.resolve(readFileSync(logFile, 'utf8').includes('up') ? null : 'no output yet'),
   };
 }
 
@@ -142,7 +142,7 @@ describe('supervised processes', { timeout: 150_000 }, () => {
 });
 
 /** The marker is read from /proc. */
-describe.runIf(process.platform === 'linux')('what a dead supervisor left', () => {
+describe.runIf(process.platform === 'linux')('an orphaned process', () => {
   it('is found by its marker, and stopped', async () => {
     const lost = await program('lost', stayingScript).launch(new AbortController().signal);
     const found = findLeftovers(folder, null);

@@ -5,7 +5,7 @@ import type { Component, Exit } from './component.ts';
 import type { Hold } from './options.ts';
 import { supervise } from './supervise.ts';
 
-/** A component without a process: the test decides when it is ready and when it ends. */
+/** A component without a process: the test decides when it is ready and when it exits. */
 function fake(
   name: string,
   after: string[] = [],
@@ -113,7 +113,7 @@ describe('supervise', () => {
     await stack.supervision.stop();
   });
 
-  it('restarts a component that ended, and reports the reason', async () => {
+  it('restarts a component that exited, and reports the reason', async () => {
     const app = fake('app');
     const stack = start([app.component]);
     await stack.state('app', Running);
@@ -159,16 +159,16 @@ describe('supervise', () => {
     const app = fake('app');
     const stack = start([app.component]);
     await stack.state('app', Running);
-    app.setProblem('database is away');
+    app.setProblem('database is down');
     await stack.state('app', Unready);
-    expect(stack.of('app')?.reason).toBe('database is away');
+    expect(stack.of('app')?.reason).toBe('database is down');
     app.setProblem(null);
     await stack.state('app', Running);
     expect(app.events).toEqual(['launch']);
     await stack.supervision.stop();
   });
 
-  it('restarts a component whose process lives but no longer listens', async () => {
+  it('restarts a component whose process is running but no longer listens', async () => {
     const app = fake('app');
     const stack = start([app.component]);
     await stack.state('app', Running);
@@ -219,7 +219,7 @@ describe('supervise', () => {
   });
 
   it("doesn't run a component while it has a hold", async () => {
-    let hold: Hold | null = { state: Off, reason: 'not asked for' };
+    let hold: Hold | null = { state: Off, reason: 'not requested' };
     const app = fake('app');
     const stack = start([app.component], () => hold);
     await stack.state('app', Off);
@@ -227,7 +227,7 @@ describe('supervise', () => {
     hold = null;
     stack.supervision.wake();
     await stack.state('app', Running);
-    hold = { state: Off, reason: 'not asked for' };
+    hold = { state: Off, reason: 'not requested' };
     stack.supervision.wake();
     await stack.state('app', Off);
     expect(app.events).toEqual(['launch', 'stop']);

@@ -1,6 +1,6 @@
 /**
  * Keeps components running. Starts them in the order of their dependencies, waits until each is
- * ready, restarts those that end, and stops everything in reverse order.
+ * ready, restarts those that exit, and stops everything in reverse order.
  *
  * Each component has its own loop, in keep.ts. The loops share only the statuses here, and each
  * loop changes only its own status.

@@ -12,7 +12,7 @@ function accessWith(env: Record<string, string>) {
   return tourAccess(settings.value);
 }
 
-/** The credentials that a call of the tour sends. */
+/** The credentials that a request of the tour sends. */
 async function sentWith(env: Record<string, string>) {
   const access = accessWith(env);
   if (access.kind === 'missing') return access;

@@ -1,4 +1,4 @@
-/** The platform's REST API for the tour, with what the client doesn't offer. */
+/** The tour's client for the REST API. */
 import {
   type ApiClient,
   ApiProblem,
@@ -8,11 +8,11 @@ import {
 } from '@windlass/api-client';
 import type { TourCredentials } from './access.ts';
 
-/** Answers take milliseconds. This limit is for an API that hangs. */
-const callDeadlineMs = 10_000;
+/** Responses take milliseconds. This limit is for an API that hangs. */
+const requestDeadlineMs = 10_000;
 
 export function createTourApi(baseUrl: string, credentials: TourCredentials): ApiClient {
-  return createApiClient({ baseUrl, ...credentials, deadlineMs: callDeadlineMs });
+  return createApiClient({ baseUrl, ...credentials, deadlineMs: requestDeadlineMs });
 }
 
 /** Null if the API doesn't show the deployment. */

@@ -1,4 +1,4 @@
-/** The steps of the tour, one function for each. They return what they saw. */
+/** The steps of the tour, one function for each. Each returns the line to print. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ApiClient } from '@windlass/api-client';
 import { formatDuration } from '@windlass/base';

@@ -3,7 +3,7 @@ import { type BrokerResource, type BrokerResponses, brokerVariable } from './que
 
 const responses = new Map<BrokerResource, Promise<string>>();
 
-/** Asks once per worker. The first question of a run waits until the server has started. */
+/** Cached per worker. The first request of a run waits until the server has started. */
 export async function requestFromBroker<Question extends BrokerResource>(
   resource: Question,
 ): Promise<BrokerResponses[Question]> {

@@ -1,9 +1,9 @@
 /**
  * The servers of one test run. All workers share them. Each server starts when the first worker
- * asks for it.
+ * requests it.
  *
- * The broker runs in Vitest's main process and owns the servers. Workers ask it over HTTP on
- * loopback. Its address contains a secret, because the answers contain secrets.
+ * The broker runs in Vitest's main process and owns the servers. Workers reach it over HTTP on
+ * loopback. Its address contains a secret, because the responses contain secrets.
  */
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server, type ServerResponse } from 'node:http';
@@ -84,7 +84,7 @@ export async function startBroker(): Promise<Broker> {
   };
 }
 
-/** Each server is started only once, at the first question. A failed start isn't repeated. */
+/** Each server is started only once, on the first request. A failed start isn't retried. */
 function createProviders(
   start: <Server extends Stoppable>(
     name: string,

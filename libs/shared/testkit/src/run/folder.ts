@@ -6,7 +6,7 @@ import { holdFolder, releaseFolder } from '../servers/keeper.ts';
 
 export type TemporaryFolder = { readonly path: string; readonly remove: () => void };
 
-/** Creates a folder. It is deleted by `remove`, or at the latest when this process ends. */
+/** Creates a folder. It is deleted by `remove`, or at the latest when this process exits. */
 export function temporaryFolder(): TemporaryFolder {
   const path = mkdtempSync(join(tmpdir(), 'windlass-test-'));
   // If the tests run as root, PostgreSQL runs as another user, who must be able to open the folder.

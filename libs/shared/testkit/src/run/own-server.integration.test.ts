@@ -29,8 +29,8 @@ describe('ownServer', () => {
     await client.connect();
     await server.pause();
     const pending = client.query('SELECT 1 AS one');
-    const first = await Promise.race([pending, setTimeout(500, 'no answer')]);
-    expect(first).toBe('no answer');
+    const first = await Promise.race([pending, setTimeout(500, 'no response')]);
+    expect(first).toBe('no response');
     await server.resume();
     expect((await pending).rows).toEqual([{ one: 1 }]);
     await client.end();

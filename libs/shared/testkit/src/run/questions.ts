@@ -1,6 +1,6 @@
 /** The interface between a run's workers and its broker. */
 
-/** What workers can ask for, and the answers. */
+/** The resources that workers can request, and the response for each. */
 export type BrokerResponses = {
   readonly postgres: { readonly url: string };
   /** The name of the migrated database. Tests get clones of it. */
@@ -13,7 +13,7 @@ export type BrokerResponses = {
   readonly kubernetes: { readonly kubeconfigPath: string };
   /** The cluster of the run, with the stand-in for KubeDB. */
   readonly kubedb: { readonly kubeconfigPath: string };
-  /** The lock manager as one file, built when the first test asks for it. */
+  /** The lock manager as one file, built when the first test requests it. */
   readonly lockmgr: { readonly program: string };
 };
 

@@ -81,7 +81,7 @@ describe('testKubernetes', { timeout: 150_000 }, () => {
     expect(await listPods('looping')).toHaveLength(1);
   });
 
-  it("fails pods by KWOK's own stage", async () => {
+  it("fails pods with KWOK's own stage", async () => {
     await deploy('failing', { 'pod-container-running-failed.stage.kwok.x-k8s.io': 'true' });
     await untilContainer('failing', {
       state: { terminated: expect.objectContaining({ exitCode: 1, reason: 'containerFailed' }) },
@@ -95,12 +95,12 @@ describe('testKubernetes', { timeout: 150_000 }, () => {
   it('simulates pods without an image, and pods that never become ready', async () => {
     await deploy('imageless', { 'pod-image-pull-failure.stage.kwok.x-k8s.io': 'true' });
     await deploy('unready', { 'pod-never-ready.stage.kwok.x-k8s.io': 'true' });
-    await deploy('witness');
+    await deploy('healthy');
     await untilContainer('imageless', {
       ready: false,
       state: { waiting: expect.objectContaining({ reason: 'ImagePullBackOff' }) },
     });
-    await untilContainer('witness', { ready: true });
+    await untilContainer('healthy', { ready: true });
     await untilContainer('unready', {
       ready: false,
       state: { waiting: { reason: 'ContainerCreating' } },

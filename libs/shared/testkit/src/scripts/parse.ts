@@ -7,7 +7,7 @@
  *   ----
  *   expected output, up to an empty line
  *
- * Output that has empty lines stands between two pairs of separators:
+ * Output that has empty lines goes between two pairs of separators:
  *
  *   directive
  *   ----

@@ -46,13 +46,13 @@ describe('runScript', () => {
     ['# x\ntotal\n----\n----\n0\n', 'file:2: its output must end with two lines of ----'],
     ['add a=1 a=2\n----\n', 'file:1: a is given twice'],
     ['add (1\n----\n', `file:1: can't read the arguments from "(1"`],
-  ])('says where %j is wrong', async (text, message) => {
+  ])('reports the location of the error in %j', async (text, message) => {
     await expect(runScript(text, 'file', calculator())).rejects.toThrow(message);
   });
 });
 
 describe('shouldUpdate', () => {
-  it('is refused in CI', () => {
+  it('is rejected in CI', () => {
     expect(shouldUpdate({})).toBe(false);
     expect(shouldUpdate({ UPDATE: '1' })).toBe(true);
     expect(shouldUpdate({ UPDATE: '0', CI: 'true' })).toBe(false);

@@ -32,7 +32,7 @@ export type ServerBinaries = {
   readonly path: (name: ProgramName) => string;
   /** The folder of KWOK's stages: ../stages, from the folder of `kwok`. Throws as `path` does. */
   readonly stagesDir: () => string;
-  /** Whether all programs of a part are there. */
+  /** Whether all programs of a part are installed. */
   readonly has: (part: InfraPart) => boolean;
 };
 

@@ -32,7 +32,7 @@ describe('startDynamodb', () => {
     const own = await ownServer(startDynamodb, {});
     const { url, port, process: server } = own.current();
     await send(url, 'CreateTable', table);
-    // Even without a delay, a new table is CREATING for a moment, and refuses rows.
+    // Even without a delay, a new table is CREATING for a moment, and rejects writes.
     await eventually(async () => {
       expect(await send(url, 'PutItem', { TableName: 'kept', Item: row })).toEqual({});
     });
@@ -54,7 +54,7 @@ describe('startDynamodb', () => {
     await own.drop();
   });
 
-  it('says that its port is taken', async () => {
+  it('reports that its port is in use', async () => {
     const own = await ownServer(startDynamodb, { inMemory: true });
     const second = ownServer(startDynamodb, { inMemory: true, port: own.current().port });
     await expect(second).rejects.toThrow(/address already in use/);

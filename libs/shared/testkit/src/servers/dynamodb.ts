@@ -80,7 +80,7 @@ function buildArguments(options: DynamodbOptions, port: number): string[] {
   return args;
 }
 
-/** Reads the log, because another process may have taken the port, and would answer there. */
+/** Reads the log, because another process may have taken the port, and would respond there. */
 function hasLoggedListening(logFile: string, logOffset: number): boolean {
   return readFileSync(logFile).subarray(logOffset).includes('Dynalite listening at');
 }

@@ -1,4 +1,4 @@
-/** Stops processes reliably: asks, waits, kills, waits again. */
+/** Stops processes reliably: SIGTERM, and SIGKILL after a grace period. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isAlive, type ProcessIdentity } from './process-identity.ts';
 import { sendSignal } from './process-tree.ts';
@@ -8,22 +8,22 @@ const pollMs = 25;
 /** Limit for SIGKILL: the kernel must free the process's memory. */
 const killDeadlineMs = 10_000;
 
-type StopOutcome = 'was-gone' | 'ended' | 'killed' | 'survived';
+type StopOutcome = 'not-running' | 'stopped' | 'killed' | 'survived';
 
 /**
  * Sends SIGTERM, waits up to graceMs, and then sends SIGKILL. Only signals the process with
  * exactly this start time.
  *
- * @returns `survived` only if the kernel can't end the process (uninterruptible I/O)
+ * @returns `survived` only if the kernel can't kill the process (uninterruptible I/O)
  */
 export async function stopProcess(
   identity: ProcessIdentity,
   { graceMs }: { readonly graceMs: number },
 ): Promise<StopOutcome> {
-  if (!signalProcess(identity, 'SIGTERM')) return 'was-gone';
+  if (!signalProcess(identity, 'SIGTERM')) return 'not-running';
   // A suspended process handles the signal only after SIGCONT.
   signalProcess(identity, 'SIGCONT');
-  if (await waitUntilGone(identity, graceMs)) return 'ended';
+  if (await waitUntilGone(identity, graceMs)) return 'stopped';
   signalProcess(identity, 'SIGKILL');
   return (await waitUntilGone(identity, killDeadlineMs)) ? 'killed' : 'survived';
 }

@@ -17,15 +17,15 @@ export type ProcessSpec = {
 export type ToKeeper =
   | { readonly kind: 'start'; readonly id: number; readonly spec: ProcessSpec }
   | { readonly kind: 'signal'; readonly id: number; readonly signal: NodeJS.Signals }
-  /** Answered with `signalled` when all processes of the tree got the signal. */
+  /** Acknowledged with `signalled` when all processes of the tree got the signal. */
   | { readonly kind: 'signal-tree'; readonly id: number; readonly signal: NodeJS.Signals }
-  /** Deletes the folder if the owner ends without sending `release`. */
+  /** Deletes the folder if the owner exits without sending `release`. */
   | { readonly kind: 'hold'; readonly folder: string }
   | { readonly kind: 'release'; readonly folder: string };
 
 export type FromKeeper =
   | { readonly kind: 'started'; readonly id: number; readonly pid: number }
-  | { readonly kind: 'refused'; readonly id: number; readonly reason: string }
+  | { readonly kind: 'failed'; readonly id: number; readonly reason: string }
   | { readonly kind: 'signalled'; readonly id: number }
   | {
       readonly kind: 'exited';

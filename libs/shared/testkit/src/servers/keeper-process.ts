@@ -1,6 +1,6 @@
 /**
- * The keeper's process: the parent of an owner's servers. When the owner ends, it kills the servers
- * and ends too. keeper.ts explains why.
+ * The keeper's process: the parent of an owner's servers. When the owner exits, it kills the
+ * servers and exits too. keeper.ts explains why.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, rmSync } from 'node:fs';
@@ -14,7 +14,8 @@ let orphaned = false;
 
 process.on('message', (message: ToKeeper) => handle(message));
 process.on('disconnect', killAll);
-// The owner decides when its servers end. A signal to the whole session must not end them earlier.
+// The owner decides when its servers stop. A signal to the whole session must not stop them
+// earlier.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 
 function handle(message: ToKeeper): void {
@@ -49,7 +50,7 @@ function start(id: number, spec: ProcessSpec): void {
   try {
     output = openSync(spec.logFile, 'a', 0o644);
   } catch (error) {
-    send({ kind: 'refused', id, reason: String(error) });
+    send({ kind: 'failed', id, reason: String(error) });
     return;
   }
   const child = spawn(spec.command, spec.args, {
@@ -62,7 +63,7 @@ function start(id: number, spec: ProcessSpec): void {
   closeSync(output);
   let hasExited = false;
   child.once('error', (error) => {
-    if (child.pid === undefined) send({ kind: 'refused', id, reason: error.message });
+    if (child.pid === undefined) send({ kind: 'failed', id, reason: error.message });
   });
   child.once('exit', (code, signal) => {
     hasExited = true;
@@ -96,6 +97,6 @@ function finishWhenEmpty(): void {
 }
 
 function send(message: FromKeeper): void {
-  // If the owner has just ended, sending fails, and `disconnect` follows.
+  // If the owner has just exited, sending fails, and `disconnect` follows.
   if (process.connected) process.send?.(message, undefined, {}, () => {});
 }

@@ -35,7 +35,7 @@ async function startOwner(): Promise<{ owner: ChildProcess; server: OwnedServer 
 
 function getParentPid(pid: number): number {
   const parent = processParents().get(pid);
-  if (parent === undefined) throw new Error(`process ${pid} has ended`);
+  if (parent === undefined) throw new Error(`process ${pid} has exited`);
   return parent;
 }
 
@@ -49,7 +49,7 @@ async function expectGone(pids: readonly number[]): Promise<void> {
 const timeout = 120_000;
 
 describe('a keeper', { timeout }, () => {
-  it('ends the servers, and removes their folder, when the owner is killed', async () => {
+  it('kills the servers, and removes their folder, when the owner is killed', async () => {
     const { owner, server } = await startOwner();
     const tree = processTree(server.pid);
     expect(tree.length).toBeGreaterThan(3);
@@ -60,7 +60,7 @@ describe('a keeper', { timeout }, () => {
     expect(await isFree(server.port)).toBe(true);
   });
 
-  it('ends a server that is paused, too', async () => {
+  it('kills a server that is paused, too', async () => {
     const { owner, server } = await startOwner();
     const tree = processTree(server.pid);
     expect(tree.length).toBeGreaterThan(3);
@@ -88,7 +88,7 @@ describe('a keeper', { timeout }, () => {
     folder.remove();
   });
 
-  it('leaves pid files if owner and keeper are killed at once', async () => {
+  it('leaves pid files if owner and keeper are killed together', async () => {
     const { owner, server } = await startOwner();
     const tree = processTree(server.pid);
     await expect(killLeftovers(join(server.folder, 'data'))).rejects.toThrow(/is still in use/);
@@ -106,7 +106,7 @@ describe('a keeper', { timeout }, () => {
 
   it('reports the output of a program that fails', async () => {
     const folder = temporaryFolder();
-    // In a container, every user may listen on low ports too. Only a port in use is always refused.
+    // In a container, every user may listen on low ports too. Only a port in use always fails.
     const [port = 0] = await freePorts(1);
     const holder = createServer().listen({ host: '127.0.0.1', port });
     await once(holder, 'listening');

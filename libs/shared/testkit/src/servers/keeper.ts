@@ -3,9 +3,9 @@
  *
  * The owner is the process that needs the servers: a test run, one of its workers, or the local
  * stack. It forks a keeper in a separate session, and the keeper starts the servers. When the owner
- * ends for any reason, even SIGKILL, the pipe between them closes. The keeper then kills the
- * servers, deletes the folders that it holds, and ends. If the keeper dies first, the owner kills
- * the servers. If both are killed at once, pid files remain (leftovers.ts).
+ * exits for any reason, even SIGKILL, the pipe between them closes. The keeper then kills the
+ * servers, deletes the folders that it holds, and exits. If the keeper dies first, the owner kills
+ * the servers. If both are killed together, pid files remain (leftovers.ts).
  *
  * The keeper is the parent of the servers, so it never signals a reused pid.
  */
@@ -28,13 +28,13 @@ export type StartSpec = ProcessSpec & {
 type Child = {
   pid: number | null;
   readonly started: (pid: number) => void;
-  readonly refused: (reason: string) => void;
+  readonly failed: (reason: string) => void;
   readonly exited: (exit: ProcessExit) => void;
   /** Callers that wait for `signalled`, in the order of their signals. */
   readonly signalled: (() => void)[];
 };
 
-type Keeper = { readonly channel: ChildProcess; readonly kept: Map<number, Child> };
+type Keeper = { readonly channel: ChildProcess; readonly children: Map<number, Child> };
 
 let current: Keeper | null = null;
 let lastId = 0;
@@ -49,10 +49,10 @@ export async function startProcess(spec: StartSpec): Promise<ServerProcess> {
   const { stopSignal, stopDeadlineMs, ...processSpec } = spec;
   const exit = Promise.withResolvers<ProcessExit>();
   const start = Promise.withResolvers<number>();
-  keeper.kept.set(id, {
+  keeper.children.set(id, {
     pid: null,
     started: start.resolve,
-    refused: (reason) => start.reject(new Error(`${spec.name} can't be started: ${reason}`)),
+    failed: (reason) => start.reject(new Error(`${spec.name} can't be started: ${reason}`)),
     exited: exit.resolve,
     signalled: [],
   });
@@ -83,7 +83,7 @@ export async function startProcess(spec: StartSpec): Promise<ServerProcess> {
 
 /** Resolves when the signal was sent, or if the process no longer exists. */
 async function sendToTree(keeper: Keeper, id: number, signal: NodeJS.Signals): Promise<void> {
-  const child = keeper.kept.get(id);
+  const child = keeper.children.get(id);
   if (child === undefined) return;
   const sent = new Promise<void>((resolve) => {
     child.signalled.push(resolve);
@@ -92,7 +92,7 @@ async function sendToTree(keeper: Keeper, id: number, signal: NodeJS.Signals): P
   await sent;
 }
 
-/** The keeper deletes this folder if this process ends without deleting it. */
+/** The keeper deletes this folder if this process exits without deleting it. */
 export function holdFolder(folder: string): void {
   send((current ??= forkKeeper()), { kind: 'hold', folder });
 }
@@ -109,10 +109,10 @@ function forkKeeper(): Keeper {
     execArgv: ['--disable-sigusr1'],
     env: plainEnv(),
   });
-  const keeper: Keeper = { channel: child, kept: new Map() };
+  const keeper: Keeper = { channel: child, children: new Map() };
   child.on('message', (message: FromKeeper) => handleMessage(keeper, message));
   child.once('exit', () => handleKeeperExit(keeper));
-  // If a fork or send fails, the keeper counts as ended.
+  // If a fork or send fails, the keeper counts as dead.
   child.once('error', () => handleKeeperExit(keeper));
   child.unref();
   child.channel?.unref();
@@ -131,7 +131,7 @@ export function plainEnv(): Record<string, string> {
 }
 
 function handleMessage(keeper: Keeper, message: FromKeeper): void {
-  const child = keeper.kept.get(message.id);
+  const child = keeper.children.get(message.id);
   if (child === undefined) return;
   switch (message.kind) {
     case 'started':
@@ -141,8 +141,8 @@ function handleMessage(keeper: Keeper, message: FromKeeper): void {
     case 'signalled':
       child.signalled.shift()?.();
       return;
-    case 'refused':
-      child.refused(message.reason);
+    case 'failed':
+      child.failed(message.reason);
       break;
     case 'exited':
       markExited(child, { code: message.code, signal: message.signal });
@@ -150,23 +150,23 @@ function handleMessage(keeper: Keeper, message: FromKeeper): void {
     default:
       message satisfies never;
   }
-  keeper.kept.delete(message.id);
+  keeper.children.delete(message.id);
   // The keeper's channel keeps this process alive only while servers run.
-  if (keeper.kept.size === 0) keeper.channel.channel?.unref();
+  if (keeper.children.size === 0) keeper.channel.channel?.unref();
 }
 
-/** While servers run, the keeper ends only if it is killed. Then this process must kill them. */
+/** While servers run, the keeper exits only if it is killed. Then this process must kill them. */
 function handleKeeperExit(keeper: Keeper): void {
   if (current === keeper) current = null;
-  for (const child of keeper.kept.values()) {
+  for (const child of keeper.children.values()) {
     if (child.pid === null) {
-      child.refused('its keeper exited');
+      child.failed('its keeper exited');
       continue;
     }
     signalTree(child.pid, 'SIGKILL');
     markExited(child, { code: null, signal: 'SIGKILL' });
   }
-  keeper.kept.clear();
+  keeper.children.clear();
 }
 
 function markExited(child: Child, exit: ProcessExit): void {

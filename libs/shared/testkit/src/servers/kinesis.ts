@@ -20,7 +20,7 @@ import type { ServerOptions, ServerProcess } from './types.ts';
 /** A start takes 0.4 s on an idle machine. */
 const startDeadlineMs = 60_000;
 const stopDeadlineMs = 5_000;
-/** If a health check on loopback takes longer, it is repeated. */
+/** If a health check on loopback takes longer, it is retried. */
 const healthDeadlineMs = 2_000;
 /**
  * Limit for all shards of the account. The default of the real service is 50, which is too low for
@@ -97,7 +97,7 @@ function settings(transitionMs: number): Record<string, string> {
   return {
     ...Object.fromEntries(durations),
     SHARD_LIMIT: String(shardsMax),
-    // At INFO, it logs more than one line per call.
+    // At INFO, it logs more than one line per request.
     LOG_LEVEL: 'ERROR',
   };
 }

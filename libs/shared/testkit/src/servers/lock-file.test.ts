@@ -13,7 +13,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const own = ownIdentity();
 const dead: ProcessIdentity = { pid: process.pid, startTime: 'long ago' };
-const parent: ProcessIdentity = { pid: own.pid + 1, startTime: 'somebody' };
+const parent: ProcessIdentity = { pid: own.pid + 1, startTime: 'other' };
 
 /** The lock file in the folder of this test. */
 function lock(): string {

@@ -7,7 +7,8 @@ import { isAlive, type ProcessIdentity, readIdentity } from './process-identity.
 import { errorCode } from './system-error.ts';
 
 /**
- * Attempts to take the lock of a dead holder. Others may try too, and one of them wins each time.
+ * Attempts to take the lock of a dead holder. Other processes may try too, and one of them wins
+ * each time.
  */
 const attemptsMax = 10;
 

@@ -27,7 +27,7 @@ const leaderPollMs = 50;
  * Longer than the node's own grace period of 20 s. A node that uses all of it must not be killed.
  */
 const stopDeadlineMs = 25_000;
-/** If a probe on loopback takes longer, it is repeated. */
+/** If a probe on loopback takes longer, it is retried. */
 const probeDeadlineMs = 1_000;
 
 export const lockmgrMainModule = fileURLToPath(
@@ -65,7 +65,7 @@ export type LockmgrNode = {
   readonly httpUrl: () => string;
   /** The current process. It changes with each `start`. */
   readonly process: () => ServerProcess;
-  /** SIGTERM: hands over its work and ends. */
+  /** SIGTERM: hands over its work and exits. */
   readonly stop: () => Promise<ProcessExit>;
   /** SIGKILL, like a crash. */
   readonly kill: () => Promise<ProcessExit>;
@@ -73,14 +73,15 @@ export type LockmgrNode = {
   readonly pause: () => Promise<void>;
   readonly resume: () => Promise<void>;
   /**
-   * Starts the node again after it has ended, with the same port and data. Waits until it is ready.
+   * Starts the node again after it has stopped, with the same port and data. Waits until it is
+   * ready.
    */
   readonly start: () => Promise<void>;
   /** Like `start`, but doesn't wait. For nodes that should not become ready. */
   readonly launch: () => Promise<void>;
   /** True if it is ready, which means that it knows a leader. */
   readonly isReady: () => Promise<boolean>;
-  /** True if its own metrics say that it is the leader. */
+  /** True if its own metrics report that it is the leader. */
   readonly leads: () => Promise<boolean>;
 };
 
@@ -92,7 +93,7 @@ export type LockmgrCluster = {
   /** The same with the other nodes, for a cluster of three or more. */
   readonly roles: () => Promise<LockmgrRoles>;
   /**
-   * Starts an additional node. It knows the others, but they don't know it: it waits until an
+   * Starts an additional node. It knows the other nodes, but isn't a member: it waits until an
    * operator adds it. It isn't in `nodes`, but `stop` stops it too.
    */
   readonly launchExtra: () => Promise<LockmgrNode>;
@@ -248,7 +249,7 @@ async function findLeader(nodes: readonly LockmgrNode[]): Promise<LockmgrNode> {
   const deadline = performance.now() + leaderDeadlineMs;
   while (performance.now() < deadline) {
     for (const node of nodes) if (await node.leads()) return node;
-    // Without a pause, the questions would slow down the nodes that vote.
+    // Without a pause, polling would slow down the nodes that vote.
     await sleep(leaderPollMs);
   }
   throw new Error('the lock manager has no leader');
@@ -265,7 +266,7 @@ async function probe(url: string): Promise<string | null> {
     const text = await response.text();
     return response.ok ? text : null;
   } catch {
-    // Not started yet, ended, or paused. In all cases, there is no answer.
+    // The node hasn't started yet, has exited, or is paused.
     return null;
   }
 }

@@ -16,7 +16,7 @@ import type { NatsOptions, RunningNats } from './types.ts';
  */
 const startDeadlineMs = 60_000;
 const stopDeadlineMs = 10_000;
-/** If a health check on loopback takes longer, it is repeated. */
+/** If a health check on loopback takes longer, it is retried. */
 const healthDeadlineMs = 2_000;
 /** A Kinesis record has up to 10 MiB, plus its envelope. */
 const payloadBytesMaxByDefault = 12 * 1024 * 1024;

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import { freePorts, isFree, reserve } from './ports.ts';
 
-/** Evaluates an expression with ports.ts in a separate process, which ends immediately. */
+/** Evaluates an expression with ports.ts in a separate process, which exits immediately. */
 async function elsewhere(expression: string): Promise<string> {
   const module = new URL('ports.ts', import.meta.url).href;
   const program = `import * as ports from '${module}'; console.log(String(await ${expression}))`;
@@ -23,7 +23,7 @@ describe('freePorts', () => {
     }
   });
 
-  it('reserves a port for this process, and releases it when the process ends', {
+  it('reserves a port for this process, and releases it when the process exits', {
     timeout: 120_000,
   }, async () => {
     const [given = 0] = await freePorts(1);

@@ -11,13 +11,13 @@ import { createServer } from 'node:net';
 const portMin = 20_000;
 const portMax = 29_999;
 
-/** Free ports are easy to find. If this many tries fail, something else is wrong. */
+/** Free ports are easy to find. If this many attempts fail, something else is wrong. */
 const attemptsMax = 200;
 
 /**
- * Returns different ports of 127.0.0.1 on which nothing listens. While this process lives, no other
- * process gets them from this function, even if nothing listens there: servers need time to start,
- * and tests restart them.
+ * Returns different ports of 127.0.0.1 on which nothing listens. While this process is running, no
+ * other process gets them from this function, even if nothing listens there: servers need time to
+ * start, and tests restart them.
  */
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
@@ -33,7 +33,7 @@ export async function freePorts(count: number): Promise<number[]> {
 
 /**
  * Reserves a port by binding the UDP port with the same number, which nothing else needs. The
- * system releases it when the process ends for any reason. False if a process has already reserved
+ * system releases it when the process exits for any reason. False if a process has already reserved
  * it.
  */
 export function reserve(port: number): Promise<boolean> {

@@ -1,5 +1,5 @@
 /**
- * Chooses the user for PostgreSQL, which refuses to run as root.
+ * Chooses the user for PostgreSQL, which won't run as root.
  *
  * If this process runs as root, PostgreSQL runs as `postgres` if that user exists, otherwise as
  * `nobody`. No user is added to the machine. If that user can't open a folder, such as one in
@@ -21,7 +21,7 @@ export function postgresUser(folders: readonly string[]): PostgresUser | null {
   if (process.getuid?.() !== 0) return null;
   const user = findUser('postgres') ?? findUser('nobody');
   if (user === null)
-    throw new Error('PostgreSQL refuses to run as root, and there is no user postgres or nobody');
+    throw new Error('PostgreSQL cannot run as root, and there is no user postgres or nobody');
   if (folders.every((folder) => isReachable(folder, user))) return { ...user, prefix: [] };
   return { ...user, prefix: capabilityPrefix(user) };
 }
@@ -60,7 +60,7 @@ function isReachable(path: string, user: UserIds): boolean {
  */
 function capabilityPrefix(user: UserIds): string[] {
   if (process.platform !== 'linux') {
-    throw new Error('PostgreSQL refuses to run as root: start this as another user');
+    throw new Error('PostgreSQL cannot run as root: start this as another user');
   }
   return [
     'setpriv',

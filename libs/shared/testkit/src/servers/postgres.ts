@@ -187,7 +187,7 @@ export function launch(
 
 /**
  * Errors while the server starts; 57P03 is cannot_connect_now. An error without a code means a late
- * or incomplete answer from a busy machine.
+ * or incomplete response from a busy machine.
  */
 const startupErrorCodes: ReadonlySet<string> = new Set(['ECONNREFUSED', 'ECONNRESET', '57P03']);
 const duplicateDatabase = '42P04';
@@ -206,7 +206,7 @@ export async function tryConnect(url: string): Promise<Client | null> {
   }
 }
 
-/** True if the server answers and the database exists. */
+/** True if the server responds and the database exists. */
 async function ensureDatabase(url: string): Promise<boolean> {
   const client = await tryConnect(url);
   if (client === null) return false;

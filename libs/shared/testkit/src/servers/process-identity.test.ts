@@ -47,9 +47,9 @@ describe('a process identity', () => {
     const identity = identify(child.pid ?? 0);
     expect(identity).not.toBeNull();
     if (identity === null) return;
-    expect(await stopProcess(identity, { graceMs: 25_000 })).toBe('ended');
+    expect(await stopProcess(identity, { graceMs: 25_000 })).toBe('stopped');
     expect(await waitUntilGone(identity, 0)).toBe(true);
-    expect(await stopProcess(identity, { graceMs: 0 })).toBe('was-gone');
+    expect(await stopProcess(identity, { graceMs: 0 })).toBe('not-running');
   });
 
   it('is killed when it ignores the signal', async () => {

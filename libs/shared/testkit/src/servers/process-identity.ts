@@ -112,7 +112,7 @@ function readIfPresent(path: string): string | null {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    // ESRCH: the process ended after the file was opened.
+    // ESRCH: the process exited after the file was opened.
     const code = errorCode(error);
     if (code === 'ENOENT' || code === 'ESRCH' || code === 'EACCES') return null;
     throw error;

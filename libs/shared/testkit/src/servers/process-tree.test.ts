@@ -11,7 +11,7 @@ afterEach(() => {
 });
 
 describe('a process tree', () => {
-  it.runIf(platform === 'linux')('can be ended on Linux without `ps`', async () => {
+  it.runIf(platform === 'linux')('can be killed on Linux without `ps`', async () => {
     const child = spawn('/bin/sh', ['-c', 'sleep 100 & echo started; wait']);
     const exited = once(child, 'exit');
     await once(child.stdout, 'data');

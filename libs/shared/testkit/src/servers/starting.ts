@@ -38,8 +38,8 @@ export type Readiness = {
 /**
  * Waits until the server is ready.
  *
- * @throws ServerStartError with the end of its log if it ended or wasn't ready in time, or the
- *   signal's reason if it was aborted. In both cases, the process has ended.
+ * @throws ServerStartError with the end of its log if it exited or wasn't ready in time, or the
+ *   signal's reason if it was aborted. In both cases, the process has exited.
  */
 export async function whenReady(readiness: Readiness): Promise<void> {
   const { process: server, signal } = readiness;

@@ -2,14 +2,14 @@
  * Options and results of the launchers for real servers: startPostgres, startNats and
  * startKubernetes. Tests and the local stack use the same launchers.
  *
- * The process that calls a launcher owns the server. When it ends for any reason, a keeper process
+ * The process that calls a launcher owns the server. When it exits for any reason, a keeper process
  * stops the server (see keeper.ts). Read next: postgres.ts, nats.ts, kubernetes.ts.
  */
 
 export type ProcessExit = {
-  /** Exit code. Null if a signal ended the process. */
+  /** Exit code. Null if a signal killed the process. */
   readonly code: number | null;
-  /** The signal that ended the process, or null. */
+  /** The signal that killed the process, or null. */
   readonly signal: NodeJS.Signals | null;
 };
 
@@ -20,17 +20,17 @@ export type ServerProcess = {
   readonly pid: number;
   /** The process writes all of its output to this file. */
   readonly logFile: string;
-  /** Resolves when the process has ended for any reason. Never rejects. */
+  /** Resolves when the process has exited for any reason. Never rejects. */
   readonly exited: Promise<ProcessExit>;
   /**
    * Asks the process to stop. After its deadline, kills it and its children. Resolves when it has
-   * ended.
+   * exited.
    */
   readonly stop: () => Promise<ProcessExit>;
   /** Sends SIGKILL to the process and its children, like a crash. */
   readonly kill: () => Promise<ProcessExit>;
   /**
-   * Sends SIGSTOP to the process and its children. It keeps its connections, but answers nothing.
+   * Sends SIGSTOP to the process and its children. It keeps its connections, but doesn't respond.
    */
   readonly pause: () => Promise<void>;
   /** Sends SIGCONT after a pause. */
@@ -144,7 +144,7 @@ export type RunningKubernetes = {
   readonly kubeconfigPath: string;
   /** The component's current process. It changes with each `start`. */
   readonly component: (name: KubernetesComponent) => ServerProcess;
-  /** Restarts a component that has ended, on the same port. Rejects if it still runs. */
+  /** Restarts a component that has exited, on the same port. Rejects if it still runs. */
   readonly start: (name: KubernetesComponent, signal?: AbortSignal) => Promise<ServerProcess>;
   /** Stops the API server first and etcd last. In the reverse order, it takes minutes. */
   readonly stop: () => Promise<void>;

@@ -25,22 +25,22 @@ const valid = [record('a', 9, 0), record('b', 5, 1), record('a', 10, 2), record(
 const written = ['k 0', 'k 1', 'k 2', 'k 3'];
 const none = { missing: 0, doubled: 0, outOfOrder: 0, early: [] };
 
-describe('what is stored', () => {
-  it('is fine with every record once, in order, and children after both parents', () => {
+describe('the stored records', () => {
+  it('pass if each is stored once, in order, and children follow both parents', () => {
     expect(checkStored(valid, written, shards)).toEqual(none);
   });
 
-  it('is fine if the producer itself has put a record twice', () => {
+  it('pass if the producer itself has put a record twice', () => {
     const repeated = [...valid, record('c', 12, 3)];
     expect(checkStored(repeated, written, shards)).toEqual(none);
   });
 
-  it('has missing records', () => {
+  it('fail if one is missing', () => {
     expect(checkStored(valid.slice(0, 3), written, shards)).toMatchObject({ missing: 1 });
     expect(checkStored([], ['x 0', 'x 1'], [])).toMatchObject({ missing: 2 });
   });
 
-  it('has a record twice under one sequence number, or one too early in its shard', () => {
+  it('fail if one is duplicated, or out of order in its shard', () => {
     const again = [...valid, record('c', 11, 3)];
     expect(checkStored(again, written, shards)).toMatchObject({ doubled: 1, outOfOrder: 0 });
     const parts = [record('a', 1, 1, 1), record('a', 1, 0, 0)];
@@ -49,7 +49,7 @@ describe('what is stored', () => {
     expect(checkStored(swapped, written, shards)).toMatchObject({ outOfOrder: 1 });
   });
 
-  it('has a child before the end of either parent', () => {
+  it('fail if a child starts before the end of either parent', () => {
     const [first, second, third, child] = valid;
     if (!first || !second || !third || !child) throw new Error('four records');
     expect(checkStored([first, second, child, third], written, shards).early).toEqual([

@@ -1,13 +1,13 @@
 /**
- * Checks the records in JetStream: all are there, each one once, in the order of their shard, and a
- * child's records come after those of its parents. Pure.
+ * Checks the records in JetStream: each one is stored exactly once, in the order of their shard,
+ * and a child's records come after those of its parents. Pure.
  */
 
 export type PlacedRecord = {
   readonly shardId: string;
   readonly sequenceNumber: string;
   readonly subSequenceNumber: number;
-  /** Identifies the content. A producer that repeats a call puts it at two places. */
+  /** Identifies the content. A producer that retries a request puts it at two positions. */
   readonly name: string;
 };
 

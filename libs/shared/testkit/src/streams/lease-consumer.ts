@@ -35,7 +35,7 @@ export type LeaseConsumer = ServerProcess & {
   readonly entries: (message: string) => readonly Readonly<Record<string, unknown>>[];
   /** Status and body of /ready. */
   readonly ready: () => Promise<{ readonly status: number; readonly body: string }>;
-  /** @throws ServerStartError with the end of the log, if it ends or takes too long */
+  /** @throws ServerStartError with the end of the log, if it exits or takes too long */
   readonly whenReady: () => Promise<void>;
   /** A metric, summed over the labels that aren't given; 0 if it doesn't exist. */
   readonly metric: (name: string, labels?: Labels) => Promise<number>;

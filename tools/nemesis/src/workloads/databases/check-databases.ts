@@ -1,4 +1,4 @@
-/** Checks that the rows match the cluster, and that only unwanted data is deleted. Pure. */
+/** Checks that the rows match the cluster, and that data is only deleted on request. Pure. */
 import {
   type ComparedField,
   type DatabaseSpec,

@@ -1,4 +1,7 @@
-/** Checks that every accepted operation has ended, with a valid reason if it wasn't done. Pure. */
+/**
+ * Checks that every accepted operation has finished, with a valid reason if it didn't succeed.
+ * Pure.
+ */
 import { toRequestName } from '@windlass/database-model';
 import type { Violation } from '../workload.ts';
 import type { Disruption, Ledger } from './ledger.ts';
@@ -34,7 +37,7 @@ function findLost({ accepted }: Ledger, operations: readonly OperationRow[]): re
   return accepted.flatMap((promise) => {
     const { database: subject, type, operationId } = promise;
     const found = known.get(operationId);
-    // If the data was kept, a creation becomes a recreation.
+    // If the data was retained, a creation becomes a recreation.
     const isTakenUp = type === 'create' && found?.type === 'recreate';
     if (found?.type === type || isTakenUp) return [];
     return found === undefined
@@ -43,7 +46,7 @@ function findLost({ accepted }: Ledger, operations: readonly OperationRow[]): re
   });
 }
 
-/** Finds operations of users that no answer has mentioned. */
+/** Finds operations of users that no response has mentioned. */
 function findDuplicates(
   { accepted, rejectedLate, pending }: Ledger,
   operations: readonly OperationRow[],

@@ -93,7 +93,7 @@ describe('the checks of the databases workload', () => {
     expect(databasesBrokenBy({})).toEqual([]);
   });
 
-  it('find an operation that is lost, changed or unanswered', () => {
+  it('find an operation that is lost, changed or without a response', () => {
     expect(operationsBrokenBy({ operations: [scaling] })).toEqual(['lost']);
     const changed = [creation, { ...scaling, type: 'restart' as const }];
     expect(operationsBrokenBy({ operations: changed })).toEqual(['changed']);
@@ -102,7 +102,7 @@ describe('the checks of the databases workload', () => {
     expect(operationsBrokenBy({}, forget)).toEqual(['no-response']);
   });
 
-  it('find an operation, and a request to the operator, that nobody asked for', () => {
+  it('find an operation and an OpsRequest that were never requested', () => {
     const again = { ...scaling, id: deletion.id };
     expect(operationsBrokenBy({ operations: [creation, scaling, again] })).toEqual(['duplicated']);
     const repair = { ...again, origin: 'drift' };
@@ -149,7 +149,7 @@ describe('the checks of the databases workload', () => {
     expect(shows({ health: 'degraded' })).toEqual(['health']);
   });
 
-  it('find a change that was done and forgotten', () => {
+  it('find a change that succeeded but was lost', () => {
     const again = { ...scaling, id: deletion.id, change: { replicas: 5 } };
     expect(databasesBrokenBy({ operations: [creation, scaling, again] })).toEqual(['forgotten']);
   });

@@ -27,7 +27,7 @@ export type DatabasesOptions = {
 };
 
 const usersCount = 3;
-/** After all faults have ended, the API has answered every call within this time. */
+/** After the last fault, the API must respond to every pending request within this time. */
 const responsesDeadlineMs = 60_000;
 /** Short, so that a progress line appears every 10 s even if PostgreSQL is frozen. */
 const progressDeadlineMs = 2_000;
@@ -82,7 +82,7 @@ export function createDatabasesWorkload(options: DatabasesOptions): CountedWorkl
 }
 
 function summary(ledger: Ledger, last: Snapshot | null): readonly SummaryRow[] {
-  const { accepted, refused, disruptions, cancellations, retries, retriedRequests } = ledger;
+  const { accepted, rejected, disruptions, cancellations, retries, retriedRequests } = ledger;
   const operations = last?.operations ?? [];
   const byStatus = Map.groupBy(operations, ({ status }) => status);
   const repairs = operations.filter(({ origin }) => origin === 'drift').length;
@@ -95,7 +95,7 @@ function summary(ledger: Ledger, last: Snapshot | null): readonly SummaryRow[] {
     { name: 'repairs of direct edits', value: String(repairs) },
     { name: 'cancelled, retried', value: `${cancellations}, ${retries}` },
     { name: 'database requests retried', value: String(retriedRequests) },
-    { name: 'database requests rejected', value: counted(refused) },
+    { name: 'database requests rejected', value: counted(rejected) },
     { name: 'direct edits and operator faults', value: String(disruptions.length) },
   ];
 }

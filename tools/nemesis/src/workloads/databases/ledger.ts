@@ -27,15 +27,15 @@ export type Ledger = {
   readonly accepted: AcceptedRequest[];
   readonly incidents: Violation[];
   readonly disruptions: Disruption[];
-  /** Calls without an answer so far, by their X-Request-ID. */
+  /** Requests without a response so far, by their X-Request-ID. */
   readonly pending: Map<string, { readonly database: string; readonly type: OperationType }>;
   /**
-   * Calls that were refused when they were repeated, by their X-Request-ID. A replica that was
-   * frozen or cut off may still carry out the first attempt.
+   * Requests that were rejected on a retry, by their X-Request-ID. A replica that was frozen or cut
+   * off may still process the first attempt.
    */
   readonly rejectedLate: Set<string>;
-  /** Expected refusals by code, for example a change of a database that was just halted. */
-  readonly refused: Map<string, number>;
+  /** Expected rejections by code, for example a change of a database that was just halted. */
+  readonly rejected: Map<string, number>;
   cancellations: number;
   retries: number;
   retriedRequests: number;
@@ -48,7 +48,7 @@ export function createLedger(): Ledger {
     disruptions: [],
     pending: new Map(),
     rejectedLate: new Set(),
-    refused: new Map(),
+    rejected: new Map(),
     cancellations: 0,
     retries: 0,
     retriedRequests: 0,

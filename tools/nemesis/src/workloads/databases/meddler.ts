@@ -1,6 +1,6 @@
 /**
  * Edits databases directly with kubectl, and makes the operator's stand-in misbehave for a while.
- * Each time is recorded, because operations may only fail during these times.
+ * Each disruption is recorded, because operations may only fail during one.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pause, type Random } from '@windlass/base';
@@ -21,7 +21,7 @@ type DisruptorTarget = {
 
 export type Disruptor = {
   readonly start: () => void;
-  /** Ends all faults, and resolves when this is done. */
+  /** Reverts all faults, and resolves when this is done. */
   readonly stop: () => Promise<void>;
 };
 

@@ -12,7 +12,7 @@ function typesFor(view: View | null): readonly string[] {
 }
 
 describe('chooseCommand', () => {
-  it('asks for what fits the state of the database', () => {
+  it('chooses a command that fits the state of the database', () => {
     expect(typesFor(null)).toEqual(['create']);
     expect(typesFor({ ...present, status: 'deleted' })).toEqual(['create', 'delete']);
     expect(typesFor({ ...present, isHalted: true })).toEqual(['delete', 'resume']);
@@ -28,7 +28,7 @@ describe('chooseCommand', () => {
     ]);
   });
 
-  it('restores kept data with its version', () => {
+  it('restores retained data with its version', () => {
     const random = seededRandom(1);
     const commands = Array.from({ length: 20 }, () =>
       chooseCommand(subject, { ...present, status: 'deleted', version: '7.2.4' }, '5Gi', random),

@@ -50,7 +50,7 @@ export function watchConcurrency(
   };
   const loop = (async () => {
     while (!signal.aborted) {
-      // A server is unavailable. The next poll after its return shows the same.
+      // A server is unavailable. The next poll after it recovers shows the same state.
       await poll().catch(() => undefined);
       await pause(pollMs, signal);
     }

@@ -18,7 +18,7 @@ export type DatabaseRow = {
   readonly id: string;
   readonly name: string;
   readonly resourceName: string;
-  /** present, deleted (its data is kept), or gone. */
+  /** present, deleted (its data is retained), or gone. */
   readonly status: string;
   readonly spec: DatabaseSpec;
   readonly health: string;
@@ -26,7 +26,7 @@ export type DatabaseRow = {
 
 export type OperationRow = {
   readonly id: string;
-  /** The X-Request-ID of the call. */
+  /** The X-Request-ID of the request. */
   readonly key: string | null;
   readonly databaseId: string;
   readonly type: OperationType;

@@ -1,6 +1,6 @@
 /**
  * The users. Each one reads one of its databases, requests a change, and sometimes cancels or
- * retries an operation. Calls for one database are sent one after the other, and its operations
+ * retries an operation. Requests for one database are sent one after the other, and its operations
  * wait for each other.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -27,7 +27,7 @@ export type Users = {
   readonly slots: readonly Slot[];
   readonly start: () => void;
   readonly burst: () => void;
-  /** Starts nothing new. Resolves when all calls are answered, or after the deadline. */
+  /** Starts nothing new. Resolves when all requests have a response, or after the deadline. */
   readonly stop: (deadlineMs: number) => Promise<void>;
   /** Deletes all databases with their data. */
   readonly clear: () => Promise<void>;
@@ -45,13 +45,13 @@ export type UsersOptions = {
 };
 
 const enginesOfUser = ['postgres', 'redis', 'postgres', 'redis'] as const;
-/** Requests in a row, based on the same read. Later ones wait for the first, or are refused. */
+/** Requests in a row, based on the same read. Later ones wait for the first, or are rejected. */
 const commandsMax = 3;
 const cancelProbability = 0.15;
 const retryProbability = 0.3;
 /** By then, the operator may or may not have started. */
 const cancelAfterMs = { min: 0, max: 1_500 };
-/** Another call was faster, or earlier operations aren't done yet. */
+/** Another request was faster, or earlier operations aren't done yet. */
 const expectedRejections: ReadonlySet<string> = new Set([
   'conflict',
   'identifier-taken',
@@ -124,7 +124,7 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
     recordResponse(ledger, slot, { type, key }, response);
   };
 
-  /** Retries an operation that has ended without success, as the API tells its users to do. */
+  /** Retries an operation that didn't succeed, as the API advises its users to do. */
   const retry = async (slot: Slot): Promise<boolean> => {
     if (slot.lastOperationId === null || !random.chance(retryProbability)) return false;
     const path = `/operations/${slot.lastOperationId}`;
@@ -189,7 +189,7 @@ function recordRejection(
 ): void {
   const code = String(getField(body, 'code'));
   if (expectedRejections.has(code)) {
-    ledger.refused.set(code, (ledger.refused.get(code) ?? 0) + 1);
+    ledger.rejected.set(code, (ledger.rejected.get(code) ?? 0) + 1);
     return;
   }
   ledger.incidents.push({

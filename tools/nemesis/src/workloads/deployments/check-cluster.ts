@@ -36,7 +36,8 @@ function checkDeployment(
   ];
   const lastGood = rows.findLast(({ status }) => status === 'SUCCESS');
   const failedSince = rows.filter((row) => row.revision > (lastGood?.revision ?? 0));
-  // A failed revision may still have changed the cluster, if the answer was lost each time.
+  // A failed revision may still have changed the cluster, if the response to every attempt was
+  // lost.
   const possible = [...(lastGood === undefined ? [] : [lastGood]), ...failedSince];
   const mayBeGone = lastGood === undefined || possible.some((row) => row.operation === 'DELETE');
   if (object === null) {

@@ -1,13 +1,13 @@
 /**
- * Checks the promises against PostgreSQL and the API. Pure: it compares the ledger with a snapshot,
- * and returns the violations.
+ * Checks the accepted requests against PostgreSQL and the API. Pure: it compares the ledger with a
+ * snapshot, and returns the violations.
  */
 import type { Violation } from '../workload.ts';
 import { difference } from './intent.ts';
 import type { AcceptedRequest, Ledger } from './ledger.ts';
 import type { RevisionRow, Snapshot } from './snapshot.ts';
 
-/** @param setBack deployments that a late write has set back, as the watch has seen it */
+/** @param setBack deployments that a late write has regressed, according to the watch */
 export function checkRequests(
   ledger: Ledger,
   snapshot: Snapshot,
@@ -36,7 +36,9 @@ function findPending({ pending: requests }: Ledger): readonly Violation[] {
   }));
 }
 
-/** The key of each promise must exist, and its revision must contain what was requested. */
+/**
+ * The key of each accepted request must exist, and its revision must contain what was requested.
+ */
 function findLost({ accepted }: Ledger, snapshot: Snapshot): readonly Violation[] {
   const keys = new Map(snapshot.keys.map((row) => [`${row.userId} ${row.key}`, row.revision]));
   const revisions = revisionsByName(snapshot);
@@ -50,7 +52,7 @@ function findLost({ accepted }: Ledger, snapshot: Snapshot): readonly Violation[
     const stored = keys.get(`${userId} ${key}`);
     if (stored === undefined)
       return violation('lost', `no revision is stored for the request ID ${key}`);
-    // Only the call that queued the revision knows its number for certain.
+    // Only the attempt that queued the revision knows its number for certain.
     if (status === 202 && stored !== revision) {
       return violation('changed', `revision ${revision} was acknowledged, but ${stored} is stored`);
     }
@@ -70,7 +72,7 @@ function revisionsByName({ revisions }: Snapshot): ReadonlyMap<string, RevisionR
   return new Map(revisions.map((row) => [`${row.identifier} ${row.revision}`, row]));
 }
 
-/** Finds requests and revisions that were made twice, or that nobody asked for. */
+/** Finds requests and revisions that were made twice, or that were never requested. */
 function findDuplicates(ledger: Ledger, snapshot: Snapshot): readonly Violation[] {
   const violations: Violation[] = [];
   for (const [key, rows] of Map.groupBy(snapshot.requests, (row) => `${row.userId} ${row.key}`)) {
@@ -106,7 +108,7 @@ function repeatedBySystem({ audit: entries }: Snapshot): ReadonlySet<string> {
   return new Set(own.map(({ target, revision }) => `${target} ${revision}`));
 }
 
-/** The platform may only repeat a revision if the cluster was set back. */
+/** The platform may only repeat a revision if the cluster has regressed. */
 function findNeedlessRepeats(
   { audit: entries }: Snapshot,
   setBack: ReadonlySet<string>,
@@ -205,7 +207,7 @@ function checkOutbox({ unsentOutbox }: Snapshot): readonly Violation[] {
   return [{ rule: 'outbox', subject: 'outbox', detail, fields: {} }];
 }
 
-/** Counts the promises by how their revisions ended, for the summary. */
+/** Counts the revisions by status, for the summary. */
 export function revisionsByStatus(
   promised: readonly AcceptedRequest[],
   { revisions, deadLetters }: Pick<Snapshot, 'revisions' | 'deadLetters'>,

@@ -112,12 +112,12 @@ describe('the checks of the deployments workload', () => {
     expect(rules(ledger, snapshot)).toEqual([]);
   });
 
-  it('find a promise that is lost', () => {
+  it('find an accepted request that is lost', () => {
     expect(brokenBy(({ keys }) => ({ keys: keys.slice(0, 1) }))).toEqual(['lost']);
     expect(brokenBy(() => ({ requests: [] }))).toEqual(['lost', 'lost']);
   });
 
-  it('find a promise that was changed', () => {
+  it('find an accepted request that was changed', () => {
     const other = { ...row(2), intent: intent('9') };
     const broken = brokenBy(({ revisions }) => ({ revisions: [...revisions.slice(0, 1), other] }));
     expect(broken).toEqual(['changed', 'differs']);
@@ -130,7 +130,7 @@ describe('the checks of the deployments workload', () => {
     expect(broken).toEqual(['duplicated']);
   });
 
-  it('find a revision that nobody asked for, but allow the platform to repair what was set back', () => {
+  it('find a revision that was never requested, but allow the platform to repair a regression', () => {
     const third = { revisions: [row(1, 'CREATE'), row(2), { ...row(3), intent: intent('2') }] };
     const repeated = { ...object(3), intent: intent('2') };
     const cluster = { cluster: [repeated], shown: [toShownDeployment(repeated)] };
@@ -202,14 +202,14 @@ describe('the checks of the deployments workload', () => {
     expect(brokenBy(() => ({ shown: [stale] }))).toEqual(['api-differs']);
   });
 
-  it('find revisions that ended in the wrong order, and missing or extra audit entries', () => {
+  it('find revisions that finished in the wrong order, and missing or extra audit entries', () => {
     const late = { ...row(1, 'CREATE'), endedAtMs: 1_000 };
     expect(brokenBy(() => ({ revisions: [late, row(2)] }))).toEqual(['order']);
     expect(brokenBy(({ audit }) => ({ audit: audit.slice(1) }))).toEqual(['audit']);
     expect(brokenBy(({ audit }) => ({ audit: [...audit, ...audit.slice(1)] }))).toEqual(['audit']);
   });
 
-  it('report calls that were never answered', () => {
+  it('report requests that got no response', () => {
     const { ledger, snapshot } = valid();
     ledger.pending.set('key-9', { identifier, operation: 'SCALE' });
     expect(rules(ledger, snapshot)).toEqual(['no-response']);

@@ -1,7 +1,7 @@
 /**
- * The deployments workload: users, wakes that are delivered twice, a watch of the cluster, and the
- * checks of the deployment manager's invariants. Read next: traffic.ts, check-requests.ts,
- * check-cluster.ts.
+ * The deployments workload: users, wake-up messages that are delivered twice, a watch of the
+ * cluster, and the checks of the deployment manager's invariants. Read next: traffic.ts,
+ * check-requests.ts, check-cluster.ts.
  */
 import type { Random } from '@windlass/base';
 import type { KubeClient } from '@windlass/kube';
@@ -35,9 +35,9 @@ export type DeploymentsOptions = {
 const usersCount = 4;
 /** 40 deployments in total: enough in parallel, and still many changes of each. */
 const slotsPerUser = 10;
-/** Time for a server to start after an outage. Then a duplicate wake does the most harm. */
+/** Time for a server to start after an outage. Then a duplicate message does the most harm. */
 const wakeMarginMs = 30_000;
-/** After all faults have ended, the API has answered every call within this time. */
+/** After the last fault, the API must respond to every pending request within this time. */
 const responsesDeadlineMs = 60_000;
 const succeededText = `
 SELECT 1 FROM revisions WHERE created_at > $1 AND identifier LIKE $2 AND status = 'SUCCESS'`;
@@ -91,7 +91,7 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
     },
     summary: () => {
       const counts = wakes.counts();
-      const rejections = [...ledger.refused].map(([code, count]) => `${count} ${code}`).join(', ');
+      const rejections = [...ledger.rejected].map(([code, count]) => `${count} ${code}`).join(', ');
       return Promise.resolve([
         ...(last === null ? [] : outcomes(last, ledger.accepted)),
         { name: 'requests retried', value: String(ledger.retriedRequests) },

@@ -1,7 +1,7 @@
 /**
- * Publishes the wake of every accepted revision a second time with another message ID, at once or
- * some seconds later. For the worker, this is a message that is delivered twice, late and out of
- * order.
+ * Publishes the wake-up message of every accepted revision a second time with another message ID,
+ * immediately or a few seconds later. For the worker, this is a message that is delivered twice,
+ * late and out of order.
  */
 import { newUuid, type Random } from '@windlass/base';
 import { type Bus, encodeMessage, publish, subjects } from '@windlass/nats';
@@ -11,15 +11,15 @@ import type { AcceptedRequest } from './ledger.ts';
 export type DuplicateWakes = {
   readonly add: (promised: AcceptedRequest) => void;
   readonly counts: () => { readonly published: number; readonly notPublished: number };
-  /** Resolves when no wake is in flight. */
+  /** Resolves when no message is in flight. */
   readonly stop: () => Promise<void>;
 };
 
 const delayMaxMs = 5_000;
-/** Only reached during a long outage of NATS. Further wakes are dropped. */
+/** Only reached during a long outage of NATS. Further messages are dropped. */
 const waitingMax = 1_000;
 
-/** @param deadlineMs a wake that isn't published within this time is dropped */
+/** @param deadlineMs a message that isn't published within this time is dropped */
 export function createDuplicateWakes(
   bus: Bus,
   prefix: string,

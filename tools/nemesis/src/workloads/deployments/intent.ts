@@ -1,4 +1,4 @@
-/** The state that a user wants for a deployment, with the fields that the nemesis changes. Pure. */
+/** The desired state of a deployment, with the fields that the nemesis changes. Pure. */
 import { type Random, required } from '@windlass/base';
 
 export type Intent = {
@@ -8,7 +8,9 @@ export type Intent = {
   readonly paused: boolean;
 };
 
-/** An API call that changes the wanted state. `after` null: the deployment should be deleted. */
+/**
+ * An API request that changes the desired state. `after` null: the deployment should be deleted.
+ */
 export type Mutation = {
   readonly operation: 'CREATE' | 'UPDATE' | 'SCALE' | 'PAUSE' | 'RESUME' | 'DELETE';
   readonly body: Readonly<Record<string, unknown>> | null;
@@ -56,7 +58,7 @@ export function chooseChange(current: Intent, random: Random): Mutation {
 
 const updates = ['UPDATE', 'UPDATE', 'UPDATE'] as const;
 
-/** A value that no other call has, to see in the cluster which call it came from. */
+/** A unique value, which shows in the cluster which request was applied. */
 function createMarker(random: Random): Intent['env'] {
   return [{ name: 'MARK', value: String(random.integer(0, 2 ** 31)) }];
 }
@@ -71,7 +73,7 @@ export function difference(desired: Intent, seen: Intent): string | null {
   return differing
     .map((name) => {
       const pair = [desired[name], seen[name]].map((value) => JSON.stringify(value));
-      return `${name} is ${required(pair[1], 'seen')}, not ${required(pair[0], 'wanted')}`;
+      return `${name} is ${required(pair[1], 'seen')}, not ${required(pair[0], 'desired')}`;
     })
     .join('; ');
 }

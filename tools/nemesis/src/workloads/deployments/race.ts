@@ -30,7 +30,8 @@ export function raceFault(options: RaceOptions): Fault {
       options.ledger.racesRun += 1;
       const index = options.ledger.racesRun;
       context.note(`${clients} clients, deployment nemesis-${options.runId}-race-${index}`);
-      // Doesn't wait, so that other faults can happen meanwhile. The ledger knows open calls.
+      // Doesn't wait, so that other faults can happen meanwhile. The ledger tracks pending
+      // requests.
       options.follow((signal) => race(options, index, random, signal));
       return Promise.resolve(nothingToUndo);
     },

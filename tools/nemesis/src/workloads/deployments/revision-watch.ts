@@ -5,7 +5,9 @@ import { deployments, type KubeClient, listAndWatch, type ObjectChange } from '@
 import type { Incident } from './ledger.ts';
 
 export type RevisionWatch = {
-  /** Deployments that a late write has restored or set back. The platform may only repair these. */
+  /**
+   * Deployments that a late write has restored or regressed. The platform may only repair these.
+   */
   readonly setBack: ReadonlySet<string>;
   readonly stop: () => Promise<void>;
 };

@@ -1,4 +1,4 @@
-/** The state after the faults: rows in PostgreSQL, objects in the cluster, answers of the API. */
+/** The state after the faults: rows in PostgreSQL, objects in the cluster, API responses. */
 import { labelNames, managerName } from '@windlass/base';
 import { readOwnership } from '@windlass/deployment-model';
 import { type Deployment, deployments, type KubeClient } from '@windlass/kube';
@@ -37,7 +37,7 @@ type AuditRow = {
   readonly target: string;
   readonly revision: number;
   readonly action: string;
-  /** `accepted`, or the reason why the platform acted by itself. */
+  /** `accepted`, or the reason why the platform acted automatically. */
   readonly outcome: string;
 };
 
@@ -150,7 +150,7 @@ SELECT k.user_id AS "userId", k.key, k.revision::int AS revision
   FROM idempotency_keys k JOIN deployment_requests q ON q.id = k.request_id
  WHERE q.identifier LIKE $1`;
 
-/** Refusals have no revision. */
+/** Rejections have no revision. */
 const auditText = `
 SELECT target, revision::int AS revision, action, outcome
   FROM audit_log WHERE target LIKE $1 AND revision IS NOT NULL`;

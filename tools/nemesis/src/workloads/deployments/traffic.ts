@@ -21,13 +21,13 @@ export type Traffic = {
   /** All slots, including those of races. */
   readonly slots: Slot[];
   readonly start: () => void;
-  /** Sends a call for every free slot at once. */
+  /** Sends a request for every free slot at once. */
   readonly burst: () => void;
-  /** Starts nothing new. Resolves when all calls are answered, or after the deadline. */
+  /** Starts nothing new. Resolves when all requests have a response, or after the deadline. */
   readonly stop: (deadlineMs: number) => Promise<void>;
-  /** Sends a call for a slot that isn't in use, and records the answer. */
+  /** Sends a request for a slot that isn't in use, and records the response. */
   readonly send: (slot: Slot, mutation: Mutation) => Promise<void>;
-  /** Runs calls that `stop` waits for. Their signal aborts at its deadline. */
+  /** Runs requests that `stop` waits for. Their signal aborts at its deadline. */
   readonly follow: (work: (signal: AbortSignal) => Promise<void>) => void;
 };
 
@@ -37,15 +37,15 @@ export type TrafficOptions = {
   readonly runId: string;
   readonly users: readonly string[];
   readonly slotsPerUser: number;
-  /** Calls per second, for all users together. */
+  /** Requests per second, for all users together. */
   readonly ratePerSecond: number;
   readonly random: Random;
   readonly onAccepted: (promised: AcceptedRequest) => void;
 };
 
-/** Limits the calls in flight, because all of them wait during an outage. */
+/** Limits the requests in flight, because all of them wait during an outage. */
 const inFlightMax = 64;
-/** Other answers that valid calls can get, because deletions take some time. */
+/** Rejections that valid requests can get, because deletions take some time. */
 const expectedRejections: ReadonlySet<string> = new Set([
   'identifier-taken',
   'deletion-in-progress',
@@ -170,7 +170,7 @@ async function sendMutation(
   });
 }
 
-/** Null if the answer promises nothing. */
+/** Null if the request wasn't accepted. */
 export function toAcceptedRequest(
   { status, body }: ApiResponse,
   mutation: Pick<AcceptedRequest, 'userId' | 'identifier' | 'key' | 'operation' | 'after'>,

@@ -13,7 +13,7 @@ const rules = (violations: readonly { readonly rule: string }[]) =>
   violations.map(({ rule }) => rule);
 
 describe('the nodes of a healed cluster', () => {
-  it('are right if all of them follow the newest leader', () => {
+  it('pass if all of them follow the newest leader', () => {
     const old = status({ memberId: 3n, role: 'leader', term: 2n, leaderId: 1n });
     expect(
       checkStatuses(
@@ -26,12 +26,12 @@ describe('the nodes of a healed cluster', () => {
     ).toEqual([]);
   });
 
-  it('are wrong if one does not answer, or follows another leader or none', () => {
-    const astray = status({ memberId: 3n, role: 'follower', leaderId: 9n });
+  it('fail if one does not respond, or follows another leader or none', () => {
+    const stray = status({ memberId: 3n, role: 'follower', leaderId: 9n });
     const statuses = new Map([
       ['a', leader],
       ['b', null],
-      ['c', astray],
+      ['c', stray],
     ]);
     expect(rules(checkStatuses(statuses))).toEqual(['node-unresponsive', 'no-leader']);
     expect(rules(checkStatuses(new Map([['b', follower]])))).toEqual(['no-leader']);

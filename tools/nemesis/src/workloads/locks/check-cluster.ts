@@ -28,7 +28,7 @@ export function findLeader(statuses: Statuses): StatusResponse | undefined {
     .toSorted((left, right) => Number(right.term - left.term))[0];
 }
 
-/** @param statuses the answers of all nodes at one time, by address */
+/** @param statuses the responses of all nodes at one time, by address */
 export function checkStatuses(statuses: Statuses): readonly Violation[] {
   const violations: Violation[] = [];
   const leader = findLeader(statuses);
@@ -57,7 +57,7 @@ export function checkCaughtUp(earlier: Statuses, later: Statuses): readonly Viol
   });
 }
 
-/** Reads all locks of the run. @throws Error if no node answers */
+/** Reads all locks of the run. @throws Error if no node responds */
 export async function listRemainingLocks(
   nodes: LockNodes,
   prefix: string,

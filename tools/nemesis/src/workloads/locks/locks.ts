@@ -1,5 +1,5 @@
 /**
- * The locks workload: users who take and release locks, a witness who sees all of this, and a check
+ * The locks workload: users who take and release locks, a checker that observes them, and a check
  * of the cluster after the faults. See witness.ts, user.ts, check-cluster.ts, and the sessions in
  * @windlass/lock-client/testing.
  */

@@ -1,6 +1,6 @@
 /**
  * One user of locks. It opens a session, takes locks, writes to the resources that they protect,
- * and releases them. Sometimes it falls asleep with a lock, and writes too late.
+ * and releases them. Sometimes it pauses while it holds a lock, and writes too late.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
@@ -96,7 +96,7 @@ async function runRound(options: UserOptions, session: LockSession): Promise<boo
     token: held.token,
     remainingMs: held.remainingMs,
   };
-  // If the answer arrives after the end of the session, the user must not rely on the lock.
+  // If the response arrives after the end of the session, the user must not rely on the lock.
   if (held.remainingMs() === 0) return false;
   checker.granted(holding, floorToken);
   if (random.chance(sleepProbability)) return oversleep(options, session, holding);
@@ -117,7 +117,7 @@ async function hold(
     if (holding.kind.mode === 'exclusive') checker.writes(holding);
     if (random.chance(validateProbability)) {
       const isStillValid = await isValid(nodes, holding, random);
-      // The lock is still held after the answer, so it was also held when the node was asked.
+      // The lock is still held after the response, so it was also held during the request.
       if (isStillValid === false && held.remainingMs() > 0) {
         const detail = `token ${holding.token} isn't valid while it is held`;
         checker.report('grant-lost', holding.key, detail, { user: holding.user });

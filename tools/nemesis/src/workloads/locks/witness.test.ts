@@ -26,7 +26,7 @@ const holding = (
 
 const rules = () => checker.violations().map(({ rule }) => rule);
 
-describe('the witness', () => {
+describe('the lock checker', () => {
   it('finds nothing if holders follow one another', () => {
     const first = holding('ada', 1);
     checker.granted(first, 0);
@@ -38,7 +38,7 @@ describe('the witness', () => {
     expect(rules()).toEqual([]);
   });
 
-  it('finds two that hold one lock within their deadlines', () => {
+  it('finds two users that hold one lock within their deadlines', () => {
     checker.granted(holding('ada', 1), 0);
     checker.granted(holding('bob', 2), 0);
     expect(rules()).toEqual(['two-holders']);
@@ -74,7 +74,7 @@ describe('the witness', () => {
     expect(rules()).toEqual(['token-twice']);
   });
 
-  it('finds a token below one that was granted before it was asked for, on any key', () => {
+  it('finds a token below one that was granted before it was requested, on any key', () => {
     checker.granted({ ...holding('ada', 9), key: 'other' }, 0);
     checker.granted(holding('bob', 8), checker.floorToken());
     expect(rules()).toEqual(['token-decreased']);
@@ -87,7 +87,7 @@ describe('the witness', () => {
     expect(rules()).toEqual([]);
   });
 
-  it('refuses late writes, and finds a holder that is refused', () => {
+  it('rejects late writes, and finds a holder that is rejected', () => {
     const asleep = holding('ada', 1, exclusive, 0);
     checker.granted(asleep, 0);
     const next = holding('bob', 2);

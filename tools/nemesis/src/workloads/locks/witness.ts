@@ -1,6 +1,6 @@
 /**
  * Sees all grants and releases of all users, and checks who holds what at the same time, and the
- * order of the tokens. It has a register per key, which refuses writes with a token below the
+ * order of the tokens. It has a register per key, which rejects writes with a token below the
  * highest one that it has seen. It runs in one process with one clock (performance.now()), without
  * a network. Pure.
  */
@@ -23,7 +23,7 @@ export type LockChecker = {
   readonly granted: (holding: Holding, floorToken: number) => void;
   /** Call it before the release is sent. */
   readonly leaves: (holding: Holding) => void;
-  /** Writes to the resource that the lock protects. False if the register refuses it. */
+  /** Writes to the resource that the lock protects. False if the register rejects it. */
   readonly writes: (holding: Holding) => boolean;
   readonly report: (rule: string, user: string, detail: string, fields?: Fields) => void;
   readonly violations: () => readonly Violation[];

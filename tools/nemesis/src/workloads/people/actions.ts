@@ -1,4 +1,4 @@
-/** Actions on a deployment: an API call and the wait for its end, or kubectl with retries. */
+/** Actions on a deployment: an API request that waits for its result, or kubectl with retries. */
 import { newUuid, pause, type Random } from '@windlass/base';
 import { getField } from '../api.ts';
 import { type Clients, type Subject, untilDone } from './subject.ts';
@@ -80,7 +80,7 @@ function run({ cluster, signal }: Clients, ...args: readonly string[]): Promise<
   return untilDone(signal, () => cluster.run(...args));
 }
 
-/** Sends a call, and waits until its revision has ended. */
+/** Sends a request, and waits until its revision has finished. */
 async function sendAndWait(
   { api, signal }: Clients,
   subject: Subject,

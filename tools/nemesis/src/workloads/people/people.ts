@@ -17,7 +17,7 @@ export type PeopleOptions = {
   readonly random: Random;
 };
 
-/** Each one belongs to one person, who does one thing at a time. */
+/** Each one belongs to one person, who makes one change at a time. */
 const subjectsCount = 8;
 const pauseMsMax = 5_000;
 /** Enough for the longest outage, and for the work that has piled up. */

@@ -15,7 +15,7 @@ export type KubeRequester = {
   readonly close: () => void;
 };
 
-/** On loopback, an API server answers within milliseconds, unless it is still starting. */
+/** On loopback, an API server responds within milliseconds, unless it is still starting. */
 const requestDeadlineMs = 20_000;
 
 function decode(base64: string): Buffer {

@@ -151,7 +151,7 @@ async function startComponent(
   return server;
 }
 
-/** Requests that fail or take too long on a busy machine are repeated. */
+/** Requests that fail or take too long on a busy machine are retried. */
 async function isReady(cluster: Cluster, name: KubernetesComponent): Promise<boolean> {
   try {
     return await probeComponent(cluster, name);

@@ -6,7 +6,7 @@ import type { KubeRequester, KubeResponse } from './kube-request.ts';
 /**
  * Creates the missing nodes. They have KWOK's default size, which is practically unlimited.
  *
- * @param kubeletPort port of KWOK, which only tells it to new nodes
+ * @param kubeletPort KWOK's port, which KWOK itself only sets on new nodes
  */
 export async function makeNodes(
   requester: KubeRequester,

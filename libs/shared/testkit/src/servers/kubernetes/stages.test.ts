@@ -27,7 +27,7 @@ function generateConfig(stage: string): string {
 const delays = '  delay:\n    durationMilliseconds: 1000\n    jitterDurationMilliseconds: 5000\n';
 
 describe('writeKwokConfig', () => {
-  it('shortens the delays, and keeps pods that ask for it from becoming ready', () => {
+  it('shortens the delays, and keeps labelled pods from becoming ready', () => {
     const config = generateConfig(
       `metadata:\n  name: pod-ready\nspec:\n  selector:\n    matchExpressions:\n    - key: x\n${delays}`,
     );

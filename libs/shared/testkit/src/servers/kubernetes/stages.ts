@@ -3,7 +3,7 @@
  *
  * A label with the value "true" makes a pod fail:
  *
- *   pod-container-running-failed.stage.kwok.x-k8s.io       ends with an error; the pod is Failed,
+ *   pod-container-running-failed.stage.kwok.x-k8s.io       exits with an error; the pod is Failed,
  *                                                          so its replica set creates another one
  *   pod-init-container-running-failed.stage.kwok.x-k8s.io  the same in an init container
  *   pod-crash-loop.stage.kwok.x-k8s.io                     CrashLoopBackOff; the restarts count up
