@@ -18,10 +18,10 @@ number() { printf '%s\n' "$1" | sed -n 's/^[^0-9]*\([0-9][0-9]*\(\.[0-9][0-9]*\)
 # at_least HAVE WANT: compares versions, number by number
 at_least() {
   awk -v have="$1" -v want="$2" 'BEGIN {
-    count = split(want, wanted, "."); split(have, had, ".");
+    count = split(want, minimum, "."); split(have, had, ".");
     for (part = 1; part <= count; part++) {
-      if (had[part] + 0 > wanted[part] + 0) exit 0;
-      if (had[part] + 0 < wanted[part] + 0) exit 1;
+      if (had[part] + 0 > minimum[part] + 0) exit 0;
+      if (had[part] + 0 < minimum[part] + 0) exit 1;
     }
     exit 0;
   }'

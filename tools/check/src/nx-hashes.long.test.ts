@@ -19,7 +19,7 @@ const root = resolve(import.meta.dirname, '../../..');
 it('a task only runs again after a change of its inputs', {
   timeout: 200_000,
 }, () => {
-  const folder = copyOfProjects();
+  const folder = copyProjects();
   const before = hashes(folder);
   writeText(folder, 'libs/shared/postgres/prisma/migrations/20300101_new/migration.sql');
   const withMigration = hashes(folder);
@@ -32,7 +32,7 @@ it('a task only runs again after a change of its inputs', {
 });
 
 /** A copy of the projects as Nx sees them, with tasks that do nothing. */
-function copyOfProjects(): string {
+function copyProjects(): string {
   const folder = mkdtempSync(join(tmpdir(), 'windlass-nx-'));
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   symlinkSync(join(root, 'node_modules'), join(folder, 'node_modules'));

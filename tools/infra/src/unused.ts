@@ -7,6 +7,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { errorCode } from '@windlass/testkit';
 
 /** Long enough for a holiday. Without its build, the next start of a checkout takes ten minutes. */
 export const unusedMsMax = 14 * 86_400_000;
@@ -19,7 +20,7 @@ export function markUsed(folder: string, nowMs: number): void {
   try {
     utimesSync(folder, nowMs / 1000, nowMs / 1000);
   } catch (error) {
-    const code = getErrorCode(error);
+    const code = errorCode(error);
     if (code !== 'EACCES' && code !== 'EPERM' && code !== 'EROFS') throw error;
   }
 }
@@ -83,13 +84,9 @@ function remove(folder: string): boolean {
   try {
     if (aside !== folder) renameSync(folder, aside);
   } catch (error) {
-    if (getErrorCode(error) === 'ENOENT') return false;
+    if (errorCode(error) === 'ENOENT') return false;
     throw error;
   }
   rmSync(aside, { recursive: true, force: true });
   return true;
-}
-
-function getErrorCode(error: unknown): unknown {
-  return error instanceof Error && 'code' in error ? error.code : null;
 }

@@ -1,3 +1,3 @@
 /** What tools/cloudnative-pg shares with the stand-in. The stand-in itself starts in main.ts. */
 export { createServers, type Servers } from './servers.ts';
-export { createWorkQueue } from './turns.ts';
+export { createWorkQueue } from './work-queue.ts';

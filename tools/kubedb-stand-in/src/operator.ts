@@ -30,16 +30,16 @@ import {
 import { startBackups } from './backups.ts';
 import { ensure, fieldManager } from './definitions.ts';
 import { type KubeDbDriver, kubeDbDrivers } from './drivers.ts';
-import type { StandInOptions } from './options.ts';
 import {
   buildOwnedObjects,
   buildRetainedObjects,
   type DatabaseObject,
   managedSelector,
-} from './parts.ts';
+} from './objects.ts';
+import type { StandInOptions } from './options.ts';
 import { nextRequest, type OpsRequest, resourceChange } from './requests.ts';
 import type { Credentials } from './servers.ts';
-import { createWorkQueue } from './turns.ts';
+import { createWorkQueue } from './work-queue.ts';
 
 type StandIn = { readonly stopped: Promise<void> };
 

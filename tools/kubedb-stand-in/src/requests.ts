@@ -1,7 +1,7 @@
 /** Chooses the next OpsRequest, and calculates how it changes the resource. Pure. */
 import type { JsonPatchOperation, KubeObject } from '@windlass/kube';
 import type { KubeDbDriver } from './drivers.ts';
-import type { ConfigFiles, DatabaseObject } from './parts.ts';
+import type { ConfigFiles, DatabaseObject } from './objects.ts';
 
 export type OpsRequest = KubeObject & {
   readonly spec?: {

@@ -20,11 +20,11 @@ import { stackProcesses } from './faults/stack-processes.ts';
 import { runNemesis } from './nemesis.ts';
 import { formatCommand, type Options, parseOptions, usage } from './options.ts';
 import { summaryLines, violationLines } from './report.ts';
+import { combineWorkloads } from './workloads/combine.ts';
 import { createDatabasesWorkload } from './workloads/databases/databases.ts';
 import { createDeploymentsWorkload } from './workloads/deployments/deployments.ts';
 import { createLocksWorkload } from './workloads/locks/locks.ts';
 import { createPeopleWorkload } from './workloads/people/people.ts';
-import { combineWorkloads } from './workloads/together.ts';
 
 /** An operation on a database takes seconds, a change of a deployment less than one. */
 const databasesShare = 0.25;

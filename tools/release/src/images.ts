@@ -3,8 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Registry } from './request.ts';
-import { runTool } from './run-tool.ts';
-import { showTool } from './show-tool.ts';
+import { runTool, showTool } from './run-tool.ts';
 
 export type Engine = 'docker' | 'podman';
 

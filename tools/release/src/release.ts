@@ -11,7 +11,7 @@ import { exportCommit, inspectCheckout, setTag } from './checkout.ts';
 import { findEngine, formatImageName, pushImage } from './images.ts';
 import { packedReadme } from './packed-readme.ts';
 import type { ReleaseRequest } from './request.ts';
-import { showTool } from './show-tool.ts';
+import { showTool } from './run-tool.ts';
 
 export type ReleaseOptions = ReleaseRequest & {
   /** The absolute path of the checkout. */

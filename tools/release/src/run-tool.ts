@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { delimiter, join } from 'node:path';
 
 /** Bundling takes the longest: some seconds, and a minute on a busy machine. */
@@ -23,6 +23,21 @@ export function runTool(root: string, command: string, args: readonly string[]):
     execFile(command, args, options, (error, stdout) => {
       if (error === null) resolve(stdout);
       else reject(new ToolError(`${error.message}\n${stdout}`.trimEnd(), { cause: error }));
+    });
+  });
+}
+
+/** The first image installs all npm packages. On a busy machine, that takes 10 minutes. */
+const longToolDeadlineMs = 3_600_000;
+
+/** @throws ToolError if it fails */
+export function showTool(cwd: string, command: string, args: readonly string[]): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const child = spawn(command, args, { cwd, stdio: 'inherit', timeout: longToolDeadlineMs });
+    child.once('error', (cause) => reject(new ToolError(cause.message, { cause })));
+    child.once('exit', (code, signal) => {
+      if (code === 0) resolve();
+      else reject(new ToolError(`${command} ${args.join(' ')} exited with ${code ?? signal}`));
     });
   });
 }

@@ -213,7 +213,7 @@ async function runningStacks() {
 async function stopSupervisor() {
   const { parseEnv } = await import('node:util');
   const { liveHolder } = await fromTestkit('process-identity.ts');
-  const { stopProcess } = await fromTestkit('end-process.ts');
+  const { stopProcess } = await fromTestkit('stop-process.ts');
   const name = process.env.STACK || parseEnv(readOrNull('.env') ?? '').STACK || 'default';
   const supervisor = liveHolder(getLockFile(name));
   if (supervisor !== null) await stopProcess(supervisor, { graceMs: STOP_DEADLINE_MS });

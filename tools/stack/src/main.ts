@@ -5,7 +5,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadSettings } from '@windlass/config';
-import { clean } from './commands/clean.ts';
 import { deployedScript, runDeployedScript } from './commands/deployed-streams.ts';
 import { docs } from './commands/docs.ts';
 import { CommandFailure } from './commands/failure.ts';
@@ -15,7 +14,7 @@ import { restartApp } from './commands/restart-app.ts';
 import { run } from './commands/run.ts';
 import { getCommandApp, runApp } from './commands/run-app.ts';
 import { status } from './commands/status.ts';
-import { stop } from './commands/stop.ts';
+import { clean, stop } from './commands/stop.ts';
 import { runLeaseConsumer, runStreamsScript, streamsScript } from './commands/streams.ts';
 import { printError } from './print.ts';
 import { type StackSettings, settingsFor, stackSettings } from './settings.ts';

@@ -11,7 +11,7 @@ import type { Access } from '../auth/authenticate.ts';
 import { toRelativeUrl, withRelativeUrls } from '../http/relative-url.ts';
 import type { ConsoleOptions } from './settings.ts';
 
-/** A bundle has a copy: see tools/check/src/bundle/console.ts. */
+/** A bundle has a copy: see tools/check/src/bundle/api-assets.ts. */
 const bundledDir = join(import.meta.dirname, 'console');
 const builtDir = existsSync(bundledDir)
   ? bundledDir

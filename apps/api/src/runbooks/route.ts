@@ -10,7 +10,7 @@ import { toRelativeUrl, withRelativeUrls } from '../http/relative-url.ts';
 import { contentSecurityPolicy } from './layout.ts';
 import { indexUrl, toRunbookUrl } from './urls.ts';
 
-/** A bundle has a copy of the documents: see tools/check/src/bundle/documents.ts. */
+/** A bundle has a copy of the documents: see tools/check/src/bundle/api-assets.ts. */
 const bundledDir = join(import.meta.dirname, 'docs');
 const docsDir = existsSync(bundledDir) ? bundledDir : join(import.meta.dirname, '../../../../docs');
 

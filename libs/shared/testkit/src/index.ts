@@ -37,7 +37,6 @@ export {
 export { getServerTls, writeCertificates } from './servers/certificates.ts';
 export { createDistance } from './servers/distance.ts';
 export { type RunningDynamodb, startDynamodb } from './servers/dynamodb.ts';
-export { signalProcess, stopProcess } from './servers/end-process.ts';
 export { plainEnv, startProcess } from './servers/keeper.ts';
 export { type RunningKinesis, startKinesis } from './servers/kinesis.ts';
 export { startKubeDbStandIn } from './servers/kubedb.ts';
@@ -68,6 +67,8 @@ export {
 export { processTree } from './servers/process-tree.ts';
 export { type LockmgrRegions, startRegions } from './servers/regions.ts';
 export { logSize, whenReady } from './servers/starting.ts';
+export { signalProcess, stopProcess } from './servers/stop-process.ts';
+export { errorCode } from './servers/system-error.ts';
 export {
   type IssuedCertificate,
   testAuthority,

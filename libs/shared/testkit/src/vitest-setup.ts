@@ -3,7 +3,7 @@
  * worker.
  */
 import { startBroker } from './run/broker.ts';
-import { brokerVariable } from './run/questions.ts';
+import { brokerVariable } from './run/broker-client.ts';
 
 export default async function setup(): Promise<() => Promise<void>> {
   const broker = await startBroker();

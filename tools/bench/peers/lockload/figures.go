@@ -42,11 +42,11 @@ func summarize(settings Settings, measured []samples) *result {
 	}
 	outcome := &result{
 		PairsPerSecond: float64(len(pairs)) / settings.duration.Seconds(),
-		Pair:           latenciesOf(pairs),
+		Pair:           computeLatencies(pairs),
 		PairsTotal:     total,
 	}
 	if settings.Shared {
-		between := latenciesOf(handovers)
+		between := computeLatencies(handovers)
 		outcome.Handover = &between
 	}
 	return outcome
@@ -62,7 +62,7 @@ func cpuSeconds() float64 {
 }
 
 // Sorts its argument.
-func latenciesOf(nanoseconds []int64) latencies {
+func computeLatencies(nanoseconds []int64) latencies {
 	if len(nanoseconds) == 0 {
 		return latencies{}
 	}

@@ -171,12 +171,12 @@ func (run *course) loop(client Client, lock *watched, measured *samples) error {
 		if err != nil {
 			return err
 		}
-		ended := time.Now()
+		finished := time.Now()
 		measured.total++
-		if ended.Before(run.from) || ended.After(run.to) {
+		if finished.Before(run.from) || finished.After(run.to) {
 			continue
 		}
-		measured.pairs = append(measured.pairs, int64(ended.Sub(began)))
+		measured.pairs = append(measured.pairs, int64(finished.Sub(began)))
 		if released > 0 {
 			measured.handovers = append(measured.handovers, int64(locked.Sub(run.started))-released)
 		}

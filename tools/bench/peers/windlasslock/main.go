@@ -69,12 +69,12 @@ func findLeader(ctx context.Context, address string) (string, error) {
 	defer connection.Close()
 	cluster := lockv1.NewClusterServiceClient(connection)
 	for {
-		answer, err := cluster.Status(ctx, &lockv1.StatusRequest{})
+		response, err := cluster.Status(ctx, &lockv1.StatusRequest{})
 		if err != nil {
 			return "", fmt.Errorf("find the leader: %w", err)
 		}
-		if answer.LeaderAddress != "" {
-			return answer.LeaderAddress, nil
+		if response.LeaderAddress != "" {
+			return response.LeaderAddress, nil
 		}
 		time.Sleep(leaderPollInterval)
 	}

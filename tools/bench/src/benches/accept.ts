@@ -1,6 +1,6 @@
 /** Accepting requests: POST on our API, against a bare Fastify route that inserts one row. */
 import { Pool } from 'pg';
-import { buildCreateRequest } from '../parts/create-call.ts';
+import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad, type LoadOutcome } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';

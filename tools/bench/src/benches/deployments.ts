@@ -8,16 +8,15 @@
 import { toDeployment } from '@windlass/deployment-model';
 import { eventually } from '@windlass/testkit';
 import { Pool } from 'pg';
-import { acceptBurst } from '../parts/accept-burst.ts';
 import { runBareApply } from '../parts/bare-apply.ts';
-import { buildCreateRequest } from '../parts/create-call.ts';
+import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
+import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad } from '../parts/http-load.ts';
 import { buildPeer } from '../parts/peers.ts';
 import { percentile } from '../parts/percentile.ts';
 import { type Platform, startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
 import { unlimited } from '../parts/unlimited.ts';
-import { untilSucceeded } from '../parts/until-succeeded.ts';
 
 const burstCount = 5_000;
 const applyInFlight = 16;

@@ -66,7 +66,7 @@ async function benchLeaderLoss(
   { cluster, grants, rounds }: Bench,
 ): Promise<void> {
   const leading = async () => [await cluster.leader()];
-  const figures = await measureGaps(grants, { rounds, leading, how, calmMs: settleMs });
+  const figures = await measureGaps(grants, { rounds, leading, how, settleMs });
   printTable(
     `Time without a grant after ${how === 'kill' ? 'SIGKILL' : 'SIGTERM'} of the leader (ms)`,
     [{ rounds, ...figures }],

@@ -5,12 +5,12 @@
  */
 import { createLockClient, type LockClient } from '@windlass/lock-client';
 import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';
+import { watchEventLoopLag } from '../parts/event-loop-lag.ts';
 import { type LockHolder, takeLocks } from '../parts/lock-holder.ts';
 import { readMetric } from '../parts/metrics.ts';
 import { percentile } from '../parts/percentile.ts';
-import { processMemory } from '../parts/process-memory.ts';
+import { processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable } from '../parts/report.ts';
-import { watchEventLoopLag } from '../parts/turns.ts';
 
 const count = 1_000_000;
 const pairs = 2_000;

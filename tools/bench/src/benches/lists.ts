@@ -2,7 +2,7 @@
 import { eventually } from '@windlass/testkit';
 import { Pool } from 'pg';
 import { readBenchOptions } from '../parts/bench-options.ts';
-import { buildCreateRequest } from '../parts/create-call.ts';
+import { buildCreateRequest } from '../parts/create-request.ts';
 import { type HttpRequest, httpLoad, type LoadOutcome } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';

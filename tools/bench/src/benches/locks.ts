@@ -5,7 +5,7 @@
  */
 import { unreachable } from '@windlass/base';
 import { startBareLocks } from '../parts/bare-locks.ts';
-import { startEtcdLocks } from '../parts/etcd-locks.ts';
+import { startEtcdLocks } from '../parts/etcd-cluster.ts';
 import {
   countSessions,
   formatLoadName,

@@ -8,12 +8,11 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Pool } from 'pg';
-import { acceptBurst } from '../parts/accept-burst.ts';
+import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
 import { startPlatform } from '../parts/platform.ts';
-import { processMemory } from '../parts/process-memory.ts';
+import { processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable } from '../parts/report.ts';
 import { unlimited } from '../parts/unlimited.ts';
-import { untilSucceeded } from '../parts/until-succeeded.ts';
 
 const burstCount = 5_000;
 const bursts = 4;

@@ -90,7 +90,7 @@ async function benchLost({ addresses, leading }: LockmgrRegions, rounds: number)
       rounds,
       leading: async () => (await leading()).nodes,
       how: 'kill',
-      calmMs: settleMs,
+      settleMs,
     });
     printTable('Time without a grant after the leading region is killed (ms)', [
       { rounds, ...figures },

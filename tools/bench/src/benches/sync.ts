@@ -8,7 +8,7 @@ import { connectKube, deployments, listAndWatch } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { Pool } from 'pg';
-import { buildCreateRequest } from '../parts/create-call.ts';
+import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';

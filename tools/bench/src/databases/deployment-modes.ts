@@ -1,19 +1,17 @@
 /** One process or four: the memory of each while idle, and how fast they apply deployments. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Pool } from 'pg';
-import { acceptBurst } from '../parts/accept-burst.ts';
+import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
 import type { AppName, Platform, RunningApp } from '../parts/platform.ts';
-import { cpuSeconds } from '../parts/process-cost.ts';
-import { processMemory } from '../parts/process-memory.ts';
+import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
 import { unlimited } from '../parts/unlimited.ts';
-import { untilSucceeded } from '../parts/until-succeeded.ts';
 
 const idleMs = 30_000;
 /** Size of the warm-up, as a fraction of the burst. New processes still compile their code. */
 const warmUpFraction = 0.25;
 /** The modes alternate, because the speed of the machine changes from minute to minute. */
-const roundsOfEach = 2;
+const roundsPerVariant = 2;
 
 const separateApps: readonly AppName[] = ['api', 'worker', 'watcher', 'reconciler'];
 
@@ -54,7 +52,7 @@ export async function measureDeployments(platform: Platform, count: number): Pro
     rows.push({ what: names.join(' + '), ...burst });
   };
   try {
-    for (let round = 0; round < roundsOfEach; round += 1) {
+    for (let round = 0; round < roundsPerVariant; round += 1) {
       await measure('single', ['single-pod']);
       await measure('separate', ['api', 'worker', 'watcher']);
     }
@@ -62,7 +60,10 @@ export async function measureDeployments(platform: Platform, count: number): Pro
     await database.end();
   }
   printTable(`Deployments per second, ${count} from the first POST to the last SUCCESS`, rows);
-  const [ours, peer] = [total(rates.single) / roundsOfEach, total(rates.separate) / roundsOfEach];
+  const [ours, peer] = [
+    total(rates.single) / roundsPerVariant,
+    total(rates.separate) / roundsPerVariant,
+  ];
   printResult({ name: 'databases', ours, peer });
 }
 

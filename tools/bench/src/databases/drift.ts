@@ -12,16 +12,15 @@ import { promisify } from 'node:util';
 import { findObject, type KubeClient } from '@windlass/kube';
 import { eventually, plainEnv } from '@windlass/testkit';
 import { Pool } from 'pg';
+import { watchEventLoopLag } from '../parts/event-loop-lag.ts';
 import { imageProgram } from '../parts/image.ts';
 import { readMetric } from '../parts/metrics.ts';
 import { percentile } from '../parts/percentile.ts';
 import type { Platform, RunningApp } from '../parts/platform.ts';
-import { cpuSeconds } from '../parts/process-cost.ts';
-import { processMemory } from '../parts/process-memory.ts';
+import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
-import { watchEventLoopLag } from '../parts/turns.ts';
 import { unlimited } from '../parts/unlimited.ts';
-import { createDatabase, getDatabase } from './api-calls.ts';
+import { createDatabase, getDatabase } from './api.ts';
 import { type DatabaseResource, namespace, openCluster, postgreses, setPhase } from './cluster.ts';
 import { addDatabases, countEdited } from './many-databases.ts';
 
@@ -37,11 +36,11 @@ const deadlineMs = 120_000;
 /** Of one comparison, or the total so far. */
 type Cost = {
   readonly seconds: number;
-  readonly calls: number;
+  readonly requests: number;
   /**
    * Time spent waiting for the API server, from the start of a request to the end of its response.
    */
-  readonly callSeconds: number;
+  readonly requestSeconds: number;
   readonly cpuSeconds: number;
 };
 
@@ -135,9 +134,9 @@ async function measureLeader(platform: Platform) {
     firstSeconds,
     p50Seconds: p50('seconds'),
     maxSeconds: Math.max(...found.map(({ seconds }) => seconds)),
-    kubeRequestSeconds: p50('callSeconds'),
+    kubeRequestSeconds: p50('requestSeconds'),
     ownCpuSeconds: p50('cpuSeconds'),
-    kubeRequests: p50('calls'),
+    kubeRequests: p50('requests'),
     longestLagMs,
     highestMebibytes,
   };
@@ -153,8 +152,8 @@ async function readCostAfter({ url, pid }: RunningApp, number: number): Promise<
   }
   return {
     seconds: await readMetric(url, 'windlass_reconcile_seconds_sum'),
-    calls: await readMetric(url, 'windlass_kube_request_duration_seconds_count'),
-    callSeconds: await readMetric(url, 'windlass_kube_request_duration_seconds_sum'),
+    requests: await readMetric(url, 'windlass_kube_request_duration_seconds_count'),
+    requestSeconds: await readMetric(url, 'windlass_kube_request_duration_seconds_sum'),
     cpuSeconds: cpuSeconds([pid]),
   };
 }
@@ -162,8 +161,8 @@ async function readCostAfter({ url, pid }: RunningApp, number: number): Promise<
 function difference(before: Cost, after: Cost): Cost {
   return {
     seconds: after.seconds - before.seconds,
-    calls: after.calls - before.calls,
-    callSeconds: after.callSeconds - before.callSeconds,
+    requests: after.requests - before.requests,
+    requestSeconds: after.requestSeconds - before.requestSeconds,
     cpuSeconds: after.cpuSeconds - before.cpuSeconds,
   };
 }

@@ -6,7 +6,7 @@ import { percentile } from '../parts/percentile.ts';
 import type { Platform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
 import { unlimited } from '../parts/unlimited.ts';
-import { createDatabase, type Database, getDatabase } from './api-calls.ts';
+import { createDatabase, type Database, getDatabase } from './api.ts';
 import { namespace, openCluster, postgreses, setPhase } from './cluster.ts';
 
 /** Pause between two measurements, so that one doesn't slow down the next. */

@@ -24,8 +24,8 @@ import {
 } from '@windlass/tool-streams';
 import { imageProgram, imageRuntime } from '../parts/image.ts';
 import type { Backlog } from './backlog.ts';
+import { countRecords } from './gaps.ts';
 import { type Producer, type ProducerOptions, startProducer } from './producer.ts';
-import { countRecords } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
 
 /** The benchmark stops one of three workers. */

@@ -6,8 +6,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
 import type { Row } from '../parts/report.ts';
 import { type BenchFleet, isBalanced, type Shares, startFleet, workersCount } from './fleet.ts';
+import { findLongestGaps } from './gaps.ts';
 import type { LeaseOptions } from './lease-options.ts';
-import { findLongestGaps } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
 import { payloadBytes } from './steady.ts';
 
@@ -134,7 +134,7 @@ async function underLoad(
         moved: moved.size,
         'with records': gaps.length,
         'owned s': (ownedMs - fromMs) / 1_000,
-        'delivering s': (Math.max(...gaps.map(({ endedMs }) => endedMs)) - fromMs) / 1_000,
+        'delivering s': (Math.max(...gaps.map(({ endMs }) => endMs)) - fromMs) / 1_000,
         'moved: gap s': Math.max(...gaps.map(({ ms }) => ms)) / 1_000,
         'others: gap s': Math.max(0, ...others) / 1_000,
         records,

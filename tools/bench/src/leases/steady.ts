@@ -1,12 +1,11 @@
 /** Three workers, idle and under a steady load: their cost, and how soon records are stored. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
-import { cpuSeconds } from '../parts/process-cost.ts';
-import { processMemory } from '../parts/process-memory.ts';
+import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
 import type { Row } from '../parts/report.ts';
 import { computeReadsPerSecond, isBalanced, startFleet, workersCount } from './fleet.ts';
+import { computeEndToEndLatencies } from './gaps.ts';
 import type { LeaseOptions } from './lease-options.ts';
-import { computeEndToEndLatencies } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
 
 /** Time to create tables, take leases and fill caches. */

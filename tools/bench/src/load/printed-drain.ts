@@ -1,5 +1,5 @@
 /** The line in which the programs of `leases` print their results. */
-import { processMemory } from '../parts/process-memory.ts';
+import { processMemory } from '../parts/process-usage.ts';
 
 export type PrintedDrain = {
   readonly records: number;

@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { temporaryFolder } from '@windlass/testkit';
 import { createLockSide, type LockServers, type LockSide, loadProgram } from './lock-side.ts';
-import { cpuSeconds } from './process-cost.ts';
+import { cpuSeconds } from './process-usage.ts';
 
 const nodeProgram = resolve(import.meta.dirname, '../load/bare-node.ts');
 

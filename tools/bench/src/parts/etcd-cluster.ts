@@ -4,8 +4,10 @@ import { openSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually, freePorts, locateServers, temporaryFolder } from '@windlass/testkit';
 import type { LockServers } from './lock-side.ts';
+import { createLockSide, type LockSide } from './lock-side.ts';
 import { sumMetric } from './metrics.ts';
-import { cpuSeconds } from './process-cost.ts';
+import { buildPeer } from './peers.ts';
+import { cpuSeconds } from './process-usage.ts';
 
 const membersCount = 3;
 const healthDeadlineMs = 30_000;
@@ -70,4 +72,10 @@ export async function startEtcdCluster(
     cpuSeconds: () => cpuSeconds(children.map(({ child }) => child.pid ?? 0)),
     stop,
   };
+}
+
+/** etcd's side of `locks`: three members, and its own locks taken by the Go program etcdlock. */
+export async function startEtcdLocks(): Promise<LockSide> {
+  const command = await buildPeer('etcdlock');
+  return createLockSide(await startEtcdCluster(), { command, args: () => [] });
 }

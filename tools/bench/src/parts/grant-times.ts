@@ -75,13 +75,13 @@ export type Losses = {
   readonly leading: () => Promise<readonly LockmgrNode[]>;
   readonly how: 'kill' | 'stop';
   /** Time for the restarted nodes to catch up, and for elections to finish. */
-  readonly calmMs: number;
+  readonly settleMs: number;
 };
 
 /** How long there is no grant after the leading nodes have stopped, in milliseconds. */
 export async function measureGaps(
   grants: GrantTimes,
-  { calmMs, how, leading, rounds }: Losses,
+  { settleMs, how, leading, rounds }: Losses,
 ): Promise<{ readonly p50: number; readonly p99: number; readonly max: number }> {
   const found: number[] = [];
   for (let round = 0; round < rounds; round += 1) {
@@ -92,7 +92,7 @@ export async function measureGaps(
     await grants.next();
     found.push(grants.longestGapMs());
     await Promise.all(nodes.map((node) => node.start()));
-    await sleep(calmMs);
+    await sleep(settleMs);
   }
   return { p50: percentile(found, 0.5), p99: percentile(found, 0.99), max: Math.max(...found) };
 }

@@ -12,7 +12,7 @@ import {
 } from './lock-side.ts';
 import { sumMetric } from './metrics.ts';
 import { buildPeer } from './peers.ts';
-import { cpuSeconds } from './process-cost.ts';
+import { cpuSeconds } from './process-usage.ts';
 
 const syncMetric = 'windlass_lockmgr_log_syncs';
 

@@ -5,13 +5,13 @@
 import { startRegions } from '@windlass/testkit';
 import { takeLocks } from '../parts/lock-holder.ts';
 import { createLockSide } from '../parts/lock-side.ts';
-import { processMemory } from '../parts/process-memory.ts';
+import { processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
 import { libraryProgram, startLibraryLocks, toLockServers } from '../parts/windlass-locks.ts';
 
 const load = { mode: 'own', clients: 64, connections: 64, librarySessions: 64 } as const;
 /** The two setups alternate, because the speed of the machine changes from minute to minute. */
-const roundsOfEach = 2;
+const roundsPerVariant = 2;
 
 /** The chart's default limits. They must fit into the chart's default memory. */
 const held = { regional: 500_000, global: 100_000 };
@@ -21,7 +21,7 @@ const sizes = { east: 3, south: 1, west: 1 };
 
 export async function benchCost(): Promise<void> {
   const rates = { alone: [] as number[], idle: [] as number[] };
-  for (let round = 0; round < roundsOfEach; round += 1) {
+  for (let round = 0; round < roundsPerVariant; round += 1) {
     rates.alone.push(await measureRateAlone());
     rates.idle.push(await measureRateWithIdleRegions());
   }
@@ -31,8 +31,8 @@ export async function benchCost(): Promise<void> {
   }));
   printTable("Pairs per second of a region's own locks, 64 clients", rows);
   const total = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
-  const peer = total(rates.alone) / roundsOfEach;
-  printResult({ name: 'regions.idle', ours: total(rates.idle) / roundsOfEach, peer });
+  const peer = total(rates.alone) / roundsPerVariant;
+  printResult({ name: 'regions.idle', ours: total(rates.idle) / roundsPerVariant, peer });
   await measureMemory();
 }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { bundleApp } from './bundle-app.ts';
-import { smokeTestBundle } from './try-bundle.ts';
+import { smokeTestBundle } from './smoke-test.ts';
 
 const modules = resolve(import.meta.dirname, '../../../../node_modules');
 

@@ -7,11 +7,9 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { fail, ok, type Result } from '@windlass/base';
 import { type BuildFailure, build } from 'esbuild';
-import { copyConsole } from './console.ts';
-import { copyDocuments } from './documents.ts';
-import { keepLinesOnly } from './line-maps.ts';
-import { ownMaps } from './own-maps.ts';
+import { copyConsole, copyDocuments } from './api-assets.ts';
 import { assetPackages, packageFolders } from './package-folders.ts';
+import { fileNameMaps, keepLinesOnly } from './source-maps.ts';
 import { readPackages, writeThirdParty } from './third-party.ts';
 
 /** CommonJS packages expect these variables. The last one is for package-folders.ts. */
@@ -49,7 +47,7 @@ export async function bundleApp(
       logLevel: 'silent',
       banner: { js: banner },
       define: buildInfo === undefined ? {} : { WINDLASS_BUILD: JSON.stringify(buildInfo) },
-      plugins: [packageFolders, ownMaps],
+      plugins: [packageFolders, fileNameMaps],
     });
     for (const file of Object.keys(metafile.outputs)) {
       if (file.endsWith('.js.map')) keepLinesOnly(file);

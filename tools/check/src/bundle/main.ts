@@ -4,7 +4,7 @@
  */
 import { statSync } from 'node:fs';
 import { bundleApp } from './bundle-app.ts';
-import { smokeTestBundle } from './try-bundle.ts';
+import { smokeTestBundle } from './smoke-test.ts';
 
 const folder = process.cwd();
 const { WINDLASS_VERSION: version, WINDLASS_COMMIT: commit = 'unknown' } = process.env;

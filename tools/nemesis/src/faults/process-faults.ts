@@ -20,7 +20,7 @@ type Target = {
   readonly isLate: boolean;
   readonly isOutage: boolean;
   /** The signal for a graceful stop. On SIGTERM, PostgreSQL waits for its clients. */
-  readonly soft: 'SIGTERM' | 'SIGINT';
+  readonly stopSignal: 'SIGTERM' | 'SIGINT';
 };
 
 const seconds = (min: number, max: number): Span => ({ min: min * 1_000, max: max * 1_000 });
@@ -35,7 +35,7 @@ const target = {
   down: 0,
   freezeMs: brief,
   isLate: false,
-  soft: 'SIGTERM',
+  stopSignal: 'SIGTERM',
 } as const;
 const app = { ...target, kill: 2, freeze: 1, isOutage: false };
 
@@ -63,7 +63,7 @@ function listTargets(own: readonly string[], outageMs: Span): readonly Target[] 
       isOutage: workers.length === 1,
     })),
     { ...server, component: 'nats' },
-    { ...server, component: 'postgres', soft: 'SIGINT' },
+    { ...server, component: 'postgres', stopSignal: 'SIGINT' },
     { ...server, component: 'kube-apiserver' },
     { ...target, component: 'etcd', kill: 1, isOutage: true },
     { ...target, component: 'kube-controller-manager', kill: 1, isOutage: false },
@@ -71,7 +71,7 @@ function listTargets(own: readonly string[], outageMs: Span): readonly Target[] 
   ];
 }
 
-/** A process that was asked to stop is killed after this time. */
+/** The grace period after SIGTERM. Then the process is killed. */
 const graceMs = seconds(10, 15);
 
 /** Time after a burst of requests, so that the worker has started some of them, but not all. */
@@ -91,14 +91,14 @@ export function processFaults(own: readonly string[], outageMs: Span): readonly 
     ]);
 }
 
-function killFault({ component, kill: weight, isOutage, soft }: Target): Fault {
+function killFault({ component, kill: weight, isOutage, stopSignal }: Target): Fault {
   return {
     name: `kill ${component}`,
     weight,
     holdMs: graceMs,
     isOutage,
     component,
-    inject: (context, random) => Promise.resolve(kill(context, [component], random, soft)),
+    inject: (context, random) => Promise.resolve(kill(context, [component], random, stopSignal)),
   };
 }
 

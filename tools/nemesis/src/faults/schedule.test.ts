@@ -56,7 +56,7 @@ describe('planSchedule', () => {
     expect(planSchedule(outages, durationMs, seededRandom(1)).length).toBeGreaterThan(10);
   });
 
-  it('never has two outages at once, and ends every fault within the run', () => {
+  it('never has two outages at once, and reverts every fault within the run', () => {
     for (let seed = 0; seed < 20; seed += 1) {
       const schedule = plan(seed);
       expect(schedule.every((entry) => entry.atMs + entry.holdMs <= durationMs)).toBe(true);

@@ -2,19 +2,19 @@
 import type { Random } from '@windlass/base';
 import type { FaultContext, Undo } from './fault.ts';
 
-/** Probability of a crash. Otherwise, the process is asked to stop, which tests other code. */
+/** Probability of a crash. Otherwise, the process is stopped gracefully, which tests other code. */
 const hardProbability = 0.6;
 /** The supervisor restarts what should stay down. It is killed again within this time. */
 const downPollMs = 100;
 
-/** @param soft asks a process to stop. If it still runs at the end of the fault, it is killed. */
+/** @param stopSignal for a graceful stop. A process that outlasts the fault is killed. */
 export function kill(
   { processes, note }: FaultContext,
   components: readonly string[],
   random: Random,
-  soft: 'SIGTERM' | 'SIGINT' = 'SIGTERM',
+  stopSignal: 'SIGTERM' | 'SIGINT' = 'SIGTERM',
 ): Undo {
-  const signal = random.chance(hardProbability) ? 'SIGKILL' : soft;
+  const signal = random.chance(hardProbability) ? 'SIGKILL' : stopSignal;
   const signalled = applyToRunning(components, (component) => processes.signal(component, signal));
   note(`${signal} to ${describeProcesses(signalled)}`);
   return () => {

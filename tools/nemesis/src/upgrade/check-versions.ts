@@ -27,7 +27,7 @@ export function checkVersions(
     violations.push({ rule: 'wrong-version', subject, detail, fields });
   const expected = versions[step.schema].migrations;
   if (observed.migrations.join() !== expected.join()) {
-    const fields = { wanted: expected, applied: observed.migrations };
+    const fields = { expected, applied: observed.migrations };
     wrong('tables', `they don't have the ${step.schema} migrations`, fields);
   }
   for (const [name, files] of observed.modules) {

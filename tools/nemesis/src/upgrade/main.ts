@@ -9,7 +9,7 @@ import { formatTable } from '@windlass/base';
 import { installCommit, isCommit, temporaryFolder } from '@windlass/testkit';
 import { formatClock } from '../nemesis.ts';
 import { violationLines } from '../report.ts';
-import { combineWorkloads } from '../workloads/together.ts';
+import { combineWorkloads } from '../workloads/combine.ts';
 import type { Violation } from '../workloads/workload.ts';
 import { createFleet } from './fleet.ts';
 import { createLoad } from './load.ts';

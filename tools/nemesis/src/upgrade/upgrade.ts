@@ -1,8 +1,8 @@
 /** Runs the steps of the plan while the clients work, and then runs the checks of the nemesis. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { settle } from '../nemesis.ts';
+import { combineWorkloads } from '../workloads/combine.ts';
 import { queryOnce } from '../workloads/query.ts';
-import { combineWorkloads } from '../workloads/together.ts';
 import type { CountedWorkload, Violation } from '../workloads/workload.ts';
 import { checkVersions, type Version } from './check-versions.ts';
 import type { Fleet } from './fleet.ts';

@@ -1,4 +1,6 @@
-/** Uses the platform during the faults, records what was promised, and checks it at the end. */
+/**
+ * Uses the platform during the faults, records the accepted requests, and checks them at the end.
+ */
 import type { Fault } from '../faults/fault.ts';
 
 /** A broken guarantee, with the details that help to investigate it. */

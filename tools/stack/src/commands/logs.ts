@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LogLine, mergeLines } from '../logs/merge.ts';
 import { renderLine } from '../logs/render.ts';
-import { tailOfFile } from '../logs/tail.ts';
+import { readLastLines } from '../logs/tail.ts';
 import { print } from '../print.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { getComponentApp, type PartName, partNames } from '../state/plan.ts';
@@ -39,7 +39,7 @@ export async function logs(folder: StackFolder, options: LogsOptions): Promise<n
   for (const name of names) {
     const path = join(folder.logs, `${name}.log`);
     offsets.set(name, statSync(path).size);
-    for (const text of tailOfFile(path, part === null ? options.linesMax : partLinesMax)) {
+    for (const text of readLastLines(path, part === null ? options.linesMax : partLinesMax)) {
       if (isShown(name, text)) lines.push({ source: name, text });
     }
   }

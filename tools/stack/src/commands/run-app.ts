@@ -18,14 +18,13 @@ import {
   needsCluster,
   partNames,
 } from '../state/plan.ts';
-import { runningState } from '../state/stack.ts';
+import { runningState, wakeSupervisor } from '../state/stack.ts';
 import { ComponentState, type StackState } from '../state/state-file.ts';
 import { CommandFailure } from './failure.ts';
 import { runInForeground } from './foreground.ts';
 import { bringUp } from './run.ts';
-import { runStandaloneLockManager } from './run-lone-lock-manager.ts';
+import { runStandaloneLockManager } from './run-standalone-lock-manager.ts';
 import { waitForStart } from './wait-for-start.ts';
-import { wakeSupervisor } from './wake.ts';
 
 /** The supervised copy exits within its own grace period, or is killed. */
 const handoverDeadlineMs = 20_000;
@@ -92,7 +91,7 @@ function foregroundEnvironment(folder: StackFolder, state: StackState, app: AppN
     : 'The other apps restart now and after Ctrl-C, so the API may be unavailable for a few seconds.';
   print(`Running ${app} on 127.0.0.1:${plan.ports[app]}. Press Ctrl-C to stop it. ${others}`);
   const port = plan.ports[httpPortName(app)] ?? null;
-  return { connections, port, special: componentEnvironment(folder, plan, app) };
+  return { connections, port, overrides: componentEnvironment(folder, plan, app) };
 }
 
 /** True if the supervisor runs lock managers, so that one of them can be replaced. */

@@ -1,10 +1,11 @@
 /**
  * `make run`: starts the stack, waits until it is ready, shows the tour, and prints the addresses.
  */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { formatDuration } from '@windlass/base';
 import {
   type InfraPart,
@@ -37,24 +38,24 @@ import {
   appComponentNames,
   getComponentApp,
   type OperatorName,
+  planVariable,
   type StackPlan,
 } from '../state/plan.ts';
-import { runningState } from '../state/stack.ts';
+import { runningState, wakeSupervisor } from '../state/stack.ts';
 import { readKnownState, type StackState } from '../state/state-file.ts';
 import { supervisorName } from '../supervisor/log-files.ts';
-import { planVariable } from '../supervisor/start-arguments.ts';
 import { errorMessage } from '../system-errors.ts';
 import { runTour } from '../tour/tour.ts';
 import { addressLines } from './addresses.ts';
-import { buildConsole } from './build-console.ts';
 import { CommandFailure } from './failure.ts';
 import { cleanUp } from './stop.ts';
 import { waitForStart } from './wait-for-start.ts';
-import { wakeSupervisor } from './wake.ts';
 
 const startPollMs = 50;
 /** On an overloaded machine, Node takes half a minute to start. */
 const supervisorDeadlineMs = 60_000;
+/** The console builds in seconds, but takes far longer while Kubernetes is compiled. */
+const consoleBuildDeadlineMs = 300_000;
 
 /** The exit code that shells expect after Ctrl-C. */
 const exitInterrupted = 130;
@@ -101,7 +102,7 @@ export async function bringUp(
   if (supervisor !== null) {
     if (what === 'everything') {
       print(`Stack ${folder.stack} is already running (supervisor pid ${supervisor.pid}).`);
-      warnOfOtherSettings(folder, settings);
+      warnAboutChangedSettings(folder, settings);
       setInfrastructureOnly(folder.holds, false);
       wakeSupervisor(folder);
     }
@@ -163,7 +164,7 @@ async function startStack(
  * Warns about settings that only take effect at a start: ports, the user's servers and cluster,
  * and the number of copies.
  */
-function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void {
+function warnAboutChangedSettings(folder: StackFolder, settings: StackSettings): void {
   const state = runningState(folder);
   if (state === null) return;
   const { plan } = state;
@@ -320,4 +321,14 @@ function startSupervisor(folder: StackFolder, plan: StackPlan): void {
   });
   launcher.unref();
   closeSync(log);
+}
+
+/** Only warns if it fails, because everything else works without the console. */
+async function buildConsole(): Promise<void> {
+  const options = { cwd: repositoryDir, timeout: consoleBuildDeadlineMs };
+  try {
+    await promisify(execFile)(process.execPath, ['apps/console/scripts/build.ts'], options);
+  } catch (error) {
+    warn(`The console could not be built: ${errorMessage(error)}`);
+  }
 }

@@ -1,10 +1,14 @@
 /** `make stop`: stops all processes of the stack, no matter how they were started. */
+
+import { rmSync } from 'node:fs';
+import { relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatDuration } from '@windlass/base';
 import { isAlive, liveHolder, type ProcessIdentity, signalProcess } from '@windlass/testkit';
 import { print, printError, printSuccess, warn } from '../print.ts';
 import { findLeftovers, stopLeftovers } from '../processes/clean-up.ts';
 import type { StackFolder } from '../state/folder.ts';
+import { repositoryDir } from '../state/folder.ts';
 import { ComponentState, readKnownState, type StackState } from '../state/state-file.ts';
 
 /**
@@ -22,7 +26,7 @@ export async function stop(folder: StackFolder): Promise<number> {
   if (supervisor !== null) await stopSupervisor(supervisor, folder);
   const cleaned = await cleanUp(folder, 'everything');
   if (cleaned.survivors > 0) return 1;
-  if (supervisor === null && cleaned.ended === 0) print(`Stack ${folder.stack} is not running.`);
+  if (supervisor === null && cleaned.stopped === 0) print(`Stack ${folder.stack} is not running.`);
   else
     printSuccess(
       `Stopped stack ${folder.stack} (${formatDuration(performance.now() - startedMs)})`,
@@ -37,7 +41,7 @@ export async function stop(folder: StackFolder): Promise<number> {
 export async function cleanUp(
   folder: StackFolder,
   what: 'everything' | 'but-terminals',
-): Promise<{ readonly ended: number; readonly survivors: number }> {
+): Promise<{ readonly stopped: number; readonly survivors: number }> {
   const found = findLeftovers(folder, readKnownState(folder.stateFile));
   const leftovers = found.filter(({ inTerminal }) => what === 'everything' || !inTerminal);
   for (const { pid, name, inTerminal } of leftovers) {
@@ -45,7 +49,7 @@ export async function cleanUp(
   }
   const survivors = await stopLeftovers(folder, leftovers);
   for (const { pid, name } of survivors) printError(`Unable to stop process ${pid} (${name})`);
-  return { ended: leftovers.length - survivors.length, survivors: survivors.length };
+  return { stopped: leftovers.length - survivors.length, survivors: survivors.length };
 }
 
 async function stopSupervisor(supervisor: ProcessIdentity, folder: StackFolder): Promise<void> {
@@ -70,4 +74,15 @@ function showStopped(state: StackState | null, shown: Set<string>): void {
     shown.add(name);
     print(`  ${name} stopped`);
   }
+}
+
+/**
+ * `make clean`: stops the stack, and deletes everything it stored: data, logs, ports, credentials.
+ */
+export async function clean(folder: StackFolder): Promise<number> {
+  const exitCode = await stop(folder);
+  if (exitCode !== 0) return exitCode;
+  rmSync(folder.path, { recursive: true, force: true });
+  printSuccess(`Removed ${relative(repositoryDir, folder.path)}`);
+  return 0;
 }

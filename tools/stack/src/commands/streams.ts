@@ -10,11 +10,10 @@ import { makeCommand, print } from '../print.ts';
 import { stackMarker } from '../processes/marker.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { readHold, removeHold, writeHold } from '../state/holds.ts';
-import { runningState } from '../state/stack.ts';
+import { runningState, wakeSupervisor } from '../state/stack.ts';
 import type { StackState } from '../state/state-file.ts';
 import { CommandFailure } from './failure.ts';
 import { inTerminal } from './foreground.ts';
-import { wakeSupervisor } from './wake.ts';
 
 const scripts = ['test-shards', 'test-workers', 'test-all', 'metadata', 'monitor'] as const;
 const consumerMainFile = join('apps', 'lease-consumer', 'src', 'main.ts');

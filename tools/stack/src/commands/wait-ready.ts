@@ -3,7 +3,7 @@ import { relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatDuration } from '@windlass/base';
 import { kubernetesComponents, liveHolder } from '@windlass/testkit';
-import { tailOfFile } from '../logs/tail.ts';
+import { readLastLines } from '../logs/tail.ts';
 import { makeCommand, printSuccess, warn } from '../print.ts';
 import { getLogFile, repositoryDir, type StackFolder } from '../state/folder.ts';
 import { runningState } from '../state/stack.ts';
@@ -121,7 +121,7 @@ function toStartFailure(folder: StackFolder, status: ComponentStatus, why: strin
 }
 
 function withTail(message: string, logFile: string): string {
-  const lines = tailOfFile(logFile, tailLinesMax).map((line) => `  | ${line}`);
+  const lines = readLastLines(logFile, tailLinesMax).map((line) => `  | ${line}`);
   const shownPath = relative(repositoryDir, logFile);
   return [message, `Last lines of ${shownPath}:`, ...lines].join('\n');
 }

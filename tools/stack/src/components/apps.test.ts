@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { expect, it } from 'vitest';
 import { stackFolder } from '../state/folder.ts';
 import { needsCluster, type StackPlan } from '../state/plan.ts';
-import { getPort } from '../testing/port-of.ts';
+import { getPort } from '../testing/get-port.ts';
 import { appComponents, componentEnvironment } from './apps.ts';
 
 function createPlan(apiPort: number): StackPlan {

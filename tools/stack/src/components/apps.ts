@@ -46,7 +46,7 @@ export type AppContext = {
 
 export function appComponents(context: AppContext): Component[] {
   const { plan } = context;
-  // The parts only run while one of them is in a terminal: see supervisor/hold-of.ts.
+  // The parts only run while one of them is in a terminal: see supervisor/find-hold.ts.
   const parts = plan.split ? [] : partNames;
   const apps = [...appComponentNames(plan), ...parts].flatMap((name) => {
     const app = getComponentApp(name);
@@ -81,10 +81,10 @@ function operator(context: AppContext): Component[] {
   const port = plan.ports.operator;
   if (port === 0) return [];
   const name = plan.operator;
-  const special = { OPERATOR_DATA: join(folder.data, name) };
+  const overrides = { OPERATOR_DATA: join(folder.data, name) };
   return [
     {
-      ...nodeComponent(name, operatorMainFiles[name], port, context, special),
+      ...nodeComponent(name, operatorMainFiles[name], port, context, overrides),
       after: [servers.cluster],
       runs: 'always',
       probe: (signal) => probeHttp(`http://127.0.0.1:${port}/ready`, signal),
@@ -121,7 +121,7 @@ function nodeComponent(
   file: string,
   port: number | null,
   context: AppContext,
-  special = componentEnvironment(context.folder, context.plan, name),
+  overrides = componentEnvironment(context.folder, context.plan, name),
 ) {
   const logFile = getLogFile(context.folder, name);
   return {
@@ -143,7 +143,7 @@ function nodeComponent(
           connections: context.connections(),
           folder: context.folder.path,
           port,
-          special,
+          overrides,
         }),
         logFile,
         graceMs: appGraceMs + killMarginMs,

@@ -69,8 +69,8 @@ describe('appEnvironment', () => {
 
   it('prefers the variables of a single component to all others', () => {
     const base = { GRPC_PORT: '1', LOG_LEVEL: 'debug' };
-    const special = { GRPC_PORT: '9090' };
-    const env = appEnvironment({ base, connections: none, folder, port: 8080, special });
+    const overrides = { GRPC_PORT: '9090' };
+    const env = appEnvironment({ base, connections: none, folder, port: 8080, overrides });
     expect(env).toMatchObject({ GRPC_PORT: '9090', LOG_LEVEL: 'debug', HTTP_PORT: '8080' });
   });
 

@@ -17,7 +17,7 @@ export type EnvironmentInput = {
   /** Null for a process that doesn't listen. */
   readonly port: number | null;
   /** Variables for this component only. They override all others. */
-  readonly special?: Readonly<Record<string, string>>;
+  readonly overrides?: Readonly<Record<string, string>>;
 };
 
 /** Apps finish their work in flight within this time, so that `make stop` stays short. */
@@ -71,5 +71,5 @@ export function appEnvironment(input: EnvironmentInput): Record<string, string> 
   if (connections.databaseUrl !== null) environment['DATABASE_URL'] = connections.databaseUrl;
   if (connections.natsUrl !== null) environment['NATS_URL'] = connections.natsUrl;
   if (connections.kubeconfig !== null) environment['KUBECONFIG'] = connections.kubeconfig;
-  return { ...environment, ...input.special };
+  return { ...environment, ...input.overrides };
 }

@@ -12,7 +12,7 @@ import {
   type RunningKubernetes,
   startKubernetes,
 } from '@windlass/testkit';
-import { tailOfFile } from '../logs/tail.ts';
+import { readLastLines } from '../logs/tail.ts';
 import { getLogFile, repositoryDir, type StackFolder } from '../state/folder.ts';
 import type { StackPlan } from '../state/plan.ts';
 import type { Component, Instance } from '../supervisor/component.ts';
@@ -108,5 +108,7 @@ function build(folder: StackFolder): Component {
 
 /** The compiler's last line shows its progress. The supervisor writes to the same file. */
 function readProgress(logFile: string): string | null {
-  return tailOfFile(logFile, tailLinesCount).findLast((line) => !line.includes(noteMark)) ?? null;
+  return (
+    readLastLines(logFile, tailLinesCount).findLast((line) => !line.includes(noteMark)) ?? null
+  );
 }

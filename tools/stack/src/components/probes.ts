@@ -4,9 +4,9 @@
  */
 import { request } from 'node:https';
 import { connect } from 'node:net';
+import { errorCode } from '@windlass/testkit';
 import { loopbackHost } from '../ports/probe.ts';
 import { connectionRefused } from '../supervisor/component.ts';
-import { errorCode } from '../system-errors.ts';
 
 /** A ready component on loopback responds in milliseconds. A suspended one never does. */
 const probeDeadlineMs = 2_000;

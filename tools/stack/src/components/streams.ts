@@ -103,7 +103,7 @@ export function streamsEnvironment(
     connections,
     folder: folder.path,
     port: plan.ports.streams,
-    special: {
+    overrides: {
       CONSUMERS_FILE: getConsumersFile(folder),
       LOGS_FOLDER: folder.logs,
       HOLDS_FOLDER: folder.holds,
@@ -124,9 +124,9 @@ export function withStandIns(
   base: Readonly<Record<string, string | undefined>>,
   ports: { readonly kinesis: number; readonly dynamodb: number },
 ): Record<string, string | undefined> {
-  const kept = Object.entries(base).filter(([name]) => !name.startsWith('AWS_'));
+  const withoutAws = Object.entries(base).filter(([name]) => !name.startsWith('AWS_'));
   return {
-    ...Object.fromEntries(kept),
+    ...Object.fromEntries(withoutAws),
     AWS_ENDPOINT_URL_KINESIS: `http://${loopbackHost}:${ports.kinesis}`,
     AWS_ENDPOINT_URL_DYNAMODB: `http://${loopbackHost}:${ports.dynamodb}`,
     AWS_REGION: 'us-east-1',

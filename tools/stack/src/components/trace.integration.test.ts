@@ -96,8 +96,8 @@ describe('the trace of a request', () => {
     const creation = pathFrom(incoming, `POST ${createPath}`);
     expect(creation.processed.name).toMatch(/^process .*_REVISIONS$/);
     expect(creation.processed.parentSpanId).toBe(creation.request.spanId);
-    expect(creation.tried.parentSpanId).toBe(creation.processed.spanId);
-    expect(creation.tried.attributes).toMatchObject({ identifier: 'traced' });
+    expect(creation.attempt.parentSpanId).toBe(creation.processed.spanId);
+    expect(creation.attempt.attributes).toMatchObject({ identifier: 'traced' });
     const [post] = listRequests(incoming, 'POST');
     expect(post?.path).toContain(`/namespaces/${namespace}/deployments`);
     expect(post?.headers['traceparent']).toBe(
@@ -146,7 +146,7 @@ function pathFrom(trace: Trace, requestName: string) {
   expect(request.parentSpanId).toBe(trace.spanId);
   expect(written.service).toBe('worker');
   expect(written.parentSpanId).toBe(attempt.spanId);
-  return { request, processed, tried: attempt, written };
+  return { request, processed, attempt, written };
 }
 
 function listRequests({ traceId }: Trace, method: string) {

@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { trimLogs } from '../supervisor/log-files.ts';
 import { lineTimeMs, mergeLines } from './merge.ts';
 import { renderLine } from './render.ts';
-import { tailOfFile } from './tail.ts';
+import { readLastLines } from './tail.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -81,20 +81,20 @@ describe('renderLine', () => {
   });
 });
 
-describe('tailOfFile', () => {
+describe('readLastLines', () => {
   it("returns the last lines, or none if the file doesn't exist", () => {
     const path = join(folder, 'a.log');
     writeFileSync(path, 'one\ntwo\nthree\n');
-    expect(tailOfFile(path, 2)).toEqual(['two', 'three']);
-    expect(tailOfFile(path, 9)).toEqual(['one', 'two', 'three']);
-    expect(tailOfFile(path, 0)).toEqual([]);
-    expect(tailOfFile(join(folder, 'b.log'), 2)).toEqual([]);
+    expect(readLastLines(path, 2)).toEqual(['two', 'three']);
+    expect(readLastLines(path, 9)).toEqual(['one', 'two', 'three']);
+    expect(readLastLines(path, 0)).toEqual([]);
+    expect(readLastLines(join(folder, 'b.log'), 2)).toEqual([]);
   });
 
   it('omits an incomplete line', () => {
     const path = join(folder, 'a.log');
     writeFileSync(path, `${'x'.repeat(5_000)}\nlast`);
-    expect(tailOfFile(path, 2)).toEqual(['last']);
+    expect(readLastLines(path, 2)).toEqual(['last']);
   });
 });
 

@@ -1,12 +1,12 @@
 /** Reads the end of a log, without reading the whole file. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { errorCode } from '../system-errors.ts';
+import { errorCode } from '@windlass/testkit';
 
 /** Most log lines are much shorter. If they are longer, fewer lines are shown. */
 const lineBytesGuess = 1_024;
 
 /** Up to linesMax of the file's last lines. Empty if the file doesn't exist. */
-export function tailOfFile(path: string, linesMax: number): string[] {
+export function readLastLines(path: string, linesMax: number): string[] {
   if (linesMax <= 0) return [];
   let file: number;
   try {

@@ -6,8 +6,7 @@
  * Works where /proc shows environments (Linux). Elsewhere, only recorded processes are found.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { identify, type ProcessIdentity } from '@windlass/testkit';
-import { errorCode } from '../system-errors.ts';
+import { errorCode, identify, type ProcessIdentity } from '@windlass/testkit';
 
 /** The value is the absolute path of the stack's folder, which differs between checkouts. */
 export const stackMarker = 'WINDLASS_STACK_FOLDER';

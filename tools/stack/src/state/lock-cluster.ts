@@ -5,8 +5,8 @@
  */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { errorCode } from '@windlass/testkit';
 import { makeCommand } from '../print.ts';
-import { errorCode } from '../system-errors.ts';
 import type { StackFolder } from './folder.ts';
 
 /** Port by component: `lockmgr`, `lockmgr-2`, …; `lockmgr-region`, … are for other regions. */

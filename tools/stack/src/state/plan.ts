@@ -124,3 +124,6 @@ export function needsCluster(name: string): boolean {
   if (app === null) return !withoutCluster.has(name);
   return app === 'worker' || app === 'watcher' || app === 'reconciler';
 }
+
+/** `make run` passes the plan to the supervisor in this environment variable, as JSON. */
+export const planVariable = 'WINDLASS_STACK_PLAN';

@@ -1,6 +1,6 @@
 /** A stack as the commands see it: its folder, its state, and whether its supervisor is running. */
 
-import { liveHolder, type ProcessIdentity } from '@windlass/testkit';
+import { liveHolder, type ProcessIdentity, signalProcess } from '@windlass/testkit';
 import type { StackFolder } from './folder.ts';
 import { readState, type StackState } from './state-file.ts';
 
@@ -15,4 +15,10 @@ export function runningState(folder: StackFolder): StackState | null {
 function isWrittenBy(state: StackState, supervisor: ProcessIdentity): boolean {
   const { pid, startTime } = state.supervisor;
   return pid === supervisor.pid && startTime === supervisor.startTime;
+}
+
+/** Makes the supervisor check the holds now. */
+export function wakeSupervisor(folder: StackFolder): void {
+  const supervisor = liveHolder(folder.lockFile);
+  if (supervisor !== null) signalProcess(supervisor, 'SIGHUP');
 }

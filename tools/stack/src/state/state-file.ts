@@ -5,10 +5,9 @@
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { isIdentity, type ProcessIdentity } from '@windlass/testkit';
+import { errorCode, isIdentity, type ProcessIdentity } from '@windlass/testkit';
 import type { Connections } from '../components/environment.ts';
 import { makeCommand } from '../print.ts';
-import { errorCode } from '../system-errors.ts';
 import type { StackPlan } from './plan.ts';
 
 export const ComponentState = {

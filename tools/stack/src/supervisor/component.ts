@@ -6,7 +6,7 @@ export type Instance = {
   readonly process: ProcessIdentity | null;
   /** Resolves with the reason when it has exited. Never rejects. */
   readonly exited: Promise<Exit>;
-  /** Asks it to stop, and kills it after its own deadline. Resolves when it is gone. */
+  /** Stops it gracefully, or kills it after its deadline. Resolves when it has exited. */
   readonly stop: () => Promise<void>;
 };
 

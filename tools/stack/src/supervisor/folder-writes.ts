@@ -3,8 +3,9 @@
  * disk may be full. The supervisor must not stop because of this: the components may recover on
  * their own.
  */
+
+import { errorCode } from '@windlass/testkit';
 import { makeStackFolder, type StackFolder } from '../state/folder.ts';
-import { errorCode } from '../system-errors.ts';
 
 /** The disk is full, or this user's quota is used up. */
 const fullCodes: ReadonlySet<string | null> = new Set(['ENOSPC', 'EDQUOT']);

@@ -13,14 +13,14 @@ import { infrastructure } from '../components/infrastructure.ts';
 import { streamsComponents } from '../components/streams.ts';
 import { makeStackFolder, stackFolder } from '../state/folder.ts';
 import type { StackPlan } from '../state/plan.ts';
+import { planVariable } from '../state/plan.ts';
 import { type ComponentStatus, stateVersion, writeState } from '../state/state-file.ts';
 import { errorMessage } from '../system-errors.ts';
 import type { Component } from './component.ts';
+import { findHold, usedApps } from './find-hold.ts';
 import { writeInto } from './folder-writes.ts';
-import { findHold, usedApps } from './hold-of.ts';
 import { noteMark, trimLogs } from './log-files.ts';
 import { restartPolicy } from './restart-policy.ts';
-import { planVariable } from './start-arguments.ts';
 import { supervise } from './supervise.ts';
 
 /** Exit code if another supervisor is already running the stack. */

@@ -92,8 +92,8 @@ describe('supervised processes', { timeout: 150_000 }, () => {
     const stack = start([program('crashing', crashingScript)]);
     const status = await stack.until(({ restarts, process }) => restarts >= 2 && process !== null);
     expect(status.process).not.toBeNull();
-    const ends = stack.notes.filter((note) => note.includes('restarting in'));
-    expect(ends[0]).toMatch(/^crashing: exit code 7; restarting in 0\.0 s \(restart 1\)$/);
+    const restarts = stack.notes.filter((note) => note.includes('restarting in'));
+    expect(restarts[0]).toMatch(/^crashing: exit code 7; restarting in 0\.0 s \(restart 1\)$/);
     await stack.supervision.stop();
     expect(findMarked(folder.path)).toEqual([]);
   });

@@ -96,8 +96,8 @@ describe('supervise', () => {
     await stack.state('app', Running);
     await stack.supervision.stop();
     expect(moves).toEqual(['launch database', 'launch app', 'stop app', 'stop database']);
-    const ends = stack.trail.filter((line) => line.endsWith('stopped'));
-    expect(ends).toEqual(['app stopped', 'database stopped']);
+    const stops = stack.trail.filter((line) => line.endsWith('stopped'));
+    expect(stops).toEqual(['app stopped', 'database stopped']);
   });
 
   it('waits until dependencies are ready', async () => {

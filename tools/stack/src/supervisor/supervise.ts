@@ -2,19 +2,19 @@
  * Keeps components running. Starts them in the order of their dependencies, waits until each is
  * ready, restarts those that exit, and stops everything in reverse order.
  *
- * Each component has its own loop, in keep.ts. The loops share only the statuses here, and each
- * loop changes only its own status.
+ * Each component has its own loop, in keep-running.ts. The loops share only the statuses here, and
+ * each loop changes only its own status.
  */
 import { ComponentState, type ComponentStatus } from '../state/state-file.ts';
 import { createChanges } from './changes.ts';
 import type { Component } from './component.ts';
-import { keepRunning } from './keep.ts';
+import { keepRunning } from './keep-running.ts';
 import type { SuperviseOptions } from './options.ts';
 
 export type Supervision = {
   /** Checks the holds again. */
   readonly wake: () => void;
-  /** Stops everything. Resolves when all loops have ended. */
+  /** Stops everything. Resolves when all loops have finished. */
   readonly stop: () => Promise<void>;
 };
 

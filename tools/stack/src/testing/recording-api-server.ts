@@ -7,7 +7,7 @@ import { createServer, type IncomingHttpHeaders } from 'node:http';
 import { Agent, request as send } from 'node:https';
 import { join } from 'node:path';
 import { required } from '@windlass/base';
-import { getPort } from './port-of.ts';
+import { getPort } from './get-port.ts';
 
 type RecordedRequest = {
   readonly method: string;

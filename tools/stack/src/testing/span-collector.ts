@@ -1,7 +1,7 @@
 /** An OpenTelemetry collector for tests. It accepts OTLP over HTTP in JSON, and keeps the spans. */
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { getPort } from './port-of.ts';
+import { getPort } from './get-port.ts';
 
 export type CollectedSpan = {
   /** The app that created the span. */

@@ -20,8 +20,7 @@ import type { StackSettings } from '../settings.ts';
 import type { StackFolder } from '../state/folder.ts';
 import type { StackState } from '../state/state-file.ts';
 import { errorMessage } from '../system-errors.ts';
-import { tourAccess } from './access.ts';
-import { createTourApi, TourFailure } from './api.ts';
+import { createTourApi, TourFailure, tourAccess } from './api.ts';
 import { tourDatabases } from './databases.ts';
 import { tourLocks } from './locks.ts';
 import {

@@ -17,10 +17,10 @@ import { lockmgrMainModule } from '../servers/lockmgr.ts';
 import { startNats } from '../servers/nats.ts';
 import { startPgBouncer } from '../servers/pgbouncer.ts';
 import { startPostgres } from '../servers/postgres.ts';
+import type { BrokerResource, BrokerResponses } from './broker-client.ts';
 import { bundleProgram } from './bundle-program.ts';
 import { temporaryFolder } from './folder.ts';
 import { queryOnce } from './query.ts';
-import type { BrokerResource, BrokerResponses } from './questions.ts';
 import { makeTemplate } from './template.ts';
 
 /**
@@ -101,7 +101,7 @@ function createProviders(
     const { kubeconfigPath } = await start('kubernetes', startKubernetes);
     return { kubeconfigPath };
   });
-  const providers: { [Question in BrokerResource]: () => Promise<BrokerResponses[Question]> } = {
+  const providers: { [Resource in BrokerResource]: () => Promise<BrokerResponses[Resource]> } = {
     postgres,
     template: once(async () => makeTemplate((await postgres()).url)),
     debian,

@@ -24,3 +24,10 @@ export async function queryOnce<Row extends QueryResultRow>(
     await client.end();
   }
 }
+
+/** The URL of another database, with the same server and user. */
+export function withDatabaseName(url: string, name: string): string {
+  const changed = new URL(url);
+  changed.pathname = `/${name}`;
+  return changed.href;
+}

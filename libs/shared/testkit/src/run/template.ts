@@ -6,8 +6,7 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { plainEnv } from '../servers/keeper.ts';
-import { withDatabaseName } from './database-url.ts';
-import { queryOnce } from './query.ts';
+import { queryOnce, withDatabaseName } from './query.ts';
 
 /**
  * Runs in a separate process, because Prisma's engine leaves a timer that would delay the end of

@@ -7,7 +7,7 @@ import {
   deleteNamespace,
   serviceAccountExists,
 } from '../servers/kubernetes/objects.ts';
-import { requestFromBroker } from './ask.ts';
+import { requestFromBroker } from './broker-client.ts';
 
 export type TestKubernetes = {
   /** For a cluster administrator. */

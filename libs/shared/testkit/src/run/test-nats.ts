@@ -1,6 +1,6 @@
 /** A subject prefix for each test, on the run's shared NATS server. */
 import { randomBytes } from 'node:crypto';
-import { requestFromBroker } from './ask.ts';
+import { requestFromBroker } from './broker-client.ts';
 
 export type TestNats = {
   readonly url: string;

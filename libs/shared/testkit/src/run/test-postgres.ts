@@ -1,9 +1,8 @@
 /** A database for each test, on the run's shared PostgreSQL server. WINDLASS_TEST_POSTGRES chooses it. */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { requestFromBroker } from './ask.ts';
-import { withDatabaseName } from './database-url.ts';
-import { queryOnce } from './query.ts';
+import { requestFromBroker } from './broker-client.ts';
+import { queryOnce, withDatabaseName } from './query.ts';
 
 export type TestPostgres = {
   /** Connection string, with the password. */

@@ -19,7 +19,7 @@ import { signalTree } from './process-tree.ts';
 import type { ProcessExit, ServerProcess } from './types.ts';
 
 export type StartSpec = ProcessSpec & {
-  /** The signal that asks this program to stop. PostgreSQL needs SIGINT. */
+  /** The signal for a graceful stop. PostgreSQL needs SIGINT. */
   readonly stopSignal: NodeJS.Signals;
   /** After this time, stop() kills the process. */
   readonly stopDeadlineMs: number;

@@ -4,7 +4,6 @@
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { waitUntilGone } from './end-process.ts';
 import {
   identify,
   isAlive,
@@ -13,6 +12,7 @@ import {
   type ProcessIdentity,
 } from './process-identity.ts';
 import { signalTree } from './process-tree.ts';
+import { waitUntilGone } from './stop-process.ts';
 
 /** A killed process is gone within milliseconds, or within seconds on a busy machine. */
 const killDeadlineMs = 10_000;

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import { signalProcess, stopProcess, waitUntilGone } from './end-process.ts';
 import { identify, isAlive, ownIdentity, parseProcStat } from './process-identity.ts';
+import { signalProcess, stopProcess, waitUntilGone } from './stop-process.ts';
 
 const stat = (name: string, state: string) =>
   `77 (${name}) ${state} 1 77 77 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 987654 1000 10 184\n`;

@@ -2,7 +2,7 @@
  * Identifies processes by pid and start time. The system reuses pids, so a pid alone may name
  * another process by now.
  *
- * The local stack's bootstrap loads this module and end-process.ts before npm has installed
+ * The local stack's bootstrap loads this module and stop-process.ts before npm has installed
  * anything. So they must not import a package.
  */
 import { execFileSync } from 'node:child_process';

@@ -22,10 +22,7 @@ export type ServerProcess = {
   readonly logFile: string;
   /** Resolves when the process has exited for any reason. Never rejects. */
   readonly exited: Promise<ProcessExit>;
-  /**
-   * Asks the process to stop. After its deadline, kills it and its children. Resolves when it has
-   * exited.
-   */
+  /** Stops the process gracefully, or kills it and its children after its deadline. */
   readonly stop: () => Promise<ProcessExit>;
   /** Sends SIGKILL to the process and its children, like a crash. */
   readonly kill: () => Promise<ProcessExit>;

@@ -109,7 +109,7 @@ function checkDeleted(
   return [...findings, { rule: 'wrongly-deleted', detail }];
 }
 
-/** Only a deletion that asks for it removes data, and then all of it. */
+/** Only a deletion with `?data=delete` removes data, and it removes all of it. */
 function checkData(
   { volumes, credentials }: Snapshot,
   { status, resourceName }: DatabaseRow,

@@ -34,15 +34,15 @@ export function checkOperations(ledger: Ledger, snapshot: Snapshot): readonly Vi
 
 function findLost({ accepted }: Ledger, operations: readonly OperationRow[]): readonly Violation[] {
   const known = new Map(operations.map((row) => [row.id, row]));
-  return accepted.flatMap((promise) => {
-    const { database: subject, type, operationId } = promise;
+  return accepted.flatMap((entry) => {
+    const { database: subject, type, operationId } = entry;
     const found = known.get(operationId);
     // If the data was retained, a creation becomes a recreation.
     const isTakenUp = type === 'create' && found?.type === 'recreate';
     if (found?.type === type || isTakenUp) return [];
     return found === undefined
-      ? [{ rule: 'lost', subject, detail: `${type} ${operationId} doesn't exist`, fields: promise }]
-      : [{ rule: 'changed', subject, detail: `${type} became ${found.type}`, fields: promise }];
+      ? [{ rule: 'lost', subject, detail: `${type} ${operationId} doesn't exist`, fields: entry }]
+      : [{ rule: 'changed', subject, detail: `${type} became ${found.type}`, fields: entry }];
   });
 }
 

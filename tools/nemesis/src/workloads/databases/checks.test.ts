@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import type { Violation } from '../workload.ts';
 import { checkDatabases } from './check-databases.ts';
 import { checkOperations } from './check-operations.ts';
+import { createConcurrencyCheck } from './concurrency.ts';
 import { createLedger, type Ledger } from './ledger.ts';
-import { createConcurrencyCheck } from './side-by-side.ts';
 import type { DatabaseRow, OperationRow, Snapshot } from './snapshot.ts';
 
 const name = 'orders';
@@ -52,7 +52,7 @@ const request = {
   isOpen: false,
 };
 
-/** A database that was created and scaled as promised. */
+/** A database that was created and scaled as requested. */
 function valid(): { ledger: Ledger; snapshot: Snapshot } {
   const ledger = createLedger();
   for (const { id: operationId, type } of [creation, scaling]) {
@@ -88,7 +88,7 @@ function databasesBrokenBy(change: Partial<Snapshot>): readonly string[] {
 }
 
 describe('the checks of the databases workload', () => {
-  it('find nothing if everything is as promised', () => {
+  it('find nothing if everything is as requested', () => {
     expect(operationsBrokenBy({})).toEqual([]);
     expect(databasesBrokenBy({})).toEqual([]);
   });
@@ -121,24 +121,24 @@ describe('the checks of the databases workload', () => {
   });
 
   it('find failures without a reason or a valid cause', () => {
-    const ends = (end: Partial<OperationRow>, disrupt?: (ledger: Ledger) => void) =>
-      operationsBrokenBy({ operations: [creation, { ...scaling, ...end }] }, disrupt);
+    const checkOutcome = (outcome: Partial<OperationRow>, disrupt?: (ledger: Ledger) => void) =>
+      operationsBrokenBy({ operations: [creation, { ...scaling, ...outcome }] }, disrupt);
     const failed = { status: 'failed', reason: 'The operator failed.' };
-    expect(ends({ ...failed, reason: '' })).toEqual(['no-reason']);
-    expect(ends(failed)).toEqual(['rejected']);
+    expect(checkOutcome({ ...failed, reason: '' })).toEqual(['no-reason']);
+    expect(checkOutcome(failed)).toEqual(['rejected']);
     const disrupt =
       (fromMs: number, whose = resourceName) =>
       ({ disruptions }: Ledger) =>
         void disruptions.push({ resourceName: whose, what: 'failed', fromMs, toMs: fromMs });
-    expect(ends(failed, disrupt(creation.createdAtMs))).toEqual([]);
-    expect(ends(failed, disrupt(creation.deadlineMs))).toEqual(['rejected']);
-    expect(ends(failed, disrupt(creation.createdAtMs, 'other'))).toEqual(['rejected']);
+    expect(checkOutcome(failed, disrupt(creation.createdAtMs))).toEqual([]);
+    expect(checkOutcome(failed, disrupt(creation.deadlineMs))).toEqual(['rejected']);
+    expect(checkOutcome(failed, disrupt(creation.createdAtMs, 'other'))).toEqual(['rejected']);
     const cancelled = { status: 'cancelled', reason: 'It was cancelled before it began.' };
-    expect(ends(cancelled)).toEqual(['rejected']);
-    expect(ends({ ...cancelled, isCancelled: true })).toEqual([]);
+    expect(checkOutcome(cancelled)).toEqual(['rejected']);
+    expect(checkOutcome({ ...cancelled, isCancelled: true })).toEqual([]);
     const late = { status: 'deadline', reason: 'The deadline passed.' };
-    expect(ends(late)).toEqual(['rejected']);
-    expect(ends({ ...late, endedAtMs: creation.deadlineMs })).toEqual([]);
+    expect(checkOutcome(late)).toEqual(['rejected']);
+    expect(checkOutcome({ ...late, endedAtMs: creation.deadlineMs })).toEqual([]);
   });
 
   it('find a row that differs from its resource', () => {
@@ -192,27 +192,27 @@ describe('the check for parallel operations', () => {
   const setUp = () => {
     const violations: Violation[] = [];
     const check = createConcurrencyCheck((violation) => violations.push(violation));
-    return { judge: check, rules: () => listRules(violations) };
+    return { check, rules: () => listRules(violations) };
   };
 
   it('finds two operations or repairs at once, and reports them once', () => {
-    const { judge, rules } = setUp();
-    judge.operations([{ database: name, running: 1, repairs: 1 }]);
+    const { check, rules } = setUp();
+    check.operations([{ database: name, running: 1, repairs: 1 }]);
     expect(rules()).toEqual([]);
     const crowd = [{ database: name, running: 2, repairs: 2 }];
-    judge.operations(crowd);
-    judge.operations(crowd);
+    check.operations(crowd);
+    check.operations(crowd);
     expect(rules()).toEqual(['two-running', 'two-repairs']);
   });
 
   it('finds two open requests of one database, and one that was made twice', () => {
-    const { judge, rules } = setUp();
+    const { check, rules } = setUp();
     const other = { ...request, name: `${resourceName}-000000000003`, isOpen: true };
-    judge.requests([request, other]);
+    check.requests([request, other]);
     expect(rules()).toEqual([]);
-    judge.requests([{ ...request, isOpen: true }, other]);
+    check.requests([{ ...request, isOpen: true }, other]);
     expect(rules()).toEqual(['two-running']);
-    judge.requests([{ ...request, uid: 'uid-2' }]);
+    check.requests([{ ...request, uid: 'uid-2' }]);
     expect(rules()).toEqual(['two-running', 'done-twice']);
   });
 });

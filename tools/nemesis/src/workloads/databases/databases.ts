@@ -1,6 +1,6 @@
 /**
  * The databases workload: users who create and change databases, a user with kubectl, and the
- * checks of what was promised. Read next: users.ts, meddler.ts, check-operations.ts,
+ * checks of the results. Read next: users.ts, disruptor.ts, check-operations.ts,
  * check-databases.ts.
  */
 import type { Random } from '@windlass/base';
@@ -10,9 +10,9 @@ import { countRowsFromNow, queryOnce } from '../query.ts';
 import type { CountedWorkload, SummaryRow } from '../workload.ts';
 import { checkDatabases } from './check-databases.ts';
 import { checkOperations } from './check-operations.ts';
+import { watchConcurrency } from './concurrency.ts';
+import { createDisruptor } from './disruptor.ts';
 import { createLedger, type Ledger } from './ledger.ts';
-import { createDisruptor } from './meddler.ts';
-import { watchConcurrency } from './side-by-side.ts';
 import { type Snapshot, takeSnapshot } from './snapshot.ts';
 import { createUsers } from './users.ts';
 
@@ -52,7 +52,7 @@ export function createDatabasesWorkload(options: DatabasesOptions): CountedWorkl
     kube,
     ledger,
     targets: users.slots,
-    random: random.child('meddler'),
+    random: random.child('disruptor'),
   });
   const source = { kube, databaseUrl, prefix };
   const watch = watchConcurrency(source, (violation) => ledger.incidents.push(violation));

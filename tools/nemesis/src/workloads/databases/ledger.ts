@@ -1,6 +1,6 @@
 /**
- * What the platform has promised to users of databases, and which edits and operator faults there
- * were. The checks read it.
+ * The database requests that the platform has accepted, and the disruptions during the run. The
+ * checks read it.
  */
 import type { OperationType } from '@windlass/database-model';
 import type { Violation } from '../workload.ts';

@@ -12,7 +12,7 @@ import {
 } from '@windlass/database-model';
 import { type KubeClient, persistentVolumeClaims, secrets } from '@windlass/kube';
 import { queryOnce } from '../query.ts';
-import { type OperatorRequest, readRequests } from './side-by-side.ts';
+import { type OperatorRequest, readRequests } from './concurrency.ts';
 
 export type DatabaseRow = {
   readonly id: string;

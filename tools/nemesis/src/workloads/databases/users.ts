@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
 import type { Engine } from '@windlass/database-model';
 import { type Api, type ApiRequest, type ApiResponse, getField } from '../api.ts';
+import { type Command, chooseCommand, deletion, toView } from './commands.ts';
 import type { Ledger } from './ledger.ts';
-import { type Command, chooseCommand, deletion, toView } from './orders.ts';
 
 type Slot = {
   readonly userId: string;
@@ -44,7 +44,7 @@ export type UsersOptions = {
   readonly random: Random;
 };
 
-const enginesOfUser = ['postgres', 'redis', 'postgres', 'redis'] as const;
+const enginesPerUser = ['postgres', 'redis', 'postgres', 'redis'] as const;
 /** Requests in a row, based on the same read. Later ones wait for the first, or are rejected. */
 const commandsMax = 3;
 const cancelProbability = 0.15;
@@ -62,7 +62,7 @@ const expectedRejections: ReadonlySet<string> = new Set([
 export function createUsers(options: UsersOptions): Users {
   const { userIds, prefix, random, ratePerSecond } = options;
   const slots: Slot[] = userIds.flatMap((userId, user) =>
-    enginesOfUser.map((engine, index) => ({
+    enginesPerUser.map((engine, index) => ({
       userId,
       name: `${prefix}${user}-${index}`,
       engine,

@@ -1,4 +1,7 @@
-/** Checks that the cluster is as promised, and that the API shows what is in the cluster. Pure. */
+/**
+ * Checks that the cluster matches the revisions, and that the API shows what is in the cluster.
+ * Pure.
+ */
 import type { Violation } from '../workload.ts';
 import { difference } from './intent.ts';
 import type { ClusterObject, RevisionRow, ShownDeployment, Snapshot } from './snapshot.ts';

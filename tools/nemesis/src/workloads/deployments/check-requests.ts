@@ -7,18 +7,18 @@ import { difference } from './intent.ts';
 import type { AcceptedRequest, Ledger } from './ledger.ts';
 import type { RevisionRow, Snapshot } from './snapshot.ts';
 
-/** @param setBack deployments that a late write has regressed, according to the watch */
+/** @param regressed deployments that a late write has regressed, according to the watch */
 export function checkRequests(
   ledger: Ledger,
   snapshot: Snapshot,
-  setBack: ReadonlySet<string>,
+  regressed: ReadonlySet<string>,
 ): readonly Violation[] {
   return [
     ...ledger.incidents,
     ...findPending(ledger),
     ...findLost(ledger, snapshot),
     ...findDuplicates(ledger, snapshot),
-    ...findNeedlessRepeats(snapshot, setBack),
+    ...findNeedlessRepeats(snapshot, regressed),
     ...findStuck(snapshot),
     ...checkFailures(snapshot),
     ...findOutOfOrder(snapshot),
@@ -43,10 +43,10 @@ function findLost({ accepted }: Ledger, snapshot: Snapshot): readonly Violation[
   const keys = new Map(snapshot.keys.map((row) => [`${row.userId} ${row.key}`, row.revision]));
   const revisions = revisionsByName(snapshot);
   const requests = new Set(snapshot.requests.map(({ id }) => id));
-  return accepted.flatMap((promise) => {
-    const { userId, identifier, key, operation, requestId, status, revision, after } = promise;
+  return accepted.flatMap((entry) => {
+    const { userId, identifier, key, operation, requestId, status, revision, after } = entry;
     const violation = (rule: string, detail: string): readonly Violation[] => [
-      { rule, subject: identifier, detail, fields: { ...promise } },
+      { rule, subject: identifier, detail, fields: { ...entry } },
     ];
     if (!requests.has(requestId)) return violation('lost', `request ${requestId} doesn't exist`);
     const stored = keys.get(`${userId} ${key}`);
@@ -89,13 +89,13 @@ function findDuplicates(ledger: Ledger, snapshot: Snapshot): readonly Violation[
   const open = Map.groupBy([...ledger.pending.values()], ({ identifier }) => identifier);
   for (const [identifier, rows] of Map.groupBy(snapshot.revisions, (row) => row.identifier)) {
     const requested = rows.filter((row) => !repeats.has(`${identifier} ${row.revision}`)).length;
-    const promises = acceptedByName.get(identifier) ?? [];
+    const entries = acceptedByName.get(identifier) ?? [];
     const pendingCount = open.get(identifier)?.length ?? 0;
-    if (requested <= promises.length + pendingCount) continue;
+    if (requested <= entries.length + pendingCount) continue;
     violations.push({
       rule: 'duplicated',
       subject: identifier,
-      detail: `${requested} revisions were made from ${promises.length} accepted requests`,
+      detail: `${requested} revisions were made from ${entries.length} accepted requests`,
       fields: { revisions: rows.map(({ revision, operation }) => `${revision} ${operation}`) },
     });
   }
@@ -111,10 +111,10 @@ function repeatedBySystem({ audit: entries }: Snapshot): ReadonlySet<string> {
 /** The platform may only repeat a revision if the cluster has regressed. */
 function findNeedlessRepeats(
   { audit: entries }: Snapshot,
-  setBack: ReadonlySet<string>,
+  regressed: ReadonlySet<string>,
 ): readonly Violation[] {
   const needless = entries.filter(
-    ({ action, target }) => action === 'request.reopen' && !setBack.has(target),
+    ({ action, target }) => action === 'request.reopen' && !regressed.has(target),
   );
   return needless.map((entry) => ({
     rule: 'repeated',
@@ -209,7 +209,7 @@ function checkOutbox({ unsentOutbox }: Snapshot): readonly Violation[] {
 
 /** Counts the revisions by status, for the summary. */
 export function revisionsByStatus(
-  promised: readonly AcceptedRequest[],
+  accepted: readonly AcceptedRequest[],
   { revisions, deadLetters }: Pick<Snapshot, 'revisions' | 'deadLetters'>,
 ) {
   const finished = (status: string) => revisions.filter((row) => row.status === status);
@@ -217,7 +217,7 @@ export function revisionsByStatus(
     deadLetters.has(`${row.requestId} ${row.revision}`),
   );
   return {
-    accepted: promised.length,
+    accepted: accepted.length,
     succeeded: finished('SUCCESS').length,
     failed: finished('FAILURE').length,
     deadLettered: dead.length,

@@ -15,7 +15,7 @@ const intent = (mark: string): Intent => ({
   paused: false,
 });
 
-const promise = (
+const accepted = (
   revision: number,
   operation: AcceptedRequest['operation'] = 'UPDATE',
 ): AcceptedRequest => ({
@@ -59,7 +59,7 @@ function toShownDeployment({ intent: { image, replicas, paused }, ...rest }: Clu
 /** Two accepted revisions that both succeeded, and a cluster that shows the second one. */
 function valid(): { ledger: Ledger; snapshot: Snapshot } {
   const ledger = createLedger();
-  ledger.accepted.push(promise(1, 'CREATE'), promise(2));
+  ledger.accepted.push(accepted(1, 'CREATE'), accepted(2));
   const snapshot: Snapshot = {
     requests: [
       {
@@ -91,8 +91,8 @@ function valid(): { ledger: Ledger; snapshot: Snapshot } {
 
 const nothing: ReadonlySet<string> = new Set();
 
-function rules(ledger: Ledger, snapshot: Snapshot, setBack = nothing): readonly string[] {
-  return [...checkRequests(ledger, snapshot, setBack), ...checkCluster(snapshot)].map(
+function rules(ledger: Ledger, snapshot: Snapshot, regressed = nothing): readonly string[] {
+  return [...checkRequests(ledger, snapshot, regressed), ...checkCluster(snapshot)].map(
     ({ rule }) => rule,
   );
 }
@@ -100,14 +100,14 @@ function rules(ledger: Ledger, snapshot: Snapshot, setBack = nothing): readonly 
 /** The rules that are broken after this change of the sound state. */
 function brokenBy(
   change: (snapshot: Snapshot) => Partial<Snapshot>,
-  setBack = nothing,
+  regressed = nothing,
 ): readonly string[] {
   const { ledger, snapshot } = valid();
-  return rules(ledger, { ...snapshot, ...change(snapshot) }, setBack);
+  return rules(ledger, { ...snapshot, ...change(snapshot) }, regressed);
 }
 
 describe('the checks of the deployments workload', () => {
-  it('find nothing if everything is as promised', () => {
+  it('find nothing if everything is as requested', () => {
     const { ledger, snapshot } = valid();
     expect(rules(ledger, snapshot)).toEqual([]);
   });
@@ -135,11 +135,11 @@ describe('the checks of the deployments workload', () => {
     const repeated = { ...object(3), intent: intent('2') };
     const cluster = { cluster: [repeated], shown: [toShownDeployment(repeated)] };
     const entry = { target: identifier, revision: 3, outcome: '' };
-    const more = (action: string, setBack = nothing) => {
+    const more = (action: string, regressed = nothing) => {
       const all = { ...third, ...cluster };
       return brokenBy(
         ({ audit }) => ({ ...all, audit: [...audit, { ...entry, action }] }),
-        setBack,
+        regressed,
       );
     };
     expect(more('request.update')).toEqual(['duplicated']);
@@ -184,7 +184,7 @@ describe('the checks of the deployments workload', () => {
   it('find missing, undeleted and unknown deployments', () => {
     expect(brokenBy(() => ({ cluster: [], shown: [] }))).toEqual(['absent']);
     const { ledger, snapshot } = valid();
-    ledger.accepted[1] = promise(2, 'DELETE');
+    ledger.accepted[1] = accepted(2, 'DELETE');
     const deleted = { ...snapshot, revisions: [row(1, 'CREATE'), row(2, 'DELETE')] };
     expect(rules(ledger, { ...deleted, cluster: [], shown: [] })).toEqual([]);
     const there = { cluster: [object(1)], shown: [toShownDeployment(object(1))] };

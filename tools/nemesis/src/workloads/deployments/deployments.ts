@@ -87,7 +87,7 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
     countFromNow: () => countRowsFromNow(databaseUrl, succeededText, [`${prefix}%`]),
     check: async () => {
       last = await takeSnapshot(source);
-      return [...checkRequests(ledger, last, watch.setBack), ...checkCluster(last)];
+      return [...checkRequests(ledger, last, watch.regressed), ...checkCluster(last)];
     },
     summary: () => {
       const counts = wakes.counts();
@@ -115,9 +115,9 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
 
 function outcomes(
   snapshot: Snapshot,
-  promised: Parameters<typeof revisionsByStatus>[0],
+  accepted: Parameters<typeof revisionsByStatus>[0],
 ): readonly SummaryRow[] {
-  const counts = revisionsByStatus(promised, snapshot);
+  const counts = revisionsByStatus(accepted, snapshot);
   const finished = snapshot.revisions.flatMap((row) => {
     return row.endedAtMs === null ? [] : [{ row, tookMs: row.endedAtMs - row.createdAtMs }];
   });

@@ -9,7 +9,7 @@ import { RevisionWakeSchema } from '@windlass/proto/deployment/v1';
 import type { AcceptedRequest } from './ledger.ts';
 
 export type DuplicateWakes = {
-  readonly add: (promised: AcceptedRequest) => void;
+  readonly add: (accepted: AcceptedRequest) => void;
   readonly counts: () => { readonly published: number; readonly notPublished: number };
   /** Resolves when no message is in flight. */
   readonly stop: () => Promise<void>;
@@ -44,7 +44,7 @@ export function createDuplicateWakes(
     else notPublished += 1;
   };
   return {
-    add: (promised) => {
+    add: (accepted) => {
       if (timers.size + inFlight.size >= waitingMax) {
         notPublished += 1;
         return;
@@ -52,7 +52,7 @@ export function createDuplicateWakes(
       const delayMs = random.chance(0.5) ? 0 : random.integer(0, delayMaxMs);
       const timer = setTimeout(() => {
         timers.delete(timer);
-        const sending = send(promised).finally(() => inFlight.delete(sending));
+        const sending = send(accepted).finally(() => inFlight.delete(sending));
         inFlight.add(sending);
       }, delayMs);
       timers.add(timer);

@@ -13,7 +13,7 @@ export type RaceOptions = {
   readonly users: readonly string[];
   /** Adds the new deployment to those that the users change. */
   readonly addSlot: (slot: Slot) => void;
-  readonly onAccepted: (promised: AcceptedRequest) => void;
+  readonly onAccepted: (entry: AcceptedRequest) => void;
   readonly follow: Traffic['follow'];
 };
 
@@ -71,10 +71,10 @@ async function race(
     });
   }
   const { operation, after } = mutation;
-  const promised = toAcceptedRequest(first, { userId, identifier, key, operation, after });
-  if (promised === null) return;
-  ledger.accepted.push(promised);
-  options.onAccepted(promised);
-  const { requestId } = promised;
+  const entry = toAcceptedRequest(first, { userId, identifier, key, operation, after });
+  if (entry === null) return;
+  ledger.accepted.push(entry);
+  options.onAccepted(entry);
+  const { requestId } = entry;
   options.addSlot({ ...emptySlot(userId, identifier), intent: after, requestId });
 }

@@ -8,7 +8,7 @@ export type RevisionWatch = {
   /**
    * Deployments that a late write has restored or regressed. The platform may only repair these.
    */
-  readonly setBack: ReadonlySet<string>;
+  readonly regressed: ReadonlySet<string>;
   readonly stop: () => Promise<void>;
 };
 
@@ -18,7 +18,7 @@ export function watchRevisions(
   report: (incident: Incident) => void,
 ): RevisionWatch {
   const stopping = new AbortController();
-  const { onEvent, setBack } = createRevisionCheck(prefix, report);
+  const { onEvent, regressed } = createRevisionCheck(prefix, report);
   const watch = listAndWatch({
     client,
     resource: deployments,
@@ -28,7 +28,7 @@ export function watchRevisions(
     onEvent,
   });
   return {
-    setBack,
+    regressed,
     stop: () => {
       stopping.abort();
       return watch.stopped;
@@ -36,7 +36,7 @@ export function watchRevisions(
   };
 }
 
-export type RevisionCheck = Pick<RevisionWatch, 'setBack'> & {
+export type RevisionCheck = Pick<RevisionWatch, 'regressed'> & {
   readonly onEvent: (change: ObjectChange) => void;
 };
 
@@ -47,7 +47,7 @@ export function createRevisionCheck(
 ): RevisionCheck {
   const newestByUid = new Map<string, number>();
   const newestByName = new Map<string, number>();
-  const setBack = new Set<string>();
+  const regressed = new Set<string>();
   const onEvent = ({ type, name, uid, object, resourceVersion }: ObjectChange) => {
     if (!name.startsWith(prefix)) return;
     if (type === 'deleted' || object === null) {
@@ -56,10 +56,10 @@ export function createRevisionCheck(
     }
     const { revision } = readOwnership(object.metadata);
     const before = newestByUid.get(uid);
-    const newestOfName = newestByName.get(name) ?? 0;
-    if (before === undefined ? revision <= newestOfName : revision < before) setBack.add(name);
+    const newestForName = newestByName.get(name) ?? 0;
+    if (before === undefined ? revision <= newestForName : revision < before) regressed.add(name);
     newestByUid.set(uid, Math.max(before ?? 0, revision));
-    newestByName.set(name, Math.max(newestOfName, revision));
+    newestByName.set(name, Math.max(newestForName, revision));
     if (before === undefined || revision >= before) return;
     report({
       rule: 'older-over-newer',
@@ -68,5 +68,5 @@ export function createRevisionCheck(
       fields: { uid, resourceVersion },
     });
   };
-  return { onEvent, setBack };
+  return { onEvent, regressed };
 }

@@ -125,7 +125,7 @@ async function readDatabase(databaseUrl: string, prefix: string) {
   return {
     requests: requests as readonly RequestRow[],
     revisions: revisions.map(
-      ({ spec, ...row }) => ({ ...row, intent: intentOfSpec(spec) }) as RevisionRow,
+      ({ spec, ...row }) => ({ ...row, intent: toIntent(spec) }) as RevisionRow,
     ),
     keys: keys as readonly KeyRow[],
     audit: audit as readonly AuditRow[],
@@ -158,7 +158,7 @@ SELECT target, revision::int AS revision, action, outcome
 const outboxText = `
 SELECT count(*)::int AS unsent FROM outbox WHERE sent_at IS NULL AND kind = 'deployment'`;
 
-function intentOfSpec(spec: unknown): Intent {
+function toIntent(spec: unknown): Intent {
   const env = getField(spec, 'env');
   return {
     image: String(getField(spec, 'image')),

@@ -40,7 +40,7 @@ export type TrafficOptions = {
   /** Requests per second, for all users together. */
   readonly ratePerSecond: number;
   readonly random: Random;
-  readonly onAccepted: (promised: AcceptedRequest) => void;
+  readonly onAccepted: (accepted: AcceptedRequest) => void;
 };
 
 /** Limits the requests in flight, because all of them wait during an outage. */
@@ -147,12 +147,12 @@ async function sendMutation(
   ledger.pending.delete(key);
   ledger.slowestResponseMs = Math.max(ledger.slowestResponseMs, performance.now() - startedMs);
   if (response.attempts > 1) ledger.retriedRequests += 1;
-  const promised = toAcceptedRequest(response, { userId, identifier, key, operation, after });
-  if (promised !== null) {
-    ledger.accepted.push(promised);
+  const accepted = toAcceptedRequest(response, { userId, identifier, key, operation, after });
+  if (accepted !== null) {
+    ledger.accepted.push(accepted);
     slot.intent = after;
-    slot.requestId = promised.requestId;
-    onAccepted(promised);
+    slot.requestId = accepted.requestId;
+    onAccepted(accepted);
     return;
   }
   const code = String(getField(response.body, 'code'));

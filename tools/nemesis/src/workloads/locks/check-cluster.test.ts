@@ -53,7 +53,7 @@ describe('the nodes of a healed cluster', () => {
 });
 
 describe('the locks of a healed cluster', () => {
-  const wishes = [{ key: 'k', kind: { mode: 'exclusive', limit: 0 } }] as const;
+  const requests = [{ key: 'k', kind: { mode: 'exclusive', limit: 0 } }] as const;
   const session = (outcome: AcquireOutcome): LockSession => ({
     ttlMs: 1_000,
     acquire: () => Promise.resolve(outcome),
@@ -75,11 +75,11 @@ describe('the locks of a healed cluster', () => {
   });
 
   it('can be taken, with a token higher than all others', async () => {
-    expect(await checkAvailable(session(granted(8)), wishes, 7)).toEqual([]);
-    expect(rules(await checkAvailable(session(granted(7)), wishes, 7))).toEqual([
+    expect(await checkAvailable(session(granted(8)), requests, 7)).toEqual([]);
+    expect(rules(await checkAvailable(session(granted(7)), requests, 7))).toEqual([
       'token-decreased',
     ]);
-    expect(rules(await checkAvailable(session({ kind: 'not-granted' }), wishes, 7))).toEqual([
+    expect(rules(await checkAvailable(session({ kind: 'not-granted' }), requests, 7))).toEqual([
       'stuck',
     ]);
   });

@@ -83,23 +83,23 @@ export function checkRemaining(left: readonly RemainingLock[]): readonly Violati
 /** Takes each lock once more. This must work, with a token higher than all earlier ones. */
 export async function checkAvailable(
   session: LockSession,
-  wishes: readonly Omit<LockRequest, 'waitMs'>[],
+  requests: readonly Omit<LockRequest, 'waitMs'>[],
   floorToken: number,
 ): Promise<readonly Violation[]> {
   const violations: Violation[] = [];
-  for (const wish of wishes) {
-    const outcome = await session.acquire({ ...wish, waitMs });
+  for (const request of requests) {
+    const outcome = await session.acquire({ ...request, waitMs });
     if (outcome.kind !== 'granted') {
       const detail = outcome.kind === 'unexpected' ? outcome.detail : outcome.kind;
       violations.push(
-        violation('stuck', wish.key, `the lock is free, but can't be taken: ${detail}`, {}),
+        violation('stuck', request.key, `the lock is free, but can't be taken: ${detail}`, {}),
       );
       continue;
     }
     const { token } = outcome.held;
     if (token <= floorToken) {
       const detail = `token ${token} was granted after token ${floorToken}`;
-      violations.push(violation('token-decreased', wish.key, detail, {}));
+      violations.push(violation('token-decreased', request.key, detail, {}));
     }
     await outcome.held.release();
   }

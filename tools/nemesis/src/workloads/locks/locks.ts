@@ -1,6 +1,7 @@
 /**
  * The locks workload: users who take and release locks, a checker that observes them, and a check
- * of the cluster after the faults. See witness.ts, user.ts, check-cluster.ts, and the sessions in
+ * of the cluster after the faults. See lock-checker.ts, user.ts, check-cluster.ts, and the sessions
+ * in
  * @windlass/lock-client/testing.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -28,9 +29,9 @@ import {
   findLeader,
   listRemainingLocks,
 } from './check-cluster.ts';
+import { createLockChecker } from './lock-checker.ts';
 import { lockFaults } from './lock-faults.ts';
 import { type LockCounts, runUser } from './user.ts';
-import { createLockChecker } from './witness.ts';
 
 export type LocksOptions = {
   readonly addresses: readonly string[];
@@ -85,8 +86,8 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
   function start(name: string, open: (ttlMs: number) => Promise<LockSession | null>): void {
     const { signal } = stopping;
     const own = random.child(name);
-    const wish = (drawn: Random) => chooseLock(prefix, drawn);
-    const run = runUser({ name, checker, nodes, open, wish, counts, random: own, signal });
+    const choose = (drawn: Random) => chooseLock(prefix, drawn);
+    const run = runUser({ name, checker, nodes, open, choose, counts, random: own, signal });
     const finished = run
       .catch((error: unknown) => checker.report('user-failed', name, String(error)))
       .finally(() => users.delete(name));
@@ -154,9 +155,9 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
   async function available(): Promise<readonly Violation[]> {
     const session = await plain('check', checkTtlMs);
     if (session === null) throw new Error('no node opened a session');
-    const wishes = lockNames.map((name) => ({ key: prefix + name, kind: exclusive }));
+    const requests = lockNames.map((name) => ({ key: prefix + name, kind: exclusive }));
     try {
-      return await checkAvailable(session, wishes, checker.floorToken());
+      return await checkAvailable(session, requests, checker.floorToken());
     } finally {
       await session.close();
     }

@@ -12,7 +12,7 @@ import {
   type LockSession,
   type Unexpected,
 } from '@windlass/lock-client/testing';
-import type { Holding, LockChecker } from './witness.ts';
+import type { Holding, LockChecker } from './lock-checker.ts';
 
 export type LockCounts = {
   sessions: number;
@@ -30,7 +30,7 @@ export type UserOptions = {
   readonly nodes: LockNodes;
   /** Null if no node opens one. */
   readonly open: (ttlMs: number) => Promise<LockSession | null>;
-  readonly wish: (random: Random) => LockRequest & { readonly holdMs: number };
+  readonly choose: (random: Random) => LockRequest & { readonly holdMs: number };
   readonly counts: LockCounts;
   readonly random: Random;
   /** Stops the user after its current round. */
@@ -70,9 +70,9 @@ export async function runUser(options: UserOptions): Promise<void> {
 /** False if the session is over. */
 async function runRound(options: UserOptions, session: LockSession): Promise<boolean> {
   const { counts, name, random, checker } = options;
-  const wish = options.wish(random);
+  const request = options.choose(random);
   const floorToken = checker.floorToken();
-  const outcome = await session.acquire(wish);
+  const outcome = await session.acquire(request);
   switch (outcome.kind) {
     case 'granted':
       break;
@@ -82,13 +82,13 @@ async function runRound(options: UserOptions, session: LockSession): Promise<boo
     case 'lost':
       return false;
     case 'unexpected':
-      return reportUnexpected(options, wish, outcome);
+      return reportUnexpected(options, request, outcome);
     default:
       return outcome satisfies never;
   }
   const { held } = outcome;
   counts.grants += 1;
-  const { key, kind } = wish;
+  const { key, kind } = request;
   const holding: Holding = {
     user: name,
     key,
@@ -100,7 +100,7 @@ async function runRound(options: UserOptions, session: LockSession): Promise<boo
   if (held.remainingMs() === 0) return false;
   checker.granted(holding, floorToken);
   if (random.chance(sleepProbability)) return oversleep(options, session, holding);
-  if (!(await hold(options, holding, held, wish.holdMs))) return false;
+  if (!(await hold(options, holding, held, request.holdMs))) return false;
   return release(options, holding, held);
 }
 

@@ -141,6 +141,6 @@ async function readFromApi(
 
 function violation(rule: string, subject: Subject, detail: string, seen: object): Violation {
   const { done, image, name, replicas } = subject;
-  const fields = { wanted: `${image} x ${replicas}`, seen, last: done.slice(-5) };
+  const fields = { expected: `${image} x ${replicas}`, seen, last: done.slice(-5) };
   return { rule, subject: name, detail, fields };
 }

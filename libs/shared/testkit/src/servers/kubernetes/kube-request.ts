@@ -35,7 +35,7 @@ export function kubeRequester(kubeconfigPath: string): KubeRequester {
   });
   const send = (method: string, path: string, body?: unknown) =>
     new Promise<KubeResponse>((resolve, reject) => {
-      const call = request(
+      const outgoing = request(
         new URL(path, cluster.server),
         {
           method,
@@ -53,8 +53,8 @@ export function kubeRequester(kubeconfigPath: string): KubeRequester {
           response.once('error', reject);
         },
       );
-      call.once('error', reject);
-      call.end(body === undefined ? undefined : JSON.stringify(body));
+      outgoing.once('error', reject);
+      outgoing.end(body === undefined ? undefined : JSON.stringify(body));
     });
   return { send, close: () => agent.destroy() };
 }

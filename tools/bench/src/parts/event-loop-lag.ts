@@ -11,10 +11,7 @@ const timerMs = 10;
 const metric = 'nodejs_eventloop_lag_max_seconds';
 
 export type EventLoopLag = {
-  /**
-   * The longest lag of each process since the last call, in milliseconds. A busy machine increases
-   * it.
-   */
+  /** The longest lag of each process since the last call, in milliseconds. */
   readonly longestMs: () => Promise<readonly number[]>;
   readonly stop: () => Promise<void>;
 };

@@ -1,4 +1,4 @@
-/** CPU time that processes have used so far, from /proc. */
+/** CPU time and resident memory of processes, from /proc. */
 import { readFileSync } from 'node:fs';
 
 /** Linux reports the CPU time of processes in 1/100 s, independent of the kernel's own tick. */
@@ -13,4 +13,15 @@ function readCpuSeconds(pid: number): number {
   // The name, in brackets, can contain spaces. User and system time are fields 14 and 15.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[11]) + Number(fields[12])) / ticksPerSecond;
+}
+
+export type ProcessMemory = { readonly mebibytes: number; readonly highestMebibytes: number };
+
+export function processMemory(pid: number): ProcessMemory {
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  const of = (name: string) => {
+    const kibibytes = new RegExp(`^${name}:\\s+(\\d+) kB$`, 'm').exec(status)?.[1];
+    return Number(kibibytes ?? 0) / 1_024;
+  };
+  return { mebibytes: of('VmRSS'), highestMebibytes: of('VmHWM') };
 }

@@ -5,7 +5,7 @@ import { ownIdentity } from '@windlass/testkit';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { removeHold, writeHold } from '../state/holds.ts';
 import { partNames } from '../state/plan.ts';
-import { findHold, usedApps } from './hold-of.ts';
+import { findHold, usedApps } from './find-hold.ts';
 
 let holds: string;
 beforeEach(() => {

@@ -1,6 +1,6 @@
 import type { LockKind } from '@windlass/lock-client/testing';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createLockChecker, type Holding, type LockChecker } from './witness.ts';
+import { createLockChecker, type Holding, type LockChecker } from './lock-checker.ts';
 
 const exclusive: LockKind = { mode: 'exclusive', limit: 0 };
 const shared: LockKind = { mode: 'shared', limit: 0 };

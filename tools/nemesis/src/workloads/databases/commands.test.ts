@@ -1,6 +1,6 @@
 import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { chooseCommand, type View } from './orders.ts';
+import { chooseCommand, type View } from './commands.ts';
 
 const subject = { name: 'orders', engine: 'redis' } as const;
 const present: View = { status: 'present', health: 'healthy', version: '7.4.1', isHalted: false };

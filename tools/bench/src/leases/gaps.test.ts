@@ -1,6 +1,6 @@
 import type { ProducedRecord } from '@windlass/tool-streams';
 import { describe, expect, it } from 'vitest';
-import { computeEndToEndLatencies, countRecords, findLongestGaps } from './silence.ts';
+import { computeEndToEndLatencies, countRecords, findLongestGaps } from './gaps.ts';
 
 const stored = (shardId: string, storedMs: number, madeMs = 0): ProducedRecord => ({
   shardId,
@@ -23,10 +23,10 @@ describe('the longest gap', () => {
 
   it('overlaps the window, and belongs to one of the given shards', () => {
     const found = findLongestGaps(records, new Set(['a']), { fromMs: 1_000, toMs: 1_100 });
-    expect([...found]).toEqual([['a', { ms: 300, endedMs: 1_200 }]]);
+    expect([...found]).toEqual([['a', { ms: 300, endMs: 1_200 }]]);
     const both = findLongestGaps(records, new Set(['a', 'b']), { fromMs: 1_000, toMs: 1_300 });
-    expect(both.get('a')).toEqual({ ms: 500, endedMs: 1_700 });
-    expect(both.get('b')).toEqual({ ms: 2_000, endedMs: 2_950 });
+    expect(both.get('a')).toEqual({ ms: 500, endMs: 1_700 });
+    expect(both.get('b')).toEqual({ ms: 2_000, endMs: 2_950 });
   });
 
   it('ignores shards without later records', () => {

@@ -1,12 +1,13 @@
-/** The API serves the console. Its bundles need a copy of the built files. */
+/** Copies the files that the API serves into its bundles: the console and the documents. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, readFileSync } from 'node:fs';
+import { cpSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { BundledPackage } from './third-party.ts';
 
 const root = resolve(import.meta.dirname, '../../../..');
-/** It looks for them in `console`, next to its own code. */
-const reader = join(root, 'apps/api/src/console/route.ts');
+/** These modules look for the files in `console` and `docs`, next to their own code. */
+const consoleRoute = join(root, 'apps/api/src/console/route.ts');
+const runbooksRoute = join(root, 'apps/api/src/runbooks/route.ts');
 /** The build takes seconds. */
 const buildDeadlineMs = 300_000;
 
@@ -15,9 +16,18 @@ const buildDeadlineMs = 300_000;
  * @returns the packages in the copy, including its font
  */
 export function copyConsole(inputs: readonly string[], dist: string): readonly BundledPackage[] {
-  if (!inputs.some((path) => resolve(path) === reader)) return [];
+  if (!inputs.some((path) => resolve(path) === consoleRoute)) return [];
   const build = join(root, 'apps/console/scripts/build.ts');
   execFileSync(process.execPath, [build], { stdio: 'inherit', timeout: buildDeadlineMs });
   cpSync(join(root, 'apps/console/dist'), join(dist, 'console'), { recursive: true });
   return JSON.parse(readFileSync(join(dist, 'console/licenses.json'), 'utf8'));
+}
+
+/** @param inputs the files in the bundle, relative to the current folder */
+export function copyDocuments(inputs: readonly string[], dist: string): void {
+  if (!inputs.some((path) => resolve(path) === runbooksRoute)) return;
+  cpSync(join(root, 'docs'), join(dist, 'docs'), {
+    recursive: true,
+    filter: (path) => path.endsWith('.md') || statSync(path).isDirectory(),
+  });
 }

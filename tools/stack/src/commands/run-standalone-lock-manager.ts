@@ -34,8 +34,8 @@ export async function runStandaloneLockManager(
   try {
     const { grpc, http } = await ports(settings);
     print(`Running a single lock manager on 127.0.0.1:${grpc}. Press Ctrl-C to stop it.`);
-    const special = standaloneEnvironment(folder, grpc);
-    const environment = { connections: noServers, port: http, special };
+    const overrides = standaloneEnvironment(folder, grpc);
+    const environment = { connections: noServers, port: http, overrides };
     return await runInForeground({
       folder,
       app: 'lockmgr',

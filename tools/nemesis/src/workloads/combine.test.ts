@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { combineWorkloads } from './together.ts';
+import { combineWorkloads } from './combine.ts';
 import type { Violation, Workload } from './workload.ts';
 
 const violation = (subject: string): Violation => ({

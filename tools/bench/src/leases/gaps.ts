@@ -6,7 +6,7 @@ import { percentile } from '../parts/percentile.ts';
 export type Window = { readonly fromMs: number; readonly toMs: number };
 
 /** A pause between two records of a shard. */
-export type Gap = { readonly ms: number; readonly endedMs: number };
+export type Gap = { readonly ms: number; readonly endMs: number };
 
 /**
  * For each shard, the longest time without a stored record, if it overlaps the window. Shards
@@ -27,7 +27,7 @@ export function findLongestGaps(
     const ms = storedMs - beforeMs;
     const isInWindow = storedMs >= fromMs && beforeMs <= toMs;
     if (isInWindow && ms > (found.get(shardId)?.ms ?? -1)) {
-      found.set(shardId, { ms, endedMs: storedMs });
+      found.set(shardId, { ms, endMs: storedMs });
     }
   }
   return found;

@@ -3,8 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { parseSettings } from '@windlass/config';
 import { describe, expect, it } from 'vitest';
 import { stackSettings } from '../settings.ts';
-import { tourAccess } from './access.ts';
-import { createTourApi } from './api.ts';
+import { createTourApi, tourAccess } from './api.ts';
 
 function accessWith(env: Record<string, string>) {
   const settings = parseSettings(stackSettings, env);
