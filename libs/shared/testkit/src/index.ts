@@ -66,7 +66,7 @@ export {
 } from './servers/process-identity.ts';
 export { processTree } from './servers/process-tree.ts';
 export { type LockmgrRegions, startRegions } from './servers/regions.ts';
-export { logSize, whenReady } from './servers/starting.ts';
+export { isHealthy, logSize, whenReady } from './servers/starting.ts';
 export { signalProcess, stopProcess } from './servers/stop-process.ts';
 export { errorCode } from './servers/system-error.ts';
 export {

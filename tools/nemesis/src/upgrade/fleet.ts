@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { required } from '@windlass/base';
 import {
   freePorts,
+  isHealthy,
   logSize,
   plainEnv,
   type ServerProcess,
@@ -36,7 +37,6 @@ export type Fleet = {
 const readyDeadlineMs = 120_000;
 /** Longer than the grace periods of the apps. */
 const stopDeadlineMs = 60_000;
-const probeDeadlineMs = 2_000;
 const listModules = new URL('list-modules.ts', import.meta.url).href;
 
 const listMembers = (...apps: readonly Member['app'][]) =>
@@ -74,7 +74,7 @@ export async function createFleet(servers: Servers, data: string, logs: string):
     });
     running.set(name, started);
     void watch(name, started);
-    const check = () => isReady(ports.http(member));
+    const check = () => isHealthy(`http://127.0.0.1:${ports.http(member)}/ready`);
     await whenReady({ process: started, logOffset, deadlineMs: readyDeadlineMs, check });
   };
   const readModules = ({ pid }: ServerProcess) =>
@@ -136,14 +136,4 @@ function buildSettings(member: Member, servers: Servers, ports: Ports, data: str
     // The stand-in for KubeStash doesn't read this secret.
     BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
   };
-}
-
-async function isReady(port: number): Promise<boolean> {
-  try {
-    const signal = AbortSignal.timeout(probeDeadlineMs);
-    return (await fetch(`http://127.0.0.1:${port}/ready`, { signal })).ok;
-  } catch {
-    // It doesn't listen yet.
-    return false;
-  }
 }

@@ -14,14 +14,12 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { plainEnv, startProcess } from './keeper.ts';
 import { freePorts, portOrFree } from './ports.ts';
-import { logSize, retryTakenPort, whenReady } from './starting.ts';
+import { isHealthy, logSize, retryTakenPort, whenReady } from './starting.ts';
 import type { ServerOptions, ServerProcess } from './types.ts';
 
 /** A start takes 0.4 s on an idle machine. */
 const startDeadlineMs = 60_000;
 const stopDeadlineMs = 5_000;
-/** If a health check on loopback takes longer, it is retried. */
-const healthDeadlineMs = 2_000;
 /**
  * Limit for all shards of the account. The default of the real service is 50, which is too low for
  * the tests.
@@ -83,7 +81,7 @@ async function startOnce(options: KinesisOptions): Promise<RunningKinesis> {
     logOffset,
     deadlineMs: startDeadlineMs,
     signal: options.signal,
-    check: () => isHealthy(url),
+    check: () => isHealthy(`${url}/healthcheck`),
   });
   const stop = async () => void (await server.stop());
   return { url, port, region, process: server, stop };
@@ -111,16 +109,4 @@ function getPersistenceSettings(dataDir: string): Record<string, string> {
     PERSIST_FILE_NAME: 'streams.json',
     PERSIST_INTERVAL: '10s',
   };
-}
-
-async function isHealthy(url: string): Promise<boolean> {
-  try {
-    const response = await fetch(`${url}/healthcheck`, {
-      signal: AbortSignal.timeout(healthDeadlineMs),
-    });
-    await response.body?.cancel();
-    return response.ok;
-  } catch {
-    return false;
-  }
 }

@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { plainEnv, startProcess } from './keeper.ts';
 import { portOrFree } from './ports.ts';
-import { logSize, retryTakenPort, whenReady } from './starting.ts';
+import { isHealthy, logSize, retryTakenPort, whenReady } from './starting.ts';
 import type { ServerOptions, ServerProcess } from './types.ts';
 
 const mainModule = fileURLToPath(
@@ -55,16 +55,8 @@ export function startKubeDbStandIn(options: KubeDbOptions): Promise<RunningKubeD
       logOffset,
       deadlineMs: startDeadlineMs,
       signal: options.signal,
-      check: () => isReady(port),
+      check: () => isHealthy(`http://127.0.0.1:${port}/ready`),
     });
     return { process: server, stop: async () => void (await server.stop()) };
   });
-}
-
-async function isReady(port: number): Promise<boolean> {
-  try {
-    return (await fetch(`http://127.0.0.1:${port}/ready`)).ok;
-  } catch {
-    return false;
-  }
 }

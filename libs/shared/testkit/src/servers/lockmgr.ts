@@ -12,7 +12,7 @@ import { brokerVariable, requestFromBroker } from '../run/broker-client.ts';
 import { temporaryFolder } from '../run/folder.ts';
 import { plainEnv, startProcess } from './keeper.ts';
 import { freePorts } from './ports.ts';
-import { logSize, retryTakenPort, whenReady } from './starting.ts';
+import { logSize, probe, retryTakenPort, whenReady } from './starting.ts';
 import type { ProcessExit, ServerProcess } from './types.ts';
 
 /**
@@ -205,7 +205,7 @@ async function spawnNode(
     });
   }
 
-  const isReady = async () => (await probe(`${httpUrl}/ready`)) !== null;
+  const isReady = async () => (await probe(`${httpUrl}/ready`, probeDeadlineMs)) !== null;
   const ready = () =>
     whenReady({
       process: server,
@@ -233,7 +233,7 @@ async function spawnNode(
       server = await spawn();
     },
     isReady,
-    leads: async () => reportsLeader(await probe(`${httpUrl}/metrics`)),
+    leads: async () => reportsLeader(await probe(`${httpUrl}/metrics`, probeDeadlineMs)),
     whenReady: ready,
   };
 }
@@ -256,18 +256,6 @@ async function findLeader(nodes: readonly LockmgrNode[]): Promise<LockmgrNode> {
 
 function reportsLeader(metrics: string | null): boolean {
   return metrics !== null && /^windlass_lockmgr_is_leader(?:\{[^}]*\})? 1$/m.test(metrics);
-}
-
-/** The text of the response, or null if it isn't a success. */
-async function probe(url: string): Promise<string | null> {
-  try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(probeDeadlineMs) });
-    const text = await response.text();
-    return response.ok ? text : null;
-  } catch {
-    // The node hasn't started yet, has exited, or is paused.
-    return null;
-  }
 }
 
 function peerSetting({ address, name }: Peer): string {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { locateServers } from './binaries.ts';
 import { plainEnv, startProcess } from './keeper.ts';
 import { freePorts, portOrFree } from './ports.ts';
-import { logSize, retryTakenPort, whenReady } from './starting.ts';
+import { isHealthy, logSize, retryTakenPort, whenReady } from './starting.ts';
 import type { NatsOptions, RunningNats } from './types.ts';
 
 /**
@@ -16,8 +16,6 @@ import type { NatsOptions, RunningNats } from './types.ts';
  */
 const startDeadlineMs = 60_000;
 const stopDeadlineMs = 10_000;
-/** If a health check on loopback takes longer, it is retried. */
-const healthDeadlineMs = 2_000;
 /** A Kinesis record has up to 10 MiB, plus its envelope. */
 const payloadBytesMaxByDefault = 12 * 1024 * 1024;
 
@@ -51,7 +49,7 @@ async function startOnce(options: NatsOptions): Promise<RunningNats> {
     logOffset,
     deadlineMs: startDeadlineMs,
     signal: options.signal,
-    check: () => isHealthy(monitorUrl),
+    check: () => isHealthy(`${monitorUrl}/healthz`),
   });
   const scheme = options.tls === undefined ? 'nats' : 'tls';
   const stop = async () => void (await server.stop());
@@ -91,15 +89,4 @@ function configuration(options: NatsOptions, port: number, monitorPort: number):
     lines.push('}');
   }
   return `${lines.join('\n')}\n${options.config ?? ''}\n`;
-}
-
-async function isHealthy(monitorUrl: string): Promise<boolean> {
-  try {
-    const signal = AbortSignal.timeout(healthDeadlineMs);
-    const response = await fetch(`${monitorUrl}/healthz`, { signal });
-    await response.body?.cancel();
-    return response.ok;
-  } catch {
-    return false;
-  }
 }

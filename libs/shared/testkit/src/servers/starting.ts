@@ -5,6 +5,8 @@ import type { ServerProcess } from './types.ts';
 
 /** Short compared to a start, and long enough to cost nothing. */
 const pollMs = 50;
+/** If a health check on loopback takes longer, it is retried. */
+const healthDeadlineMs = 2_000;
 
 /** The last lines of the log contain the reason of a failure. */
 const tailBytes = 4_000;
@@ -65,6 +67,21 @@ export async function whenReady(readiness: Readiness): Promise<void> {
     await server.kill();
     throw error;
   }
+}
+
+/** The body of a successful response. Null if the server isn't listening, fails or times out. */
+export async function probe(url: string, deadlineMs: number): Promise<string | null> {
+  try {
+    const response = await fetch(url, { signal: AbortSignal.timeout(deadlineMs) });
+    const text = await response.text();
+    return response.ok ? text : null;
+  } catch {
+    return null;
+  }
+}
+
+export async function isHealthy(url: string): Promise<boolean> {
+  return (await probe(url, healthDeadlineMs)) !== null;
 }
 
 /** An error with the end of the server's log since the offset. */

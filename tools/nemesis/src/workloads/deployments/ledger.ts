@@ -1,4 +1,5 @@
 /** The requests that the platform has accepted. The checks read it. */
+import type { Violation } from '../workload.ts';
 import type { Intent, Mutation } from './intent.ts';
 
 export type AcceptedRequest = {
@@ -18,17 +19,10 @@ export type AcceptedRequest = {
   readonly revision: number;
 };
 
-/** A violation that was found during the run. */
-export type Incident = {
-  readonly rule: string;
-  readonly subject: string;
-  readonly detail: string;
-  readonly fields: Readonly<Record<string, unknown>>;
-};
-
 export type Ledger = {
   readonly accepted: AcceptedRequest[];
-  readonly incidents: Incident[];
+  /** Violations that were found during the run. */
+  readonly incidents: Violation[];
   /** Requests without a response so far, by their X-Request-ID. */
   readonly pending: Map<string, { readonly identifier: string; readonly operation: string }>;
   /** Expected rejections by code, for example a change during a deletion. */

@@ -1,6 +1,6 @@
 import type { ObjectChange } from '@windlass/kube';
 import { describe, expect, it } from 'vitest';
-import type { Incident } from './ledger.ts';
+import type { Violation } from '../workload.ts';
 import { createRevisionCheck } from './revision-watch.ts';
 
 const changed = (uid: string, revision: number): ObjectChange => ({
@@ -15,7 +15,7 @@ const changed = (uid: string, revision: number): ObjectChange => ({
 });
 
 function runCheck(changes: readonly ObjectChange[]) {
-  const incidents: Incident[] = [];
+  const incidents: Violation[] = [];
   const check = createRevisionCheck('nemesis-1-', (incident) => incidents.push(incident));
   for (const change of changes) check.onEvent(change);
   return { rules: incidents.map(({ rule }) => rule), regressed: [...check.regressed] };

@@ -2,7 +2,7 @@
 import { labelNames, managerName } from '@windlass/base';
 import { readOwnership } from '@windlass/deployment-model';
 import { deployments, type KubeClient, listAndWatch, type ObjectChange } from '@windlass/kube';
-import type { Incident } from './ledger.ts';
+import type { Violation } from '../workload.ts';
 
 export type RevisionWatch = {
   /**
@@ -15,7 +15,7 @@ export type RevisionWatch = {
 export function watchRevisions(
   client: KubeClient,
   prefix: string,
-  report: (incident: Incident) => void,
+  report: (incident: Violation) => void,
 ): RevisionWatch {
   const stopping = new AbortController();
   const { onEvent, regressed } = createRevisionCheck(prefix, report);
@@ -43,7 +43,7 @@ export type RevisionCheck = Pick<RevisionWatch, 'regressed'> & {
 /** Checks each change when it arrives. A deleted and recreated object has another UID. */
 export function createRevisionCheck(
   prefix: string,
-  report: (incident: Incident) => void,
+  report: (incident: Violation) => void,
 ): RevisionCheck {
   const newestByUid = new Map<string, number>();
   const newestByName = new Map<string, number>();
