@@ -19,10 +19,7 @@ import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vit
 
 const repository = join(import.meta.dirname, '../..');
 
-/**
- * A checkout without installed packages, with the files that `make run` needs before it installs
- * them.
- */
+/** A checkout with only the files that `make run` needs before it installs packages. */
 let checkout: string;
 /** The only folder in PATH. */
 let bin: string;

@@ -66,9 +66,7 @@ const inFile: OwnValue = (setting) => ({
   fallback: describeDefault(setting),
 });
 
-/**
- * The lock manager's chart is a StatefulSet, and sets the names and the folder of its nodes itself.
- */
+/** The lock manager's chart sets the names and the data folder of its nodes itself. */
 const lockmgrValues: typeof ownValues = {
   CONFIG_FILE: () => null,
   NODE_NAME: () => null,
@@ -102,10 +100,7 @@ const inConsumer =
     fallback: describeDefault(setting),
   });
 
-/**
- * The lease consumer's pods know some settings themselves. The chart groups others under
- * `consumer`.
- */
+/** The lease consumer's chart sets some values itself, and groups others under `consumer`. */
 const leaseConsumerValues: typeof ownValues = {
   ...ownValues,
   STREAM_NAME: inConsumer('stream.name'),
@@ -122,10 +117,7 @@ function findOwnValue(app: string, { env }: Setting<unknown>): OwnValue | undefi
   return /^(?:RAFT|LOCK)_/.test(env) ? inFile : lockmgrValues[env];
 }
 
-/**
- * All settings of an app that a chart accepts, in the order of the definition. Each has exactly one
- * path.
- */
+/** The settings that an app's chart accepts, in the order of their definition. */
 export function chartValues(definition: SettingsDefinition<AnySettings>): readonly ChartValue[] {
   return Object.values(definition.settings).flatMap((setting) => {
     const own = findOwnValue(definition.app, setting)?.(setting);

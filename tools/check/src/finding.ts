@@ -11,9 +11,7 @@ export function formatFinding({ path, line, message }: Finding): string {
   return `${path}${line === null ? '' : `:${line}`}: ${message}`;
 }
 
-/**
- * Sorts by path, line and message, so that the same findings give the same output on all machines.
- */
+/** Sorts by path, line and message, so that the output is deterministic. */
 export function sortFindings(findings: readonly Finding[]): readonly Finding[] {
   return findings.toSorted(
     (left, right) =>

@@ -65,10 +65,7 @@ function undefinedSettings({ folder }: Project): Finding {
   return { path: `${folder}/src/config.ts`, line: null, message };
 }
 
-/**
- * The chart of lockmgr-node is called lockmgr, because it installs a whole lock manager, not a
- * single node.
- */
+/** The chart of lockmgr-node is called lockmgr, because it installs a whole cluster. */
 function chartFolder(app: Project): string {
   return `deploy/charts/${basename(app.folder).replace(/-node$/, '')}`;
 }

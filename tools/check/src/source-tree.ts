@@ -1,7 +1,4 @@
-/**
- * The text files of the repository, by path. All checks read this, so that tests can use other
- * files.
- */
+/** The repository's text files, by path. Checks take this as input, so tests can fake it. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -26,10 +26,7 @@ export type InstanceOptions = {
 
 const statusPort = 8000;
 const postgresPort = 5432;
-/**
- * Few of the four million addresses are in use. If this many attempts fail, there is another
- * reason.
- */
+/** Collisions among four million addresses are rare. More failures have another cause. */
 const attemptsMax = 20;
 
 /** @throws if no address can be used, as on systems other than Linux */

@@ -59,10 +59,7 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
   return { process: server, webhookPort, authority };
 }
 
-/**
- * The operator expects the program of its instance managers in its working folder, and calculates
- * its hash.
- */
+/** The operator hashes the instance manager's binary, and expects it in its working folder. */
 function linkProgram(folder: string, manager: string): void {
   const architecture = process.arch === 'x64' ? 'amd64' : process.arch;
   const link = join(folder, 'operator', `manager_${architecture}`);

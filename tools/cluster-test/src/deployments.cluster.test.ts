@@ -1,6 +1,4 @@
-/**
- * What `apply`, `status`, `why` and `logs` report about real pods that serve, crash or never start.
- */
+/** What `apply`, `status`, `why` and `logs` report about healthy and failing pods. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@windlass/testkit';
 import { beforeAll, describe, expect, it, vi } from 'vitest';

@@ -76,10 +76,7 @@ describe.runIf(process.platform === 'linux')('a Cluster of CloudNativePG', () =>
   });
 });
 
-/**
- * Connects to the primary with the credentials from the cluster's Secret, and returns the user and
- * the database.
- */
+/** Connects to the primary with the cluster's Secret, and returns the user and database. */
 async function queryIdentity(kube: KubeClient): Promise<unknown> {
   const { data } = await kube.get(secrets, { ...key, name: `${key.name}-app` });
   const decode = (field: string) => Buffer.from(data?.[field] ?? '', 'base64').toString('utf8');

@@ -7,10 +7,7 @@ export type Estimate = {
   readonly describe: () => string;
 };
 
-/**
- * The first packages don't allow an estimate: they are small, and the machine is still busy with
- * other work.
- */
+/** No estimate before this share: the first packages are small, and the machine is busy. */
 const shareMin = 0.03;
 
 /** @param costs the packages to compile, each with its share of the work in any unit */

@@ -1,7 +1,4 @@
-/**
- * Shows the progress of a long task: as one changing line in a terminal, otherwise as a new line
- * now and then.
- */
+/** Shows progress: one updating line in a terminal, or an occasional new line in a log. */
 
 export type Output = { readonly isTTY?: boolean; readonly write: (text: string) => unknown };
 
@@ -12,10 +9,7 @@ export type Progress = {
   readonly clear: () => void;
 };
 
-/**
- * How often a log gets a line: often enough to show that the task still runs, and rarely enough to
- * read.
- */
+/** Often enough to show that the task is still running, without flooding the log. */
 const logEveryMs = 20_000;
 const lineWidthMax = 78;
 

@@ -75,10 +75,7 @@ function linuxCommand(pid: string): string {
   }
 }
 
-/**
- * Renames the folder first, so that a build is either complete or absent. False if another process
- * was faster.
- */
+/** Renames first, so that no partial build is left. False if another process was faster. */
 function remove(folder: string): boolean {
   const aside = basename(folder).includes('.') ? folder : `${folder}.removing-${process.pid}`;
   try {

@@ -1,6 +1,4 @@
-/**
- * Compares the stand-in with Kubernetes, which rejects the CronJob of an invalid backup schedule.
- */
+/** The stand-in must accept the same backup schedules as a Kubernetes CronJob. */
 import { randomUUID } from 'node:crypto';
 import { kubeStashKinds } from '@windlass/database-model';
 import { connectKube, type KubeClient, type Resource } from '@windlass/kube';

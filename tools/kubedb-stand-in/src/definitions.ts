@@ -22,9 +22,7 @@ const customResourceDefinitions: Resource = {
   namespaced: false,
 };
 
-/**
- * The versions in the catalogue: two generations, and one that is not available for new databases.
- */
+/** The versions in the catalogue: two per engine, and a deprecated one. */
 const versions: Readonly<Record<string, readonly string[]>> = {
   postgres: ['15.8', '16.4', '17.2'],
   mysql: ['8.0.36', '8.4.3'],

@@ -28,10 +28,7 @@ function labels(kind: ObjectKind, name: string): Readonly<Record<string, string>
   };
 }
 
-/**
- * The pods, which KWOK makes ready, and their Service. They are deleted with the database's
- * resource.
- */
+/** The StatefulSet and its Service, which are deleted with the database's resource. */
 export function buildOwnedObjects(kind: ObjectKind, database: DatabaseObject, port: number) {
   const { name = '', namespace = '', uid = '' } = database.metadata;
   const owner = { apiVersion: `${kind.group}/${kind.version}`, kind: kind.kind, name, uid };

@@ -1,7 +1,4 @@
-/**
- * Runs a real PostgreSQL server for a limited number of databases, so that users can connect to
- * them.
- */
+/** Runs real PostgreSQL servers for a limited number of databases, so users can connect. */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RunningPostgres, startPostgres } from '@windlass/testkit';
@@ -11,10 +8,7 @@ import { copy, copyRunning } from './copies.ts';
 export type Credentials = {
   readonly username: string;
   readonly password: string;
-  /**
-   * Created for the user, who owns it and isn't a superuser. Without a database, the user is a
-   * superuser.
-   */
+  /** A database to create, owned by the user. Without one, the user is a superuser. */
   readonly database?: string;
 };
 
@@ -27,15 +21,10 @@ export type Servers = {
     name: string,
     credentials: Credentials,
   ) => Promise<{ readonly port: number } | null>;
-  /**
-   * True if the database has data from an earlier server, which doesn't run now but could be
-   * started.
-   */
+  /** True if the database has data, and its server isn't running but could be started. */
   readonly needsStart: (name: string) => boolean;
   readonly stop: (name: string) => Promise<void>;
-  /**
-   * Copies the data of a running server. @returns size in bytes; 0 if the database has no server
-   */
+  /** Copies a running server's data. Returns its size in bytes, or 0 without a server. */
   readonly save: (name: string, backup: string) => Promise<number>;
   /** Replaces the database's data with a copy. Its server must then be started again. */
   readonly restore: (name: string, backup: string) => Promise<void>;

@@ -15,10 +15,7 @@ type WorkQueue = {
 type WorkQueueOptions = {
   readonly work: (namespace: string, name: string) => Promise<void>;
   readonly log: Log;
-  /**
-   * Names of the log events for a task that failed: with a Kubernetes error, or with any other
-   * error.
-   */
+  /** Log event names: `retry` for Kubernetes errors, `failed` for all others. */
   readonly events: { readonly retry: string; readonly failed: string };
   readonly signal: AbortSignal;
 };

@@ -83,10 +83,7 @@ async function dockerfileOptions(app: string, build: ImageBuild): Promise<readon
   return [`--file=${file}`, ...(hasOwn ? [] : [`--build-arg=APP=${app}`])];
 }
 
-/**
- * Some systems install podman as `docker`. It then identifies itself as buildah, which can't
- * `--push`.
- */
+/** Some systems install podman as `docker`. Its `buildx` is buildah, which can't `--push`. */
 function hasBuildx(root: string): Promise<boolean> {
   return runTool(root, 'docker', ['buildx', 'version']).then(
     (output) => output.includes('buildx'),

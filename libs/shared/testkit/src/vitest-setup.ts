@@ -1,7 +1,4 @@
-/**
- * Vitest's global setup for the integration project. It starts the broker of the run before any
- * worker.
- */
+/** Vitest's global setup for integration tests: starts the broker before any worker. */
 import { startBroker } from './run/broker.ts';
 import { brokerVariable } from './run/broker-client.ts';
 

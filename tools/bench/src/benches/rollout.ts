@@ -11,10 +11,7 @@ import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
 
-/**
- * The start of a simulated pod varies by 250 ms, which is more than the difference between the
- * tools.
- */
+/** A simulated pod's start varies by 250 ms, more than the difference between the tools. */
 const rounds = 40;
 const firstImage = 'shop/web:0';
 /** Without a probe, Windlass would watch real pods for 5 s more than the others. */

@@ -37,9 +37,7 @@ const deadlineMs = 120_000;
 type Cost = {
   readonly seconds: number;
   readonly requests: number;
-  /**
-   * Time spent waiting for the API server, from the start of a request to the end of its response.
-   */
+  /** Time spent waiting for responses from the API server. */
   readonly requestSeconds: number;
   readonly cpuSeconds: number;
 };

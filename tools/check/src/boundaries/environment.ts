@@ -1,7 +1,4 @@
-/**
- * Each program reads the environment in only one place, so that it reports all problems at the
- * start.
- */
+/** Each program reads the environment in one place, so that it reports all problems at startup. */
 import ts from 'typescript';
 import type { Finding } from '../finding.ts';
 import { getLine, type ParsedModule, walkNodes } from '../syntax.ts';

@@ -57,10 +57,7 @@ function usesMember(node: ts.Identifier, members: readonly string[]): boolean {
   return members.includes(parent.name.text);
 }
 
-/**
- * `new Date(value)`, `Date.parse(text)` and `Date.UTC(…)` convert a given time. They don't read the
- * clock.
- */
+/** `new Date(value)`, `Date.parse(text)` and `Date.UTC(…)` don't read the clock. */
 function isDateConversion(node: ts.Identifier): boolean {
   const { parent } = node;
   if (ts.isNewExpression(parent) && parent.expression === node) {

@@ -1,9 +1,6 @@
 import ts from 'typescript';
 
-/**
- * True if the name is used as a value. False for members, declarations, types and labels with that
- * name.
- */
+/** True if the name is used as a value, not as a member, declaration, type or label. */
 export function isReference(node: ts.Identifier): boolean {
   const { parent } = node;
   if (ts.isPropertyAccessExpression(parent)) return parent.expression === node;

@@ -48,9 +48,7 @@ export const fileNameMaps: Plugin = {
   },
 };
 
-/**
- * Maps the whole file to its own first line. esbuild uses this as the original source of the file.
- */
+/** An inline source map that maps the whole file to its first line. */
 function buildMapComment(path: string): string {
   const sources = [basename(path)];
   const map = { version: 3, sources, sourcesContent: [''], names: [], mappings: 'AAAA' };

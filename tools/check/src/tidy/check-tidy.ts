@@ -1,7 +1,4 @@
-/**
- * Checks that the repository is tidy: file lengths, leftover task markers, hosts, paths and
- * READMEs.
- */
+/** Checks file lengths, leftover task markers, hosts, paths and READMEs. */
 import { type Finding, sortFindings } from '../finding.ts';
 import { isGenerated, type SourceTree } from '../source-tree.ts';
 import { readWorkspace } from '../workspace.ts';

@@ -1,7 +1,4 @@
-/**
- * Reads and changes a deployment on keep-alive connections, without retries. Argument: the API's
- * URL.
- */
+/** Reads and changes a deployment with keep-alive and no retries. Argument: the API's URL. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
 export type ApiLoad = {

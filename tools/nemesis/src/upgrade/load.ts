@@ -14,9 +14,7 @@ import type { Servers } from './servers.ts';
 
 const runId = 'upgrade';
 const seed = 42;
-/**
- * Requests per second. With more, operations on databases queue up, and each step waits for them.
- */
+/** Requests per second. With more, database operations queue up and delay each step. */
 const rates = { deployments: 3, databases: 0.6 } as const;
 
 export async function createLoad(

@@ -1,6 +1,4 @@
-/**
- * Uses the platform during the faults, records the accepted requests, and checks them at the end.
- */
+/** A workload sends requests during the faults, and checks the results at the end. */
 import type { Fault } from '../faults/fault.ts';
 
 /** A broken guarantee, with the details that help to investigate it. */

@@ -56,10 +56,7 @@ function findPodPart(folder: StackFolder, component: string | null): PartName | 
   return partNames.find((part) => part === component) ?? null;
 }
 
-/**
- * The supervisor writes its notes on a component to both logs. If both are shown, this hides one
- * copy.
- */
+/** The supervisor logs its notes to its own log and the component's. This hides one copy. */
 function isRepeated(source: string, text: string): boolean {
   return source !== supervisorName && text.includes(` ${noteMark} `);
 }

@@ -1,6 +1,4 @@
-/**
- * `make run`: starts the stack, waits until it is ready, shows the tour, and prints the addresses.
- */
+/** `make run`: starts the stack, waits for it, and shows the tour and the addresses. */
 import { execFile, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -116,10 +114,7 @@ export async function bringUp(
   }
 }
 
-/**
- * The running supervisor. Null if there is none: this command then holds the start lock, and must
- * start one.
- */
+/** Returns the running supervisor, or null with the start lock held if there is none. */
 async function waitForOtherStart(folder: StackFolder): Promise<ProcessIdentity | null> {
   let isReported = false;
   for (;;) {

@@ -76,9 +76,7 @@ function showStopped(state: StackState | null, shown: Set<string>): void {
   }
 }
 
-/**
- * `make clean`: stops the stack, and deletes everything it stored: data, logs, ports, credentials.
- */
+/** `make clean`: stops the stack, and deletes its data, logs, ports and credentials. */
 export async function clean(folder: StackFolder): Promise<number> {
   const exitCode = await stop(folder);
   if (exitCode !== 0) return exitCode;

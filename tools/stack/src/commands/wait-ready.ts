@@ -15,9 +15,7 @@ import { CommandFailure } from './failure.ts';
 const pollMs = 50;
 /** The supervisor writes its first state within this time, or never. */
 const supervisorDeadlineMs = 15_000;
-/**
- * Failed starts of one component in a row, until the command gives up. The supervisor keeps trying.
- */
+/** Consecutive failed starts before the command gives up. The supervisor keeps trying. */
 const startFailuresMax = 3;
 /** How many lines to show of a failing component's log. */
 const tailLinesMax = 25;

@@ -33,9 +33,7 @@ const userClusterSettings = /^(?:KUBECONFIG|KUBE_CONTEXT)$/;
 /** The admin of a stack that accepts any user name. */
 export const localAdmin = 'admin';
 
-/**
- * False with a real proxy or identity provider, whose users must not get permissions by default.
- */
+/** False with a real proxy or identity provider, where there must be no default admin. */
 export function acceptsAnyUser(base: EnvironmentInput['base']): boolean {
   const proxySettings = ['TRUSTED_PROXIES', 'PROXY_SHARED_SECRET', 'PROXY_SHARED_SECRET_FILE'];
   return base['AUTH_MODE'] !== 'jwt' && proxySettings.every((name) => (base[name] ?? '') === '');

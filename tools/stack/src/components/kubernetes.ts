@@ -53,10 +53,7 @@ export async function ownCluster(folder: StackFolder, plan: StackPlan): Promise<
   const toAdopt = new Set<KubernetesComponent>();
   let cluster: RunningKubernetes | null = null;
 
-  /**
-   * The first component launches the whole control plane. After that, each one is restarted on its
-   * own.
-   */
+  /** The first call starts the whole control plane. Later calls restart one component. */
   const launch = async (name: KubernetesComponent, signal: AbortSignal): Promise<Instance> => {
     if (cluster === null) {
       const logFile = getLogFile(folder, clusterLogName);

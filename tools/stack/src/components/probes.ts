@@ -1,7 +1,4 @@
-/**
- * Checks whether components are ready. A probe returns null, or why the component isn't ready. It
- * never rejects.
- */
+/** Readiness probes. Each returns null if ready, or else the reason. None of them rejects. */
 import { request } from 'node:https';
 import { connect } from 'node:net';
 import { errorCode } from '@windlass/testkit';

@@ -123,9 +123,7 @@ function listSpans({ traceId }: Trace): readonly CollectedSpan[] {
   return collector.spans.filter((span) => span.traceId === traceId);
 }
 
-/**
- * The spans that each trace must have. Also checks the parents that are the same for every request.
- */
+/** Finds the spans that each trace must have, and checks their parents. */
 function pathFrom(trace: Trace, requestName: string) {
   const spans = listSpans(trace);
   const names = spans.map(({ service, name }) => `${service}: ${name}`);

@@ -23,9 +23,7 @@ const searchCharacters = 120;
 
 const dayMs = 86_400_000;
 
-/**
- * ISO 8601, or `2026/11/21 02:38:20.123456` (NATS), or `2026-11-21 02:38:20.123 UTC` (PostgreSQL).
- */
+/** ISO 8601, `2026/11/21 02:38:20.123` (NATS) or `2026-11-21 02:38:20.123 UTC` (PostgreSQL). */
 const dateTime =
   /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9}))?\s?(Z|UTC|[+-]\d\d:?\d\d)?/;
 /** `I1121 02:38:20.123456` (Kubernetes): without a year, in local time. */

@@ -33,10 +33,7 @@ export type PortProblem = {
   readonly reason: 'taken' | 'fixed' | 'repeated';
 };
 
-/**
- * Ports that are tried instead of one in use: 8010, 8020, … 8100 for 8000. After that, the system
- * chooses.
- */
+/** If 8000 is in use, 8010, 8020, … 8100 are tried. After that, the system chooses. */
 const portStep = 10;
 const stepsMax = 10;
 

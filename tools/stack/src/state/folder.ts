@@ -10,9 +10,7 @@ export const repositoryDir = realpathSync(
 
 export type StackFolder = {
   readonly stack: string;
-  /**
-   * Absolute, with links resolved. It also identifies the stack's processes (processes/marker.ts).
-   */
+  /** The real, absolute path. It also marks the stack's processes (processes/marker.ts). */
   readonly path: string;
   /** What is running. Only the supervisor writes it (state/state-file.ts). */
   readonly stateFile: string;
@@ -53,10 +51,7 @@ export function stackFolder(stack: string, repository: string = repositoryDir): 
   };
 }
 
-/**
- * Creates the folders. They contain credentials of the local servers, so other users can't read
- * them.
- */
+/** Creates the folders. Other users can't read them, because they contain credentials. */
 export function makeStackFolder(folder: StackFolder): void {
   // Another user must be able to open the servers' folders, because PostgreSQL won't run as root.
   mkdirSync(folder.path, { recursive: true, mode: 0o711 });

@@ -19,9 +19,7 @@ export const portNames = [
 ] as const;
 export type PortName = (typeof portNames)[number];
 
-/**
- * The parts of the single pod, which is `app`. If the stack is split, each part is a separate app.
- */
+/** The parts of the single pod (`app`). With SPLIT, each part is a separate app. */
 export const partNames = ['api', 'worker', 'watcher', 'reconciler'] as const;
 export type PartName = (typeof partNames)[number];
 
@@ -36,10 +34,7 @@ export type CopiedApp = Exclude<AppName, 'api' | 'reconciler'>;
 export const operatorNames = ['kubedb', 'cloudnative-pg'] as const;
 export type OperatorName = (typeof operatorNames)[number];
 
-/**
- * A server is the stack's own, or the user's. In the second case, `shown` names it without its
- * secrets.
- */
+/** The stack's own server, or the user's. `shown` is its address without secrets. */
 export type ServerChoice =
   | { readonly kind: 'own' }
   | { readonly kind: 'external'; readonly shown: string };
@@ -74,9 +69,7 @@ export type StackPlan = {
   readonly streams: boolean;
 };
 
-/**
- * Name of a component's port for probes and metrics. Lock managers have a separate port for gRPC.
- */
+/** Name of the port for probes and metrics. Lock managers have another one for gRPC. */
 export function httpPortName(component: string): string {
   return getComponentApp(component) === 'lockmgr' ? `${component}-http` : component;
 }

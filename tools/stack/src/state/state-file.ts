@@ -38,10 +38,7 @@ export type ComponentStatus = {
   readonly state: ComponentState;
   readonly process: ProcessIdentity | null;
   readonly port: number | null;
-  /**
-   * Start time of the current process, in milliseconds since 1970 (wall clock). Null without a
-   * process.
-   */
+  /** When the current process started, in milliseconds since 1970. Null without one. */
   readonly startedAtMs: number | null;
   /** Milliseconds from its start to its first successful probe. Null until then. */
   readonly tookMs: number | null;
@@ -98,10 +95,7 @@ export function parseState(text: string): StackState | null {
   return isStackState(value) ? value : null;
 }
 
-/**
- * Checking the version is enough, because only the supervisor writes the file, and it does so
- * atomically.
- */
+/** Checking the version is enough, because the supervisor writes the file atomically. */
 function isStackState(value: unknown): value is StackState {
   return (
     typeof value === 'object' &&

@@ -1,6 +1,4 @@
-/**
- * The output of `make status`, from the state file and the processes that are really alive. Pure.
- */
+/** The output of `make status`, from the state file and the live processes. Pure. */
 
 import { formatDuration, formatTable } from '@windlass/base';
 import type { ProcessIdentity } from '@windlass/testkit';

@@ -1,7 +1,4 @@
-/**
- * Keeps the logs from filling the disk. Their writers append, so a file can be truncated at any
- * time.
- */
+/** Rotates the logs. Their writers append, so a file can be truncated at any time. */
 import { copyFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 

@@ -35,10 +35,7 @@ const sweepProbeIntervalMs = 2_000;
  * restart.
  */
 const notListeningMsMax = 30_000;
-/**
- * If an app in a terminal disappears without notice, the supervisor replaces it after at most this
- * long.
- */
+/** If an app in a terminal is killed, the supervisor replaces it within this time. */
 const holdsIntervalMs = 1_000;
 /** Each layer of components stops within 20 s, or is killed. There are four layers. */
 const stopDeadlineMs = 80_000;

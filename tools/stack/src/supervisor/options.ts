@@ -15,10 +15,7 @@ export type SuperviseOptions = {
   readonly policy: RestartPolicy;
   /** How often a running component is probed, in milliseconds. */
   readonly probeIntervalMs: number;
-  /**
-   * If a component's port refuses connections for this long, although it was ready, it is
-   * restarted.
-   */
+  /** A ready component is restarted if its port refuses connections for this long. */
   readonly notListeningMsMax: number;
   readonly clock: Clock;
   readonly random: Pick<Random, 'next'>;

@@ -17,9 +17,7 @@ export type TourCredentials = { readonly userId: string } | { readonly token: st
 
 const tourUser = 'tour';
 
-/**
- * In header mode, the tour can use any user ID. In jwt mode, it needs a token from the provider.
- */
+/** In header mode, the tour can use any user ID. In jwt mode, it needs a token. */
 export function tourAccess({
   authMode,
   tourToken,

@@ -11,10 +11,7 @@ import { removeRequest, type TourContext, until } from './steps.ts';
 type Database = Schemas['Database'];
 type Show = (step: Promise<string | null>) => Promise<void>;
 
-/**
- * What a user of kubectl would change, by operator: the resource, and its field for the number of
- * instances.
- */
+/** Each operator's resource, and its field for the number of replicas. */
 const replicaFields: Readonly<Record<string, { resource: string; field: string }>> = {
   kubedb: { resource: 'postgreses.kubedb.com', field: 'replicas' },
   'cloudnative-pg': { resource: 'clusters.postgresql.cnpg.io', field: 'instances' },

@@ -18,10 +18,7 @@ export type LocksTour = {
 };
 
 const key = 'windlass-tour/invoice-42';
-/**
- * Long enough for the locks of an interrupted tour to expire, and for the first grant of a new
- * cluster.
- */
+/** Long enough for an interrupted tour's locks to expire, or a new cluster's first grant. */
 const waitMs = 30_000;
 const ttlMs = 10_000;
 const queuedDeadlineMs = 10_000;

@@ -23,10 +23,7 @@ import { temporaryFolder } from './folder.ts';
 import { queryOnce } from './query.ts';
 import { makeTemplate } from './template.ts';
 
-/**
- * If this variable is set, the run keeps its folder with the servers' data and logs, and prints the
- * path.
- */
+/** If set, the run keeps the servers' data and logs, and prints their path. */
 const keepVariable = 'WINDLASS_TEST_KEEP';
 
 /** The same path for every run, because Node's compile cache depends on it. */

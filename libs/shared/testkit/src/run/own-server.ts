@@ -12,10 +12,7 @@ export type OwnServer<Server> = {
   readonly drop: () => Promise<void>;
 };
 
-/**
- * `await ownServer(startNats, {})`. The options are those of the launcher. By default, fsync is
- * off.
- */
+/** `await ownServer(startNats, {})`. Takes the launcher's options. fsync is off by default. */
 export async function ownServer<
   Server extends { readonly port: number; readonly stop: () => Promise<void> },
   More extends object = object,

@@ -1,7 +1,4 @@
-/**
- * The migrated database. Each test gets a clone of it, because cloning is much faster than
- * migrating.
- */
+/** The migrated database. Each test gets a clone, which is much faster than migrating. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

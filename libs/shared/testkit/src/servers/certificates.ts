@@ -16,10 +16,7 @@ export type CertificateRequest = {
   readonly keyPairs?: readonly string[];
 };
 
-/**
- * Certificates are valid for a year. In an older data folder, they are renewed this long before
- * they expire.
- */
+/** Certificates are valid for a year, and are renewed this long before they expire. */
 const renewBeforeMs = 30 * 24 * 3600 * 1000;
 const serverHosts = [
   '127.0.0.1',
@@ -62,10 +59,7 @@ export async function writeCertificates(dir: string, request: CertificateRequest
   renameSync(newDir, dir);
 }
 
-/**
- * TLS options for a server, with a certificate from a folder. If mutual, clients need a certificate
- * too.
- */
+/** TLS options for a server. With `mutual`, clients need a certificate too. */
 export function getServerTls(dir: string, name: string, options: { mutual: boolean }): ServerTls {
   return {
     certificateFile: join(dir, `${name}.crt`),

@@ -17,10 +17,7 @@ import type { ServerOptions, ServerProcess } from './types.ts';
 const startDeadlineMs = 60_000;
 const stopDeadlineMs = 5_000;
 
-/**
- * `durable` has no effect, because dynalite never flushes to disk. Rows survive a crash of
- * dynalite.
- */
+/** `durable` has no effect: dynalite never calls fsync. Rows still survive its crash. */
 export type DynamodbOptions = ServerOptions & {
   /** True: the tables are lost when it stops. Default: false, which stores them in dataDir. */
   readonly inMemory?: boolean;

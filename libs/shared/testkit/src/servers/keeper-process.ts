@@ -78,10 +78,7 @@ function start(id: number, spec: ProcessSpec): void {
   send({ kind: 'started', id, pid: child.pid });
 }
 
-/**
- * With SIGKILL, servers lose nothing that they have acknowledged, and no process waits for a clean
- * stop.
- */
+/** SIGKILL is safe, because servers lose nothing that they have acknowledged. */
 function killAll(): void {
   orphaned = true;
   for (const child of children.values()) {

@@ -43,9 +43,7 @@ async function expectGone(pids: readonly number[]): Promise<void> {
   await eventually(() => expect(pids.filter((pid) => processStart(pid) !== null)).toEqual([]));
 }
 
-/**
- * Starts a Node process, which starts a server. Each takes half a minute on an overloaded machine.
- */
+/** Two processes start in a row. Each takes half a minute on an overloaded machine. */
 const timeout = 120_000;
 
 describe('a keeper', { timeout }, () => {

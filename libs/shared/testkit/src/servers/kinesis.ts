@@ -20,10 +20,7 @@ import type { ServerOptions, ServerProcess } from './types.ts';
 /** A start takes 0.4 s on an idle machine. */
 const startDeadlineMs = 60_000;
 const stopDeadlineMs = 5_000;
-/**
- * Limit for all shards of the account. The default of the real service is 50, which is too low for
- * the tests.
- */
+/** The account's shard limit. AWS's default of 50 is too low for the tests. */
 const shardsMax = 10_000;
 
 export type KinesisOptions = ServerOptions & {

@@ -6,10 +6,7 @@ import { linkSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isAlive, type ProcessIdentity, readIdentity } from './process-identity.ts';
 import { errorCode } from './system-error.ts';
 
-/**
- * Attempts to take the lock of a dead holder. Other processes may try too, and one of them wins
- * each time.
- */
+/** Attempts to take over from a dead holder, while other processes compete for the lock. */
 const attemptsMax = 10;
 
 /**

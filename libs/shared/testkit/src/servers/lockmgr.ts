@@ -15,16 +15,11 @@ import { freePorts } from './ports.ts';
 import { logSize, probe, retryTakenPort, whenReady } from './starting.ts';
 import type { ProcessExit, ServerProcess } from './types.ts';
 
-/**
- * A node is ready within a second. On two overloaded cores, loading the source code alone took 25
- * s.
- */
+/** A node is usually ready within a second, but has taken 25 s on two overloaded cores. */
 const startDeadlineMs = 75_000;
 const leaderDeadlineMs = 45_000;
 const leaderPollMs = 50;
-/**
- * Longer than the node's own grace period of 20 s. A node that uses all of it must not be killed.
- */
+/** Longer than the node's own grace period of 20 s. */
 const stopDeadlineMs = 25_000;
 /** If a probe on loopback takes longer, it is retried. */
 const probeDeadlineMs = 1_000;
@@ -71,10 +66,7 @@ export type LockmgrNode = {
   /** SIGSTOP, and SIGCONT. */
   readonly pause: () => Promise<void>;
   readonly resume: () => Promise<void>;
-  /**
-   * Starts the node again after it has stopped, with the same port and data. Waits until it is
-   * ready.
-   */
+  /** Starts a stopped node with the same port and data, and waits until it is ready. */
   readonly start: () => Promise<void>;
   /** Like `start`, but doesn't wait. For nodes that should not become ready. */
   readonly launch: () => Promise<void>;

@@ -11,9 +11,7 @@ import { freePorts, portOrFree } from './ports.ts';
 import { isHealthy, logSize, retryTakenPort, whenReady } from './starting.ts';
 import type { NatsOptions, RunningNats } from './types.ts';
 
-/**
- * A start takes 0.2 s. It takes longer if there is much data in the streams, which are read first.
- */
+/** A start takes 0.2 s, or longer if the streams hold a lot of data. */
 const startDeadlineMs = 60_000;
 const stopDeadlineMs = 10_000;
 /** A Kinesis record has up to 10 MiB, plus its envelope. */

@@ -149,10 +149,7 @@ function hash(texts: readonly string[]): string {
   return createHash('sha256').update(all).digest('hex').slice(0, 16);
 }
 
-/**
- * The folder for caches, according to the XDG base directory specification. A relative path is
- * ignored.
- */
+/** The cache folder, following the XDG base directory specification. */
 export function cacheDir(env: NodeJS.ProcessEnv = process.env): string {
   const configured = env['XDG_CACHE_HOME'];
   const base =

@@ -54,10 +54,7 @@ function isReachable(path: string, user: UserIds): boolean {
   return parent === path || isReachable(parent, user);
 }
 
-/**
- * setpriv(1) of util-linux sets the user's IDs, and a capability to ignore the permissions of
- * folders.
- */
+/** setpriv(1) switches the user, and grants a capability to ignore folder permissions. */
 function capabilityPrefix(user: UserIds): string[] {
   if (process.platform !== 'linux') {
     throw new Error('PostgreSQL cannot run as root: start this as another user');

@@ -26,9 +26,7 @@ export type ServerProcess = {
   readonly stop: () => Promise<ProcessExit>;
   /** Sends SIGKILL to the process and its children, like a crash. */
   readonly kill: () => Promise<ProcessExit>;
-  /**
-   * Sends SIGSTOP to the process and its children. It keeps its connections, but doesn't respond.
-   */
+  /** Sends SIGSTOP to the process and its children. Connections stay open, but hang. */
   readonly pause: () => Promise<void>;
   /** Sends SIGCONT after a pause. */
   readonly resume: () => Promise<void>;
@@ -42,14 +40,9 @@ export type ServerOptions = {
   readonly dataDir: string;
   /** A TCP port of 127.0.0.1. 0 chooses a free one. */
   readonly port: number;
-  /**
-   * The output is appended to this file. startKubernetes writes one file per component next to it.
-   */
+  /** Output is appended here. startKubernetes writes one file per component next to it. */
   readonly logFile: string;
-  /**
-   * If it aborts during the start, the server is stopped and the start rejects. Later, it has no
-   * effect.
-   */
+  /** Aborts the start and stops the server. It has no effect once the server is ready. */
   readonly signal?: AbortSignal;
   /**
    * True (the default): a crash of the machine loses nothing that was acknowledged. False: no

@@ -8,10 +8,7 @@ export type StreamMessagesOptions = {
   readonly signal?: AbortSignal;
 };
 
-/**
- * Yields each message once, in the order of the stream, and then waits for new ones until the
- * caller stops.
- */
+/** Yields each message once and in order, then waits for new ones until the caller stops. */
 export async function* streamMessages(
   connection: NatsConnection,
   stream: string,

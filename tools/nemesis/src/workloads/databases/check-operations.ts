@@ -1,7 +1,4 @@
-/**
- * Checks that every accepted operation has finished, with a valid reason if it didn't succeed.
- * Pure.
- */
+/** Checks that every accepted operation succeeded, or failed for a valid reason. Pure. */
 import { toRequestName } from '@windlass/database-model';
 import type { Violation } from '../workload.ts';
 import type { Disruption, Ledger } from './ledger.ts';

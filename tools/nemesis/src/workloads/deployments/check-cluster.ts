@@ -1,7 +1,4 @@
-/**
- * Checks that the cluster matches the revisions, and that the API shows what is in the cluster.
- * Pure.
- */
+/** Checks that the cluster matches the revisions, and the API matches the cluster. Pure. */
 import type { Violation } from '../workload.ts';
 import { difference } from './intent.ts';
 import type { ClusterObject, RevisionRow, ShownDeployment, Snapshot } from './snapshot.ts';

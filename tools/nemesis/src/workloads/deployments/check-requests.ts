@@ -36,9 +36,7 @@ function findPending({ pending: requests }: Ledger): readonly Violation[] {
   }));
 }
 
-/**
- * The key of each accepted request must exist, and its revision must contain what was requested.
- */
+/** Each accepted request must have a stored key, and a revision with the requested state. */
 function findLost({ accepted }: Ledger, snapshot: Snapshot): readonly Violation[] {
   const keys = new Map(snapshot.keys.map((row) => [`${row.userId} ${row.key}`, row.revision]));
   const revisions = revisionsByName(snapshot);

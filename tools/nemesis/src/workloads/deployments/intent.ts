@@ -8,9 +8,7 @@ export type Intent = {
   readonly paused: boolean;
 };
 
-/**
- * An API request that changes the desired state. `after` null: the deployment should be deleted.
- */
+/** An API request that changes the desired state. `after` is null for a deletion. */
 export type Mutation = {
   readonly operation: 'CREATE' | 'UPDATE' | 'SCALE' | 'PAUSE' | 'RESUME' | 'DELETE';
   readonly body: Readonly<Record<string, unknown>> | null;

@@ -5,9 +5,7 @@ import { deployments, type KubeClient, listAndWatch, type ObjectChange } from '@
 import type { Violation } from '../workload.ts';
 
 export type RevisionWatch = {
-  /**
-   * Deployments that a late write has restored or regressed. The platform may only repair these.
-   */
+  /** Deployments that a late write recreated or regressed. Only these may be repaired. */
   readonly regressed: ReadonlySet<string>;
   readonly stop: () => Promise<void>;
 };

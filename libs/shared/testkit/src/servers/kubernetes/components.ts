@@ -16,9 +16,7 @@ export type ControlPlane = {
   readonly kwokConfigFile: string;
 };
 
-/**
- * Client-side limits of a large cluster, so that they don't slow down bursts of requests in tests.
- */
+/** High client-side rate limits, so that they don't throttle bursts in tests. */
 const clientRequestsPerSecond = 300;
 const clientRequestsBurst = 600;
 

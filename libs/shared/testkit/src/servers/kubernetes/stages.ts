@@ -67,9 +67,7 @@ function ownStages(): string[] {
   return files.map((file) => readFileSync(join(ownStagesDir, file), 'utf8'));
 }
 
-/**
- * The general stages imitate slow nodes, with seconds per step. They also don't know our labels.
- */
+/** KWOK's general stages take seconds per step, and don't know our labels. */
 function adaptPodStage(text: string, podStepMs: number): string {
   const jitter = `jitterDurationMilliseconds: ${2 * podStepMs}`;
   const quick = text
