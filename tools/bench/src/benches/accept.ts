@@ -18,7 +18,7 @@ export async function benchAccept(): Promise<void> {
   const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
   try {
     // Accepting a request doesn't need these processes. Stopping them frees CPU for both sides.
-    await platform.without(['kwok', 'kube-scheduler', 'kube-controller-manager']);
+    await platform.stopControllers();
     const api = await platform.startApp('api', {
       DATABASE_POOL_MAX: String(poolMax),
       QUOTA_DEPLOYMENTS_MAX: '0',

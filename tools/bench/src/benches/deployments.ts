@@ -27,7 +27,7 @@ export async function benchDeployments(): Promise<void> {
   const platform = await startPlatform();
   const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
   try {
-    await platform.without(['kwok', 'kube-scheduler', 'kube-controller-manager']);
+    await platform.stopControllers();
     const api = await platform.startApp('api', unlimited);
     await platform.startApp('watcher');
     const worker = await platform.startApp('worker');

@@ -53,7 +53,7 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
   const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
   const bare = await startBareRoute(platform.databaseUrl, poolMax);
   try {
-    await platform.without(['kwok', 'kube-scheduler', 'kube-controller-manager']);
+    await platform.stopControllers();
     await database.query(teamRows);
     const api = await platform.startApp('api', {
       ...unlimited,
@@ -61,22 +61,17 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
       ADMIN_USERS: 'admin',
     });
     await fill(api.url, database);
-    const measure = async (
-      list: string,
-      caller: string,
-      url: string,
-      createRequest: RequestFactory,
-    ) => {
-      await checkPage(url, createRequest(0));
-      return { list, caller, ...(await measureAfterWarmUp(url, calls, clients, createRequest)) };
+    const measure = async (list: string, caller: string, url: string, build: RequestFactory) => {
+      await checkPage(url, build(0));
+      return { list, caller, ...(await measureWarm(url, calls, clients, build)) };
     };
     const peer = await measure('deployments', 'peer', bare.url, (index) =>
       get('admin', `/list?namespace=${getTeam(index)}`),
     );
     const rows = [];
     for (const list of read.value.parts.filter((part) => part !== 'filters')) {
-      for (const [caller, createRequest] of Object.entries(getCallers(list))) {
-        rows.push(await measure(list, caller, api.url, createRequest));
+      for (const [caller, build] of Object.entries(getCallers(list))) {
+        rows.push(await measure(list, caller, api.url, build));
       }
     }
     printTable(`Pages of 50 with ${clients} in flight, ${calls} requests each`, [peer, ...rows]);
@@ -96,31 +91,20 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
 type RequestFactory = (index: number) => HttpRequest;
 
 async function measureFilters(url: string, calls: number, clients: number): Promise<void> {
+  const users = { member: getDeveloper, admin: () => 'admin' };
   const rows = [];
   for (const filter of filters) {
-    for (const [caller, getUser] of Object.entries({
-      member: getDeveloper,
-      admin: () => 'admin',
-    })) {
-      const createRequest: RequestFactory = (index) => get(getUser(index), `/api/v1/${filter}`);
-      rows.push({
-        filter,
-        caller,
-        ...(await measureAfterWarmUp(url, calls, clients, createRequest)),
-      });
+    for (const [caller, getUser] of Object.entries(users)) {
+      const build: RequestFactory = (index) => get(getUser(index), `/api/v1/${filter}`);
+      rows.push({ filter, caller, ...(await measureWarm(url, calls, clients, build)) });
     }
   }
   printTable(`Filters with ${clients} in flight, ${calls} requests each`, rows);
 }
 
-async function measureAfterWarmUp(
-  url: string,
-  calls: number,
-  clients: number,
-  createRequest: RequestFactory,
-) {
-  await httpLoad(url, Math.ceil(calls / 2), clients, createRequest);
-  return computeFigures(await httpLoad(url, calls, clients, createRequest), 200);
+async function measureWarm(url: string, calls: number, clients: number, build: RequestFactory) {
+  await httpLoad(url, Math.ceil(calls / 2), clients, build);
+  return computeFigures(await httpLoad(url, calls, clients, build), 200);
 }
 
 const getTeam = (index: number) => `team-${index % teams}`;

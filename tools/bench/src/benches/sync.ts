@@ -33,7 +33,7 @@ export async function benchSync(): Promise<void> {
     metrics: createMetrics('bench'),
   });
   try {
-    await platform.without(['kwok', 'kube-scheduler', 'kube-controller-manager']);
+    await platform.stopControllers();
     const api = await platform.startApp('api', { RATE_LIMIT_MAX: '0' });
     await platform.startApp('worker');
     await platform.startApp('watcher');

@@ -28,8 +28,11 @@ export const namespace = 'default';
 export const fieldManager = 'bench';
 
 /** The caller must close the client. */
-export async function openCluster({ kubeconfigPath, without }: Platform): Promise<KubeClient> {
-  await without(['kwok', 'kube-scheduler', 'kube-controller-manager']);
+export async function openCluster({
+  kubeconfigPath,
+  stopControllers,
+}: Platform): Promise<KubeClient> {
+  await stopControllers();
   const folder = temporaryFolder();
   // It is ready when the API server has its resource definitions, which stay after it has stopped.
   const standIn = await startKubeDbStandIn({

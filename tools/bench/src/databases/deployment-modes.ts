@@ -41,7 +41,7 @@ type Burst = { readonly perSecond: number; readonly cpuMs: number };
 
 /** @param count requests per burst; there are four bursts */
 export async function measureDeployments(platform: Platform, count: number): Promise<void> {
-  await platform.without(['kwok', 'kube-scheduler', 'kube-controller-manager']);
+  await platform.stopControllers();
   const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
   const rows: Row[] = [];
   const rates = { single: [] as number[], separate: [] as number[] };

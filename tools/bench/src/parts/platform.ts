@@ -7,7 +7,6 @@ import { createLog } from '@windlass/telemetry';
 import {
   eventually,
   freePorts,
-  type KubernetesComponent,
   plainEnv,
   startKubernetes,
   startNats,
@@ -18,14 +17,15 @@ import { imageProgram, imageRuntime, repository } from './image.ts';
 
 const readyDeadlineMs = 60_000;
 const stopDeadlineMs = 30_000;
+const controllers = ['kwok', 'kube-scheduler', 'kube-controller-manager'] as const;
 
 export type AppName = 'api' | 'worker' | 'watcher' | 'reconciler' | 'single-pod';
 
 export type Platform = {
   readonly databaseUrl: string;
   readonly kubeconfigPath: string;
-  /** Stops components of the control plane that the benchmark doesn't need. */
-  readonly without: (components: readonly KubernetesComponent[]) => Promise<void>;
+  /** Stops KWOK, the scheduler and the controllers, to free the CPU. */
+  readonly stopControllers: () => Promise<void>;
   /** Starts an app, and resolves when it is ready. */
   readonly startApp: (app: AppName, env?: Readonly<Record<string, string>>) => Promise<RunningApp>;
   readonly stop: () => Promise<void>;
@@ -58,8 +58,8 @@ export async function startPlatform(): Promise<Platform> {
   return {
     databaseUrl: postgres.url,
     kubeconfigPath: kubernetes.kubeconfigPath,
-    without: async (components) => {
-      for (const component of components) await kubernetes.component(component).stop();
+    stopControllers: async () => {
+      for (const name of controllers) await kubernetes.component(name).stop();
     },
     startApp: async (app, env = {}) => {
       const running = await startApp(app, join(folder.path, `${app}.log`), {

@@ -101,14 +101,8 @@ export async function listAll(
   const items: unknown[] = [];
   let cursor = '';
   for (let page = 0; page < pagesMax; page += 1) {
-    const query = `?limit=200${cursor}`;
-    const request: ApiRequest = {
-      userId,
-      method: 'GET',
-      path: `${path}${query}`,
-      key: null,
-      body: null,
-    };
+    const url = `${path}?limit=200${cursor}`;
+    const request: ApiRequest = { userId, method: 'GET', path: url, key: null, body: null };
     const response = await api.once(request, signal);
     const pageItems = getField(response.body, 'items');
     if (response.status !== 200 || !Array.isArray(pageItems)) {

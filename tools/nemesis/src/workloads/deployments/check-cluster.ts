@@ -36,8 +36,7 @@ function checkDeployment(
   ];
   const lastGood = rows.findLast(({ status }) => status === 'SUCCESS');
   const failedSince = rows.filter((row) => row.revision > (lastGood?.revision ?? 0));
-  // A failed revision may still have changed the cluster, if the response to every attempt was
-  // lost.
+  // A failed revision may still have changed the cluster, if every response was lost.
   const possible = [...(lastGood === undefined ? [] : [lastGood]), ...failedSince];
   const mayBeGone = lastGood === undefined || possible.some((row) => row.operation === 'DELETE');
   if (object === null) {

@@ -30,8 +30,7 @@ export function raceFault(options: RaceOptions): Fault {
       options.ledger.racesRun += 1;
       const index = options.ledger.racesRun;
       context.note(`${clients} clients, deployment nemesis-${options.runId}-race-${index}`);
-      // Doesn't wait, so that other faults can happen meanwhile. The ledger tracks pending
-      // requests.
+      // Doesn't wait, so that other faults can happen meanwhile. The ledger tracks the requests.
       options.follow((signal) => race(options, index, random, signal));
       return Promise.resolve(nothingToUndo);
     },

@@ -1,8 +1,7 @@
 /**
  * The locks workload: users who take and release locks, a checker that observes them, and a check
  * of the cluster after the faults. See lock-checker.ts, user.ts, check-cluster.ts, and the sessions
- * in
- * @windlass/lock-client/testing.
+ * in @windlass/lock-client/testing.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';

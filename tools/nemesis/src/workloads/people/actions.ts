@@ -17,13 +17,8 @@ export const actions: Readonly<Record<string, Action>> = {
   create: async (clients, subject, random) => {
     const desired = { image: drawImage(random), replicas: drawReplicas(random) };
     const body = { identifier: subject.name, ...desired };
-    const problem = await sendAndWait(
-      clients,
-      subject,
-      'POST',
-      '/deployments/requests/create',
-      body,
-    );
+    const path = '/deployments/requests/create';
+    const problem = await sendAndWait(clients, subject, 'POST', path, body);
     Object.assign(subject, desired);
     return problem;
   },
@@ -43,13 +38,8 @@ export const actions: Readonly<Record<string, Action>> = {
   },
   'API label': (clients, subject, random) => {
     const body = { labels: { team: `team-${random.integer(1, 9)}` } };
-    return sendAndWait(
-      clients,
-      subject,
-      'PATCH',
-      `/deployments/requests/${subject.requestId}`,
-      body,
-    );
+    const path = `/deployments/requests/${subject.requestId}`;
+    return sendAndWait(clients, subject, 'PATCH', path, body);
   },
   'API restart': (clients, subject) =>
     sendAndWait(clients, subject, 'POST', `/deployments/${subject.name}/restart`, null),
@@ -89,10 +79,8 @@ async function sendAndWait(
   body: object | null,
 ): Promise<string | null> {
   const { userId } = subject;
-  const response = await api.sendWithRetries(
-    { userId, method, path, key: newUuid(), body },
-    signal,
-  );
+  const request = { userId, method, path, key: newUuid(), body };
+  const response = await api.sendWithRetries(request, signal);
   if (response === null) return null;
   if (response.status !== 202 && response.status !== 200) {
     return `${method} ${path}: ${response.status} ${JSON.stringify(response.body)}`;
