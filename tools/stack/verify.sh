@@ -7,9 +7,9 @@ cd "$(dirname "$0")/../.."
 
 missing=0
 if [ "${1-}" = cluster ]; then
-  stack=optional cluster=needed what='Windlass can be deployed: make build-and-deploy'
+  stack=optional cluster=needed what='All requirements are met. To deploy Windlass, run: make build-and-deploy'
 else
-  stack=needed cluster=optional what='The local stack can run: make run'
+  stack=needed cluster=optional what='All requirements are met. To start Windlass, run: make run'
 fi
 
 # number TEXT: the first version number in the text, such as 1.26.8
@@ -18,10 +18,10 @@ number() { printf '%s\n' "$1" | sed -n 's/^[^0-9]*\([0-9][0-9]*\(\.[0-9][0-9]*\)
 # at_least HAVE WANT: compares versions, number by number
 at_least() {
   awk -v have="$1" -v want="$2" 'BEGIN {
-    count = split(want, wanted, "."); split(have, had, ".");
+    count = split(want, minimum, "."); split(have, had, ".");
     for (part = 1; part <= count; part++) {
-      if (had[part] + 0 > wanted[part] + 0) exit 0;
-      if (had[part] + 0 < wanted[part] + 0) exit 1;
+      if (had[part] + 0 > minimum[part] + 0) exit 0;
+      if (had[part] + 0 < minimum[part] + 0) exit 1;
     }
     exit 0;
   }'
@@ -39,8 +39,8 @@ check() {
   if ! command -v "$1" >/dev/null 2>&1; then
     state="missing"
   else
-    said=$("$@" 2>&1 </dev/null | head -n 5)
-    have=$(number "$said")
+    output=$("$@" 2>&1 </dev/null | head -n 5)
+    have=$(number "$output")
     if [ -z "$have" ]; then
       state="found, but \`$*\` prints no version"
       [ "$want" = any ] && { printf '  ok       %-10s %s\n' "$label" "$state"; return 0; }
@@ -60,14 +60,14 @@ check() {
   return 1
 }
 
-go_wanted=$(sed -n 's/^go \([0-9.]*\)$/\1/p' tools/infra/go.mod)
+go_version=$(sed -n 's/^go \([0-9.]*\)$/\1/p' tools/infra/go.mod)
 
 echo "For the local stack (make run):"
 check make needed 3.81 "install GNU make, with your system's package manager" make --version
 check node "$stack" 20 "install Node.js 20 or later; the project then installs its own version 24" node --version
 check npm "$stack" 9 "it comes with Node.js" npm --version
 # Go 1.21 and later download the version that go.mod requires.
-check go "$stack" 1.21 "install Go $go_wanted or later; the first start compiles some of the local servers" go version
+check go "$stack" 1.21 "install Go $go_version or later; the first start compiles some of the local servers" go version
 check micromamba optional any "with it, the first start downloads Kubernetes, and is minutes faster" micromamba --version
 echo
 echo "To install Windlass in a cluster (see docs/cluster.md). The local stack doesn't need these:"
@@ -78,7 +78,7 @@ check minikube optional any "install Minikube, or kind, for a cluster on this ma
 check kind optional any "install kind, or Minikube, for a cluster on this machine" kind version
 echo
 if [ "$missing" -gt 0 ]; then
-  echo "$missing missing"
+  echo "Missing requirements: $missing"
   exit 1
 fi
 echo "$what"

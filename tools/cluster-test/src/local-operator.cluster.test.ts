@@ -70,16 +70,13 @@ describe.runIf(process.platform === 'linux')('a Cluster of CloudNativePG', () =>
     await isHealthyWith(3);
   });
 
-  it('is refused when it is invalid', async () => {
+  it('is rejected when it is invalid', async () => {
     const invalid = { metadata: { ...key, name: 'none' }, spec: { instances: 1, storage: {} } };
     await expect(kube.create(clusters, invalid, write)).rejects.toThrow(/storage/);
   });
 });
 
-/**
- * Connects to the primary with the credentials from the cluster's Secret, and returns the user and
- * the database.
- */
+/** Connects to the primary with the cluster's Secret, and returns the user and database. */
 async function queryIdentity(kube: KubeClient): Promise<unknown> {
   const { data } = await kube.get(secrets, { ...key, name: `${key.name}-app` });
   const decode = (field: string) => Buffer.from(data?.[field] ?? '', 'base64').toString('utf8');

@@ -1,4 +1,4 @@
-/** `npm run nemesis`: causes faults in the running stack, and checks its guarantees. */
+/** `npm run nemesis`: injects faults in the running stack, and checks its guarantees. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { seededRandom } from '@windlass/base';
@@ -20,11 +20,11 @@ import { stackProcesses } from './faults/stack-processes.ts';
 import { runNemesis } from './nemesis.ts';
 import { formatCommand, type Options, parseOptions, usage } from './options.ts';
 import { summaryLines, violationLines } from './report.ts';
+import { combineWorkloads } from './workloads/combine.ts';
 import { createDatabasesWorkload } from './workloads/databases/databases.ts';
 import { createDeploymentsWorkload } from './workloads/deployments/deployments.ts';
 import { createLocksWorkload } from './workloads/locks/locks.ts';
 import { createPeopleWorkload } from './workloads/people/people.ts';
-import { combineWorkloads } from './workloads/together.ts';
 
 /** An operation on a database takes seconds, a change of a deployment less than one. */
 const databasesShare = 0.25;
@@ -79,7 +79,7 @@ async function runOnStack(
   { apiUrls, databaseUrl, kubeconfigPath, lockAddresses, natsUrl }: Endpoints,
 ): Promise<number> {
   const processes = stackProcesses(folder);
-  // Runs whenever this process ends, except after SIGKILL. For that, there are the guards.
+  // Runs whenever this process exits, except after SIGKILL. thaw-guard.ts covers that case.
   process.on('exit', processes.thawAll);
   const own = processes.own();
   const crashes = watchCrashes(
@@ -138,7 +138,7 @@ async function runOnStack(
   const workload = combineWorkloads([deployments, people, locks, ...databases]);
   const durationMs = options.minutes * 60_000;
   const faults = [...processFaults(own, outageMs), ...workload.faults];
-  print(`nemesis on stack ${options.stack}, seed ${options.seed}`);
+  print(`Running the nemesis on stack ${options.stack} with seed ${options.seed}`);
   try {
     const run = await runNemesis({
       processes,
@@ -151,7 +151,7 @@ async function runOnStack(
       print,
     });
     if (interrupted.aborted) {
-      print('interrupted: all faults are ended, but nothing was checked');
+      print('Interrupted. All faults were reverted, but nothing was checked.');
       return exitCodes.interrupted;
     }
     const violations = [...crashes.check(), ...run.violations];
@@ -162,7 +162,7 @@ async function runOnStack(
       { name: 'claims lost to another worker', value: String(crashes.claimsLost()) },
     ];
     for (const line of summaryLines(result, rows)) print(line);
-    print(`repeat with: ${formatCommand(options)}`);
+    print(`To reproduce this run: ${formatCommand(options)}`);
     if (violations.length > 0) return exitCodes.violations;
     await workload.clear();
     return exitCodes.ok;
@@ -181,13 +181,13 @@ function listApiUrls({ plan }: StackState): readonly string[] {
   return [...new Set(ports)].map((port) => `http://127.0.0.1:${port}`);
 }
 
-/** Aborts at the first SIGINT or SIGTERM; a second one ends the process at once. */
+/** Aborts at the first SIGINT or SIGTERM; a second one exits immediately. */
 function interruption(): AbortSignal {
   const controller = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM'] as const) {
     process.on(name, () => {
       if (controller.signal.aborted) process.exit(exitCodes.interrupted);
-      print(`${name}: ending all faults`);
+      print(`${name}: reverting all faults`);
       controller.abort();
     });
   }
@@ -204,7 +204,7 @@ function requireEnv(name: string): string {
   const value = process.env[name];
   if (value !== undefined) return value;
   throw new Error(
-    `the stack uses your own server: set ${name} to the same value as for \`make run\``,
+    `The stack uses an external server. Set ${name} to the same value as for \`make run\`.`,
   );
 }
 

@@ -3,8 +3,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { Registry } from './request.ts';
-import { runTool } from './run-tool.ts';
-import { showTool } from './show-tool.ts';
+import { runTool, showTool } from './run-tool.ts';
 
 export type Engine = 'docker' | 'podman';
 
@@ -65,7 +64,7 @@ async function pushWithPodman(
 
 /**
  * Writes a Dockerfile whose first stage runs on the builder's platform, so that nothing is emulated.
- * The sources can't say this themselves: Docker's legacy builder fails on `$BUILDPLATFORM`.
+ * The sources can't specify this: Docker's legacy builder fails on `$BUILDPLATFORM`.
  */
 async function dockerfileOptions(app: string, build: ImageBuild): Promise<readonly string[]> {
   const { engine, source } = build;
@@ -84,7 +83,7 @@ async function dockerfileOptions(app: string, build: ImageBuild): Promise<readon
   return [`--file=${file}`, ...(hasOwn ? [] : [`--build-arg=APP=${app}`])];
 }
 
-/** Some systems install podman as `docker`. It then answers as buildah, which can't `--push`. */
+/** Some systems install podman as `docker`. Its `buildx` is buildah, which can't `--push`. */
 function hasBuildx(root: string): Promise<boolean> {
   return runTool(root, 'docker', ['buildx', 'version']).then(
     (output) => output.includes('buildx'),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hasTools, wantedFolders, whyInstall } from './installed.mjs';
+import { hasTools, listRequiredFolders, whyInstall } from './installed.mjs';
 
 const lock = (packages: Record<string, object>) => JSON.stringify({ packages });
 const expected = lock({
@@ -38,7 +38,9 @@ describe('whyInstall', () => {
       ...installed,
       'node_modules/a/node_modules/@b/c': { version: '1.9.0', integrity: 'z' },
     };
-    expect(whyInstall(expected, lock(older), true)).toBe('@b/c is 1.9.0, the lock file has 2.0.0');
+    expect(whyInstall(expected, lock(older), true)).toBe(
+      '@b/c is 1.9.0, but the lock file has 2.0.0',
+    );
     const other = { ...installed, 'node_modules/a': { version: '1.0.0', integrity: 'other' } };
     expect(whyInstall(expected, lock(other), true)).toMatch(/^a is 1\.0\.0/);
   });
@@ -64,7 +66,7 @@ describe('whyInstall', () => {
     expect(hasTools(lock(installed))).toBe(false);
     expect(hasTools(withTool)).toBe(true);
     const folders = ['node_modules/a', 'node_modules/a/node_modules/@b/c'];
-    expect(wantedFolders(withTool, false)).toEqual(folders);
-    expect(wantedFolders(withTool, true)).toEqual([...folders, 'node_modules/linter']);
+    expect(listRequiredFolders(withTool, false)).toEqual(folders);
+    expect(listRequiredFolders(withTool, true)).toEqual([...folders, 'node_modules/linter']);
   });
 });

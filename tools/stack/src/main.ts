@@ -5,7 +5,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadSettings } from '@windlass/config';
-import { clean } from './commands/clean.ts';
 import { deployedScript, runDeployedScript } from './commands/deployed-streams.ts';
 import { docs } from './commands/docs.ts';
 import { CommandFailure } from './commands/failure.ts';
@@ -15,7 +14,7 @@ import { restartApp } from './commands/restart-app.ts';
 import { run } from './commands/run.ts';
 import { getCommandApp, runApp } from './commands/run-app.ts';
 import { status } from './commands/status.ts';
-import { stop } from './commands/stop.ts';
+import { clean, stop } from './commands/stop.ts';
 import { runLeaseConsumer, runStreamsScript, streamsScript } from './commands/streams.ts';
 import { printError } from './print.ts';
 import { type StackSettings, settingsFor, stackSettings } from './settings.ts';
@@ -38,7 +37,7 @@ try {
   const settings = loadSettings(stackSettings, { argv, env: process.env });
   const folder = stackFolder(settings.stack);
   const exitCode = await perform(command, folder, settingsFor(folder, settings));
-  // A pipe such as `make logs | grep` may not have taken everything yet, and the rest would be lost.
+  // A pipe such as `make logs | grep` may not have read everything yet, and the rest would be lost.
   await new Promise((resolve) => process.stdout.write('', resolve));
   process.exit(exitCode);
 } catch (error) {
@@ -84,9 +83,7 @@ async function perform(
     case 'clean':
       return clean(folder);
     default:
-      printError(
-        `${name === '' ? 'a command is missing' : `${name} is not a command`}; see make help`,
-      );
+      printError(`Unknown command "${name}". Run \`make help\` to list the commands.`);
       return exitUsage;
   }
 }

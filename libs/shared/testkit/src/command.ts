@@ -1,8 +1,8 @@
-/** Runs a program such as helm, kubectl or npm, and waits for its end. */
+/** Runs a program such as helm, kubectl or npm, and waits until it exits. */
 import { execFile } from 'node:child_process';
 
 export type CommandOutcome = {
-  /** Null if a signal or the timeout ended it. */
+  /** Null if a signal or the timeout stopped it. */
   readonly exitCode: number | null;
   readonly stdout: string;
   readonly stderr: string;
@@ -16,9 +16,7 @@ export type CommandOptions = {
   readonly deadlineMs?: number;
 };
 
-/**
- * Enough for a bundle on a busy machine, or a release for which Helm waits two minutes.
- */
+/** Enough for a bundle on a busy machine, or a release for which Helm waits two minutes. */
 const defaultDeadlineMs = 150_000;
 /** Enough for all objects of a chart, or the log of a failure. */
 const outputBytesMax = 16 * 1024 * 1024;
@@ -35,7 +33,7 @@ export function run(
       if (error !== null && typeof error.code === 'string') reject(error);
       else resolve({ exitCode: child.exitCode, stdout, stderr });
     });
-    // A program that reads no input may end first.
+    // A program that reads no input may exit first.
     child.stdin?.on('error', () => undefined);
     child.stdin?.end(input ?? '');
   });
@@ -49,5 +47,5 @@ export async function succeed(
 ): Promise<string> {
   const { exitCode, stdout, stderr } = await run(program, args, options);
   if (exitCode === 0) return stdout;
-  throw new Error(`${program} ${args.join(' ')} ended with ${exitCode}\n${stderr}${stdout}`);
+  throw new Error(`${program} ${args.join(' ')} exited with ${exitCode}\n${stderr}${stdout}`);
 }

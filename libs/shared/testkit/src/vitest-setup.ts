@@ -1,9 +1,6 @@
-/**
- * Vitest's global setup for the integration project. It starts the broker of the run before any
- * worker.
- */
+/** Vitest's global setup for integration tests: starts the broker before any worker. */
 import { startBroker } from './run/broker.ts';
-import { brokerVariable } from './run/questions.ts';
+import { brokerVariable } from './run/broker-client.ts';
 
 export default async function setup(): Promise<() => Promise<void>> {
   const broker = await startBroker();

@@ -1,8 +1,8 @@
 // Command bareapply creates objects with server-side apply, as fast as possible with a fixed number
-// of calls in flight. Benchmarks compare Windlass with it.
+// of requests in flight. Benchmarks compare Windlass with it.
 //
 // It reads a manifest from standard input, and replaces NAME with the name of each object. It prints
-// one line of JSON: the number of objects, the duration in seconds, and the latencies of the calls.
+// one line of JSON: the number of objects, the duration in seconds, and the latencies of the requests.
 package main
 
 import (
@@ -35,7 +35,7 @@ func main() {
 	namespace := flag.String("namespace", "default", "namespace of the objects")
 	prefix := flag.String("prefix", "bare", "prefix of their names")
 	count := flag.Int("count", 1000, "how many objects")
-	inFlight := flag.Int("in-flight", 16, "calls at the same time")
+	inFlight := flag.Int("in-flight", 16, "concurrent requests")
 	flag.Parse()
 	outcome, err := run(*kubeconfig, *namespace, *prefix, *count, *inFlight)
 	if err != nil {

@@ -1,6 +1,6 @@
 /** Accepting requests: POST on our API, against a bare Fastify route that inserts one row. */
 import { Pool } from 'pg';
-import { buildCreateRequest } from '../parts/create-call.ts';
+import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad, type LoadOutcome } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
@@ -18,7 +18,7 @@ export async function benchAccept(): Promise<void> {
   const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
   try {
     // Accepting a request doesn't need these processes. Stopping them frees CPU for both sides.
-    await platform.without(['kwok', 'kube-scheduler', 'kube-controller-manager']);
+    await platform.stopControllers();
     const api = await platform.startApp('api', {
       DATABASE_POOL_MAX: String(poolMax),
       QUOTA_DEPLOYMENTS_MAX: '0',
@@ -61,7 +61,7 @@ export async function benchAccept(): Promise<void> {
   }
 }
 
-/** Checks that both sides did the work: each answer needs a row. */
+/** Checks that both sides did the work: each response needs a row. */
 async function checkRows(database: Pool, expected: number): Promise<void> {
   for (const table of ['bench_bare', 'deployment_requests']) {
     const { rows } = await database.query<{ count: number }>(

@@ -8,16 +8,15 @@
 import { toDeployment } from '@windlass/deployment-model';
 import { eventually } from '@windlass/testkit';
 import { Pool } from 'pg';
-import { acceptBurst } from '../parts/accept-burst.ts';
 import { runBareApply } from '../parts/bare-apply.ts';
-import { buildCreateRequest } from '../parts/create-call.ts';
+import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
+import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad } from '../parts/http-load.ts';
 import { buildPeer } from '../parts/peers.ts';
 import { percentile } from '../parts/percentile.ts';
 import { type Platform, startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
 import { unlimited } from '../parts/unlimited.ts';
-import { untilSucceeded } from '../parts/until-succeeded.ts';
 
 const burstCount = 5_000;
 const applyInFlight = 16;
@@ -28,7 +27,7 @@ export async function benchDeployments(): Promise<void> {
   const platform = await startPlatform();
   const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
   try {
-    await platform.without(['kwok', 'kube-scheduler', 'kube-controller-manager']);
+    await platform.stopControllers();
     const api = await platform.startApp('api', unlimited);
     await platform.startApp('watcher');
     const worker = await platform.startApp('worker');
@@ -124,7 +123,7 @@ async function readCompletionMs(pool: Pool, identifier: string): Promise<number>
        FROM revisions WHERE identifier = $1 AND status = 'SUCCESS'`,
     [identifier],
   );
-  if (rows[0] === undefined) throw new Error(`${identifier} has not ended`);
+  if (rows[0] === undefined) throw new Error(`${identifier} has not succeeded yet`);
   return rows[0].ms;
 }
 

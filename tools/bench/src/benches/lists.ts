@@ -2,7 +2,7 @@
 import { eventually } from '@windlass/testkit';
 import { Pool } from 'pg';
 import { readBenchOptions } from '../parts/bench-options.ts';
-import { buildCreateRequest } from '../parts/create-call.ts';
+import { buildCreateRequest } from '../parts/create-request.ts';
 import { type HttpRequest, httpLoad, type LoadOutcome } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
@@ -37,7 +37,7 @@ const filters = [
   'audit?since=2000-01-01T00:00:00Z',
   'overview',
 ];
-/** Filters get fewer calls, because there are many of them. */
+/** Filters get fewer requests, because there are many of them. */
 const filterRequestsDivisor = 10;
 const options = {
   calls: { default: '2000', min: 1, max: 1_000_000 },
@@ -53,7 +53,7 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
   const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
   const bare = await startBareRoute(platform.databaseUrl, poolMax);
   try {
-    await platform.without(['kwok', 'kube-scheduler', 'kube-controller-manager']);
+    await platform.stopControllers();
     await database.query(teamRows);
     const api = await platform.startApp('api', {
       ...unlimited,
@@ -61,25 +61,20 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
       ADMIN_USERS: 'admin',
     });
     await fill(api.url, database);
-    const measure = async (
-      list: string,
-      caller: string,
-      url: string,
-      createRequest: RequestFactory,
-    ) => {
-      await checkPage(url, createRequest(0));
-      return { list, caller, ...(await measureAfterWarmUp(url, calls, clients, createRequest)) };
+    const measure = async (list: string, caller: string, url: string, build: RequestFactory) => {
+      await checkPage(url, build(0));
+      return { list, caller, ...(await measureWarm(url, calls, clients, build)) };
     };
     const peer = await measure('deployments', 'peer', bare.url, (index) =>
       get('admin', `/list?namespace=${getTeam(index)}`),
     );
     const rows = [];
     for (const list of read.value.parts.filter((part) => part !== 'filters')) {
-      for (const [caller, createRequest] of Object.entries(getCallers(list))) {
-        rows.push(await measure(list, caller, api.url, createRequest));
+      for (const [caller, build] of Object.entries(getCallers(list))) {
+        rows.push(await measure(list, caller, api.url, build));
       }
     }
-    printTable(`Pages of 50 with ${clients} in flight, ${calls} calls each`, [peer, ...rows]);
+    printTable(`Pages of 50 with ${clients} in flight, ${calls} requests each`, [peer, ...rows]);
     if (read.value.parts.includes('filters')) {
       await measureFilters(api.url, Math.ceil(calls / filterRequestsDivisor), clients);
     }
@@ -96,31 +91,20 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
 type RequestFactory = (index: number) => HttpRequest;
 
 async function measureFilters(url: string, calls: number, clients: number): Promise<void> {
+  const users = { member: getDeveloper, admin: () => 'admin' };
   const rows = [];
   for (const filter of filters) {
-    for (const [caller, getUser] of Object.entries({
-      member: getDeveloper,
-      admin: () => 'admin',
-    })) {
-      const createRequest: RequestFactory = (index) => get(getUser(index), `/api/v1/${filter}`);
-      rows.push({
-        filter,
-        caller,
-        ...(await measureAfterWarmUp(url, calls, clients, createRequest)),
-      });
+    for (const [caller, getUser] of Object.entries(users)) {
+      const build: RequestFactory = (index) => get(getUser(index), `/api/v1/${filter}`);
+      rows.push({ filter, caller, ...(await measureWarm(url, calls, clients, build)) });
     }
   }
-  printTable(`Filters with ${clients} in flight, ${calls} calls each`, rows);
+  printTable(`Filters with ${clients} in flight, ${calls} requests each`, rows);
 }
 
-async function measureAfterWarmUp(
-  url: string,
-  calls: number,
-  clients: number,
-  createRequest: RequestFactory,
-) {
-  await httpLoad(url, Math.ceil(calls / 2), clients, createRequest);
-  return computeFigures(await httpLoad(url, calls, clients, createRequest), 200);
+async function measureWarm(url: string, calls: number, clients: number, build: RequestFactory) {
+  await httpLoad(url, Math.ceil(calls / 2), clients, build);
+  return computeFigures(await httpLoad(url, calls, clients, build), 200);
 }
 
 const getTeam = (index: number) => `team-${index % teams}`;
@@ -210,10 +194,10 @@ async function checkPage(url: string, { path, headers }: HttpRequest): Promise<v
   if (page.items?.length !== 50) throw new Error(`${path} has no full page`);
 }
 
-/** @throws Error if an answer has another status */
+/** @throws Error if a response has another status */
 function computeFigures({ seconds, latenciesMs, statuses }: LoadOutcome, status: number) {
   if (statuses[status] !== latenciesMs.length) {
-    throw new Error(`calls have failed; answers by status: ${JSON.stringify(statuses)}`);
+    throw new Error(`some requests failed; responses by status: ${JSON.stringify(statuses)}`);
   }
   return {
     perSecond: latenciesMs.length / seconds,

@@ -5,7 +5,7 @@
  */
 import { unreachable } from '@windlass/base';
 import { startBareLocks } from '../parts/bare-locks.ts';
-import { startEtcdLocks } from '../parts/etcd-locks.ts';
+import { startEtcdLocks } from '../parts/etcd-cluster.ts';
 import {
   countSessions,
   formatLoadName,
@@ -45,9 +45,8 @@ export async function benchLocks(argv: readonly string[]): Promise<void> {
 }
 
 /**
- * Starts new servers for each side, and runs it alone, so that no side profits from the page cache
- * of another. If the machine is too busy for a load, the load is left out, and the exit status is
- * 1.
+ * Starts new servers for each side, and runs it alone, so that no side benefits from the page cache
+ * of another. If the machine is too busy for a load, the load is skipped, and the exit status is 1.
  */
 async function measure(name: LockSideName, loads: readonly LockLoad[]): Promise<Measured> {
   const side = await startSide(name);
@@ -56,7 +55,7 @@ async function measure(name: LockSideName, loads: readonly LockLoad[]): Promise<
     for (const load of loads) {
       const found = await side.run(load);
       if (found === null) {
-        console.error(`${name} ${formatLoadName(load)}: left out, because the machine is too busy`);
+        console.error(`${name} ${formatLoadName(load)}: skipped because the machine is too busy`);
         process.exitCode = 1;
         continue;
       }

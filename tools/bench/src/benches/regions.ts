@@ -1,6 +1,6 @@
 /**
- * GLOBAL locks over three regions, against etcd with one member in each of three places at the same
- * distance. Also how long no client gets a lock after the leading region is lost.
+ * GLOBAL locks over three regions, against etcd with one member in each region. Also how long no
+ * client gets a lock after the leading region is lost.
  */
 import { createLockClient } from '@windlass/lock-client';
 import { createDistance, type LockmgrRegions, startRegions } from '@windlass/testkit';
@@ -57,9 +57,9 @@ async function measureEtcdPairs(seenAt: (port: number) => Promise<number>): Prom
 async function benchPairs(addresses: readonly string[], peer: Pairs): Promise<void> {
   const program = { command: process.execPath, args: () => [loadProgram, '--global'] };
   const ours = await measurePairs(addresses, program);
-  printTable(`Lock and unlock over three regions, ${roundTripMs} ms apart: ms at the median`, [
+  printTable(`Lock and unlock over three regions, ${roundTripMs} ms apart (median, ms)`, [
     { client: 'in the leading region', ours: ours.leadingMs, etcd: peer.leadingMs },
-    { client: 'in another one', ours: ours.otherMs, etcd: peer.otherMs },
+    { client: 'in another region', ours: ours.otherMs, etcd: peer.otherMs },
   ]);
   printResult({ name: 'regions.leading.p50Ms', ours: ours.leadingMs, peer: peer.leadingMs });
   printResult({ name: 'regions.other.p50Ms', ours: ours.otherMs, peer: peer.otherMs });
@@ -90,9 +90,11 @@ async function benchLost({ addresses, leading }: LockmgrRegions, rounds: number)
       rounds,
       leading: async () => (await leading()).nodes,
       how: 'kill',
-      calmMs: settleMs,
+      settleMs,
     });
-    printTable('The leading region is killed: ms without a grant', [{ rounds, ...figures }]);
+    printTable('Time without a grant after the leading region is killed (ms)', [
+      { rounds, ...figures },
+    ]);
     printResult({ name: 'regions.lost.p99Ms', ours: figures.p99, peer: null });
   } finally {
     await grants.stop();

@@ -11,7 +11,7 @@ import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
 
-/** The start of a simulated pod varies by 250 ms, which is more than the sides differ. */
+/** A simulated pod's start varies by 250 ms, more than the difference between the tools. */
 const rounds = 40;
 const firstImage = 'shop/web:0';
 /** Without a probe, Windlass would watch real pods for 5 s more than the others. */
@@ -70,12 +70,12 @@ export async function benchRollout(): Promise<void> {
         // The first round is the warm-up.
         if (round > 0) times[side].push(performance.now() - startMs);
         const found = await kubectl(`get deployment ${side} -o jsonpath=${rolloutState}`);
-        if (found !== `${image},1,1,1`) throw new Error(`${side} ended too early: ${found}`);
+        if (found !== `${image},1,1,1`) throw new Error(`${side} finished too early: ${found}`);
       }
     }
     const median = (side: (typeof sides)[number]) => percentile(times[side], 0.5);
     printTable(
-      `One image change, ${rounds} rounds in turns`,
+      `One image change, ${rounds} alternating rounds`,
       sides.map((side) => ({ side, p50Ms: median(side), maxMs: Math.max(...times[side]) })),
     );
     printResult({ name: 'rollout.kubectl', ours: median('windlass'), peer: median('kubectl') });

@@ -8,7 +8,7 @@ import { connectKube, deployments, listAndWatch } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { Pool } from 'pg';
-import { buildCreateRequest } from '../parts/create-call.ts';
+import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
@@ -33,7 +33,7 @@ export async function benchSync(): Promise<void> {
     metrics: createMetrics('bench'),
   });
   try {
-    await platform.without(['kwok', 'kube-scheduler', 'kube-controller-manager']);
+    await platform.stopControllers();
     const api = await platform.startApp('api', { RATE_LIMIT_MAX: '0' });
     await platform.startApp('worker');
     await platform.startApp('watcher');
@@ -78,7 +78,7 @@ export async function benchSync(): Promise<void> {
       throw new Error(`${sides.length} of ${changes} changes were seen`);
     const ours = sides.map(({ rowMs }) => rowMs);
     const peer = sides.map(({ watchMs }) => watchMs);
-    printTable(`${changes} changes, since the patch was sent (milliseconds)`, [
+    printTable(`${changes} changes: time since the patch was sent (ms)`, [
       { what: 'watch event', p50: percentile(peer, 0.5), p99: percentile(peer, 0.99) },
       { what: 'row written', p50: percentile(ours, 0.5), p99: percentile(ours, 0.99) },
     ]);

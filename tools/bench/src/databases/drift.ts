@@ -3,8 +3,8 @@
  * costs.
  *
  * The dry run reports the differences that it found. Its time is that of the whole process. A
- * reconciler that leads has metrics for each comparison: seconds, calls, memory and turns of the
- * event loop. It only reports differences.
+ * leading reconciler has metrics for each comparison: duration, requests, memory and event loop
+ * lag. It repairs nothing here.
  */
 import { execFile } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,20 +12,19 @@ import { promisify } from 'node:util';
 import { findObject, type KubeClient } from '@windlass/kube';
 import { eventually, plainEnv } from '@windlass/testkit';
 import { Pool } from 'pg';
+import { watchEventLoopLag } from '../parts/event-loop-lag.ts';
 import { imageProgram } from '../parts/image.ts';
 import { readMetric } from '../parts/metrics.ts';
 import { percentile } from '../parts/percentile.ts';
 import type { Platform, RunningApp } from '../parts/platform.ts';
-import { cpuSeconds } from '../parts/process-cost.ts';
-import { processMemory } from '../parts/process-memory.ts';
+import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
-import { watchEventLoopLag } from '../parts/turns.ts';
 import { unlimited } from '../parts/unlimited.ts';
-import { createDatabase, getDatabase } from './api-calls.ts';
+import { createDatabase, getDatabase } from './api.ts';
 import { type DatabaseResource, namespace, openCluster, postgreses, setPhase } from './cluster.ts';
 import { addDatabases, countEdited } from './many-databases.ts';
 
-/** After the first one, in which the new process still compiles its code. */
+/** Not counting the first one, which is the warm-up. */
 const comparisonsCount = 5;
 /**
  * Less than the second between two comparisons, so none is missed. Not much less, because each poll
@@ -37,9 +36,9 @@ const deadlineMs = 120_000;
 /** Of one comparison, or the total so far. */
 type Cost = {
   readonly seconds: number;
-  readonly calls: number;
-  /** Time spent waiting for the API server, from the start of a call to the end of its answer. */
-  readonly callSeconds: number;
+  readonly requests: number;
+  /** Time spent waiting for responses from the API server. */
+  readonly requestSeconds: number;
   readonly cpuSeconds: number;
 };
 
@@ -112,7 +111,7 @@ async function measureLeader(platform: Platform) {
   let before = await readCostAfter(reconciler, 1);
   const firstSeconds = before.seconds;
   const lag = watchEventLoopLag([url]);
-  // Ignores the turns during the start.
+  // Ignores the lag during startup.
   await lag.longestMs();
   const found: Cost[] = [];
   for (let number = 2; number < comparisonsCount + 2; number += 1) {
@@ -120,7 +119,7 @@ async function measureLeader(platform: Platform) {
     found.push(difference(before, after));
     before = after;
   }
-  const [longestTurnMs = 0] = await lag.longestMs();
+  const [longestLagMs = 0] = await lag.longestMs();
   await lag.stop();
   const { highestMebibytes } = processMemory(pid);
   await reconciler.stop();
@@ -133,10 +132,10 @@ async function measureLeader(platform: Platform) {
     firstSeconds,
     p50Seconds: p50('seconds'),
     maxSeconds: Math.max(...found.map(({ seconds }) => seconds)),
-    ofItCalls: p50('callSeconds'),
+    kubeRequestSeconds: p50('requestSeconds'),
     ownCpuSeconds: p50('cpuSeconds'),
-    calls: p50('calls'),
-    longestTurnMs,
+    kubeRequests: p50('requests'),
+    longestLagMs,
     highestMebibytes,
   };
 }
@@ -146,13 +145,13 @@ async function readCostAfter({ url, pid }: RunningApp, number: number): Promise<
   const timeoutAtMs = performance.now() + deadlineMs;
   while ((await readMetric(url, 'windlass_reconcile_seconds_count')) < number) {
     if (performance.now() > timeoutAtMs)
-      throw new Error(`no comparison ${number} within ${deadlineMs} ms`);
+      throw new Error(`comparison ${number} timed out after ${deadlineMs / 1_000} s`);
     await sleep(pollMs);
   }
   return {
     seconds: await readMetric(url, 'windlass_reconcile_seconds_sum'),
-    calls: await readMetric(url, 'windlass_kube_request_duration_seconds_count'),
-    callSeconds: await readMetric(url, 'windlass_kube_request_duration_seconds_sum'),
+    requests: await readMetric(url, 'windlass_kube_request_duration_seconds_count'),
+    requestSeconds: await readMetric(url, 'windlass_kube_request_duration_seconds_sum'),
     cpuSeconds: cpuSeconds([pid]),
   };
 }
@@ -160,8 +159,8 @@ async function readCostAfter({ url, pid }: RunningApp, number: number): Promise<
 function difference(before: Cost, after: Cost): Cost {
   return {
     seconds: after.seconds - before.seconds,
-    calls: after.calls - before.calls,
-    callSeconds: after.callSeconds - before.callSeconds,
+    requests: after.requests - before.requests,
+    requestSeconds: after.requestSeconds - before.requestSeconds,
     cpuSeconds: after.cpuSeconds - before.cpuSeconds,
   };
 }

@@ -24,8 +24,8 @@ import {
 } from '@windlass/tool-streams';
 import { imageProgram, imageRuntime } from '../parts/image.ts';
 import type { Backlog } from './backlog.ts';
+import { countRecords } from './gaps.ts';
 import { type Producer, type ProducerOptions, startProducer } from './producer.ts';
-import { countRecords } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
 
 /** The benchmark stops one of three workers. */
@@ -44,7 +44,7 @@ const outputBytesMax = 4 * 2 ** 30;
 const nodeOptions = [...imageRuntime.nodeOptions, '--max-semi-space-size=4'];
 
 /**
- * Each GetRecords takes the stand-in for Kinesis about 5 ms of CPU time. With more calls per
+ * Each GetRecords takes the stand-in for Kinesis about 5 ms of CPU time. With more requests per
  * second, for all workers together, the benchmark would measure the stand-in.
  */
 const standInReadsPerSecond = 150;

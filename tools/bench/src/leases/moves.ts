@@ -1,17 +1,17 @@
 /**
  * Workers that join, are killed and are stopped, under load: when the leases have new owners, and
- * how long shards are silent.
+ * how long shards deliver no records.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
 import type { Row } from '../parts/report.ts';
 import { type BenchFleet, isBalanced, type Shares, startFleet, workersCount } from './fleet.ts';
+import { findLongestGaps } from './gaps.ts';
 import type { LeaseOptions } from './lease-options.ts';
-import { findLongestGaps } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
 import { payloadBytes } from './steady.ts';
 
-/** Load before and after a change, so that each silence has a start and an end. */
+/** Load before and after a change, so that each gap has a start and an end. */
 const settleMs = 4_000;
 
 /** Average number of records per shard before the change, for the same reason. */
@@ -30,7 +30,7 @@ type Change = {
 type Moved = {
   /** Shards with a new owner. */
   readonly moved: ReadonlySet<string>;
-  /** The other shards. If they are silent, the leases aren't the reason. */
+  /** The other shards. If they have gaps, the leases aren't the reason. */
   readonly stayed: ReadonlySet<string>;
 };
 
@@ -134,11 +134,11 @@ async function underLoad(
         moved: moved.size,
         'with records': gaps.length,
         'owned s': (ownedMs - fromMs) / 1_000,
-        'delivering s': (Math.max(...gaps.map(({ endedMs }) => endedMs)) - fromMs) / 1_000,
-        'moved: silent s': Math.max(...gaps.map(({ ms }) => ms)) / 1_000,
-        'others: silent s': Math.max(0, ...others) / 1_000,
+        'delivering s': (Math.max(...gaps.map(({ endMs }) => endMs)) - fromMs) / 1_000,
+        'moved: gap s': Math.max(...gaps.map(({ ms }) => ms)) / 1_000,
+        'others: gap s': Math.max(0, ...others) / 1_000,
         records,
-        doubled: 0,
+        duplicates: 0,
       };
     });
   } finally {

@@ -1,12 +1,11 @@
 /** Three workers, idle and under a steady load: their cost, and how soon records are stored. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
-import { cpuSeconds } from '../parts/process-cost.ts';
-import { processMemory } from '../parts/process-memory.ts';
+import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
 import type { Row } from '../parts/report.ts';
 import { computeReadsPerSecond, isBalanced, startFleet, workersCount } from './fleet.ts';
+import { computeEndToEndLatencies } from './gaps.ts';
 import type { LeaseOptions } from './lease-options.ts';
-import { computeEndToEndLatencies } from './silence.ts';
 import type { LeaseStack } from './stack.ts';
 
 /** Time to create tables, take leases and fill caches. */
@@ -46,16 +45,16 @@ export async function measureSteady(
     const { p50Ms, p99Ms } = computeEndToEndLatencies(stored);
     return {
       shards,
-      'reads/s and shard': computeReadsPerSecond(shards),
+      'reads/s per shard': computeReadsPerSecond(shards),
       'records/s': (after.count - before.count) / ((after.ms - before.ms) / 1_000),
       'worker CPU %': busy.workersCpuPercent / workersCount,
       'idle CPU %': idle.workersCpuPercent / workersCount,
       'worker MiB': mebibytes,
       'idle MiB': idleMebibytes,
       'stack CPU %': busy.stackCpuPercent,
-      'writes/lease and min': busy.writesPerLeaseMinute,
+      'writes/min per lease': busy.writesPerLeaseMinute,
       'idle writes': idle.writesPerLeaseMinute,
-      'heartbeats/worker and min': busy.beatsPerWorkerMinute,
+      'heartbeats/min per worker': busy.beatsPerWorkerMinute,
       'p50 ms': p50Ms,
       'p99 ms': p99Ms,
     };

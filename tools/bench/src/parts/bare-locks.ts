@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { join, resolve } from 'node:path';
 import { temporaryFolder } from '@windlass/testkit';
 import { createLockSide, type LockServers, type LockSide, loadProgram } from './lock-side.ts';
-import { cpuSeconds } from './process-cost.ts';
+import { cpuSeconds } from './process-usage.ts';
 
 const nodeProgram = resolve(import.meta.dirname, '../load/bare-node.ts');
 
@@ -47,7 +47,7 @@ async function startNodes(): Promise<LockServers> {
   };
 }
 
-/** The next number that the node sends. Rejects if the node ends first. */
+/** The next number that the node sends. Rejects if the node exits first. */
 function receiveNumber(node: ChildProcess): Promise<number> {
   return new Promise((resolve, reject) => {
     const exited = () => reject(new Error('a bare node has exited'));

@@ -71,17 +71,17 @@ export function watchGrants(client: LockClient): GrantTimes {
 
 export type Losses = {
   readonly rounds: number;
-  /** The nodes that end in a round. They are started again after the next grant. */
+  /** The nodes that are stopped in a round. They are started again after the next grant. */
   readonly leading: () => Promise<readonly LockmgrNode[]>;
   readonly how: 'kill' | 'stop';
-  /** Time for the restarted nodes to catch up, and for elections to end. */
-  readonly calmMs: number;
+  /** Time for the restarted nodes to catch up, and for elections to finish. */
+  readonly settleMs: number;
 };
 
-/** How long there is no grant after the leading nodes have ended, in milliseconds. */
+/** How long there is no grant after the leading nodes have stopped, in milliseconds. */
 export async function measureGaps(
   grants: GrantTimes,
-  { calmMs, how, leading, rounds }: Losses,
+  { settleMs, how, leading, rounds }: Losses,
 ): Promise<{ readonly p50: number; readonly p99: number; readonly max: number }> {
   const found: number[] = [];
   for (let round = 0; round < rounds; round += 1) {
@@ -92,7 +92,7 @@ export async function measureGaps(
     await grants.next();
     found.push(grants.longestGapMs());
     await Promise.all(nodes.map((node) => node.start()));
-    await sleep(calmMs);
+    await sleep(settleMs);
   }
   return { p50: percentile(found, 0.5), p99: percentile(found, 0.99), max: Math.max(...found) };
 }

@@ -1,6 +1,6 @@
 /**
  * Pauses a leader until another node has granted a lock. When the old leader continues, it first
- * sees the requests that were sent during the pause. It must not answer them from memory.
+ * sees the requests that were sent during the pause. It must not serve them from its stale state.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { GrpcError } from '@windlass/grpc';
@@ -9,11 +9,11 @@ import { nodeClients } from '@windlass/lock-client/testing';
 import type { LockmgrCluster } from '@windlass/testkit';
 
 export type PausedResponses = {
-  /** Answers with the state of the new leader. */
+  /** Responses with the state of the new leader. */
   readonly current: number;
   /** Errors, which say nothing about the lock. */
-  readonly refused: number;
-  /** Answers with the state before the pause. */
+  readonly rejected: number;
+  /** Responses with the state before the pause. */
   readonly stale: number;
 };
 
@@ -56,10 +56,10 @@ export async function queryPausedLeader(
 }
 
 function count(responses: readonly PromiseSettledResult<boolean>[]): PausedResponses {
-  const given = { current: 0, refused: 0, stale: 0 };
+  const given = { current: 0, rejected: 0, stale: 0 };
   for (const response of responses) {
     if (response.status === 'fulfilled') given[response.value ? 'current' : 'stale'] += 1;
-    else if (response.reason instanceof GrpcError) given.refused += 1;
+    else if (response.reason instanceof GrpcError) given.rejected += 1;
     else throw response.reason;
   }
   return given;

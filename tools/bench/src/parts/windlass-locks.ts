@@ -1,6 +1,6 @@
 /**
  * Our sides of `locks`: three nodes as processes. The library (load/lock-load.ts) or the Go program
- * windlasslock makes the load.
+ * windlasslock generates the load.
  */
 import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';
 import {
@@ -12,7 +12,7 @@ import {
 } from './lock-side.ts';
 import { sumMetric } from './metrics.ts';
 import { buildPeer } from './peers.ts';
-import { cpuSeconds } from './process-cost.ts';
+import { cpuSeconds } from './process-usage.ts';
 
 const syncMetric = 'windlass_lockmgr_log_syncs';
 

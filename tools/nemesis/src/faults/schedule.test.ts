@@ -21,7 +21,7 @@ const durationMs = 600_000;
 const plan = (seed: number) => planSchedule(faults, durationMs, seededRandom(seed));
 
 describe('planSchedule', () => {
-  it('is the same for the same seed, and another for another', () => {
+  it('is the same for the same seed, and differs between seeds', () => {
     expect(plan(42)).toEqual(plan(42));
     expect(plan(42)).not.toEqual(plan(43));
   });
@@ -56,7 +56,7 @@ describe('planSchedule', () => {
     expect(planSchedule(outages, durationMs, seededRandom(1)).length).toBeGreaterThan(10);
   });
 
-  it('never has two outages at once, and ends every fault within the run', () => {
+  it('never has two outages at once, and reverts every fault within the run', () => {
     for (let seed = 0; seed < 20; seed += 1) {
       const schedule = plan(seed);
       expect(schedule.every((entry) => entry.atMs + entry.holdMs <= durationMs)).toBe(true);

@@ -2,19 +2,19 @@
 import type { Random } from '@windlass/base';
 import type { FaultContext, Undo } from './fault.ts';
 
-/** Probability of a crash. Otherwise, the process is asked to stop, which tests other code. */
+/** Probability of a crash. Otherwise, the process is stopped gracefully, which tests other code. */
 const hardProbability = 0.6;
 /** The supervisor restarts what should stay down. It is killed again within this time. */
 const downPollMs = 100;
 
-/** @param soft asks a process to stop. If it still runs at the end of the fault, it is killed. */
+/** @param stopSignal for a graceful stop. A process that outlasts the fault is killed. */
 export function kill(
   { processes, note }: FaultContext,
   components: readonly string[],
   random: Random,
-  soft: 'SIGTERM' | 'SIGINT' = 'SIGTERM',
+  stopSignal: 'SIGTERM' | 'SIGINT' = 'SIGTERM',
 ): Undo {
-  const signal = random.chance(hardProbability) ? 'SIGKILL' : soft;
+  const signal = random.chance(hardProbability) ? 'SIGKILL' : stopSignal;
   const signalled = applyToRunning(components, (component) => processes.signal(component, signal));
   note(`${signal} to ${describeProcesses(signalled)}`);
   return () => {
@@ -39,7 +39,7 @@ export function freeze(
   };
 }
 
-/** Connections to the components are refused at once. A frozen one just doesn't answer. */
+/** Connections to the components are refused immediately. A frozen component would hang instead. */
 export function keepDown({ processes, note }: FaultContext, components: readonly string[]): Undo {
   let kills = 0;
   const strike = () => {
@@ -73,5 +73,5 @@ function describeProcesses(
   found: readonly { readonly component: string; readonly pid: number }[],
 ): string {
   const list = found.map(({ component, pid }) => `${component} (pid ${pid})`).join(', ');
-  return list === '' ? 'nothing, because nothing is running' : list;
+  return list === '' ? 'no process (none is running)' : list;
 }

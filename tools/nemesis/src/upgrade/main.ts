@@ -1,6 +1,6 @@
 /**
  * `make test-upgrade FROM=<tag or commit>`: upgrades that version to this checkout under load, and
- * goes back. Read next: plan.ts, upgrade.ts.
+ * rolls back. Read next: plan.ts, upgrade.ts.
  */
 import { cpSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { formatTable } from '@windlass/base';
 import { installCommit, isCommit, temporaryFolder } from '@windlass/testkit';
 import { formatClock } from '../nemesis.ts';
 import { violationLines } from '../report.ts';
-import { combineWorkloads } from '../workloads/together.ts';
+import { combineWorkloads } from '../workloads/combine.ts';
 import type { Violation } from '../workloads/workload.ts';
 import { createFleet } from './fleet.ts';
 import { createLoad } from './load.ts';
@@ -21,13 +21,13 @@ import { findDefaultBaseline, migrate, readVersion } from './versions.ts';
 const exitCodes = { ok: 0, violations: 1, usage: 2 } as const;
 const repository = resolve(import.meta.dirname, '../../../..');
 
-// When this process ends, also after Ctrl-C, testkit stops the others and deletes the folder.
+// When this process exits, even after Ctrl-C, testkit stops its children and deletes the folder.
 process.exit(await main());
 
 async function main(): Promise<number> {
   const from = process.argv[2] ?? (await findDefaultBaseline(repository));
   if (!(await isCommit(repository, from))) {
-    print(`FROM=${from} is not a tag or commit here. In a shallow clone: git fetch --unshallow`);
+    print(`FROM=${from} is not a tag or commit. In a shallow clone, run: git fetch --unshallow`);
     return exitCodes.usage;
   }
   const data = temporaryFolder().path;
@@ -59,9 +59,9 @@ async function upgradeFrom(from: string, data: string, logs: string) {
   const fleet = await createFleet(servers, data, logs);
   await Promise.all(members.map((member) => fleet.replace(member, versions.old)));
   const workloads = await createLoad(servers, fleet, join(logs, 'nemesis.log'));
-  log('requests that were accepted and carried out after each step:');
+  log('requests that were accepted and completed after each step:');
   const violations = await runUpgrade({ versions, databaseUrl, fleet, workloads, log });
-  // After an early end, the summary would be incomplete.
+  // After an early failure, the summary would be incomplete.
   if (violations.length > 0) return violations;
   const rows = await combineWorkloads(workloads).summary();
   for (const line of formatTable(rows.map(({ name, value }) => [name, value]))) print(`  ${line}`);

@@ -40,13 +40,13 @@ export async function runDeployedScript(script: string): Promise<number> {
   }
 }
 
-/** Connects a free port of this machine with a service. kubectl prints why it can't. */
+/** Forwards a free local port to a service. kubectl prints its own errors. */
 function connect(args: readonly string[]): { port: Promise<number>; close: () => void } {
   const kubectl = spawn('kubectl', ['port-forward', ...args], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const port = new Promise<number>((resolve, reject) => {
-    const fail = () => reject(new CommandFailure(`there is no connection to ${args.at(-2)}`));
+    const fail = () => reject(new CommandFailure(`Unable to connect to ${args.at(-2)}`));
     setTimeout(fail, connectDeadlineMs).unref();
     kubectl.once('error', fail);
     kubectl.once('exit', fail);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type LogLine, mergeLines } from '../logs/merge.ts';
 import { renderLine } from '../logs/render.ts';
-import { tailOfFile } from '../logs/tail.ts';
+import { readLastLines } from '../logs/tail.ts';
 import { print } from '../print.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { getComponentApp, type PartName, partNames } from '../state/plan.ts';
@@ -39,7 +39,7 @@ export async function logs(folder: StackFolder, options: LogsOptions): Promise<n
   for (const name of names) {
     const path = join(folder.logs, `${name}.log`);
     offsets.set(name, statSync(path).size);
-    for (const text of tailOfFile(path, part === null ? options.linesMax : partLinesMax)) {
+    for (const text of readLastLines(path, part === null ? options.linesMax : partLinesMax)) {
       if (isShown(name, text)) lines.push({ source: name, text });
     }
   }
@@ -49,17 +49,14 @@ export async function logs(folder: StackFolder, options: LogsOptions): Promise<n
   return 0;
 }
 
-/** The part of the single pod that the user asked for. Its lines are in the pod's log. */
+/** The part of the single pod that the user selected. Its lines are in the pod's log. */
 function findPodPart(folder: StackFolder, component: string | null): PartName | null {
   const state = readKnownState(folder.stateFile);
   if (state?.components.some(({ name }) => name === 'app') !== true) return null;
   return partNames.find((part) => part === component) ?? null;
 }
 
-/**
- * The supervisor writes its notes on a component to both logs. If both are shown, this hides one
- * copy.
- */
+/** The supervisor logs its notes to its own log and the component's. This hides one copy. */
 function isRepeated(source: string, text: string): boolean {
   return source !== supervisorName && text.includes(` ${noteMark} `);
 }
@@ -69,8 +66,8 @@ function logNames(folder: StackFolder, component: string | null): string[] {
   const names = present.filter((name) => name.endsWith('.log')).map((name) => name.slice(0, -4));
   if (component === null) return names.sort();
   if (names.includes(component)) return [component];
-  const known = names.length > 0 ? `; choose one of ${names.sort().join(', ')}` : '';
-  throw new CommandFailure(`stack ${folder.stack} has no log for ${component}${known}`);
+  const known = names.length > 0 ? ` Choose one of: ${names.sort().join(', ')}` : '';
+  throw new CommandFailure(`Stack ${folder.stack} has no log for ${component}.${known}`);
 }
 
 /** Shows new lines until the command is interrupted. */

@@ -1,7 +1,7 @@
 /**
  * `make run-api`, `run-worker`, `run-watcher`, `run-reconciler`, `run-lockmgr`: runs one app in
  * this terminal, with the stack's servers. It replaces the supervised app, or its first copy if
- * there are several. When it ends, the supervisor starts its own again, if it ran before.
+ * there are several. When it exits, the supervisor restarts its own copy, if there was one.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ownIdentity } from '@windlass/testkit';
@@ -18,16 +18,15 @@ import {
   needsCluster,
   partNames,
 } from '../state/plan.ts';
-import { runningState } from '../state/stack.ts';
+import { runningState, wakeSupervisor } from '../state/stack.ts';
 import { ComponentState, type StackState } from '../state/state-file.ts';
 import { CommandFailure } from './failure.ts';
 import { runInForeground } from './foreground.ts';
 import { bringUp } from './run.ts';
-import { runStandaloneLockManager } from './run-lone-lock-manager.ts';
+import { runStandaloneLockManager } from './run-standalone-lock-manager.ts';
 import { waitForStart } from './wait-for-start.ts';
-import { wakeSupervisor } from './wake.ts';
 
-/** The supervised copy ends within its own grace period, or is killed. */
+/** The supervised copy exits within its own grace period, or is killed. */
 const handoverDeadlineMs = 20_000;
 const pollMs = 50;
 
@@ -42,14 +41,14 @@ export async function runApp(
   const running = runningState(folder)?.components;
   if (app === 'app' && running?.some(({ name }) => name === app) === false) {
     const see = makeCommand(folder.stack, 'status');
-    throw new CommandFailure(`the apps run as separate processes; see ${see}`);
+    throw new CommandFailure(`The apps are running as separate processes. See ${see}.`);
   }
   makeStackFolder(folder);
   const isPart = partNames.some((part) => part === app);
   // The single pod in a terminal runs all parts.
   const holder = readHold(folder.holds, app) ?? (isPart ? readHold(folder.holds, 'app') : null);
   if (holder !== null) {
-    throw new CommandFailure(`${app} is already running in a terminal, pid ${holder.pid}`);
+    throw new CommandFailure(`${app} is already running in a terminal (pid ${holder.pid}).`);
   }
   writeHold(folder.holds, app, ownIdentity());
   try {
@@ -75,7 +74,7 @@ async function untilHandedOver(folder: StackFolder, app: AppName): Promise<void>
     if (status?.state === ComponentState.Foreground) return;
     if (performance.now() > until) {
       throw new CommandFailure(
-        `the supervised ${app} did not stop (${status?.state ?? 'no state'})`,
+        `The background ${app} did not stop (${status?.state ?? 'state unknown'}).`,
       );
     }
     await sleep(pollMs);
@@ -88,11 +87,11 @@ function foregroundEnvironment(folder: StackFolder, state: StackState, app: AppN
   // Otherwise, the single pod becomes separate processes now, and one process again at the end.
   const othersStay = plan.split || !partNames.some((part) => part === app);
   const others = othersStay
-    ? ', and the other apps keep running'
-    : '. The other apps restart now and after Ctrl-C, so the API may not answer for some seconds';
-  print(`${app} on 127.0.0.1:${plan.ports[app]}; Ctrl-C stops it${others}`);
+    ? 'The other apps keep running.'
+    : 'The other apps restart now and after Ctrl-C, so the API may be unavailable for a few seconds.';
+  print(`Running ${app} on 127.0.0.1:${plan.ports[app]}. Press Ctrl-C to stop it. ${others}`);
   const port = plan.ports[httpPortName(app)] ?? null;
-  return { connections, port, special: componentEnvironment(folder, plan, app) };
+  return { connections, port, overrides: componentEnvironment(folder, plan, app) };
 }
 
 /** True if the supervisor runs lock managers, so that one of them can be replaced. */

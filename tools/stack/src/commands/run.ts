@@ -1,10 +1,9 @@
-/**
- * `make run`: starts the stack, waits until it is ready, shows the tour, and prints the addresses.
- */
-import { spawn } from 'node:child_process';
+/** `make run`: starts the stack, waits for it, and shows the tour and the addresses. */
+import { execFile, spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { formatDuration } from '@windlass/base';
 import {
   type InfraPart,
@@ -37,24 +36,24 @@ import {
   appComponentNames,
   getComponentApp,
   type OperatorName,
+  planVariable,
   type StackPlan,
 } from '../state/plan.ts';
-import { runningState } from '../state/stack.ts';
+import { runningState, wakeSupervisor } from '../state/stack.ts';
 import { readKnownState, type StackState } from '../state/state-file.ts';
 import { supervisorName } from '../supervisor/log-files.ts';
-import { planVariable } from '../supervisor/start-arguments.ts';
 import { errorMessage } from '../system-errors.ts';
 import { runTour } from '../tour/tour.ts';
 import { addressLines } from './addresses.ts';
-import { buildConsole } from './build-console.ts';
 import { CommandFailure } from './failure.ts';
 import { cleanUp } from './stop.ts';
 import { waitForStart } from './wait-for-start.ts';
-import { wakeSupervisor } from './wake.ts';
 
 const startPollMs = 50;
 /** On an overloaded machine, Node takes half a minute to start. */
 const supervisorDeadlineMs = 60_000;
+/** The console builds in seconds, but takes far longer while Kubernetes is compiled. */
+const consoleBuildDeadlineMs = 300_000;
 
 /** The exit code that shells expect after Ctrl-C. */
 const exitInterrupted = 130;
@@ -65,16 +64,16 @@ export async function run(folder: StackFolder, settings: StackSettings): Promise
   const isNew = await bringUp(folder, settings, 'everything');
   process.once('SIGINT', () => {
     const see = ['status', 'stop'].map((command) => makeCommand(folder.stack, command));
-    print(`\nthe stack keeps running in the background: see ${see.join(', ')}`);
+    print(`\nThe stack keeps running in the background. See ${see.join(' and ')}.`);
     process.exit(exitInterrupted);
   });
   const [state] = await Promise.all([waitForStart(folder, settings), buildConsole()]);
   const readyAfter = formatDuration(performance.now() - startedMs);
-  if (isNew) printSuccess(`everything is ready after ${readyAfter}`);
-  else print('everything is ready');
+  if (isNew) printSuccess(`Windlass is ready (${readyAfter})`);
+  else print('Windlass is ready.');
   if (settings.tour && isNew) {
     printAddresses(folder, state);
-    print('\nYou can use it now, in a second terminal. A demo of all features follows here.');
+    print('\nYou can use Windlass now from a second terminal. Here is a tour of its features.');
     await runTour(folder, state, settings);
   }
   printAddresses(folder, state);
@@ -100,8 +99,8 @@ export async function bringUp(
   const supervisor = await waitForOtherStart(folder);
   if (supervisor !== null) {
     if (what === 'everything') {
-      print(`stack ${folder.stack} is already running (supervisor ${supervisor.pid})`);
-      warnOfOtherSettings(folder, settings);
+      print(`Stack ${folder.stack} is already running (supervisor pid ${supervisor.pid}).`);
+      warnAboutChangedSettings(folder, settings);
       setInfrastructureOnly(folder.holds, false);
       wakeSupervisor(folder);
     }
@@ -115,10 +114,7 @@ export async function bringUp(
   }
 }
 
-/**
- * The running supervisor. Null if there is none: this command then holds the start lock, and must
- * start one.
- */
+/** Returns the running supervisor, or null with the start lock held if there is none. */
 async function waitForOtherStart(folder: StackFolder): Promise<ProcessIdentity | null> {
   let isReported = false;
   for (;;) {
@@ -129,8 +125,7 @@ async function waitForOtherStart(folder: StackFolder): Promise<ProcessIdentity |
       return supervisor;
     }
     if (other === null) return null;
-    if (!isReported)
-      print(`waiting for another command that starts the stack (process ${other.pid})`);
+    if (!isReported) print(`Waiting for another command to start the stack (pid ${other.pid})`);
     isReported = true;
     await sleep(startPollMs);
   }
@@ -144,7 +139,7 @@ async function startStack(
   const last = readKnownState(folder.stateFile);
   const { survivors } = await cleanUp(folder, 'but-terminals');
   if (survivors > 0)
-    throw new CommandFailure('some processes of an earlier start could not be stopped');
+    throw new CommandFailure('Some processes from an earlier run could not be stopped.');
   const operator = chooseOperator(settings, last);
   await ensurePrograms(settings, operator);
   const plan = await planStart(folder, { ...settings, operator }, last);
@@ -164,33 +159,35 @@ async function startStack(
  * Warns about settings that only take effect at a start: ports, the user's servers and cluster,
  * and the number of copies.
  */
-function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void {
+function warnAboutChangedSettings(folder: StackFolder, settings: StackSettings): void {
   const state = runningState(folder);
   if (state === null) return;
   const { plan } = state;
   const restart = makeCommand(folder.stack, 'restart');
   for (const { explicit, name, preferred, variable } of listPortRequests(settings)) {
     if (!explicit || plan.ports[name] === preferred) continue;
-    warn(`${variable}=${preferred} needs a restart: run ${restart} with the same settings`);
+    warn(
+      `${variable}=${preferred} takes effect after a restart. Run ${restart} with this setting.`,
+    );
   }
   for (const [variable, url, { kind }] of [
     ['DATABASE_URL', settings.databaseUrl, plan.postgres],
     ['NATS_URL', settings.natsUrl, plan.nats],
   ] as const) {
     if (url === null || kind === 'external') continue;
-    warn(`${variable} needs a restart: run ${restart} with the same settings`);
+    warn(`${variable} takes effect after a restart. Run ${restart} with this setting.`);
   }
   if (settings.kubeconfig === null && plan.kubernetes.kind === 'external') {
     const { shown } = plan.kubernetes;
-    warn(`the stack uses your cluster, ${shown}; ${restart} switches to a local one`);
+    warn(`The stack is using your cluster: ${shown}. Run ${restart} to switch to a local one.`);
   }
   if (settings.kubeconfig !== null && plan.kubernetes.kind === 'own') {
-    warn(`the stack uses its own cluster; ${restart} switches to yours (KUBECONFIG)`);
+    warn(`The stack is using its own cluster. Run ${restart} to switch to the one in KUBECONFIG.`);
   }
   const running = appComponentNames(plan).map(getComponentApp);
   if (settings.split !== plan.split) {
     const form = settings.split ? 'one process' : 'separate processes';
-    warn(`the stack runs as ${form}; ${restart} with the same settings changes this`);
+    warn(`The stack is running as ${form}. Run ${restart} with these settings to change that.`);
   }
   const requestedCounts = {
     app: plan.split ? null : settings.replicas,
@@ -205,19 +202,17 @@ function warnOfOtherSettings(folder: StackFolder, settings: StackSettings): void
     const count = running.filter((each) => each === app).length;
     const requested = requestedCounts[app];
     if (requested === null || count === requested) continue;
-    warn(`${app}s: ${count} run, not ${requested}; ${restart} with the same settings changes this`);
+    warn(`The ${app} count is ${count}, not ${requested}. Run ${restart} with these settings.`);
   }
 }
 
-/**
- * The operator of the stack's existing databases, if there are any: another one wouldn't know them.
- */
+/** A stack keeps its operator, because another one couldn't manage the existing databases. */
 function chooseOperator({ operator, stack }: StackSettings, last: StackState | null): OperatorName {
   const present = last?.plan.operator ?? null;
   if (operator !== null && present !== null && operator !== present) {
     throw new CommandFailure(
-      `OPERATOR=${operator}: the databases of this stack belong to ${present}; ` +
-        `choose another stack with STACK, or delete all data of this one with ${makeCommand(stack, 'clean')}`,
+      `OPERATOR=${operator}: the databases of this stack are managed by ${present}. ` +
+        `Set STACK to use another stack, or run ${makeCommand(stack, 'clean')} to delete this one's data.`,
     );
   }
   return operator ?? present ?? 'kubedb';
@@ -233,7 +228,7 @@ async function ensurePrograms(
 ): Promise<void> {
   // Otherwise Kubernetes might be compiled first, only to run kubectl.
   if (kubeconfig !== null && !kubeconfig.split(delimiter).some((file) => existsSync(file))) {
-    throw badKubeconfig(stack, kubeconfig, 'there is no such file');
+    throw badKubeconfig(stack, kubeconfig, 'no such file');
   }
   const compiled: InfraPart[] = natsUrl === null ? ['nats'] : [];
   if (kubeconfig === null && operator === 'cloudnative-pg') compiled.push('cnpg');
@@ -284,17 +279,17 @@ async function describeUserCluster(
 }
 
 function badKubeconfig(stack: string, kubeconfig: string, why: string): CommandFailure {
-  const remedy = `to use a local cluster, run ${makeCommand(stack, 'run KUBECONFIG=')}`;
-  return new CommandFailure(`KUBECONFIG=${kubeconfig}: ${why}; ${remedy}`);
+  const remedy = `To use a local cluster, run ${makeCommand(stack, 'run KUBECONFIG=')}.`;
+  return new CommandFailure(`KUBECONFIG=${kubeconfig}: ${why}. ${remedy}`);
 }
 
 function announce(plan: StackPlan): void {
   for (const { name, from, to } of plan.moved) {
-    warn(`port ${from} is in use, so ${name} listens on ${to}`);
+    warn(`Port ${from} is in use, so ${name} will listen on ${to}.`);
   }
   for (const name of ['postgres', 'nats', 'kubernetes', 'lockmgr', 'aws'] as const) {
     const choice = plan[name];
-    if (choice.kind === 'external') warn(`${name}: uses your own, ${choice.shown}`);
+    if (choice.kind === 'external') warn(`Using external ${name}: ${choice.shown}`);
   }
 }
 
@@ -321,4 +316,14 @@ function startSupervisor(folder: StackFolder, plan: StackPlan): void {
   });
   launcher.unref();
   closeSync(log);
+}
+
+/** Only warns if it fails, because everything else works without the console. */
+async function buildConsole(): Promise<void> {
+  const options = { cwd: repositoryDir, timeout: consoleBuildDeadlineMs };
+  try {
+    await promisify(execFile)(process.execPath, ['apps/console/scripts/build.ts'], options);
+  } catch (error) {
+    warn(`The console could not be built: ${errorMessage(error)}`);
+  }
 }

@@ -1,16 +1,20 @@
 /** `make stop`: stops all processes of the stack, no matter how they were started. */
+
+import { rmSync } from 'node:fs';
+import { relative } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatDuration } from '@windlass/base';
 import { isAlive, liveHolder, type ProcessIdentity, signalProcess } from '@windlass/testkit';
 import { print, printError, printSuccess, warn } from '../print.ts';
 import { findLeftovers, stopLeftovers } from '../processes/clean-up.ts';
 import type { StackFolder } from '../state/folder.ts';
+import { repositoryDir } from '../state/folder.ts';
 import { ComponentState, readKnownState, type StackState } from '../state/state-file.ts';
 
 /**
  * Apps stop within their grace period. Then the servers stop, one layer after the other, each with
- * its own deadline. Together this takes less than the limit here. A supervisor that takes longer
- * hangs, and is killed.
+ * its own deadline. Together this takes less than the limit here. A supervisor that takes longer is
+ * stuck, and is killed.
  */
 const supervisorDeadlineMs = 90_000;
 const pollMs = 50;
@@ -22,10 +26,10 @@ export async function stop(folder: StackFolder): Promise<number> {
   if (supervisor !== null) await stopSupervisor(supervisor, folder);
   const cleaned = await cleanUp(folder, 'everything');
   if (cleaned.survivors > 0) return 1;
-  if (supervisor === null && cleaned.ended === 0) print(`stack ${folder.stack} is not running`);
+  if (supervisor === null && cleaned.stopped === 0) print(`Stack ${folder.stack} is not running.`);
   else
     printSuccess(
-      `stack ${folder.stack} is stopped (${formatDuration(performance.now() - startedMs)})`,
+      `Stopped stack ${folder.stack} (${formatDuration(performance.now() - startedMs)})`,
     );
   return 0;
 }
@@ -37,15 +41,15 @@ export async function stop(folder: StackFolder): Promise<number> {
 export async function cleanUp(
   folder: StackFolder,
   what: 'everything' | 'but-terminals',
-): Promise<{ readonly ended: number; readonly survivors: number }> {
+): Promise<{ readonly stopped: number; readonly survivors: number }> {
   const found = findLeftovers(folder, readKnownState(folder.stateFile));
   const leftovers = found.filter(({ inTerminal }) => what === 'everything' || !inTerminal);
   for (const { pid, name, inTerminal } of leftovers) {
-    warn(`stopping process ${pid} (${name}), ${inTerminal ? 'in a terminal' : 'left behind'}`);
+    warn(`Stopping ${inTerminal ? 'foreground' : 'orphaned'} process ${pid} (${name})`);
   }
   const survivors = await stopLeftovers(folder, leftovers);
-  for (const { pid, name } of survivors) printError(`process ${pid} (${name}) can't be stopped`);
-  return { ended: leftovers.length - survivors.length, survivors: survivors.length };
+  for (const { pid, name } of survivors) printError(`Unable to stop process ${pid} (${name})`);
+  return { stopped: leftovers.length - survivors.length, survivors: survivors.length };
 }
 
 async function stopSupervisor(supervisor: ProcessIdentity, folder: StackFolder): Promise<void> {
@@ -56,7 +60,7 @@ async function stopSupervisor(supervisor: ProcessIdentity, folder: StackFolder):
   while (isAlive(supervisor)) {
     showStopped(readKnownState(folder.stateFile), shown);
     if (performance.now() > until) {
-      warn(`the supervisor did not stop within ${supervisorDeadlineMs / 1_000} s: killing it`);
+      warn(`The supervisor did not stop within ${supervisorDeadlineMs / 1_000} s. Killing it.`);
       signalProcess(supervisor, 'SIGKILL');
     }
     await sleep(pollMs);
@@ -70,4 +74,13 @@ function showStopped(state: StackState | null, shown: Set<string>): void {
     shown.add(name);
     print(`  ${name} stopped`);
   }
+}
+
+/** `make clean`: stops the stack, and deletes its data, logs, ports and credentials. */
+export async function clean(folder: StackFolder): Promise<number> {
+  const exitCode = await stop(folder);
+  if (exitCode !== 0) return exitCode;
+  rmSync(folder.path, { recursive: true, force: true });
+  printSuccess(`Removed ${relative(repositoryDir, folder.path)}`);
+  return 0;
 }

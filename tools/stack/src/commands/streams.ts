@@ -10,11 +10,10 @@ import { makeCommand, print } from '../print.ts';
 import { stackMarker } from '../processes/marker.ts';
 import type { StackFolder } from '../state/folder.ts';
 import { readHold, removeHold, writeHold } from '../state/holds.ts';
-import { runningState } from '../state/stack.ts';
+import { runningState, wakeSupervisor } from '../state/stack.ts';
 import type { StackState } from '../state/state-file.ts';
 import { CommandFailure } from './failure.ts';
 import { inTerminal } from './foreground.ts';
-import { wakeSupervisor } from './wake.ts';
 
 const scripts = ['test-shards', 'test-workers', 'test-all', 'metadata', 'monitor'] as const;
 const consumerMainFile = join('apps', 'lease-consumer', 'src', 'main.ts');
@@ -48,18 +47,18 @@ function scriptEnvironment(folder: StackFolder, state: StackState): NodeJS.Proce
   return environment;
 }
 
-/** `make run-lease-consumer`. When it ends, the supervisor starts its own again. */
+/** `make run-lease-consumer`. When it exits, the supervisor restarts its own copy. */
 export async function runLeaseConsumer(folder: StackFolder): Promise<number> {
   const state = stateWithStreams(folder);
   const statefulSet = process.env['STATEFULSET_NAME'] ?? 'kds-consumer';
   const worker = process.env['WORKER_ID'] ?? `${statefulSet}-0`;
   const holder = readHold(folder.holds, worker);
   if (holder !== null) {
-    throw new CommandFailure(`${worker} is already running in a terminal, pid ${holder.pid}`);
+    throw new CommandFailure(`${worker} is already running in a terminal (pid ${holder.pid}).`);
   }
   writeHold(folder.holds, worker, ownIdentity());
   wakeSupervisor(folder);
-  print(`${worker} in this terminal; Ctrl-C stops it, and the other apps keep running`);
+  print(`Running ${worker}. Press Ctrl-C to stop it. The other apps keep running.`);
   try {
     return await inTerminal(consumerMainFile, {
       STREAM_NAME: 'test-stream',
@@ -80,10 +79,10 @@ function stateWithStreams(folder: StackFolder): StackState {
   const state = runningState(folder);
   if (state === null) {
     const start = makeCommand(folder.stack, 'run');
-    throw new CommandFailure(`the stack is not running; start it with ${start}`);
+    throw new CommandFailure(`The stack is not running. Start it with ${start}.`);
   }
   if (state.plan.streams) return state;
   throw new CommandFailure(
-    'the stack runs without streams (STREAMS, KUBECONFIG); see docs/setup.md',
+    'Streams are disabled in this stack by STREAMS or KUBECONFIG. See docs/setup.md.',
   );
 }

@@ -17,7 +17,7 @@ export type EnvironmentInput = {
   /** Null for a process that doesn't listen. */
   readonly port: number | null;
   /** Variables for this component only. They override all others. */
-  readonly special?: Readonly<Record<string, string>>;
+  readonly overrides?: Readonly<Record<string, string>>;
 };
 
 /** Apps finish their work in flight within this time, so that `make stop` stays short. */
@@ -30,10 +30,10 @@ const userNatsSettings = /^NATS_(?:URL|TLS_.*|CREDENTIALS_FILE|TOKEN.*)$/;
 const tourSettings = /^TOUR_TOKEN/;
 const userClusterSettings = /^(?:KUBECONFIG|KUBE_CONTEXT)$/;
 
-/** The admin of a stack in which anybody can call as any user. */
+/** The admin of a stack that accepts any user name. */
 export const localAdmin = 'admin';
 
-/** False with a real proxy or identity provider, whose users must get no rights by a default. */
+/** False with a real proxy or identity provider, where there must be no default admin. */
 export function acceptsAnyUser(base: EnvironmentInput['base']): boolean {
   const proxySettings = ['TRUSTED_PROXIES', 'PROXY_SHARED_SECRET', 'PROXY_SHARED_SECRET_FILE'];
   return base['AUTH_MODE'] !== 'jwt' && proxySettings.every((name) => (base[name] ?? '') === '');
@@ -69,5 +69,5 @@ export function appEnvironment(input: EnvironmentInput): Record<string, string> 
   if (connections.databaseUrl !== null) environment['DATABASE_URL'] = connections.databaseUrl;
   if (connections.natsUrl !== null) environment['NATS_URL'] = connections.natsUrl;
   if (connections.kubeconfig !== null) environment['KUBECONFIG'] = connections.kubeconfig;
-  return { ...environment, ...input.special };
+  return { ...environment, ...input.overrides };
 }

@@ -1,7 +1,7 @@
 /**
  * The stack's own control plane as components, and its compilation, if this machine hasn't compiled
  * it yet. The cluster's address and the administrator's credentials exist from the beginning. So
- * apps that can wait for a cluster start at once, and connect when it is up.
+ * apps that can wait for a cluster start immediately, and connect when it is up.
  */
 import { join } from 'node:path';
 import {
@@ -12,7 +12,7 @@ import {
   type RunningKubernetes,
   startKubernetes,
 } from '@windlass/testkit';
-import { tailOfFile } from '../logs/tail.ts';
+import { readLastLines } from '../logs/tail.ts';
 import { getLogFile, repositoryDir, type StackFolder } from '../state/folder.ts';
 import type { StackPlan } from '../state/plan.ts';
 import type { Component, Instance } from '../supervisor/component.ts';
@@ -53,10 +53,7 @@ export async function ownCluster(folder: StackFolder, plan: StackPlan): Promise<
   const toAdopt = new Set<KubernetesComponent>();
   let cluster: RunningKubernetes | null = null;
 
-  /**
-   * The first component launches the whole control plane. After that, each one is restarted on its
-   * own.
-   */
+  /** The first call starts the whole control plane. Later calls restart one component. */
   const launch = async (name: KubernetesComponent, signal: AbortSignal): Promise<Instance> => {
     if (cluster === null) {
       const logFile = getLogFile(folder, clusterLogName);
@@ -108,5 +105,7 @@ function build(folder: StackFolder): Component {
 
 /** The compiler's last line shows its progress. The supervisor writes to the same file. */
 function readProgress(logFile: string): string | null {
-  return tailOfFile(logFile, tailLinesCount).findLast((line) => !line.includes(noteMark)) ?? null;
+  return (
+    readLastLines(logFile, tailLinesCount).findLast((line) => !line.includes(noteMark)) ?? null
+  );
 }

@@ -76,7 +76,7 @@ describe('the trace of a request', () => {
       identifier: 'traced',
       image: 'nginx:1.27',
     });
-    // The worker doesn't run yet. When it starts, one wake-up carries out both revisions.
+    // The worker doesn't run yet. When it starts, one wake-up applies both revisions.
     await send(api.url, 'PATCH', `/api/v1/deployments/requests/${created}`, changing, {
       image: 'nginx:1.28',
     });
@@ -90,14 +90,14 @@ describe('the trace of a request', () => {
       },
       { deadlineMs: 60_000 },
     );
-    // A process exports its remaining spans when it ends.
+    // A process exports its remaining spans when it exits.
     await Promise.all([api, worker, watcher].map((app) => app.stop()));
 
     const creation = pathFrom(incoming, `POST ${createPath}`);
     expect(creation.processed.name).toMatch(/^process .*_REVISIONS$/);
     expect(creation.processed.parentSpanId).toBe(creation.request.spanId);
-    expect(creation.tried.parentSpanId).toBe(creation.processed.spanId);
-    expect(creation.tried.attributes).toMatchObject({ identifier: 'traced' });
+    expect(creation.attempt.parentSpanId).toBe(creation.processed.spanId);
+    expect(creation.attempt.attributes).toMatchObject({ identifier: 'traced' });
     const [post] = listRequests(incoming, 'POST');
     expect(post?.path).toContain(`/namespaces/${namespace}/deployments`);
     expect(post?.headers['traceparent']).toBe(
@@ -123,9 +123,7 @@ function listSpans({ traceId }: Trace): readonly CollectedSpan[] {
   return collector.spans.filter((span) => span.traceId === traceId);
 }
 
-/**
- * The spans that each trace must have. Also checks the parents that are the same for every request.
- */
+/** Finds the spans that each trace must have, and checks their parents. */
 function pathFrom(trace: Trace, requestName: string) {
   const spans = listSpans(trace);
   const names = spans.map(({ service, name }) => `${service}: ${name}`);
@@ -146,7 +144,7 @@ function pathFrom(trace: Trace, requestName: string) {
   expect(request.parentSpanId).toBe(trace.spanId);
   expect(written.service).toBe('worker');
   expect(written.parentSpanId).toBe(attempt.spanId);
-  return { request, processed, tried: attempt, written };
+  return { request, processed, attempt, written };
 }
 
 function listRequests({ traceId }: Trace, method: string) {

@@ -6,8 +6,7 @@
  * Works where /proc shows environments (Linux). Elsewhere, only recorded processes are found.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { identify, type ProcessIdentity } from '@windlass/testkit';
-import { errorCode } from '../system-errors.ts';
+import { errorCode, identify, type ProcessIdentity } from '@windlass/testkit';
 
 /** The value is the absolute path of the stack's folder, which differs between checkouts. */
 export const stackMarker = 'WINDLASS_STACK_FOLDER';
@@ -38,7 +37,7 @@ function readEnvironment(pid: number): string | null {
     return readFileSync(`/proc/${pid}/environ`, 'utf8');
   } catch (error) {
     const code = errorCode(error);
-    // The process has ended, or belongs to another user and so isn't ours.
+    // The process has exited, or belongs to another user and so isn't ours.
     if (code === 'ENOENT' || code === 'ESRCH' || code === 'EACCES' || code === 'EPERM') return null;
     throw error;
   }

@@ -10,9 +10,7 @@ export const repositoryDir = realpathSync(
 
 export type StackFolder = {
   readonly stack: string;
-  /**
-   * Absolute, with links resolved. It also identifies the stack's processes (processes/marker.ts).
-   */
+  /** The real, absolute path. It also marks the stack's processes (processes/marker.ts). */
   readonly path: string;
   /** What is running. Only the supervisor writes it (state/state-file.ts). */
   readonly stateFile: string;
@@ -36,7 +34,7 @@ export const stackName = /^[a-z0-9][a-z0-9-]{0,30}$/;
 export function stackFolder(stack: string, repository: string = repositoryDir): StackFolder {
   if (!stackName.test(stack)) {
     throw new RangeError(
-      `STACK=${stack} is not valid: use up to 31 of a-z, 0-9 and -, starting with a letter or digit`,
+      `STACK=${stack} is not valid: use up to 31 characters of a-z, 0-9 and -, starting with a letter or digit`,
     );
   }
   const path = join(repository, '.windlass', stack);
@@ -53,13 +51,9 @@ export function stackFolder(stack: string, repository: string = repositoryDir): 
   };
 }
 
-/**
- * Creates the folders. They contain credentials of the local servers, so other users can't read
- * them.
- */
+/** Creates the folders. Other users can't read them, because they contain credentials. */
 export function makeStackFolder(folder: StackFolder): void {
-  // Another user must be able to open the servers' folders, because PostgreSQL refuses to run as
-  // root.
+  // Another user must be able to open the servers' folders, because PostgreSQL won't run as root.
   mkdirSync(folder.path, { recursive: true, mode: 0o711 });
   mkdirSync(folder.data, { recursive: true, mode: 0o711 });
   for (const path of [folder.holds, folder.logs]) mkdirSync(path, { recursive: true, mode: 0o700 });

@@ -5,8 +5,8 @@
  */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { errorCode } from '@windlass/testkit';
 import { makeCommand } from '../print.ts';
-import { errorCode } from '../system-errors.ts';
 import type { StackFolder } from './folder.ts';
 
 /** Port by component: `lockmgr`, `lockmgr-2`, …; `lockmgr-region`, … are for other regions. */
@@ -25,7 +25,7 @@ export function readLockCluster(folder: StackFolder): LockCluster | null {
   const value: unknown = JSON.parse(text);
   if (isLockCluster(value)) return value;
   throw new Error(
-    `${path} contains no valid ports; ${makeCommand(folder.stack, 'clean')} deletes it`,
+    `${path} contains no valid ports. Run ${makeCommand(folder.stack, 'clean')} to delete it.`,
   );
 }
 

@@ -19,9 +19,7 @@ export const portNames = [
 ] as const;
 export type PortName = (typeof portNames)[number];
 
-/**
- * The parts of the single pod, which is `app`. If the stack is split, each part is a separate app.
- */
+/** The parts of the single pod (`app`). With SPLIT, each part is a separate app. */
 export const partNames = ['api', 'worker', 'watcher', 'reconciler'] as const;
 export type PartName = (typeof partNames)[number];
 
@@ -36,10 +34,7 @@ export type CopiedApp = Exclude<AppName, 'api' | 'reconciler'>;
 export const operatorNames = ['kubedb', 'cloudnative-pg'] as const;
 export type OperatorName = (typeof operatorNames)[number];
 
-/**
- * A server is the stack's own, or the user's. In the second case, `shown` names it without its
- * secrets.
- */
+/** The stack's own server, or the user's. `shown` is its address without secrets. */
 export type ServerChoice =
   | { readonly kind: 'own' }
   | { readonly kind: 'external'; readonly shown: string };
@@ -74,14 +69,12 @@ export type StackPlan = {
   readonly streams: boolean;
 };
 
-/**
- * Name of a component's port for probes and metrics. Lock managers have a separate port for gRPC.
- */
+/** Name of the port for probes and metrics. Lock managers have another one for gRPC. */
 export function httpPortName(component: string): string {
   return getComponentApp(component) === 'lockmgr' ? `${component}-http` : component;
 }
 
-/** Name of the port on which other regions reach the region that begins with this lock manager. */
+/** Name of the port on which other regions reach this lock manager's region. */
 export function regionPortName(component: string): string {
   return `${component}-region`;
 }
@@ -124,3 +117,6 @@ export function needsCluster(name: string): boolean {
   if (app === null) return !withoutCluster.has(name);
   return app === 'worker' || app === 'watcher' || app === 'reconciler';
 }
+
+/** `make run` passes the plan to the supervisor in this environment variable, as JSON. */
+export const planVariable = 'WINDLASS_STACK_PLAN';

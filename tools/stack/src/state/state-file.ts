@@ -5,10 +5,9 @@
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { isIdentity, type ProcessIdentity } from '@windlass/testkit';
+import { errorCode, isIdentity, type ProcessIdentity } from '@windlass/testkit';
 import type { Connections } from '../components/environment.ts';
 import { makeCommand } from '../print.ts';
-import { errorCode } from '../system-errors.ts';
 import type { StackPlan } from './plan.ts';
 
 export const ComponentState = {
@@ -19,7 +18,7 @@ export const ComponentState = {
   Running: 'running',
   /** Was ready, but the last probe failed. */
   Unready: 'unready',
-  /** Ended by itself. Will be restarted after a delay. */
+  /** Exited unexpectedly. Will be restarted after a delay. */
   BackingOff: 'backing-off',
   /** Runs only once, and has succeeded. */
   Done: 'done',
@@ -39,10 +38,7 @@ export type ComponentStatus = {
   readonly state: ComponentState;
   readonly process: ProcessIdentity | null;
   readonly port: number | null;
-  /**
-   * Start time of the current process, in milliseconds since 1970 (wall clock). Null without a
-   * process.
-   */
+  /** When the current process started, in milliseconds since 1970. Null without one. */
   readonly startedAtMs: number | null;
   /** Milliseconds from its start to its first successful probe. Null until then. */
   readonly tookMs: number | null;
@@ -50,7 +46,7 @@ export type ComponentStatus = {
   readonly restarts: number;
   /** Failed starts in a row, in which it never became ready. */
   readonly startFailures: number;
-  /** Why it last ended, isn't ready, or waits. Null if there is nothing to report. */
+  /** Why it last exited, isn't ready, or is waiting. Null if there is nothing to report. */
   readonly reason: string | null;
   readonly logFile: string;
 };
@@ -79,7 +75,7 @@ export function readState(path: string): StackState | null {
   const state = parseState(text);
   if (state !== null) return state;
   const restart = makeCommand(basename(dirname(path)), 'restart');
-  throw new Error(`${path} is not a state file of this version; ${restart} creates a new one`);
+  throw new Error(`${path} is invalid or from another version. Run ${restart} to recreate it.`);
 }
 
 /** The state. Null if there is none of this version. For callers that can do without it. */
@@ -99,10 +95,7 @@ export function parseState(text: string): StackState | null {
   return isStackState(value) ? value : null;
 }
 
-/**
- * The version vouches for the other fields, because only the supervisor writes the file, always as
- * a whole.
- */
+/** Checking the version is enough, because the supervisor writes the file atomically. */
 function isStackState(value: unknown): value is StackState {
   return (
     typeof value === 'object' &&

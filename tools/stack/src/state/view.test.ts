@@ -46,13 +46,13 @@ describe('the status table', () => {
     expect(allHealthy).toBe(false);
   });
 
-  it("is well when everything runs, is done, is the user's or in a terminal", () => {
+  it('is healthy if every component is running, done, external or in the foreground', () => {
     const { Done, External, Foreground, Running } = ComponentState;
     const healthy = [Running, Done, External, Foreground].map((state) => status(state, { state }));
     expect(view(healthy).allHealthy).toBe(true);
   });
 
-  it('is not well while one component is in any other state', () => {
+  it('is unhealthy while one component is in any other state', () => {
     const { Waiting, Starting, Unready, BackingOff, Off, Stopping, Stopped } = ComponentState;
     for (const state of [Waiting, Starting, Unready, BackingOff, Off, Stopping, Stopped]) {
       expect(view([status('api', {}), status('x', { state })]).allHealthy).toBe(false);
@@ -63,8 +63,8 @@ describe('the status table', () => {
     const all = [status('api', {}), status('worker', { process: { pid: 101, startTime: 'c' } })];
     const { lines, allHealthy } = view(all, [100]);
     expect(allHealthy).toBe(false);
-    expect(lines[1]).toMatch(/^api +left behind +100/);
+    expect(lines[1]).toMatch(/^api +orphaned +100/);
     expect(lines[2]).toMatch(/^worker +stopped +-/);
-    expect(lines.at(-1)).toBe('the supervisor is not running; 1 processes are left behind');
+    expect(lines.at(-1)).toBe('The supervisor is not running. Orphaned processes: 1.');
   });
 });

@@ -1,6 +1,4 @@
-/**
- * The output of `make status`, from the state file and the processes that are really alive. Pure.
- */
+/** The output of `make status`, from the state file and the live processes. Pure. */
 
 import { formatDuration, formatTable } from '@windlass/base';
 import type { ProcessIdentity } from '@windlass/testkit';
@@ -20,7 +18,7 @@ export function isHealthy(status: ComponentStatus): boolean {
 
 export type StatusView = {
   readonly lines: readonly string[];
-  /** True if the supervisor lives and every component is well. */
+  /** True if the supervisor is running and every component is healthy. */
   readonly allHealthy: boolean;
 };
 
@@ -36,8 +34,8 @@ export function statusView(
   const orphans = state.components.filter(({ process }) => process !== null && alive(process));
   const lines = formatTable([header, ...rows]);
   if (!supervised) {
-    const left = orphans.length > 0 ? `; ${orphans.length} processes are left behind` : '';
-    lines.push('', `the supervisor is not running${left}`);
+    const left = orphans.length > 0 ? ` Orphaned processes: ${orphans.length}.` : '';
+    lines.push('', `The supervisor is not running.${left}`);
   }
   return { lines, allHealthy: supervised && state.components.every(isHealthy) };
 }
@@ -50,7 +48,7 @@ function row(
 ): string[] {
   const { name, process, port, startedAtMs, restarts, reason } = status;
   const lives = process !== null && alive(process);
-  const shown = supervised ? status.state : lives ? 'left behind' : ComponentState.Stopped;
+  const shown = supervised ? status.state : lives ? 'orphaned' : ComponentState.Stopped;
   const running = supervised && startedAtMs !== null && process !== null;
   return [
     name,

@@ -1,7 +1,4 @@
-/**
- * Keeps the logs from filling the disk. Their writers append, so a file can be truncated at any
- * time.
- */
+/** Rotates the logs. Their writers append, so a file can be truncated at any time. */
 import { copyFileSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -11,8 +8,8 @@ export const supervisorName = 'supervisor';
 export const noteMark = '[stack]';
 
 /**
- * Lasts for days in a quiet stack, and for minutes at debug level. With the older part, a log needs
- * up to twice this.
+ * Lasts for days in a quiet stack, and for minutes at debug level. With its rotated copy, a log
+ * needs up to twice this size.
  */
 export const logBytesMax = 32 * 1024 * 1024;
 

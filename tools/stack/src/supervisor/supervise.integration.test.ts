@@ -47,7 +47,7 @@ function program(name: string, script: string, graceMs = 2_000): Component {
         graceMs,
       }),
     probe: () =>
-      Promise.resolve(readFileSync(logFile, 'utf8').includes('up') ? null : 'says nothing yet'),
+      Promise.resolve(readFileSync(logFile, 'utf8').includes('up') ? null : 'no output yet'),
   };
 }
 
@@ -92,8 +92,8 @@ describe('supervised processes', { timeout: 150_000 }, () => {
     const stack = start([program('crashing', crashingScript)]);
     const status = await stack.until(({ restarts, process }) => restarts >= 2 && process !== null);
     expect(status.process).not.toBeNull();
-    const ends = stack.notes.filter((note) => note.includes('starts again'));
-    expect(ends[0]).toMatch(/^crashing: exit code 7; starts again in 0\.0 s \(restart 1\)$/);
+    const restarts = stack.notes.filter((note) => note.includes('restarting in'));
+    expect(restarts[0]).toMatch(/^crashing: exit code 7; restarting in 0\.0 s \(restart 1\)$/);
     await stack.supervision.stop();
     expect(findMarked(folder.path)).toEqual([]);
   });
@@ -142,7 +142,7 @@ describe('supervised processes', { timeout: 150_000 }, () => {
 });
 
 /** The marker is read from /proc. */
-describe.runIf(process.platform === 'linux')('what a dead supervisor left', () => {
+describe.runIf(process.platform === 'linux')('an orphaned process', () => {
   it('is found by its marker, and stopped', async () => {
     const lost = await program('lost', stayingScript).launch(new AbortController().signal);
     const found = findLeftovers(folder, null);

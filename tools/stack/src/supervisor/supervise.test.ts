@@ -5,7 +5,7 @@ import type { Component, Exit } from './component.ts';
 import type { Hold } from './options.ts';
 import { supervise } from './supervise.ts';
 
-/** A component without a process: the test decides when it is ready and when it ends. */
+/** A component without a process: the test decides when it is ready and when it exits. */
 function fake(
   name: string,
   after: string[] = [],
@@ -96,8 +96,8 @@ describe('supervise', () => {
     await stack.state('app', Running);
     await stack.supervision.stop();
     expect(moves).toEqual(['launch database', 'launch app', 'stop app', 'stop database']);
-    const ends = stack.trail.filter((line) => line.endsWith('stopped'));
-    expect(ends).toEqual(['app stopped', 'database stopped']);
+    const stops = stack.trail.filter((line) => line.endsWith('stopped'));
+    expect(stops).toEqual(['app stopped', 'database stopped']);
   });
 
   it('waits until dependencies are ready', async () => {
@@ -106,22 +106,22 @@ describe('supervise', () => {
     const app = fake('app', ['database']);
     const stack = start([database.component, app.component]);
     await stack.state('app', Waiting);
-    expect(stack.of('app')?.reason).toBe('needs database');
+    expect(stack.of('app')?.reason).toBe('waiting for database');
     expect(app.events).toEqual([]);
     database.setProblem(null);
     await stack.state('app', Running);
     await stack.supervision.stop();
   });
 
-  it('restarts a component that ended, and reports the reason', async () => {
+  it('restarts a component that exited, and reports the reason', async () => {
     const app = fake('app');
     const stack = start([app.component]);
     await stack.state('app', Running);
     app.end('killed by SIGKILL');
     await stack.until(() => stack.of('app')?.restarts === 1 && stack.of('app')?.state === Running);
     expect(app.events).toEqual(['launch', 'launch']);
-    const line = stack.notes.find((note) => note.includes('starts again'));
-    expect(line).toMatch(/^app: killed by SIGKILL; starts again in 0\.0 s \(restart 1\)$/);
+    const line = stack.notes.find((note) => note.includes('restarting in'));
+    expect(line).toMatch(/^app: killed by SIGKILL; restarting in 0\.0 s \(restart 1\)$/);
     await stack.supervision.stop();
   });
 
@@ -150,7 +150,7 @@ describe('supervise', () => {
     app.setProblem('still loading');
     const stack = start([app.component]);
     await stack.until(() => (stack.of('app')?.startFailures ?? 0) >= 2);
-    expect(stack.of('app')?.reason).toBe('not ready 0 s after its start: still loading');
+    expect(stack.of('app')?.reason).toBe('not ready after 0 s: still loading');
     expect(app.events.slice(0, 3)).toEqual(['launch', 'stop', 'launch']);
     await stack.supervision.stop();
   });
@@ -159,20 +159,20 @@ describe('supervise', () => {
     const app = fake('app');
     const stack = start([app.component]);
     await stack.state('app', Running);
-    app.setProblem('database is away');
+    app.setProblem('database is down');
     await stack.state('app', Unready);
-    expect(stack.of('app')?.reason).toBe('database is away');
+    expect(stack.of('app')?.reason).toBe('database is down');
     app.setProblem(null);
     await stack.state('app', Running);
     expect(app.events).toEqual(['launch']);
     await stack.supervision.stop();
   });
 
-  it('restarts a component whose process lives but no longer listens', async () => {
+  it('restarts a component whose process is running but no longer listens', async () => {
     const app = fake('app');
     const stack = start([app.component]);
     await stack.state('app', Running);
-    app.setProblem('/healthcheck refuses connections');
+    app.setProblem('/healthcheck: connection refused');
     await stack.until(() => app.events.length === 3);
     app.setProblem(null);
     await stack.state('app', Running);
@@ -219,7 +219,7 @@ describe('supervise', () => {
   });
 
   it("doesn't run a component while it has a hold", async () => {
-    let hold: Hold | null = { state: Off, reason: 'not asked for' };
+    let hold: Hold | null = { state: Off, reason: 'not requested' };
     const app = fake('app');
     const stack = start([app.component], () => hold);
     await stack.state('app', Off);
@@ -227,7 +227,7 @@ describe('supervise', () => {
     hold = null;
     stack.supervision.wake();
     await stack.state('app', Running);
-    hold = { state: Off, reason: 'not asked for' };
+    hold = { state: Off, reason: 'not requested' };
     stack.supervision.wake();
     await stack.state('app', Off);
     expect(app.events).toEqual(['launch', 'stop']);

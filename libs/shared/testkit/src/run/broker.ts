@@ -1,9 +1,9 @@
 /**
  * The servers of one test run. All workers share them. Each server starts when the first worker
- * asks for it.
+ * requests it.
  *
- * The broker runs in Vitest's main process and owns the servers. Workers ask it over HTTP on
- * loopback. Its address contains a secret, because the answers contain secrets.
+ * The broker runs in Vitest's main process and owns the servers. Workers reach it over HTTP on
+ * loopback. Its address contains a secret, because the responses contain secrets.
  */
 import { randomBytes } from 'node:crypto';
 import { createServer, type Server, type ServerResponse } from 'node:http';
@@ -17,16 +17,13 @@ import { lockmgrMainModule } from '../servers/lockmgr.ts';
 import { startNats } from '../servers/nats.ts';
 import { startPgBouncer } from '../servers/pgbouncer.ts';
 import { startPostgres } from '../servers/postgres.ts';
+import type { BrokerResource, BrokerResponses } from './broker-client.ts';
 import { bundleProgram } from './bundle-program.ts';
 import { temporaryFolder } from './folder.ts';
 import { queryOnce } from './query.ts';
-import type { BrokerResource, BrokerResponses } from './questions.ts';
 import { makeTemplate } from './template.ts';
 
-/**
- * If this variable is set, the run keeps its folder with the servers' data and logs, and prints the
- * path.
- */
+/** If set, the run keeps the servers' data and logs, and prints their path. */
 const keepVariable = 'WINDLASS_TEST_KEEP';
 
 /** The same path for every run, because Node's compile cache depends on it. */
@@ -84,7 +81,7 @@ export async function startBroker(): Promise<Broker> {
   };
 }
 
-/** Each server is started only once, at the first question. A failed start isn't repeated. */
+/** Each server is started only once, on the first request. A failed start isn't retried. */
 function createProviders(
   start: <Server extends Stoppable>(
     name: string,
@@ -101,7 +98,7 @@ function createProviders(
     const { kubeconfigPath } = await start('kubernetes', startKubernetes);
     return { kubeconfigPath };
   });
-  const providers: { [Question in BrokerResource]: () => Promise<BrokerResponses[Question]> } = {
+  const providers: { [Resource in BrokerResource]: () => Promise<BrokerResponses[Resource]> } = {
     postgres,
     template: once(async () => makeTemplate((await postgres()).url)),
     debian,

@@ -17,10 +17,7 @@ import type { ServerOptions, ServerProcess } from './types.ts';
 const startDeadlineMs = 60_000;
 const stopDeadlineMs = 5_000;
 
-/**
- * `durable` has no effect, because dynalite never flushes to disk. Rows survive a crash of
- * dynalite.
- */
+/** `durable` has no effect: dynalite never calls fsync. Rows still survive its crash. */
 export type DynamodbOptions = ServerOptions & {
   /** True: the tables are lost when it stops. Default: false, which stores them in dataDir. */
   readonly inMemory?: boolean;
@@ -80,7 +77,7 @@ function buildArguments(options: DynamodbOptions, port: number): string[] {
   return args;
 }
 
-/** Reads the log, because another process may have taken the port, and would answer there. */
+/** Reads the log, because another process may have taken the port, and would respond there. */
 function hasLoggedListening(logFile: string, logOffset: number): boolean {
   return readFileSync(logFile).subarray(logOffset).includes('Dynalite listening at');
 }

@@ -8,26 +8,20 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { assert } from '@windlass/base';
-import { requestFromBroker } from '../run/ask.ts';
+import { brokerVariable, requestFromBroker } from '../run/broker-client.ts';
 import { temporaryFolder } from '../run/folder.ts';
-import { brokerVariable } from '../run/questions.ts';
 import { plainEnv, startProcess } from './keeper.ts';
 import { freePorts } from './ports.ts';
-import { logSize, retryTakenPort, whenReady } from './starting.ts';
+import { logSize, probe, retryTakenPort, whenReady } from './starting.ts';
 import type { ProcessExit, ServerProcess } from './types.ts';
 
-/**
- * A node is ready within a second. On two overloaded cores, loading the source code alone took 25
- * s.
- */
+/** A node is usually ready within a second, but has taken 25 s on two overloaded cores. */
 const startDeadlineMs = 75_000;
 const leaderDeadlineMs = 45_000;
 const leaderPollMs = 50;
-/**
- * Longer than the node's own grace period of 20 s. A node that uses all of it must not be killed.
- */
+/** Longer than the node's own grace period of 20 s. */
 const stopDeadlineMs = 25_000;
-/** If a probe on loopback takes longer, it is repeated. */
+/** If a probe on loopback takes longer, it is retried. */
 const probeDeadlineMs = 1_000;
 
 export const lockmgrMainModule = fileURLToPath(
@@ -65,22 +59,20 @@ export type LockmgrNode = {
   readonly httpUrl: () => string;
   /** The current process. It changes with each `start`. */
   readonly process: () => ServerProcess;
-  /** SIGTERM: hands over its work and ends. */
+  /** SIGTERM: hands over its work and exits. */
   readonly stop: () => Promise<ProcessExit>;
   /** SIGKILL, like a crash. */
   readonly kill: () => Promise<ProcessExit>;
   /** SIGSTOP, and SIGCONT. */
   readonly pause: () => Promise<void>;
   readonly resume: () => Promise<void>;
-  /**
-   * Starts the node again after it has ended, with the same port and data. Waits until it is ready.
-   */
+  /** Starts a stopped node with the same port and data, and waits until it is ready. */
   readonly start: () => Promise<void>;
   /** Like `start`, but doesn't wait. For nodes that should not become ready. */
   readonly launch: () => Promise<void>;
   /** True if it is ready, which means that it knows a leader. */
   readonly isReady: () => Promise<boolean>;
-  /** True if its own metrics say that it is the leader. */
+  /** True if its own metrics report that it is the leader. */
   readonly leads: () => Promise<boolean>;
 };
 
@@ -92,7 +84,7 @@ export type LockmgrCluster = {
   /** The same with the other nodes, for a cluster of three or more. */
   readonly roles: () => Promise<LockmgrRoles>;
   /**
-   * Starts an additional node. It knows the others, but they don't know it: it waits until an
+   * Starts an additional node. It knows the other nodes, but isn't a member: it waits until an
    * operator adds it. It isn't in `nodes`, but `stop` stops it too.
    */
   readonly launchExtra: () => Promise<LockmgrNode>;
@@ -205,7 +197,7 @@ async function spawnNode(
     });
   }
 
-  const isReady = async () => (await probe(`${httpUrl}/ready`)) !== null;
+  const isReady = async () => (await probe(`${httpUrl}/ready`, probeDeadlineMs)) !== null;
   const ready = () =>
     whenReady({
       process: server,
@@ -233,7 +225,7 @@ async function spawnNode(
       server = await spawn();
     },
     isReady,
-    leads: async () => reportsLeader(await probe(`${httpUrl}/metrics`)),
+    leads: async () => reportsLeader(await probe(`${httpUrl}/metrics`, probeDeadlineMs)),
     whenReady: ready,
   };
 }
@@ -248,7 +240,7 @@ async function findLeader(nodes: readonly LockmgrNode[]): Promise<LockmgrNode> {
   const deadline = performance.now() + leaderDeadlineMs;
   while (performance.now() < deadline) {
     for (const node of nodes) if (await node.leads()) return node;
-    // Without a pause, the questions would slow down the nodes that vote.
+    // Without a pause, polling would slow down the nodes that vote.
     await sleep(leaderPollMs);
   }
   throw new Error('the lock manager has no leader');
@@ -256,18 +248,6 @@ async function findLeader(nodes: readonly LockmgrNode[]): Promise<LockmgrNode> {
 
 function reportsLeader(metrics: string | null): boolean {
   return metrics !== null && /^windlass_lockmgr_is_leader(?:\{[^}]*\})? 1$/m.test(metrics);
-}
-
-/** The text of the response, or null if it isn't a success. */
-async function probe(url: string): Promise<string | null> {
-  try {
-    const response = await fetch(url, { signal: AbortSignal.timeout(probeDeadlineMs) });
-    const text = await response.text();
-    return response.ok ? text : null;
-  } catch {
-    // Not started yet, ended, or paused. In all cases, there is no answer.
-    return null;
-  }
 }
 
 function peerSetting({ address, name }: Peer): string {

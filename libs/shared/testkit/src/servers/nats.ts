@@ -8,16 +8,12 @@ import { join } from 'node:path';
 import { locateServers } from './binaries.ts';
 import { plainEnv, startProcess } from './keeper.ts';
 import { freePorts, portOrFree } from './ports.ts';
-import { logSize, retryTakenPort, whenReady } from './starting.ts';
+import { isHealthy, logSize, retryTakenPort, whenReady } from './starting.ts';
 import type { NatsOptions, RunningNats } from './types.ts';
 
-/**
- * A start takes 0.2 s. It takes longer if there is much data in the streams, which are read first.
- */
+/** A start takes 0.2 s, or longer if the streams hold a lot of data. */
 const startDeadlineMs = 60_000;
 const stopDeadlineMs = 10_000;
-/** If a health check on loopback takes longer, it is repeated. */
-const healthDeadlineMs = 2_000;
 /** A Kinesis record has up to 10 MiB, plus its envelope. */
 const payloadBytesMaxByDefault = 12 * 1024 * 1024;
 
@@ -51,7 +47,7 @@ async function startOnce(options: NatsOptions): Promise<RunningNats> {
     logOffset,
     deadlineMs: startDeadlineMs,
     signal: options.signal,
-    check: () => isHealthy(monitorUrl),
+    check: () => isHealthy(`${monitorUrl}/healthz`),
   });
   const scheme = options.tls === undefined ? 'nats' : 'tls';
   const stop = async () => void (await server.stop());
@@ -91,15 +87,4 @@ function configuration(options: NatsOptions, port: number, monitorPort: number):
     lines.push('}');
   }
   return `${lines.join('\n')}\n${options.config ?? ''}\n`;
-}
-
-async function isHealthy(monitorUrl: string): Promise<boolean> {
-  try {
-    const signal = AbortSignal.timeout(healthDeadlineMs);
-    const response = await fetch(`${monitorUrl}/healthz`, { signal });
-    await response.body?.cancel();
-    return response.ok;
-  } catch {
-    return false;
-  }
 }

@@ -105,7 +105,7 @@ export function getInfraPart(program: ProgramName): InfraPart {
 export function pinnedVersion(goMod: string, module: string): string {
   const line = goMod.split('\n').find((each) => each.trim().startsWith(`${module} v`));
   const version = line?.trim().split(' ')[1];
-  if (version === undefined) throw new Error(`go.mod requires no ${module}`);
+  if (version === undefined) throw new Error(`go.mod doesn't require ${module}`);
   return version;
 }
 
@@ -149,10 +149,7 @@ function hash(texts: readonly string[]): string {
   return createHash('sha256').update(all).digest('hex').slice(0, 16);
 }
 
-/**
- * The folder for caches, according to the XDG base directory specification. A relative path is
- * ignored.
- */
+/** The cache folder, following the XDG base directory specification. */
 export function cacheDir(env: NodeJS.ProcessEnv = process.env): string {
   const configured = env['XDG_CACHE_HOME'];
   const base =

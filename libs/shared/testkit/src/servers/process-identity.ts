@@ -2,7 +2,7 @@
  * Identifies processes by pid and start time. The system reuses pids, so a pid alone may name
  * another process by now.
  *
- * The local stack's bootstrap loads this module and end-process.ts before npm has installed
+ * The local stack's bootstrap loads this module and stop-process.ts before npm has installed
  * anything. So they must not import a package.
  */
 import { execFileSync } from 'node:child_process';
@@ -112,7 +112,7 @@ function readIfPresent(path: string): string | null {
   try {
     return readFileSync(path, 'utf8');
   } catch (error) {
-    // ESRCH: the process ended after the file was opened.
+    // ESRCH: the process exited after the file was opened.
     const code = errorCode(error);
     if (code === 'ENOENT' || code === 'ESRCH' || code === 'EACCES') return null;
     throw error;

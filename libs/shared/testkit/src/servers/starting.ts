@@ -5,6 +5,8 @@ import type { ServerProcess } from './types.ts';
 
 /** Short compared to a start, and long enough to cost nothing. */
 const pollMs = 50;
+/** If a health check on loopback takes longer, it is retried. */
+const healthDeadlineMs = 2_000;
 
 /** The last lines of the log contain the reason of a failure. */
 const tailBytes = 4_000;
@@ -38,8 +40,8 @@ export type Readiness = {
 /**
  * Waits until the server is ready.
  *
- * @throws ServerStartError with the end of its log if it ended or wasn't ready in time, or the
- *   signal's reason if it was aborted. In both cases, the process has ended.
+ * @throws ServerStartError with the end of its log if it exited or wasn't ready in time, or the
+ *   signal's reason if it was aborted. In both cases, the process has exited.
  */
 export async function whenReady(readiness: Readiness): Promise<void> {
   const { process: server, signal } = readiness;
@@ -54,9 +56,9 @@ export async function whenReady(readiness: Readiness): Promise<void> {
     const deadline = performance.now() + readiness.deadlineMs;
     while (!(await readiness.check())) {
       signal?.throwIfAborted();
-      if (hasExited) throw failure('ended while it started');
+      if (hasExited) throw failure('exited during startup');
       if (performance.now() > deadline) {
-        throw failure(`wasn't ready within ${readiness.deadlineMs} ms`);
+        throw failure(`wasn't ready within ${readiness.deadlineMs / 1_000} s`);
       }
       await sleep(pollMs);
     }
@@ -65,6 +67,21 @@ export async function whenReady(readiness: Readiness): Promise<void> {
     await server.kill();
     throw error;
   }
+}
+
+/** The body of a successful response. Null if the server isn't listening, fails or times out. */
+export async function probe(url: string, deadlineMs: number): Promise<string | null> {
+  try {
+    const response = await fetch(url, { signal: AbortSignal.timeout(deadlineMs) });
+    const text = await response.text();
+    return response.ok ? text : null;
+  } catch {
+    return null;
+  }
+}
+
+export async function isHealthy(url: string): Promise<boolean> {
+  return (await probe(url, healthDeadlineMs)) !== null;
 }
 
 /** An error with the end of the server's log since the offset. */

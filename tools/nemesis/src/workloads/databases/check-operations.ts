@@ -1,4 +1,4 @@
-/** Checks that every accepted operation has ended, with a valid reason if it wasn't done. Pure. */
+/** Checks that every accepted operation succeeded, or failed for a valid reason. Pure. */
 import { toRequestName } from '@windlass/database-model';
 import type { Violation } from '../workload.ts';
 import type { Disruption, Ledger } from './ledger.ts';
@@ -14,9 +14,9 @@ export function checkOperations(ledger: Ledger, snapshot: Snapshot): readonly Vi
   return [
     ...ledger.incidents,
     ...[...ledger.pending].map(([key, { database, type }]) => ({
-      rule: 'unanswered',
+      rule: 'no-response',
       subject: database,
-      detail: `${type} got no answer, although it was repeated`,
+      detail: `${type} got no response despite retries`,
       fields: { key },
     })),
     ...findLost(ledger, operations),
@@ -31,19 +31,19 @@ export function checkOperations(ledger: Ledger, snapshot: Snapshot): readonly Vi
 
 function findLost({ accepted }: Ledger, operations: readonly OperationRow[]): readonly Violation[] {
   const known = new Map(operations.map((row) => [row.id, row]));
-  return accepted.flatMap((promise) => {
-    const { database: subject, type, operationId } = promise;
+  return accepted.flatMap((entry) => {
+    const { database: subject, type, operationId } = entry;
     const found = known.get(operationId);
-    // If the data was kept, a creation becomes a recreation.
+    // If the data was retained, a creation becomes a recreation.
     const isTakenUp = type === 'create' && found?.type === 'recreate';
     if (found?.type === type || isTakenUp) return [];
     return found === undefined
-      ? [{ rule: 'lost', subject, detail: `${type} ${operationId} isn't there`, fields: promise }]
-      : [{ rule: 'changed', subject, detail: `${type} became ${found.type}`, fields: promise }];
+      ? [{ rule: 'lost', subject, detail: `${type} ${operationId} doesn't exist`, fields: entry }]
+      : [{ rule: 'changed', subject, detail: `${type} became ${found.type}`, fields: entry }];
   });
 }
 
-/** Finds operations of users that no answer has mentioned. */
+/** Finds operations of users that no response has mentioned. */
 function findDuplicates(
   { accepted, rejectedLate, pending }: Ledger,
   operations: readonly OperationRow[],
@@ -55,8 +55,8 @@ function findDuplicates(
     const subject = databases.get(row.databaseId)?.name ?? row.databaseId;
     const isKnown = acceptedIds.has(row.id) || open.has(subject) || rejectedLate.has(row.key ?? '');
     if (row.origin !== 'user' || isKnown) return [];
-    const detail = `no accepted call requested this ${row.type}`;
-    return [{ rule: 'doubled', subject, detail, fields: { ...row } }];
+    const detail = `no accepted request matches this ${row.type}`;
+    return [{ rule: 'duplicated', subject, detail, fields: { ...row } }];
   });
 }
 
@@ -85,7 +85,7 @@ function checkOutcome(
     !hasExisted(operations, row);
   return isExplained
     ? []
-    : violation('refused', `${type} is ${status}, although it was valid: ${reason}`);
+    : violation('rejected', `${type} is ${status}, although it was valid: ${reason}`);
 }
 
 function wasDisrupted(
@@ -128,7 +128,7 @@ function findNeedlessRequests(
   return requests
     .filter(({ name }) => !requested.has(name))
     .map((request) => ({
-      rule: 'doubled',
+      rule: 'duplicated',
       subject: request.resourceName,
       detail: `the request ${request.name} belongs to no operation`,
       fields: request,

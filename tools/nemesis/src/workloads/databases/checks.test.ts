@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import type { Violation } from '../workload.ts';
 import { checkDatabases } from './check-databases.ts';
 import { checkOperations } from './check-operations.ts';
+import { createConcurrencyCheck } from './concurrency.ts';
 import { createLedger, type Ledger } from './ledger.ts';
-import { createConcurrencyCheck } from './side-by-side.ts';
 import type { DatabaseRow, OperationRow, Snapshot } from './snapshot.ts';
 
 const name = 'orders';
@@ -52,7 +52,7 @@ const request = {
   isOpen: false,
 };
 
-/** A database that was created and scaled as promised. */
+/** A database that was created and scaled as requested. */
 function valid(): { ledger: Ledger; snapshot: Snapshot } {
   const ledger = createLedger();
   for (const { id: operationId, type } of [creation, scaling]) {
@@ -88,30 +88,30 @@ function databasesBrokenBy(change: Partial<Snapshot>): readonly string[] {
 }
 
 describe('the checks of the databases workload', () => {
-  it('find nothing if everything is as promised', () => {
+  it('find nothing if everything is as requested', () => {
     expect(operationsBrokenBy({})).toEqual([]);
     expect(databasesBrokenBy({})).toEqual([]);
   });
 
-  it('find an operation that is lost, changed or unanswered', () => {
+  it('find an operation that is lost, changed or without a response', () => {
     expect(operationsBrokenBy({ operations: [scaling] })).toEqual(['lost']);
     const changed = [creation, { ...scaling, type: 'restart' as const }];
     expect(operationsBrokenBy({ operations: changed })).toEqual(['changed']);
     const forget = ({ pending }: Ledger) =>
       void pending.set('key-9', { database: name, type: 'restart' });
-    expect(operationsBrokenBy({}, forget)).toEqual(['unanswered']);
+    expect(operationsBrokenBy({}, forget)).toEqual(['no-response']);
   });
 
-  it('find an operation, and a request to the operator, that nobody asked for', () => {
+  it('find an operation and an OpsRequest that were never requested', () => {
     const again = { ...scaling, id: deletion.id };
-    expect(operationsBrokenBy({ operations: [creation, scaling, again] })).toEqual(['doubled']);
+    expect(operationsBrokenBy({ operations: [creation, scaling, again] })).toEqual(['duplicated']);
     const repair = { ...again, origin: 'drift' };
     expect(operationsBrokenBy({ operations: [creation, scaling, repair] })).toEqual([]);
     const rejectLate = (ledger: Ledger) => ledger.rejectedLate.add('key-2');
     const late = { ...again, key: 'key-2' };
     expect(operationsBrokenBy({ operations: [creation, scaling, late] }, rejectLate)).toEqual([]);
     const other = { ...request, name: `${resourceName}-0000000000ff` };
-    expect(operationsBrokenBy({ requests: [request, other] })).toEqual(['doubled']);
+    expect(operationsBrokenBy({ requests: [request, other] })).toEqual(['duplicated']);
   });
 
   it('find unfinished operations and unsent messages', () => {
@@ -121,24 +121,24 @@ describe('the checks of the databases workload', () => {
   });
 
   it('find failures without a reason or a valid cause', () => {
-    const ends = (end: Partial<OperationRow>, disrupt?: (ledger: Ledger) => void) =>
-      operationsBrokenBy({ operations: [creation, { ...scaling, ...end }] }, disrupt);
+    const checkOutcome = (outcome: Partial<OperationRow>, disrupt?: (ledger: Ledger) => void) =>
+      operationsBrokenBy({ operations: [creation, { ...scaling, ...outcome }] }, disrupt);
     const failed = { status: 'failed', reason: 'The operator failed.' };
-    expect(ends({ ...failed, reason: '' })).toEqual(['no-reason']);
-    expect(ends(failed)).toEqual(['refused']);
+    expect(checkOutcome({ ...failed, reason: '' })).toEqual(['no-reason']);
+    expect(checkOutcome(failed)).toEqual(['rejected']);
     const disrupt =
       (fromMs: number, whose = resourceName) =>
       ({ disruptions }: Ledger) =>
         void disruptions.push({ resourceName: whose, what: 'failed', fromMs, toMs: fromMs });
-    expect(ends(failed, disrupt(creation.createdAtMs))).toEqual([]);
-    expect(ends(failed, disrupt(creation.deadlineMs))).toEqual(['refused']);
-    expect(ends(failed, disrupt(creation.createdAtMs, 'other'))).toEqual(['refused']);
+    expect(checkOutcome(failed, disrupt(creation.createdAtMs))).toEqual([]);
+    expect(checkOutcome(failed, disrupt(creation.deadlineMs))).toEqual(['rejected']);
+    expect(checkOutcome(failed, disrupt(creation.createdAtMs, 'other'))).toEqual(['rejected']);
     const cancelled = { status: 'cancelled', reason: 'It was cancelled before it began.' };
-    expect(ends(cancelled)).toEqual(['refused']);
-    expect(ends({ ...cancelled, isCancelled: true })).toEqual([]);
+    expect(checkOutcome(cancelled)).toEqual(['rejected']);
+    expect(checkOutcome({ ...cancelled, isCancelled: true })).toEqual([]);
     const late = { status: 'deadline', reason: 'The deadline passed.' };
-    expect(ends(late)).toEqual(['refused']);
-    expect(ends({ ...late, endedAtMs: creation.deadlineMs })).toEqual([]);
+    expect(checkOutcome(late)).toEqual(['rejected']);
+    expect(checkOutcome({ ...late, endedAtMs: creation.deadlineMs })).toEqual([]);
   });
 
   it('find a row that differs from its resource', () => {
@@ -149,7 +149,7 @@ describe('the checks of the databases workload', () => {
     expect(shows({ health: 'degraded' })).toEqual(['health']);
   });
 
-  it('find a change that was done and forgotten', () => {
+  it('find a change that succeeded but was lost', () => {
     const again = { ...scaling, id: deletion.id, change: { replicas: 5 } };
     expect(databasesBrokenBy({ operations: [creation, scaling, again] })).toEqual(['forgotten']);
   });
@@ -166,9 +166,9 @@ describe('the checks of the databases workload', () => {
     expect(databasesBrokenBy({ databases: [] })).toEqual(['orphan']);
     const databases = [{ ...database, status: 'deleted' }];
     const operations = [creation, deletion];
-    expect(databasesBrokenBy({ databases, operations })).toEqual(['not-gone']);
+    expect(databasesBrokenBy({ databases, operations })).toEqual(['not-deleted']);
     expect(databasesBrokenBy({ databases, operations, cluster: [] })).toEqual([]);
-    expect(databasesBrokenBy({ databases, cluster: [] })).toEqual(['not-there']);
+    expect(databasesBrokenBy({ databases, cluster: [] })).toEqual(['wrongly-deleted']);
   });
 
   it('find data that is lost, and data that is left', () => {
@@ -192,27 +192,27 @@ describe('the check for parallel operations', () => {
   const setUp = () => {
     const violations: Violation[] = [];
     const check = createConcurrencyCheck((violation) => violations.push(violation));
-    return { judge: check, rules: () => listRules(violations) };
+    return { check, rules: () => listRules(violations) };
   };
 
   it('finds two operations or repairs at once, and reports them once', () => {
-    const { judge, rules } = setUp();
-    judge.operations([{ database: name, running: 1, repairs: 1 }]);
+    const { check, rules } = setUp();
+    check.operations([{ database: name, running: 1, repairs: 1 }]);
     expect(rules()).toEqual([]);
     const crowd = [{ database: name, running: 2, repairs: 2 }];
-    judge.operations(crowd);
-    judge.operations(crowd);
+    check.operations(crowd);
+    check.operations(crowd);
     expect(rules()).toEqual(['two-running', 'two-repairs']);
   });
 
   it('finds two open requests of one database, and one that was made twice', () => {
-    const { judge, rules } = setUp();
+    const { check, rules } = setUp();
     const other = { ...request, name: `${resourceName}-000000000003`, isOpen: true };
-    judge.requests([request, other]);
+    check.requests([request, other]);
     expect(rules()).toEqual([]);
-    judge.requests([{ ...request, isOpen: true }, other]);
+    check.requests([{ ...request, isOpen: true }, other]);
     expect(rules()).toEqual(['two-running']);
-    judge.requests([{ ...request, uid: 'uid-2' }]);
+    check.requests([{ ...request, uid: 'uid-2' }]);
     expect(rules()).toEqual(['two-running', 'done-twice']);
   });
 });

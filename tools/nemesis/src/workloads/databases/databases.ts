@@ -1,6 +1,6 @@
 /**
  * The databases workload: users who create and change databases, a user with kubectl, and the
- * checks of what was promised. Read next: users.ts, meddler.ts, check-operations.ts,
+ * checks of the results. Read next: users.ts, disruptor.ts, check-operations.ts,
  * check-databases.ts.
  */
 import type { Random } from '@windlass/base';
@@ -10,9 +10,9 @@ import { countRowsFromNow, queryOnce } from '../query.ts';
 import type { CountedWorkload, SummaryRow } from '../workload.ts';
 import { checkDatabases } from './check-databases.ts';
 import { checkOperations } from './check-operations.ts';
+import { watchConcurrency } from './concurrency.ts';
+import { createDisruptor } from './disruptor.ts';
 import { createLedger, type Ledger } from './ledger.ts';
-import { createDisruptor } from './meddler.ts';
-import { watchConcurrency } from './side-by-side.ts';
 import { type Snapshot, takeSnapshot } from './snapshot.ts';
 import { createUsers } from './users.ts';
 
@@ -27,7 +27,7 @@ export type DatabasesOptions = {
 };
 
 const usersCount = 3;
-/** After all faults have ended, the API has answered every call within this time. */
+/** After the last fault, the API must respond to every pending request within this time. */
 const responsesDeadlineMs = 60_000;
 /** Short, so that a progress line appears every 10 s even if PostgreSQL is frozen. */
 const progressDeadlineMs = 2_000;
@@ -52,7 +52,7 @@ export function createDatabasesWorkload(options: DatabasesOptions): CountedWorkl
     kube,
     ledger,
     targets: users.slots,
-    random: random.child('meddler'),
+    random: random.child('disruptor'),
   });
   const source = { kube, databaseUrl, prefix };
   const watch = watchConcurrency(source, (violation) => ledger.incidents.push(violation));
@@ -82,7 +82,7 @@ export function createDatabasesWorkload(options: DatabasesOptions): CountedWorkl
 }
 
 function summary(ledger: Ledger, last: Snapshot | null): readonly SummaryRow[] {
-  const { accepted, refused, disruptions, cancellations, retries, retriedRequests } = ledger;
+  const { accepted, rejected, disruptions, cancellations, retries, retriedRequests } = ledger;
   const operations = last?.operations ?? [];
   const byStatus = Map.groupBy(operations, ({ status }) => status);
   const repairs = operations.filter(({ origin }) => origin === 'drift').length;
@@ -91,11 +91,11 @@ function summary(ledger: Ledger, last: Snapshot | null): readonly SummaryRow[] {
   const finished = [...byStatus].map(([status, rows]) => [status, rows.length] as const);
   return [
     { name: 'database operations accepted', value: String(accepted.length) },
-    { name: 'database operations ended, with repairs', value: counted(finished) },
+    { name: 'database operations finished, including repairs', value: counted(finished) },
     { name: 'repairs of direct edits', value: String(repairs) },
     { name: 'cancelled, retried', value: `${cancellations}, ${retries}` },
-    { name: 'database calls repeated', value: String(retriedRequests) },
-    { name: 'database calls refused', value: counted(refused) },
+    { name: 'database requests retried', value: String(retriedRequests) },
+    { name: 'database requests rejected', value: counted(rejected) },
     { name: 'direct edits and operator faults', value: String(disruptions.length) },
   ];
 }
@@ -116,6 +116,6 @@ SELECT o.status, count(*)::int AS count
     );
     return [`accepted ${accepted}`, ...rows.map((row) => `${row.status} ${row.count}`)].join(', ');
   } catch {
-    return `accepted ${accepted}, the rest is unknown: PostgreSQL is unavailable`;
+    return `accepted ${accepted} (PostgreSQL is unavailable)`;
   }
 }

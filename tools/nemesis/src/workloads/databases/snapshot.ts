@@ -12,13 +12,13 @@ import {
 } from '@windlass/database-model';
 import { type KubeClient, persistentVolumeClaims, secrets } from '@windlass/kube';
 import { queryOnce } from '../query.ts';
-import { type OperatorRequest, readRequests } from './side-by-side.ts';
+import { type OperatorRequest, readRequests } from './concurrency.ts';
 
 export type DatabaseRow = {
   readonly id: string;
   readonly name: string;
   readonly resourceName: string;
-  /** present, deleted (its data is kept), or gone. */
+  /** present, deleted (its data is retained), or gone. */
   readonly status: string;
   readonly spec: DatabaseSpec;
   readonly health: string;
@@ -26,7 +26,7 @@ export type DatabaseRow = {
 
 export type OperationRow = {
   readonly id: string;
-  /** The X-Request-ID of the call. */
+  /** The X-Request-ID of the request. */
   readonly key: string | null;
   readonly databaseId: string;
   readonly type: OperationType;

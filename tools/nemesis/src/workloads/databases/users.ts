@@ -1,14 +1,14 @@
 /**
  * The users. Each one reads one of its databases, requests a change, and sometimes cancels or
- * retries an operation. Calls for one database are sent one after the other, and its operations
+ * retries an operation. Requests for one database are sent one after the other, and its operations
  * wait for each other.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
 import type { Engine } from '@windlass/database-model';
 import { type Api, type ApiRequest, type ApiResponse, getField } from '../api.ts';
+import { type Command, chooseCommand, deletion, toView } from './commands.ts';
 import type { Ledger } from './ledger.ts';
-import { type Command, chooseCommand, deletion, toView } from './orders.ts';
 
 type Slot = {
   readonly userId: string;
@@ -27,7 +27,7 @@ export type Users = {
   readonly slots: readonly Slot[];
   readonly start: () => void;
   readonly burst: () => void;
-  /** Starts nothing new. Resolves when all calls are answered, or after the deadline. */
+  /** Starts nothing new. Resolves when all requests have a response, or after the deadline. */
   readonly stop: (deadlineMs: number) => Promise<void>;
   /** Deletes all databases with their data. */
   readonly clear: () => Promise<void>;
@@ -44,14 +44,14 @@ export type UsersOptions = {
   readonly random: Random;
 };
 
-const enginesOfUser = ['postgres', 'redis', 'postgres', 'redis'] as const;
-/** Requests in a row, based on the same read. Later ones wait for the first, or are refused. */
+const enginesPerUser = ['postgres', 'redis', 'postgres', 'redis'] as const;
+/** Requests in a row, based on the same read. Later ones wait for the first, or are rejected. */
 const commandsMax = 3;
 const cancelProbability = 0.15;
 const retryProbability = 0.3;
 /** By then, the operator may or may not have started. */
 const cancelAfterMs = { min: 0, max: 1_500 };
-/** Another call was faster, or earlier operations aren't done yet. */
+/** Another request was faster, or earlier operations aren't done yet. */
 const expectedRejections: ReadonlySet<string> = new Set([
   'conflict',
   'identifier-taken',
@@ -62,7 +62,7 @@ const expectedRejections: ReadonlySet<string> = new Set([
 export function createUsers(options: UsersOptions): Users {
   const { userIds, prefix, random, ratePerSecond } = options;
   const slots: Slot[] = userIds.flatMap((userId, user) =>
-    enginesOfUser.map((engine, index) => ({
+    enginesPerUser.map((engine, index) => ({
       userId,
       name: `${prefix}${user}-${index}`,
       engine,
@@ -124,7 +124,7 @@ function createClient({ api, ledger, random, prefix }: UsersOptions, signal: Abo
     recordResponse(ledger, slot, { type, key }, response);
   };
 
-  /** Retries an operation that has ended without success, as the API tells its users to do. */
+  /** Retries an operation that didn't succeed, as the API advises its users to do. */
   const retry = async (slot: Slot): Promise<boolean> => {
     if (slot.lastOperationId === null || !random.chance(retryProbability)) return false;
     const path = `/operations/${slot.lastOperationId}`;
@@ -189,13 +189,13 @@ function recordRejection(
 ): void {
   const code = String(getField(body, 'code'));
   if (expectedRejections.has(code)) {
-    ledger.refused.set(code, (ledger.refused.get(code) ?? 0) + 1);
+    ledger.rejected.set(code, (ledger.rejected.get(code) ?? 0) + 1);
     return;
   }
   ledger.incidents.push({
     rule: 'unexpected-answer',
     subject: slot.name,
-    detail: `${what} got the answer ${status} ${code}`,
+    detail: `${what} returned ${status} ${code}`,
     fields: { userId: slot.userId, body },
   });
 }

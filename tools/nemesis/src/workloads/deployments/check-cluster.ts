@@ -1,4 +1,4 @@
-/** Checks that the cluster is as promised, and that the API shows what is in the cluster. Pure. */
+/** Checks that the cluster matches the revisions, and the API matches the cluster. Pure. */
 import type { Violation } from '../workload.ts';
 import { difference } from './intent.ts';
 import type { ClusterObject, RevisionRow, ShownDeployment, Snapshot } from './snapshot.ts';
@@ -14,7 +14,7 @@ export function checkCluster(snapshot: Snapshot): readonly Violation[] {
     ...orphans.map((object) => ({
       rule: 'orphan',
       subject: object.identifier,
-      detail: 'the Deployment exists, but nobody requested it',
+      detail: 'the Deployment exists, but was never requested',
       fields: { ...object },
     })),
     ...checkShown(snapshot),
@@ -36,7 +36,7 @@ function checkDeployment(
   ];
   const lastGood = rows.findLast(({ status }) => status === 'SUCCESS');
   const failedSince = rows.filter((row) => row.revision > (lastGood?.revision ?? 0));
-  // A failed revision may still have changed the cluster, if the answer was lost each time.
+  // A failed revision may still have changed the cluster, if every response was lost.
   const possible = [...(lastGood === undefined ? [] : [lastGood]), ...failedSince];
   const mayBeGone = lastGood === undefined || possible.some((row) => row.operation === 'DELETE');
   if (object === null) {
@@ -56,7 +56,7 @@ function checkDeployment(
   }
   if (lastGood?.operation === 'DELETE') {
     const detail = `deleted by revision ${lastGood.revision}, but it exists with revision ${object.revision}`;
-    return violation('not-gone', detail);
+    return violation('not-deleted', detail);
   }
   const expected = possible.map(({ revision }) => revision).join(' or ');
   return violation('older', `the cluster shows revision ${object.revision}, not ${expected}`);
@@ -77,7 +77,9 @@ function checkShown(snapshot: Snapshot): readonly Violation[] {
         : items.length === 1 && shownNames.every((name) => items[0]?.[name] === expected[name]);
     if (isEqual) return [];
     const detail = 'GET /deployments differs from the cluster';
-    return [{ rule: 'shown', subject: identifier, detail, fields: { shown: items, expected } }];
+    return [
+      { rule: 'api-differs', subject: identifier, detail, fields: { shown: items, expected } },
+    ];
   });
 }
 

@@ -1,24 +1,24 @@
 /**
- * Checks the promises against PostgreSQL and the API. Pure: it compares the ledger with a snapshot,
- * and returns the violations.
+ * Checks the accepted requests against PostgreSQL and the API. Pure: it compares the ledger with a
+ * snapshot, and returns the violations.
  */
 import type { Violation } from '../workload.ts';
 import { difference } from './intent.ts';
 import type { AcceptedRequest, Ledger } from './ledger.ts';
 import type { RevisionRow, Snapshot } from './snapshot.ts';
 
-/** @param setBack deployments that a late write has set back, as the watch has seen it */
+/** @param regressed deployments that a late write has regressed, according to the watch */
 export function checkRequests(
   ledger: Ledger,
   snapshot: Snapshot,
-  setBack: ReadonlySet<string>,
+  regressed: ReadonlySet<string>,
 ): readonly Violation[] {
   return [
     ...ledger.incidents,
     ...findPending(ledger),
     ...findLost(ledger, snapshot),
     ...findDuplicates(ledger, snapshot),
-    ...findNeedlessRepeats(snapshot, setBack),
+    ...findNeedlessRepeats(snapshot, regressed),
     ...findStuck(snapshot),
     ...checkFailures(snapshot),
     ...findOutOfOrder(snapshot),
@@ -29,33 +29,33 @@ export function checkRequests(
 
 function findPending({ pending: requests }: Ledger): readonly Violation[] {
   return [...requests].map(([key, { identifier, operation }]) => ({
-    rule: 'unanswered',
+    rule: 'no-response',
     subject: identifier,
-    detail: `${operation} got no answer, although it was repeated`,
+    detail: `${operation} got no response despite retries`,
     fields: { key },
   }));
 }
 
-/** The key of each promise must exist, and its revision must contain what was requested. */
+/** Each accepted request must have a stored key, and a revision with the requested state. */
 function findLost({ accepted }: Ledger, snapshot: Snapshot): readonly Violation[] {
   const keys = new Map(snapshot.keys.map((row) => [`${row.userId} ${row.key}`, row.revision]));
   const revisions = revisionsByName(snapshot);
   const requests = new Set(snapshot.requests.map(({ id }) => id));
-  return accepted.flatMap((promise) => {
-    const { userId, identifier, key, operation, requestId, status, revision, after } = promise;
+  return accepted.flatMap((entry) => {
+    const { userId, identifier, key, operation, requestId, status, revision, after } = entry;
     const violation = (rule: string, detail: string): readonly Violation[] => [
-      { rule, subject: identifier, detail, fields: { ...promise } },
+      { rule, subject: identifier, detail, fields: { ...entry } },
     ];
-    if (!requests.has(requestId)) return violation('lost', `request ${requestId} isn't there`);
+    if (!requests.has(requestId)) return violation('lost', `request ${requestId} doesn't exist`);
     const stored = keys.get(`${userId} ${key}`);
     if (stored === undefined)
       return violation('lost', `no revision is stored for the request ID ${key}`);
-    // Only the call that queued the revision knows its number for certain.
+    // Only the attempt that queued the revision knows its number for certain.
     if (status === 202 && stored !== revision) {
-      return violation('changed', `revision ${revision} was promised, but ${stored} is stored`);
+      return violation('changed', `revision ${revision} was acknowledged, but ${stored} is stored`);
     }
     const row = revisions.get(`${identifier} ${stored}`);
-    if (row === undefined) return violation('lost', `revision ${stored} isn't there`);
+    if (row === undefined) return violation('lost', `revision ${stored} doesn't exist`);
     const isDeletion = row.operation === 'DELETE';
     const differs = after === null || isDeletion ? null : difference(after, row.intent);
     if (isDeletion !== (after === null) || differs !== null) {
@@ -70,13 +70,13 @@ function revisionsByName({ revisions }: Snapshot): ReadonlyMap<string, RevisionR
   return new Map(revisions.map((row) => [`${row.identifier} ${row.revision}`, row]));
 }
 
-/** Finds requests and revisions that were made twice, or that nobody asked for. */
+/** Finds requests and revisions that were made twice, or that were never requested. */
 function findDuplicates(ledger: Ledger, snapshot: Snapshot): readonly Violation[] {
   const violations: Violation[] = [];
   for (const [key, rows] of Map.groupBy(snapshot.requests, (row) => `${row.userId} ${row.key}`)) {
     if (rows.length < 2) continue;
     violations.push({
-      rule: 'doubled',
+      rule: 'duplicated',
       subject: rows[0]?.identifier ?? '',
       detail: `${rows.length} requests have the same request ID ${key}`,
       fields: { ids: rows.map(({ id }) => id) },
@@ -87,13 +87,13 @@ function findDuplicates(ledger: Ledger, snapshot: Snapshot): readonly Violation[
   const open = Map.groupBy([...ledger.pending.values()], ({ identifier }) => identifier);
   for (const [identifier, rows] of Map.groupBy(snapshot.revisions, (row) => row.identifier)) {
     const requested = rows.filter((row) => !repeats.has(`${identifier} ${row.revision}`)).length;
-    const promises = acceptedByName.get(identifier) ?? [];
+    const entries = acceptedByName.get(identifier) ?? [];
     const pendingCount = open.get(identifier)?.length ?? 0;
-    if (requested <= promises.length + pendingCount) continue;
+    if (requested <= entries.length + pendingCount) continue;
     violations.push({
-      rule: 'doubled',
+      rule: 'duplicated',
       subject: identifier,
-      detail: `${requested} revisions were made from ${promises.length} accepted calls`,
+      detail: `${requested} revisions were made from ${entries.length} accepted requests`,
       fields: { revisions: rows.map(({ revision, operation }) => `${revision} ${operation}`) },
     });
   }
@@ -106,18 +106,18 @@ function repeatedBySystem({ audit: entries }: Snapshot): ReadonlySet<string> {
   return new Set(own.map(({ target, revision }) => `${target} ${revision}`));
 }
 
-/** The platform may only repeat a revision if the cluster was set back. */
+/** The platform may only repeat a revision if the cluster has regressed. */
 function findNeedlessRepeats(
   { audit: entries }: Snapshot,
-  setBack: ReadonlySet<string>,
+  regressed: ReadonlySet<string>,
 ): readonly Violation[] {
   const needless = entries.filter(
-    ({ action, target }) => action === 'request.reopen' && !setBack.has(target),
+    ({ action, target }) => action === 'request.reopen' && !regressed.has(target),
   );
   return needless.map((entry) => ({
     rule: 'repeated',
     subject: entry.target,
-    detail: `revision ${entry.revision} repeats the one before, although the cluster wasn't set back`,
+    detail: `revision ${entry.revision} repeats the one before, although the cluster didn't regress`,
     fields: { ...entry },
   }));
 }
@@ -161,7 +161,7 @@ function checkFailures(snapshot: Snapshot): readonly Violation[] {
     if (request?.revision === row.revision && request.deadLettered) {
       return violation('dead-letter-missing', `${name} isn't in /dead-letters`);
     }
-    return violation('refused', `${name} failed, although it was valid: ${row.errorMessage}`);
+    return violation('rejected', `${name} failed, although it was valid: ${row.errorMessage}`);
   });
 }
 
@@ -176,7 +176,7 @@ function findOutOfOrder({ revisions }: Snapshot): readonly Violation[] {
       violations.push({
         rule: 'order',
         subject: identifier,
-        detail: `revision ${row.revision} ended before revision ${before.revision}`,
+        detail: `revision ${row.revision} finished before revision ${before.revision}`,
         fields: { earlier: before, later: row },
       });
     }
@@ -205,9 +205,9 @@ function checkOutbox({ unsentOutbox }: Snapshot): readonly Violation[] {
   return [{ rule: 'outbox', subject: 'outbox', detail, fields: {} }];
 }
 
-/** Counts the promises by how their revisions ended, for the summary. */
+/** Counts the revisions by status, for the summary. */
 export function revisionsByStatus(
-  promised: readonly AcceptedRequest[],
+  accepted: readonly AcceptedRequest[],
   { revisions, deadLetters }: Pick<Snapshot, 'revisions' | 'deadLetters'>,
 ) {
   const finished = (status: string) => revisions.filter((row) => row.status === status);
@@ -215,7 +215,7 @@ export function revisionsByStatus(
     deadLetters.has(`${row.requestId} ${row.revision}`),
   );
   return {
-    accepted: promised.length,
+    accepted: accepted.length,
     succeeded: finished('SUCCESS').length,
     failed: finished('FAILURE').length,
     deadLettered: dead.length,

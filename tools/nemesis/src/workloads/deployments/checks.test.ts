@@ -15,7 +15,7 @@ const intent = (mark: string): Intent => ({
   paused: false,
 });
 
-const promise = (
+const accepted = (
   revision: number,
   operation: AcceptedRequest['operation'] = 'UPDATE',
 ): AcceptedRequest => ({
@@ -59,7 +59,7 @@ function toShownDeployment({ intent: { image, replicas, paused }, ...rest }: Clu
 /** Two accepted revisions that both succeeded, and a cluster that shows the second one. */
 function valid(): { ledger: Ledger; snapshot: Snapshot } {
   const ledger = createLedger();
-  ledger.accepted.push(promise(1, 'CREATE'), promise(2));
+  ledger.accepted.push(accepted(1, 'CREATE'), accepted(2));
   const snapshot: Snapshot = {
     requests: [
       {
@@ -91,8 +91,8 @@ function valid(): { ledger: Ledger; snapshot: Snapshot } {
 
 const nothing: ReadonlySet<string> = new Set();
 
-function rules(ledger: Ledger, snapshot: Snapshot, setBack = nothing): readonly string[] {
-  return [...checkRequests(ledger, snapshot, setBack), ...checkCluster(snapshot)].map(
+function rules(ledger: Ledger, snapshot: Snapshot, regressed = nothing): readonly string[] {
+  return [...checkRequests(ledger, snapshot, regressed), ...checkCluster(snapshot)].map(
     ({ rule }) => rule,
   );
 }
@@ -100,24 +100,24 @@ function rules(ledger: Ledger, snapshot: Snapshot, setBack = nothing): readonly 
 /** The rules that are broken after this change of the sound state. */
 function brokenBy(
   change: (snapshot: Snapshot) => Partial<Snapshot>,
-  setBack = nothing,
+  regressed = nothing,
 ): readonly string[] {
   const { ledger, snapshot } = valid();
-  return rules(ledger, { ...snapshot, ...change(snapshot) }, setBack);
+  return rules(ledger, { ...snapshot, ...change(snapshot) }, regressed);
 }
 
 describe('the checks of the deployments workload', () => {
-  it('find nothing if everything is as promised', () => {
+  it('find nothing if everything is as requested', () => {
     const { ledger, snapshot } = valid();
     expect(rules(ledger, snapshot)).toEqual([]);
   });
 
-  it('find a promise that is lost', () => {
+  it('find an accepted request that is lost', () => {
     expect(brokenBy(({ keys }) => ({ keys: keys.slice(0, 1) }))).toEqual(['lost']);
     expect(brokenBy(() => ({ requests: [] }))).toEqual(['lost', 'lost']);
   });
 
-  it('find a promise that was changed', () => {
+  it('find an accepted request that was changed', () => {
     const other = { ...row(2), intent: intent('9') };
     const broken = brokenBy(({ revisions }) => ({ revisions: [...revisions.slice(0, 1), other] }));
     expect(broken).toEqual(['changed', 'differs']);
@@ -127,22 +127,22 @@ describe('the checks of the deployments workload', () => {
     const broken = brokenBy(({ requests }) => ({
       requests: [...requests, ...requests.map((request) => ({ ...request, id: 'request-2' }))],
     }));
-    expect(broken).toEqual(['doubled']);
+    expect(broken).toEqual(['duplicated']);
   });
 
-  it('find a revision that nobody asked for, but allow the platform to repair what was set back', () => {
+  it('find a revision that was never requested, but allow the platform to repair a regression', () => {
     const third = { revisions: [row(1, 'CREATE'), row(2), { ...row(3), intent: intent('2') }] };
     const repeated = { ...object(3), intent: intent('2') };
     const cluster = { cluster: [repeated], shown: [toShownDeployment(repeated)] };
     const entry = { target: identifier, revision: 3, outcome: '' };
-    const more = (action: string, setBack = nothing) => {
+    const more = (action: string, regressed = nothing) => {
       const all = { ...third, ...cluster };
       return brokenBy(
         ({ audit }) => ({ ...all, audit: [...audit, { ...entry, action }] }),
-        setBack,
+        regressed,
       );
     };
-    expect(more('request.update')).toEqual(['doubled']);
+    expect(more('request.update')).toEqual(['duplicated']);
     expect(more('request.reopen')).toEqual(['repeated']);
     expect(more('request.reopen', new Set([identifier]))).toEqual([]);
   });
@@ -160,7 +160,7 @@ describe('the checks of the deployments workload', () => {
   it('find a failure that is not in the dead letters', () => {
     const failed = { ...row(2), status: 'FAILURE', errorCode: 'x', errorMessage: 'invalid' };
     const revisions = [row(1, 'CREATE'), failed];
-    expect(brokenBy(() => ({ revisions }))).toEqual(['refused']);
+    expect(brokenBy(() => ({ revisions }))).toEqual(['rejected']);
     const withoutReason = [row(1, 'CREATE'), { ...failed, errorMessage: null }];
     expect(brokenBy(() => ({ revisions: withoutReason }))).toEqual(['no-reason']);
     const missing = (snapshot: Snapshot) => ({
@@ -184,11 +184,11 @@ describe('the checks of the deployments workload', () => {
   it('find missing, undeleted and unknown deployments', () => {
     expect(brokenBy(() => ({ cluster: [], shown: [] }))).toEqual(['absent']);
     const { ledger, snapshot } = valid();
-    ledger.accepted[1] = promise(2, 'DELETE');
+    ledger.accepted[1] = accepted(2, 'DELETE');
     const deleted = { ...snapshot, revisions: [row(1, 'CREATE'), row(2, 'DELETE')] };
     expect(rules(ledger, { ...deleted, cluster: [], shown: [] })).toEqual([]);
     const there = { cluster: [object(1)], shown: [toShownDeployment(object(1))] };
-    expect(rules(ledger, { ...deleted, ...there })).toEqual(['not-gone']);
+    expect(rules(ledger, { ...deleted, ...there })).toEqual(['not-deleted']);
     const foreign = { ...object(1), identifier: 'other' };
     const withForeign = [object(2), foreign];
     expect(
@@ -197,21 +197,21 @@ describe('the checks of the deployments workload', () => {
   });
 
   it('find a list that differs from the cluster', () => {
-    expect(brokenBy(() => ({ shown: [] }))).toEqual(['shown']);
+    expect(brokenBy(() => ({ shown: [] }))).toEqual(['api-differs']);
     const stale = { ...toShownDeployment(object(2)), resourceVersion: '99' };
-    expect(brokenBy(() => ({ shown: [stale] }))).toEqual(['shown']);
+    expect(brokenBy(() => ({ shown: [stale] }))).toEqual(['api-differs']);
   });
 
-  it('find revisions that ended in the wrong order, and missing or extra audit entries', () => {
+  it('find revisions that finished in the wrong order, and missing or extra audit entries', () => {
     const late = { ...row(1, 'CREATE'), endedAtMs: 1_000 };
     expect(brokenBy(() => ({ revisions: [late, row(2)] }))).toEqual(['order']);
     expect(brokenBy(({ audit }) => ({ audit: audit.slice(1) }))).toEqual(['audit']);
     expect(brokenBy(({ audit }) => ({ audit: [...audit, ...audit.slice(1)] }))).toEqual(['audit']);
   });
 
-  it('report calls that were never answered', () => {
+  it('report requests that got no response', () => {
     const { ledger, snapshot } = valid();
     ledger.pending.set('key-9', { identifier, operation: 'SCALE' });
-    expect(rules(ledger, snapshot)).toEqual(['unanswered']);
+    expect(rules(ledger, snapshot)).toEqual(['no-response']);
   });
 });

@@ -1,7 +1,7 @@
 /**
- * The deployments workload: users, wakes that are delivered twice, a watch of the cluster, and the
- * checks of the deployment manager's invariants. Read next: traffic.ts, check-requests.ts,
- * check-cluster.ts.
+ * The deployments workload: users, wake-up messages that are delivered twice, a watch of the
+ * cluster, and the checks of the deployment manager's invariants. Read next: traffic.ts,
+ * check-requests.ts, check-cluster.ts.
  */
 import type { Random } from '@windlass/base';
 import type { KubeClient } from '@windlass/kube';
@@ -35,9 +35,9 @@ export type DeploymentsOptions = {
 const usersCount = 4;
 /** 40 deployments in total: enough in parallel, and still many changes of each. */
 const slotsPerUser = 10;
-/** Time for a server to start after an outage. Then a duplicate wake does the most harm. */
+/** Time for a server to start after an outage. Then a duplicate message does the most harm. */
 const wakeMarginMs = 30_000;
-/** After all faults have ended, the API has answered every call within this time. */
+/** After the last fault, the API must respond to every pending request within this time. */
 const responsesDeadlineMs = 60_000;
 const succeededText = `
 SELECT 1 FROM revisions WHERE created_at > $1 AND identifier LIKE $2 AND status = 'SUCCESS'`;
@@ -87,19 +87,19 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
     countFromNow: () => countRowsFromNow(databaseUrl, succeededText, [`${prefix}%`]),
     check: async () => {
       last = await takeSnapshot(source);
-      return [...checkRequests(ledger, last, watch.setBack), ...checkCluster(last)];
+      return [...checkRequests(ledger, last, watch.regressed), ...checkCluster(last)];
     },
     summary: () => {
       const counts = wakes.counts();
-      const rejections = [...ledger.refused].map(([code, count]) => `${count} ${code}`).join(', ');
+      const rejections = [...ledger.rejected].map(([code, count]) => `${count} ${code}`).join(', ');
       return Promise.resolve([
         ...(last === null ? [] : outcomes(last, ledger.accepted)),
-        { name: 'calls repeated until answered', value: String(ledger.retriedRequests) },
-        { name: 'expected refusals', value: rejections === '' ? '0' : rejections },
-        { name: 'slowest answer', value: seconds(ledger.slowestResponseMs) },
+        { name: 'requests retried', value: String(ledger.retriedRequests) },
+        { name: 'expected rejections', value: rejections === '' ? '0' : rejections },
+        { name: 'slowest response', value: seconds(ledger.slowestResponseMs) },
         {
-          name: 'wakes published twice',
-          value: `${counts.published} (${counts.notPublished} not)`,
+          name: 'wake-up messages published twice',
+          value: `${counts.published} (${counts.notPublished} dropped)`,
         },
         { name: 'races of 50 clients', value: String(ledger.racesRun) },
       ]);
@@ -115,9 +115,9 @@ export function createDeploymentsWorkload(options: DeploymentsOptions): CountedW
 
 function outcomes(
   snapshot: Snapshot,
-  promised: Parameters<typeof revisionsByStatus>[0],
+  accepted: Parameters<typeof revisionsByStatus>[0],
 ): readonly SummaryRow[] {
-  const counts = revisionsByStatus(promised, snapshot);
+  const counts = revisionsByStatus(accepted, snapshot);
   const finished = snapshot.revisions.flatMap((row) => {
     return row.endedAtMs === null ? [] : [{ row, tookMs: row.endedAtMs - row.createdAtMs }];
   });
@@ -132,7 +132,7 @@ function outcomes(
       value: String(snapshot.audit.filter(({ action }) => action === 'request.reopen').length),
     },
     {
-      name: 'longest time from accepted to ended',
+      name: 'longest time from accepted to finished',
       value:
         slowest === undefined
           ? 'none'
@@ -162,6 +162,6 @@ SELECT status, count(*)::int AS count FROM revisions WHERE identifier LIKE $1 GR
     const count = (status: string) => rows.find((row) => row.status === status)?.count ?? 0;
     return `accepted ${accepted}, succeeded ${count('SUCCESS')}, failed ${count('FAILURE')}, pending ${count('OPEN')}`;
   } catch {
-    return `accepted ${accepted}, the rest is unknown: PostgreSQL is unavailable`;
+    return `accepted ${accepted} (PostgreSQL is unavailable)`;
   }
 }

@@ -1,7 +1,7 @@
 /**
- * Publishes the wake of every accepted revision a second time with another message ID, at once or
- * some seconds later. For the worker, this is a message that is delivered twice, late and out of
- * order.
+ * Publishes the wake-up message of every accepted revision a second time with another message ID,
+ * immediately or a few seconds later. For the worker, this is a message that is delivered twice,
+ * late and out of order.
  */
 import { newUuid, type Random } from '@windlass/base';
 import { type Bus, encodeMessage, publish, subjects } from '@windlass/nats';
@@ -9,17 +9,17 @@ import { RevisionWakeSchema } from '@windlass/proto/deployment/v1';
 import type { AcceptedRequest } from './ledger.ts';
 
 export type DuplicateWakes = {
-  readonly add: (promised: AcceptedRequest) => void;
+  readonly add: (accepted: AcceptedRequest) => void;
   readonly counts: () => { readonly published: number; readonly notPublished: number };
-  /** Resolves when no wake is in flight. */
+  /** Resolves when no message is in flight. */
   readonly stop: () => Promise<void>;
 };
 
 const delayMaxMs = 5_000;
-/** Only reached during a long outage of NATS. Further wakes are dropped. */
+/** Only reached during a long outage of NATS. Further messages are dropped. */
 const waitingMax = 1_000;
 
-/** @param deadlineMs a wake that isn't published within this time is dropped */
+/** @param deadlineMs a message that isn't published within this time is dropped */
 export function createDuplicateWakes(
   bus: Bus,
   prefix: string,
@@ -44,7 +44,7 @@ export function createDuplicateWakes(
     else notPublished += 1;
   };
   return {
-    add: (promised) => {
+    add: (accepted) => {
       if (timers.size + inFlight.size >= waitingMax) {
         notPublished += 1;
         return;
@@ -52,7 +52,7 @@ export function createDuplicateWakes(
       const delayMs = random.chance(0.5) ? 0 : random.integer(0, delayMaxMs);
       const timer = setTimeout(() => {
         timers.delete(timer);
-        const sending = send(promised).finally(() => inFlight.delete(sending));
+        const sending = send(accepted).finally(() => inFlight.delete(sending));
         inFlight.add(sending);
       }, delayMs);
       timers.add(timer);

@@ -13,7 +13,7 @@ export type RaceOptions = {
   readonly users: readonly string[];
   /** Adds the new deployment to those that the users change. */
   readonly addSlot: (slot: Slot) => void;
-  readonly onAccepted: (promised: AcceptedRequest) => void;
+  readonly onAccepted: (entry: AcceptedRequest) => void;
   readonly follow: Traffic['follow'];
 };
 
@@ -30,7 +30,7 @@ export function raceFault(options: RaceOptions): Fault {
       options.ledger.racesRun += 1;
       const index = options.ledger.racesRun;
       context.note(`${clients} clients, deployment nemesis-${options.runId}-race-${index}`);
-      // Doesn't wait, so that other faults can happen meanwhile. The ledger knows open calls.
+      // Doesn't wait, so that other faults can happen meanwhile. The ledger tracks the requests.
       options.follow((signal) => race(options, index, random, signal));
       return Promise.resolve(nothingToUndo);
     },
@@ -63,17 +63,17 @@ async function race(
   const others = given.filter(({ status }) => status !== 202 && status !== 200);
   if (ids.size > 1 || accepted > 1 || others.length > 0) {
     ledger.incidents.push({
-      rule: 'doubled',
+      rule: 'duplicated',
       subject: identifier,
-      detail: `${clients} clients with one id got ${accepted} × 202, ${ids.size} request ids and ${others.length} other answers`,
+      detail: `${clients} clients with one id got ${accepted} × 202, ${ids.size} request ids and ${others.length} other responses`,
       fields: { userId, key, ids: [...ids], others: others.slice(0, 3) },
     });
   }
   const { operation, after } = mutation;
-  const promised = toAcceptedRequest(first, { userId, identifier, key, operation, after });
-  if (promised === null) return;
-  ledger.accepted.push(promised);
-  options.onAccepted(promised);
-  const { requestId } = promised;
+  const entry = toAcceptedRequest(first, { userId, identifier, key, operation, after });
+  if (entry === null) return;
+  ledger.accepted.push(entry);
+  options.onAccepted(entry);
+  const { requestId } = entry;
   options.addSlot({ ...emptySlot(userId, identifier), intent: after, requestId });
 }

@@ -2,21 +2,21 @@
 import { labelNames, managerName } from '@windlass/base';
 import { readOwnership } from '@windlass/deployment-model';
 import { deployments, type KubeClient, listAndWatch, type ObjectChange } from '@windlass/kube';
-import type { Incident } from './ledger.ts';
+import type { Violation } from '../workload.ts';
 
 export type RevisionWatch = {
-  /** Deployments that a late write has restored or set back. The platform may only repair these. */
-  readonly setBack: ReadonlySet<string>;
+  /** Deployments that a late write recreated or regressed. Only these may be repaired. */
+  readonly regressed: ReadonlySet<string>;
   readonly stop: () => Promise<void>;
 };
 
 export function watchRevisions(
   client: KubeClient,
   prefix: string,
-  report: (incident: Incident) => void,
+  report: (incident: Violation) => void,
 ): RevisionWatch {
   const stopping = new AbortController();
-  const { onEvent, setBack } = createRevisionCheck(prefix, report);
+  const { onEvent, regressed } = createRevisionCheck(prefix, report);
   const watch = listAndWatch({
     client,
     resource: deployments,
@@ -26,7 +26,7 @@ export function watchRevisions(
     onEvent,
   });
   return {
-    setBack,
+    regressed,
     stop: () => {
       stopping.abort();
       return watch.stopped;
@@ -34,18 +34,18 @@ export function watchRevisions(
   };
 }
 
-export type RevisionCheck = Pick<RevisionWatch, 'setBack'> & {
+export type RevisionCheck = Pick<RevisionWatch, 'regressed'> & {
   readonly onEvent: (change: ObjectChange) => void;
 };
 
 /** Checks each change when it arrives. A deleted and recreated object has another UID. */
 export function createRevisionCheck(
   prefix: string,
-  report: (incident: Incident) => void,
+  report: (incident: Violation) => void,
 ): RevisionCheck {
   const newestByUid = new Map<string, number>();
   const newestByName = new Map<string, number>();
-  const setBack = new Set<string>();
+  const regressed = new Set<string>();
   const onEvent = ({ type, name, uid, object, resourceVersion }: ObjectChange) => {
     if (!name.startsWith(prefix)) return;
     if (type === 'deleted' || object === null) {
@@ -54,10 +54,10 @@ export function createRevisionCheck(
     }
     const { revision } = readOwnership(object.metadata);
     const before = newestByUid.get(uid);
-    const newestOfName = newestByName.get(name) ?? 0;
-    if (before === undefined ? revision <= newestOfName : revision < before) setBack.add(name);
+    const newestForName = newestByName.get(name) ?? 0;
+    if (before === undefined ? revision <= newestForName : revision < before) regressed.add(name);
     newestByUid.set(uid, Math.max(before ?? 0, revision));
-    newestByName.set(name, Math.max(newestOfName, revision));
+    newestByName.set(name, Math.max(newestForName, revision));
     if (before === undefined || revision >= before) return;
     report({
       rule: 'older-over-newer',
@@ -66,5 +66,5 @@ export function createRevisionCheck(
       fields: { uid, resourceVersion },
     });
   };
-  return { onEvent, setBack };
+  return { onEvent, regressed };
 }

@@ -21,13 +21,13 @@ export type Traffic = {
   /** All slots, including those of races. */
   readonly slots: Slot[];
   readonly start: () => void;
-  /** Sends a call for every free slot at once. */
+  /** Sends a request for every free slot at once. */
   readonly burst: () => void;
-  /** Starts nothing new. Resolves when all calls are answered, or after the deadline. */
+  /** Starts nothing new. Resolves when all requests have a response, or after the deadline. */
   readonly stop: (deadlineMs: number) => Promise<void>;
-  /** Sends a call for a slot that isn't in use, and records the answer. */
+  /** Sends a request for a slot that isn't in use, and records the response. */
   readonly send: (slot: Slot, mutation: Mutation) => Promise<void>;
-  /** Runs calls that `stop` waits for. Their signal aborts at its deadline. */
+  /** Runs requests that `stop` waits for. Their signal aborts at its deadline. */
   readonly follow: (work: (signal: AbortSignal) => Promise<void>) => void;
 };
 
@@ -37,15 +37,15 @@ export type TrafficOptions = {
   readonly runId: string;
   readonly users: readonly string[];
   readonly slotsPerUser: number;
-  /** Calls per second, for all users together. */
+  /** Requests per second, for all users together. */
   readonly ratePerSecond: number;
   readonly random: Random;
-  readonly onAccepted: (promised: AcceptedRequest) => void;
+  readonly onAccepted: (accepted: AcceptedRequest) => void;
 };
 
-/** Limits the calls in flight, because all of them wait during an outage. */
+/** Limits the requests in flight, because all of them wait during an outage. */
 const inFlightMax = 64;
-/** Other answers that valid calls can get, because deletions take some time. */
+/** Rejections that valid requests can get, because deletions take some time. */
 const expectedRejections: ReadonlySet<string> = new Set([
   'identifier-taken',
   'deletion-in-progress',
@@ -147,12 +147,12 @@ async function sendMutation(
   ledger.pending.delete(key);
   ledger.slowestResponseMs = Math.max(ledger.slowestResponseMs, performance.now() - startedMs);
   if (response.attempts > 1) ledger.retriedRequests += 1;
-  const promised = toAcceptedRequest(response, { userId, identifier, key, operation, after });
-  if (promised !== null) {
-    ledger.accepted.push(promised);
+  const accepted = toAcceptedRequest(response, { userId, identifier, key, operation, after });
+  if (accepted !== null) {
+    ledger.accepted.push(accepted);
     slot.intent = after;
-    slot.requestId = promised.requestId;
-    onAccepted(promised);
+    slot.requestId = accepted.requestId;
+    onAccepted(accepted);
     return;
   }
   const code = String(getField(response.body, 'code'));
@@ -165,12 +165,12 @@ async function sendMutation(
   ledger.incidents.push({
     rule: 'unexpected-answer',
     subject: identifier,
-    detail: `${operation} got the answer ${response.status} ${code} after ${response.attempts} tries`,
+    detail: `${operation} returned ${response.status} ${code} after ${response.attempts} attempts`,
     fields: { userId, key, body: response.body },
   });
 }
 
-/** Null if the answer promises nothing. */
+/** Null if the request wasn't accepted. */
 export function toAcceptedRequest(
   { status, body }: ApiResponse,
   mutation: Pick<AcceptedRequest, 'userId' | 'identifier' | 'key' | 'operation' | 'after'>,

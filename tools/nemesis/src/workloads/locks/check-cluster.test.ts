@@ -13,7 +13,7 @@ const rules = (violations: readonly { readonly rule: string }[]) =>
   violations.map(({ rule }) => rule);
 
 describe('the nodes of a healed cluster', () => {
-  it('are right if all of them follow the newest leader', () => {
+  it('pass if all of them follow the newest leader', () => {
     const old = status({ memberId: 3n, role: 'leader', term: 2n, leaderId: 1n });
     expect(
       checkStatuses(
@@ -26,14 +26,14 @@ describe('the nodes of a healed cluster', () => {
     ).toEqual([]);
   });
 
-  it('are wrong if one does not answer, or follows another leader or none', () => {
-    const astray = status({ memberId: 3n, role: 'follower', leaderId: 9n });
+  it('fail if one does not respond, or follows another leader or none', () => {
+    const stray = status({ memberId: 3n, role: 'follower', leaderId: 9n });
     const statuses = new Map([
       ['a', leader],
       ['b', null],
-      ['c', astray],
+      ['c', stray],
     ]);
-    expect(rules(checkStatuses(statuses))).toEqual(['node-silent', 'no-leader']);
+    expect(rules(checkStatuses(statuses))).toEqual(['node-unresponsive', 'no-leader']);
     expect(rules(checkStatuses(new Map([['b', follower]])))).toEqual(['no-leader']);
   });
 
@@ -53,7 +53,7 @@ describe('the nodes of a healed cluster', () => {
 });
 
 describe('the locks of a healed cluster', () => {
-  const wishes = [{ key: 'k', kind: { mode: 'exclusive', limit: 0 } }] as const;
+  const requests = [{ key: 'k', kind: { mode: 'exclusive', limit: 0 } }] as const;
   const session = (outcome: AcquireOutcome): LockSession => ({
     ttlMs: 1_000,
     acquire: () => Promise.resolve(outcome),
@@ -75,9 +75,11 @@ describe('the locks of a healed cluster', () => {
   });
 
   it('can be taken, with a token higher than all others', async () => {
-    expect(await checkAvailable(session(granted(8)), wishes, 7)).toEqual([]);
-    expect(rules(await checkAvailable(session(granted(7)), wishes, 7))).toEqual(['token-fell']);
-    expect(rules(await checkAvailable(session({ kind: 'not-granted' }), wishes, 7))).toEqual([
+    expect(await checkAvailable(session(granted(8)), requests, 7)).toEqual([]);
+    expect(rules(await checkAvailable(session(granted(7)), requests, 7))).toEqual([
+      'token-decreased',
+    ]);
+    expect(rules(await checkAvailable(session({ kind: 'not-granted' }), requests, 7))).toEqual([
       'stuck',
     ]);
   });

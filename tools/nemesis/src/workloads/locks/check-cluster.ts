@@ -28,13 +28,13 @@ export function findLeader(statuses: Statuses): StatusResponse | undefined {
     .toSorted((left, right) => Number(right.term - left.term))[0];
 }
 
-/** @param statuses the answers of all nodes at one time, by address */
+/** @param statuses the responses of all nodes at one time, by address */
 export function checkStatuses(statuses: Statuses): readonly Violation[] {
   const violations: Violation[] = [];
   const leader = findLeader(statuses);
   for (const [address, status] of statuses) {
     if (status === null) {
-      violations.push(violation('node-silent', address, "the node doesn't answer", {}));
+      violations.push(violation('node-unresponsive', address, "the node doesn't respond", {}));
     } else if (leader === undefined || status.leaderId !== leader.memberId) {
       const detail = `the node follows ${status.leaderId}, but the leader is ${leader?.memberId ?? 'unknown'}`;
       violations.push(violation('no-leader', address, detail, { term: Number(status.term) }));
@@ -57,7 +57,7 @@ export function checkCaughtUp(earlier: Statuses, later: Statuses): readonly Viol
   });
 }
 
-/** Reads all locks of the run. @throws Error if no node answers */
+/** Reads all locks of the run. @throws Error if no node responds */
 export async function listRemainingLocks(
   nodes: LockNodes,
   prefix: string,
@@ -83,23 +83,23 @@ export function checkRemaining(left: readonly RemainingLock[]): readonly Violati
 /** Takes each lock once more. This must work, with a token higher than all earlier ones. */
 export async function checkAvailable(
   session: LockSession,
-  wishes: readonly Omit<LockRequest, 'waitMs'>[],
+  requests: readonly Omit<LockRequest, 'waitMs'>[],
   floorToken: number,
 ): Promise<readonly Violation[]> {
   const violations: Violation[] = [];
-  for (const wish of wishes) {
-    const outcome = await session.acquire({ ...wish, waitMs });
+  for (const request of requests) {
+    const outcome = await session.acquire({ ...request, waitMs });
     if (outcome.kind !== 'granted') {
       const detail = outcome.kind === 'unexpected' ? outcome.detail : outcome.kind;
       violations.push(
-        violation('stuck', wish.key, `the lock is free, but can't be taken: ${detail}`, {}),
+        violation('stuck', request.key, `the lock is free, but can't be taken: ${detail}`, {}),
       );
       continue;
     }
     const { token } = outcome.held;
     if (token <= floorToken) {
       const detail = `token ${token} was granted after token ${floorToken}`;
-      violations.push(violation('token-fell', wish.key, detail, {}));
+      violations.push(violation('token-decreased', request.key, detail, {}));
     }
     await outcome.held.release();
   }

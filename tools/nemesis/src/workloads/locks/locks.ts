@@ -1,7 +1,7 @@
 /**
- * The locks workload: users who take and release locks, a witness who sees all of this, and a check
- * of the cluster after the faults. See witness.ts, user.ts, check-cluster.ts, and the sessions in
- * @windlass/lock-client/testing.
+ * The locks workload: users who take and release locks, a checker that observes them, and a check
+ * of the cluster after the faults. See lock-checker.ts, user.ts, check-cluster.ts, and the sessions
+ * in @windlass/lock-client/testing.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@windlass/base';
@@ -28,9 +28,9 @@ import {
   findLeader,
   listRemainingLocks,
 } from './check-cluster.ts';
+import { createLockChecker } from './lock-checker.ts';
 import { lockFaults } from './lock-faults.ts';
 import { type LockCounts, runUser } from './user.ts';
-import { createLockChecker } from './witness.ts';
 
 export type LocksOptions = {
   readonly addresses: readonly string[];
@@ -85,8 +85,8 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
   function start(name: string, open: (ttlMs: number) => Promise<LockSession | null>): void {
     const { signal } = stopping;
     const own = random.child(name);
-    const wish = (drawn: Random) => chooseLock(prefix, drawn);
-    const run = runUser({ name, checker, nodes, open, wish, counts, random: own, signal });
+    const choose = (drawn: Random) => chooseLock(prefix, drawn);
+    const run = runUser({ name, checker, nodes, open, choose, counts, random: own, signal });
     const finished = run
       .catch((error: unknown) => checker.report('user-failed', name, String(error)))
       .finally(() => users.delete(name));
@@ -121,7 +121,7 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
       stopping.abort();
       await Promise.race([Promise.all(users.values()), sleep(stopDeadlineMs)]);
       for (const name of users.keys()) {
-        checker.report('unanswered', name, 'the user still waits for an answer');
+        checker.report('no-response', name, 'the user is still waiting for a response');
       }
     },
     progress: () => {
@@ -154,9 +154,9 @@ export function createLocksWorkload(options: LocksOptions): CountedWorkload {
   async function available(): Promise<readonly Violation[]> {
     const session = await plain('check', checkTtlMs);
     if (session === null) throw new Error('no node opened a session');
-    const wishes = lockNames.map((name) => ({ key: prefix + name, kind: exclusive }));
+    const requests = lockNames.map((name) => ({ key: prefix + name, kind: exclusive }));
     try {
-      return await checkAvailable(session, wishes, checker.floorToken());
+      return await checkAvailable(session, requests, checker.floorToken());
     } finally {
       await session.close();
     }
@@ -182,16 +182,16 @@ function chooseKind(name: LockName, random: Random): LockKind {
 
 function summary(counts: LockCounts, slowestMs: number): readonly SummaryRow[] {
   return [
-    { name: 'locks granted', value: `${counts.grants} (${counts.notGranted} not in time)` },
+    { name: 'locks granted', value: `${counts.grants} (${counts.notGranted} timed out)` },
     { name: 'locks released', value: String(counts.releases) },
     {
       name: 'lock sessions',
-      value: `${counts.sessions} (${counts.sessionsLost} ended while in use)`,
+      value: `${counts.sessions} (${counts.sessionsLost} expired while in use)`,
     },
     {
-      name: 'writes after the end of a session',
-      value: `${counts.lateWrites} (${counts.lateWritesRejected} refused by their token)`,
+      name: 'writes after session expiry',
+      value: `${counts.lateWrites} (${counts.lateWritesRejected} rejected by fencing)`,
     },
-    { name: 'slowest answer of a lock manager', value: `${(slowestMs / 1_000).toFixed(1)} s` },
+    { name: 'slowest lock manager response', value: `${(slowestMs / 1_000).toFixed(1)} s` },
   ];
 }

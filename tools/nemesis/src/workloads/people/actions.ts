@@ -1,4 +1,4 @@
-/** Actions on a deployment: an API call and the wait for its end, or kubectl with retries. */
+/** Actions on a deployment: an API request that waits for its result, or kubectl with retries. */
 import { newUuid, pause, type Random } from '@windlass/base';
 import { getField } from '../api.ts';
 import { type Clients, type Subject, untilDone } from './subject.ts';
@@ -17,13 +17,8 @@ export const actions: Readonly<Record<string, Action>> = {
   create: async (clients, subject, random) => {
     const desired = { image: drawImage(random), replicas: drawReplicas(random) };
     const body = { identifier: subject.name, ...desired };
-    const problem = await sendAndWait(
-      clients,
-      subject,
-      'POST',
-      '/deployments/requests/create',
-      body,
-    );
+    const path = '/deployments/requests/create';
+    const problem = await sendAndWait(clients, subject, 'POST', path, body);
     Object.assign(subject, desired);
     return problem;
   },
@@ -43,13 +38,8 @@ export const actions: Readonly<Record<string, Action>> = {
   },
   'API label': (clients, subject, random) => {
     const body = { labels: { team: `team-${random.integer(1, 9)}` } };
-    return sendAndWait(
-      clients,
-      subject,
-      'PATCH',
-      `/deployments/requests/${subject.requestId}`,
-      body,
-    );
+    const path = `/deployments/requests/${subject.requestId}`;
+    return sendAndWait(clients, subject, 'PATCH', path, body);
   },
   'API restart': (clients, subject) =>
     sendAndWait(clients, subject, 'POST', `/deployments/${subject.name}/restart`, null),
@@ -80,7 +70,7 @@ function run({ cluster, signal }: Clients, ...args: readonly string[]): Promise<
   return untilDone(signal, () => cluster.run(...args));
 }
 
-/** Sends a call, and waits until its revision has ended. */
+/** Sends a request, and waits until its revision has finished. */
 async function sendAndWait(
   { api, signal }: Clients,
   subject: Subject,
@@ -89,10 +79,8 @@ async function sendAndWait(
   body: object | null,
 ): Promise<string | null> {
   const { userId } = subject;
-  const response = await api.sendWithRetries(
-    { userId, method, path, key: newUuid(), body },
-    signal,
-  );
+  const request = { userId, method, path, key: newUuid(), body };
+  const response = await api.sendWithRetries(request, signal);
   if (response === null) return null;
   if (response.status !== 202 && response.status !== 200) {
     return `${method} ${path}: ${response.status} ${JSON.stringify(response.body)}`;

@@ -17,7 +17,7 @@ export type PeopleOptions = {
   readonly random: Random;
 };
 
-/** Each one belongs to one person, who does one thing at a time. */
+/** Each one belongs to one person, who makes one change at a time. */
 const subjectsCount = 8;
 const pauseMsMax = 5_000;
 /** Enough for the longest outage, and for the work that has piled up. */
@@ -51,7 +51,7 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
       if (signal.aborted) return;
       subject.done.push(`${name}: ${subject.image} x ${subject.replicas}`);
       counts.set(name, (counts.get(name) ?? 0) + 1);
-      if (problem !== null) found.push(violation('refused', subject, problem, {}));
+      if (problem !== null) found.push(violation('rejected', subject, problem, {}));
       await pause(own.integer(0, pauseMsMax), signal);
       if (!signal.aborted) await verify(subject);
     }
@@ -69,7 +69,7 @@ export function createPeopleWorkload(options: PeopleOptions): Workload {
       shown = await readFromApi(clients, subject);
       if (shown !== null && matchesSubject(subject, shown)) return;
       if (Date.now() > untilMs) {
-        found.push(violation('untrue', subject, 'the API shows other values', shown ?? {}));
+        found.push(violation('stale', subject, 'the API shows other values', shown ?? {}));
         return;
       }
       await pause(retryMs, signal);
@@ -141,6 +141,6 @@ async function readFromApi(
 
 function violation(rule: string, subject: Subject, detail: string, seen: object): Violation {
   const { done, image, name, replicas } = subject;
-  const fields = { wanted: `${image} x ${replicas}`, seen, last: done.slice(-5) };
+  const fields = { expected: `${image} x ${replicas}`, seen, last: done.slice(-5) };
   return { rule, subject: name, detail, fields };
 }

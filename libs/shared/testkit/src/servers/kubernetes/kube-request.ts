@@ -15,7 +15,7 @@ export type KubeRequester = {
   readonly close: () => void;
 };
 
-/** On loopback, an API server answers within milliseconds, unless it is still starting. */
+/** On loopback, an API server responds within milliseconds, unless it is still starting. */
 const requestDeadlineMs = 20_000;
 
 function decode(base64: string): Buffer {
@@ -35,7 +35,7 @@ export function kubeRequester(kubeconfigPath: string): KubeRequester {
   });
   const send = (method: string, path: string, body?: unknown) =>
     new Promise<KubeResponse>((resolve, reject) => {
-      const call = request(
+      const outgoing = request(
         new URL(path, cluster.server),
         {
           method,
@@ -53,8 +53,8 @@ export function kubeRequester(kubeconfigPath: string): KubeRequester {
           response.once('error', reject);
         },
       );
-      call.once('error', reject);
-      call.end(body === undefined ? undefined : JSON.stringify(body));
+      outgoing.once('error', reject);
+      outgoing.end(body === undefined ? undefined : JSON.stringify(body));
     });
   return { send, close: () => agent.destroy() };
 }

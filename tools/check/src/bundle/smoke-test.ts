@@ -7,9 +7,7 @@ import { fail, ok, type Result } from '@windlass/base';
 
 const helpDeadlineMs = 60_000;
 
-/**
- * Returns the output of `--help`, run from an empty folder. The error says what happened instead.
- */
+/** Returns the output of `--help`, run from an empty folder. If that fails, returns the reason. */
 export function smokeTestBundle(appFolder: string): Result<string, string> {
   const folder = mkdtempSync(join(tmpdir(), 'windlass-bundle-'));
   try {
@@ -19,7 +17,7 @@ export function smokeTestBundle(appFolder: string): Result<string, string> {
       encoding: 'utf8',
       timeout: helpDeadlineMs,
     });
-    if (status !== 0) return fail(`--help ended with ${status ?? signal}\n${stdout}${stderr}`);
+    if (status !== 0) return fail(`--help exited with ${status ?? signal}\n${stdout}${stderr}`);
     return stdout.includes('Settings') ? ok(stdout) : fail(`--help shows no settings\n${stdout}`);
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -1,5 +1,5 @@
 /**
- * `make run-lockmgr` if the stack's lock managers don't run: starts a cluster of one in this
+ * `make run-lockmgr` if the stack's lock managers don't run: starts a single-node cluster in this
  * terminal, with its own data. It needs no other server. A stack that is started later doesn't
  * touch it.
  */
@@ -26,14 +26,16 @@ export async function runStandaloneLockManager(
   makeStackFolder(folder);
   const holder = readHold(folder.holds, standaloneLockManager);
   if (holder !== null) {
-    throw new CommandFailure(`a lock manager is already running in a terminal, pid ${holder.pid}`);
+    throw new CommandFailure(
+      `A lock manager is already running in a terminal (pid ${holder.pid}).`,
+    );
   }
   writeHold(folder.holds, standaloneLockManager, ownIdentity());
   try {
     const { grpc, http } = await ports(settings);
-    print(`lockmgr, a cluster of one, on 127.0.0.1:${grpc}; Ctrl-C stops it`);
-    const special = standaloneEnvironment(folder, grpc);
-    const environment = { connections: noServers, port: http, special };
+    print(`Running a single lock manager on 127.0.0.1:${grpc}. Press Ctrl-C to stop it.`);
+    const overrides = standaloneEnvironment(folder, grpc);
+    const environment = { connections: noServers, port: http, overrides };
     return await runInForeground({
       folder,
       app: 'lockmgr',

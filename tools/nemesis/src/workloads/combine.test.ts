@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { combineWorkloads } from './together.ts';
+import { combineWorkloads } from './combine.ts';
 import type { Violation, Workload } from './workload.ts';
 
 const violation = (subject: string): Violation => ({
@@ -22,14 +22,14 @@ const workload = (name: string, check: Workload['check']): Workload => ({
   close: () => Promise.resolve(),
 });
 
-describe('workloads together', () => {
+describe('combined workloads', () => {
   it('report all violations, even if one of them fails to check', async () => {
     const both = combineWorkloads([
-      workload('left', () => Promise.reject(new Error('nobody answers'))),
+      workload('left', () => Promise.reject(new Error('timed out'))),
       workload('right', () => Promise.resolve([violation('x')])),
     ]);
     expect(await both.check()).toMatchObject([
-      { rule: 'unreadable', subject: 'left', detail: expect.stringContaining('nobody answers') },
+      { rule: 'unreadable', subject: 'left', detail: expect.stringContaining('timed out') },
       { rule: 'lost', subject: 'x' },
     ]);
   });

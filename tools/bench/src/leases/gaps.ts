@@ -1,4 +1,4 @@
-/** Calculates silences and latencies from the times of stored records. Pure. */
+/** Calculates delivery gaps and latencies from the times of stored records. Pure. */
 import { checkPositions } from '@windlass/testkit/streams';
 import type { ProducedRecord } from '@windlass/tool-streams';
 import { percentile } from '../parts/percentile.ts';
@@ -6,7 +6,7 @@ import { percentile } from '../parts/percentile.ts';
 export type Window = { readonly fromMs: number; readonly toMs: number };
 
 /** A pause between two records of a shard. */
-export type Gap = { readonly ms: number; readonly endedMs: number };
+export type Gap = { readonly ms: number; readonly endMs: number };
 
 /**
  * For each shard, the longest time without a stored record, if it overlaps the window. Shards
@@ -27,7 +27,7 @@ export function findLongestGaps(
     const ms = storedMs - beforeMs;
     const isInWindow = storedMs >= fromMs && beforeMs <= toMs;
     if (isInWindow && ms > (found.get(shardId)?.ms ?? -1)) {
-      found.set(shardId, { ms, endedMs: storedMs });
+      found.set(shardId, { ms, endMs: storedMs });
     }
   }
   return found;
@@ -41,7 +41,7 @@ export function computeEndToEndLatencies(stored: readonly ProducedRecord[]): Lat
   return { p50Ms: percentile(ms, 0.5), p99Ms: percentile(ms, 0.99) };
 }
 
-/** The number of different records, and what is wrong with their places. */
+/** The number of different records, and what is wrong with their order. */
 export function countRecords(stored: readonly ProducedRecord[]) {
   return { records: new Set(stored.map(({ name }) => name)).size, ...checkPositions(stored) };
 }

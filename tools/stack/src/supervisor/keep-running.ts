@@ -1,5 +1,5 @@
 /**
- * The life of one component under the supervisor:
+ * The lifecycle of one component under the supervisor:
  *
  *   waiting → starting → running ⇄ unready
  *                │          │
@@ -62,7 +62,7 @@ export async function keepRunning(component: Component, context: KeepContext): P
       reason: outcome.reason,
     });
     const afterSeconds = (next.delayMs / 1_000).toFixed(1);
-    note(component, `${outcome.reason}; starts again in ${afterSeconds} s (restart ${starts})`);
+    note(component, `${outcome.reason}; restarting in ${afterSeconds} s (restart ${starts})`);
     await raceAbort(
       context,
       () => isStopping() || findHold(component.name) !== null,
@@ -80,12 +80,12 @@ async function waitUntilStartable(component: Component, context: KeepContext): P
   await changes.until(() => {
     const hold = findHold(component.name);
     const needs = missing();
-    const reason = hold?.reason ?? (needs.length > 0 ? `needs ${needs.join(', ')}` : '');
+    const reason = hold?.reason ?? (needs.length > 0 ? `waiting for ${needs.join(', ')}` : '');
     if (isStopping() || reason === '') return true;
     if (reason !== shown) {
       shown = reason;
       const state = hold?.state ?? ComponentState.Waiting;
-      // Not now, because this runs within a notification.
+      // Deferred, because this runs within a notification.
       queueMicrotask(() => shown === reason && update({ state, reason, process: null }));
     }
     return false;
@@ -93,7 +93,7 @@ async function waitUntilStartable(component: Component, context: KeepContext): P
   shown = '';
 }
 
-/** Starts the component, and watches it until it ends. */
+/** Starts the component, and watches it until it exits. */
 async function runOnce(
   component: Component,
   context: KeepContext,
@@ -125,7 +125,7 @@ async function runOnce(
   if (becameReady.kind === 'late') {
     await instance.stop();
     const { readyDeadlineMs } = component;
-    const reason = `not ready ${readyDeadlineMs / 1_000} s after its start: ${becameReady.reason}`;
+    const reason = `not ready after ${readyDeadlineMs / 1_000} s: ${becameReady.reason}`;
     return { kind: 'failed', reason, readyForMs: null };
   }
   const tookMs = Math.round(clock.monotonicMs() - startedMs);
@@ -181,7 +181,8 @@ async function untilReady(
 ): Promise<Readiness> {
   const deadlineMs = context.clock.monotonicMs() + component.readyDeadlineMs;
   const probing = async (signal: AbortSignal): Promise<Readiness> => {
-    // A component that runs once is ready when it ends. Until then, its probe reports the progress.
+    // A component that runs once is ready when it exits. Until then, its probe reports the
+    // progress.
     const isOnce = component.runs === 'once';
     const intervalMs = isOnce ? context.probeIntervalMs : startProbeIntervalMs;
     let lastResult: string | null = null;
@@ -191,7 +192,7 @@ async function untilReady(
       lastResult = result;
       if (result === null && !isOnce) return { kind: 'ready' };
       if (context.clock.monotonicMs() >= deadlineMs) {
-        return { kind: 'late', reason: result ?? 'still at work' };
+        return { kind: 'late', reason: result ?? 'still running' };
       }
       await sleep(intervalMs, undefined, { signal });
     }
@@ -204,11 +205,11 @@ async function untilReady(
   return outcome ?? { kind: 'halted' };
 }
 
-/** Deaf: its process lives, but nothing listens on its port any more. */
+/** `isNotListening`: the process is still running, but nothing listens on its port. */
 type Failure = Exit & { readonly isNotListening?: true };
 
 /**
- * Probes the running component. Returns how it ended, or null if it has to stop. If its port
+ * Probes the running component. Returns how it failed, or null if it has to stop. If its port
  * refuses connections for too long, returns the reason to restart it.
  */
 async function watch(

@@ -3,8 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { parseSettings } from '@windlass/config';
 import { describe, expect, it } from 'vitest';
 import { stackSettings } from '../settings.ts';
-import { tourAccess } from './access.ts';
-import { createTourApi } from './api.ts';
+import { createTourApi, tourAccess } from './api.ts';
 
 function accessWith(env: Record<string, string>) {
   const settings = parseSettings(stackSettings, env);
@@ -12,7 +11,7 @@ function accessWith(env: Record<string, string>) {
   return tourAccess(settings.value);
 }
 
-/** The credentials that a call of the tour sends. */
+/** The credentials that a request of the tour sends. */
 async function sentWith(env: Record<string, string>) {
   const access = accessWith(env);
   if (access.kind === 'missing') return access;
@@ -45,7 +44,7 @@ describe('the tour', () => {
   it('explains in jwt mode why it is skipped without a token', () => {
     expect(accessWith({ AUTH_MODE: 'jwt' })).toEqual({
       kind: 'missing',
-      message: expect.stringMatching(/skipped: with AUTH_MODE=jwt, .* TOUR_TOKEN/),
+      message: expect.stringMatching(/Skipping the tour: with AUTH_MODE=jwt, .* TOUR_TOKEN/),
     });
   });
 });
