@@ -109,7 +109,7 @@ describe.concurrent('windlass', () => {
     expect(await windlass('get revision web 3')).toContain('image  nginx:1.27 -> nginx:1.28');
     expect(await windlass('logs web --all-pods')).toMatch(/^web-\S+ KWOK/m);
     expect(await failing('rollback web')).toMatch(/^0 (?!.*warning).*rolled back/s);
-    expect(await failing('rollback web')).toMatch(/^0 .*warning: The spec stays the same/s);
+    expect(await failing('rollback web')).toMatch(/^0 .*warning: The spec is unchanged/s);
     expect(await windlass('pause web')).toBe('deployment web paused\n');
     expect(await windlass('resume web')).toContain('resumed');
     expect(await windlass('restart web --no-wait')).toContain('accepted as revision 8');
@@ -133,7 +133,7 @@ describe.concurrent('windlass', () => {
     await kubectl(`patch deployment crash -p '${patch}'`);
     expect(await failing('deploy crash --image shop:2')).toMatch(/^3 .*is paused/s);
     expect(await failing('resume crash')).toMatch(
-      /^1 .*failed: .*last lines of container crash.*KWOK.*next: windlass logs/s,
+      /^1 .*failed: .*last log lines of container crash.*KWOK.*next: windlass logs/s,
     );
     expect(await failing('status')).toMatch(/^1 .*!! deployment crash: degraded/s);
     expect(await windlass('why crash --context local')).toMatch(
@@ -147,7 +147,7 @@ describe.concurrent('windlass', () => {
       'apply -f -',
       `deployment: api\nimage: api:1\nreplicas: 0\ninitContainers: ${inits}`,
     );
-    expect(await windlass('deploy api --image api:2')).toContain('0 pods: not verified');
+    expect(await windlass('deploy api --image api:2')).toContain('not verified (0 pods)');
     expect(JSON.parse(await windlass('export api -o json')).items[0].initContainers).toEqual([
       { name: 'migrate', image: 'api:2' },
       { name: 'fetch', image: 'curl:1' },
@@ -225,7 +225,7 @@ describe.concurrent('windlass', () => {
     await kubectl(`${annotate}=failed`);
     const [, retry] = /^1 .*windlass (db retry \S+)/s.exec(await failing('db restart bad')) ?? [];
     await kubectl(`${annotate}=stuck`);
-    expect(await failing(`${retry} --timeout 1s`)).toMatch(/^4 .*The change goes on/s);
+    expect(await failing(`${retry} --timeout 1s`)).toMatch(/^4 .*The change continues/s);
     const id = (await windlass('db grow bad --storage 20Gi --no-wait -o name')).trim();
     expect(await windlass(`db cancel ${id}`)).toBe('database bad: grow cancelled\n');
   });
@@ -241,7 +241,7 @@ describe.concurrent('windlass', () => {
     await kubectl('label secret sh.helm.release.v1.cart.v1 owner=helm name=cart');
     expect(await dryRunFromHelm()).toMatch(/^0 .*warning: The Helm release cart still exists/s);
     expect(await windlass(`${adopt} --from helm`)).toBe('deployment cart adopted\n');
-    expect(await windlass('unadopt cart')).toBe('deployment cart given back\n');
+    expect(await windlass('unadopt cart')).toBe('deployment cart unadopted\n');
   });
 
   it('shows and releases locks', async () => {
@@ -251,7 +251,7 @@ describe.concurrent('windlass', () => {
       expect(await windlass('get locks')).toMatch(/invoice-42 +exclusive +billing #/);
       expect(await windlass('get lock-nodes')).toContain('leads');
       expect(await windlass('lock release invoice-42 --reason hangs -o name')).toBe('invoice-42\n');
-      expect(await failing('get lock invoice-42')).toMatch(/^3 .*Nobody holds/);
+      expect(await failing('get lock invoice-42')).toMatch(/^3 .*is not held/);
     } finally {
       await locks.close();
     }

@@ -41,8 +41,8 @@ describe('the program', () => {
   it.each([
     ['stauts', 'Did you mean status?'],
     ['get deploymnets', 'Did you mean deployments?'],
-    ['get pods', 'use: windlass get pods NAME'],
-    ['get databases --waited', '--waited is no filter for databases'],
+    ['get pods', 'usage: windlass get pods NAME'],
+    ['get databases --waited', '--waited is not supported for databases'],
     ['scale web many', 'Use a whole number.'],
     ['restart web --timeout 5', 'such as 90s'],
     ['logs web --tail 0', 'Use at least 1.'],
@@ -157,7 +157,10 @@ it('renews each expired token once, also if several calls are refused', async ()
 it.each([
   ['database: a\n---\nimage: x', 'a.yaml, document 2: the first field must be'],
   ['deployment: a\nimage: x\nimage: y', 'a.yaml, document 1: Map keys must be unique at line 3'],
-  ['database: a\n---\ndatabase: a', 'document 2: database a is also in a.yaml, document 1'],
+  [
+    'database: a\n---\ndatabase: a',
+    'document 2: database a is already defined in a.yaml, document 1',
+  ],
   ['# nothing', 'no documents'],
 ])('refuses the file %j', (text, message) => {
   expect(() => orderDocuments(parseDocuments('a.yaml', text))).toThrow(message);

@@ -61,7 +61,7 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
   const login = 'Check WINDLASS_TOKEN or WINDLASS_USER.';
   if (url && contextName === undefined) {
     const same = contexts.find((each) => toBase(each.url) === base);
-    const address = 'Check WINDLASS_URL, and your network.';
+    const address = 'Check WINDLASS_URL and your network connection.';
     return withProxy({ url, as: own ?? same ?? {}, address, login }, env);
   }
   const context = contexts.find(({ name }) => name === (contextName ?? name));
@@ -72,14 +72,14 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
     const target = {
       url: context.url,
       as,
-      address: `Check the url of ${source}, and your network.`,
+      address: `Check the url of ${source}, and your network connection.`,
       login: as === own ? login : `Check the user or tokenCommand of ${source}.`,
     };
     return withProxy(target, env);
   }
   if (localUrl !== null && (contextName ?? LOCAL) === LOCAL) {
     const local = localUrl();
-    const address = 'Start the local stack with `make run`, or look at it with `make status`.';
+    const address = 'Start the local stack with `make run`, or check it with `make status`.';
     return { url: local, as: ownFor(local) ?? { user: 'admin' }, address, login };
   }
   if (contextName === undefined) {
@@ -139,7 +139,7 @@ function parseBase(text: string, source: string): string {
     if (!/\/api\/v1\/?$/.test(url.pathname)) return toBase(text);
     throw new Failure('usage', `${source} must not end with /api/v1.`);
   }
-  throw new Failure('usage', `${source} must be an address such as https://windlass.example.com.`);
+  throw new Failure('usage', `${source} must be a URL such as https://windlass.example.com.`);
 }
 
 function findLocalUrl(checkout: string, env: Io['env']): string {

@@ -56,7 +56,7 @@ export async function requireConfirmation(call: { request: Request; response: Re
     status: response.status,
     code: UNEXPECTED_ANSWER,
     title: response.statusText,
-    detail: "The response doesn't confirm the change.",
+    detail: 'The response does not confirm the change.',
     errors: [],
     retryAfterMs: null,
   });
@@ -65,7 +65,10 @@ export async function requireConfirmation(call: { request: Request; response: Re
 /** The error of fetch for an invalid header would show the token. */
 function asHeader(value: string, what: string): string {
   if (/^[!-~]+$/.test(value)) return value;
-  throw new Failure('usage', `${what} must be one word of visible ASCII characters.`);
+  throw new Failure(
+    'usage',
+    `${what} must contain only printable ASCII characters, and no spaces.`,
+  );
 }
 
 /** Once the API has accepted a token, a refused one has expired: gets a new one, and retries once. */
@@ -103,10 +106,10 @@ export async function runTokenCommand(
   });
   child.stderr.setEncoding('utf8').on('data', io.stderr);
   const { promise, resolve } = Promise.withResolvers<string | null>();
-  const timer = setTimeout(() => resolve(`didn't end within ${deadlineMs / 1_000} s`), deadlineMs);
-  child.once('error', (error) => resolve(`couldn't start: ${error.message}`));
+  const timer = setTimeout(() => resolve(`timed out after ${deadlineMs / 1_000} s`), deadlineMs);
+  child.once('error', (error) => resolve(`could not be started: ${error.message}`));
   child.once('close', (code, signal) =>
-    resolve(code === 0 ? null : `ended with ${signal ?? `exit code ${code}`}`),
+    resolve(code === 0 ? null : `failed with ${signal ?? `exit code ${code}`}`),
   );
   const problem = await promise;
   clearTimeout(timer);

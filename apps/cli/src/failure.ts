@@ -69,28 +69,32 @@ export function toFailure(error: unknown, advice: Advice | null): Failure {
   if (error instanceof Failure) return error;
   if (advice !== null && error instanceof ApiUnreachable) {
     const isSlow = error.cause instanceof Error && error.cause.name === 'AbortError';
-    const what = isSlow ? "doesn't answer in time" : `can't be reached: ${getRootMessage(error)}`;
-    const notes = [advice.address];
-    return new Failure('unreachable', `The API at ${advice.url} ${what}.`, { notes });
+    const text = isSlow
+      ? `Timed out waiting for the API at ${advice.url}.`
+      : `Unable to connect to the API at ${advice.url}: ${getRootMessage(error)}.`;
+    return new Failure('unreachable', text, { notes: [advice.address] });
   }
   if (advice !== null && error instanceof ApiProblem) return problemToFailure(error, advice);
   // The bodies of responses aren't validated, so a missing field only shows when it is used.
   if (advice !== null && error instanceof TypeError) {
-    const text = `windlass can't use the response of ${advice.url}: ${getRootMessage(error)}`;
+    const text = `Unexpected response from ${advice.url}: ${getRootMessage(error)}`;
     const notes = [
       advice.address,
-      'If that is the Windlass API, and of this version, report this error.',
+      'If the URL is correct and the API has the same version, please report this bug.',
     ];
     return new Failure('unexpected-answer', text, { notes });
   }
-  return new Failure('internal', `A bug in windlass: ${getRootMessage(error)}`);
+  return new Failure(
+    'internal',
+    `Internal error (please report this bug): ${getRootMessage(error)}`,
+  );
 }
 
 function problemToFailure(problem: ApiProblem, advice: Advice): Failure {
   const { status, code, detail, errors } = problem;
   const login = status === 401 ? [advice.login] : [];
   if (code !== 'unexpected-answer') return new Failure(code, detail, { errors, notes: login });
-  const text = `${advice.url} answered with HTTP ${status}, but not as the Windlass API does.`;
+  const text = `The response from ${advice.url} (HTTP ${status}) did not come from the Windlass API.`;
   if (status === 401 || status === 403) {
     return new Failure('unauthenticated', text, { notes: [advice.login] });
   }

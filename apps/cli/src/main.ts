@@ -14,7 +14,7 @@ const { stdin, stdout, stderr } = process;
 
 stdout.on('error', (error: NodeJS.ErrnoException) => {
   if (error.code === 'EPIPE') process.exit(PIPE_CLOSED);
-  stderr.write(`error: can't write the output: ${error.message}\n`);
+  stderr.write(`error: cannot write to stdout: ${error.message}\n`);
   process.exit(1);
 });
 // A change, or a command under a lock, goes on even if nobody reads its progress.

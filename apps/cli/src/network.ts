@@ -54,7 +54,7 @@ export function createFetch(proxy: URL | null, { env, version }: Io): Fetch {
       return await attempt().catch((last: unknown) => {
         if (!(last instanceof Error) || !isUntrusted(last)) throw last;
         const reason = last.message.replace(/;.*/, '');
-        last.message = `${reason}. Set SSL_CERT_FILE to the file of its certificate authority`;
+        last.message = `${reason}. Set SSL_CERT_FILE to the path of the CA certificate`;
         throw last;
       });
     }
@@ -101,8 +101,8 @@ async function openThrough(proxy: URL, url: URL, options: Options): Promise<http
 }
 
 function describeRejection(status: number): Error {
-  const advice = status === PROXY_LOGIN_REQUIRED ? '. It needs a valid user and password' : '';
-  return new Error(`the proxy has responded with HTTP ${status}${advice}`);
+  const advice = status === PROXY_LOGIN_REQUIRED ? '. Check the proxy username and password' : '';
+  return new Error(`the proxy responded with HTTP ${status}${advice}`);
 }
 
 function toResponse(message: IncomingMessage): Response {

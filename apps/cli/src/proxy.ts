@@ -17,7 +17,7 @@ export function findProxy(target: URL, env: Io['env']): URL | null {
   if (isLoopback(target) && (proxy === null || !isLoopback(proxy))) return null;
   if (proxy !== null && /^(?:https?|socks(?:4a?|5h?)):$/.test(proxy.protocol)) return proxy;
   // Without the value, which may have a password.
-  throw new Failure('usage', `${name} must be an address such as http://proxy.example.com:3128.`);
+  throw new Failure('usage', `${name} must be a URL such as http://proxy.example.com:3128.`);
 }
 
 /** Without the brackets of an IPv6 address. */

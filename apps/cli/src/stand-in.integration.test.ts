@@ -59,9 +59,9 @@ it('reports each error of the API with its exit code', async () => {
 it('names the deployment, and not its request, if a viewer tries to deploy', async () => {
   const api = await standIn([
     [200, { items: [request] }],
-    [404, { code: 'not-found', detail: 'There is no request r. Or you may only read it.' }],
+    [404, { code: 'not-found', detail: 'There is no request r.' }],
   ]);
-  const stderr = 'error: There is no deployment web. Or you may only read it.\n';
+  const stderr = 'error: Deployment "web" not found, or you have read-only access.\n';
   expect(await api.run('deploy web --image a:2')).toEqual({ code: 3, stdout: '', stderr });
 });
 
@@ -98,10 +98,10 @@ it('makes a change once and waits for it, while the API restarts', async () => {
 });
 
 it.each([
-  [{ waited: { outcome: 'timeout' } }, 4, 'The change goes on'],
-  [{ revision: 3, waited: { outcome: 'superseded' } }, 3, 'replaced by revision 3'],
+  [{ waited: { outcome: 'timeout' } }, 4, 'The change continues'],
+  [{ revision: 3, waited: { outcome: 'superseded' } }, 3, 'superseded by revision 3'],
   [{ revision: 3, waited: { outcome: 'suspended' } }, 3, 'is paused'],
-  [{ revision: 3, waited: { outcome: 'unverified' } }, 3, '0 pods: not verified'],
+  [{ revision: 3, waited: { outcome: 'unverified' } }, 3, 'not verified (0 pods)'],
 ])('does not report success after %j', async (last, code, text) => {
   const api = await standIn([
     [202, request],
@@ -151,7 +151,7 @@ it('only shows the message of a dead letter that has one', async () => {
   const letter = { id: 'a', createdAt: '2026-01-01T00:00:00Z', reason: 'timeout' };
   const api = await standIn(['', 'e30='].map((payload) => [200, { ...letter, payload }]));
   expect((await api.run('get dead-letter a')).stdout).not.toContain('base64');
-  expect((await api.run('get dead-letter a')).stdout).toContain('in base64: e30=');
+  expect((await api.run('get dead-letter a')).stdout).toContain('(base64): e30=');
 });
 
 it('runs the tokenCommand once, and again when the token expires in a watch', async () => {
@@ -168,7 +168,7 @@ it('runs the tokenCommand once, and again when the token expires in a watch', as
   const tokens = api.calls.map(({ headers }) => headers.authorization);
   expect(tokens).toEqual(['Bearer x', 'Bearer x', 'Bearer xx']);
   const io = { env: plainEnv(), stderr: () => undefined };
-  await expect(runTokenCommand('exec sleep 60', io, 10)).rejects.toThrow("didn't end within");
+  await expect(runTokenCommand('exec sleep 60', io, 10)).rejects.toThrow('timed out after');
 });
 
 function start(args: readonly string[], env: object) {
@@ -189,7 +189,7 @@ it('ignores SIGUSR1, and says after Ctrl+C that the change goes on', async () =>
   // After an exit code, even 130, a shell would run the next command of its script.
   expect(await ended).toEqual([null, 'SIGINT']);
   expect(seen.stderr).not.toContain('Debugger');
-  expect(seen.stderr).toContain('The change goes on. To check it: windlass why deployment/web');
+  expect(seen.stderr).toContain('To check on it, run: windlass why deployment/web');
 });
 
 it('works for a user without a home folder', async () => {

@@ -36,7 +36,7 @@ export async function apply(session: Session, options: ApplyOptions): Promise<vo
   const files = (await Promise.all(options.file.map(listFiles))).flat();
   for (const file of files) {
     const text = await readText(session, file).catch((error: unknown) => {
-      throw new Failure('usage', `Can't read ${file}: ${getRootMessage(error)}`);
+      throw new Failure('usage', `Cannot read ${file}: ${getRootMessage(error)}`);
     });
     const source = file === '-' ? 'stdin' : file;
     const found = parseDocuments(source, text);
@@ -103,7 +103,8 @@ async function* applyEach(session: Session, documents: Document[], options: Appl
         const wait = options.wait || hasDeployments;
         yield await putDatabase(session, document, { ...options, wait });
         if (wait && (await waitUntilSettled(session, name, options)) === 'halted') {
-          if (hasDeployments) throw new Failure('conflict', 'It is halted. Resume it first.');
+          if (hasDeployments)
+            throw new Failure('conflict', 'The database is halted. Resume it first.');
           session.out.note(`warning: database ${name} is halted.`);
         }
       } else {
@@ -142,7 +143,7 @@ async function waitUntilSettled(session: Session, name: string, options: WaitOpt
     });
     const health = database?.healthStatus ?? 'unknown';
     if (health === 'healthy' || health === 'degraded' || health === 'halted') return health;
-    if (health !== reported) session.out.note(`Waiting for database ${name}, which is ${health}…`);
+    if (health !== reported) session.out.note(`Waiting for database ${name} (${health})…`);
     reported = health;
   }
   throw timedOut(session, { kind: 'database', name }, options);
@@ -203,7 +204,7 @@ export async function exportAll(session: Session, texts: readonly string[]): Pro
     if (exists) documents.set(`database/${name}`, databaseDocument(database));
     if (request?.status === 'FAILURE') {
       session.out.note(
-        `warning: The last change of ${name} has failed, so this spec may not be what runs.`,
+        `warning: The last change to ${name} failed, so this spec may differ from what is running.`,
       );
     }
     if (request !== null) documents.set(`deployment/${name}`, deploymentDocument(request));

@@ -33,7 +33,7 @@ export async function finishOperation(
   );
   if (last.status === 'done') return last;
   if (last.endedAt === null) throw timedOut(session, owner, options);
-  const text = `The ${type} of database ${name} ended as ${last.status}: ${last.reason}`;
+  const text = `Operation ${type} on database ${name} did not succeed (${last.status}): ${last.reason}`;
   if (last.status === 'superseded') throw new Failure('superseded', text);
   throw new Failure('change-failed', text, { notes: await readAdvice(session, owner) });
 }
@@ -84,7 +84,7 @@ export async function remove(session: Session, text: string, options: DeleteOpti
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
   const dependents = await fetchDependents(session, id);
   if (dependents.length > 0) {
-    session.out.note(`warning: these deployments use database ${id}: ${dependents.join(', ')}`);
+    session.out.note(`warning: These deployments use database ${id}: ${dependents.join(', ')}`);
   }
   await confirm(session, `delete database ${id} ${what}`, options.yes);
   const params = { path: { id }, query: { data: options.deleteData ? 'delete' : 'keep' } } as const;
@@ -109,7 +109,7 @@ export async function protect({ api, out }: Session, text: string, deletionProte
   const name = parseName('database', text);
   const init = { ...withId(name), body: { deletionProtection } };
   const data = await bodyOf(api.PATCH('/api/v1/databases/{id}', init));
-  const line = `database ${name} ${deletionProtection ? "can't" : 'can'} be deleted`;
+  const line = `database ${name} ${deletionProtection ? 'protected' : 'unprotected'}`;
   out.print({ data, names: [`database/${name}`], lines: [line] });
 }
 
@@ -129,5 +129,5 @@ export async function cancel(session: Session, id: string, options: WaitOptions)
   const last = await waitWithProgress(session, owner, waitUntilFinished, async () => '');
   if (last.endedAt === null) throw timedOut(session, owner, options);
   if (last.status === 'cancelled') return print(session, last);
-  throw new Failure('conflict', `Too late to cancel: the ${last.type} ended as ${last.status}.`);
+  throw new Failure('conflict', `The ${last.type} has already finished (${last.status}).`);
 }

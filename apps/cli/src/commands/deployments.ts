@@ -58,7 +58,7 @@ async function setImage(
   const request = await fetchRequest(session, name);
   if (request === null) {
     if (!create && session.io.prompt === null) {
-      const text = `There is no deployment "${name}" that you can see. To create it, add --create.`;
+      const text = `Deployment "${name}" not found. To create it, add --create.`;
       throw new Failure('not-found', text);
     }
     await confirm(session, `create deployment ${name}`, create);
@@ -74,9 +74,8 @@ async function setImage(
   if (isSame && !(await needsRepair(session, request))) return { request, changed: false };
   const response = await patchImage(session, request, body).catch((error: unknown) => {
     if (!isProblem(error, 'not-found')) throw error;
-    // Viewers get this. They have named a deployment, and don't know the ID of its request.
-    const detail = error.detail.replace(`request ${request.id}`, `deployment ${name}`);
-    throw new Failure(error.code, detail);
+    // Viewers get this error. It names the ID of the request, which they don't know.
+    throw new Failure(error.code, `Deployment "${name}" not found, or you have read-only access.`);
   });
   return toChange(response);
 }
@@ -104,7 +103,7 @@ async function patchImage({ api, out }: Session, known: Request, body: { readonl
     moved.map(({ name }) => name),
   );
   const response = await bodyOf(api.PATCH(path, { params, body: patch }));
-  for (const { name } of moved) out.note(`The init container ${name} also gets ${body.image}.`);
+  for (const { name } of moved) out.note(`Also updating init container ${name} to ${body.image}.`);
   return response;
 }
 
@@ -126,8 +125,8 @@ async function rejectLostEdits(
     .map(({ path }) => path)
     .filter((path) => path.startsWith(list) && !expected.includes(path));
   if (lost.length === 0) return;
-  const text = `A new image for the init containers of ${identifier} would undo edits with kubectl.`;
-  const advice = 'Put the edits that you need and the new image into its file, and apply that.';
+  const text = `Updating the init containers of ${identifier} would undo changes made with kubectl.`;
+  const advice = 'Add these changes and the new image to its YAML file, then run `windlass apply`.';
   throw new Failure('conflict', text, { notes: [...lost, advice] });
 }
 
@@ -180,7 +179,7 @@ export async function rollback(
   const response = await bodyOf(session.api.POST('/api/v1/deployments/{id}/rollback', init));
   if ('spec' in response && canonicalJson(response.spec) === canonicalJson(before?.spec ?? null)) {
     session.out.note(
-      'warning: The spec stays the same, so this only undoes edits with kubectl. To go further back, name an earlier revision.',
+      'warning: The spec is unchanged, so this only undoes changes made with kubectl. To roll back further, specify an earlier revision.',
     );
   }
   await report(session, response, options);
@@ -204,7 +203,7 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
   const response = await bodyOf(call).catch((error: unknown) => {
     if (!isProblem(error, 'identifier-taken')) throw error;
-    throw new Failure(error.code, error.detail, { notes: ['To choose its name, use --as.'] });
+    throw new Failure(error.code, error.detail, { notes: ['Use --as to choose another name.'] });
   });
   const [, warning] =
     /299 - "([^"]*)"/.exec((await call).response.headers.get('warning') ?? '') ?? [];
@@ -217,7 +216,7 @@ export async function adopt(session: Session, text: string, options: AdoptOption
 export function assertValid({ problems }: Pick<Schemas['DryRun'], 'problems'>): void {
   if (problems[0] === undefined) return;
   const errors = problems.map(({ field, message }) => ({ field: field ?? '', message }));
-  throw new Failure(problems[0].code, 'The change would be refused.', { errors });
+  throw new Failure(problems[0].code, 'The change would be rejected.', { errors });
 }
 
 export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']): View {

@@ -52,7 +52,7 @@ async function list<Item>(
   let note: string | null = null;
   for await (const item of source) {
     if (items.length === limit) {
-      note = `These are the first ${limit}. To see more, raise --limit.`;
+      note = `Showing the first ${limit} results. Use --limit to see more.`;
       break;
     }
     items.push(item);
@@ -61,7 +61,7 @@ async function list<Item>(
     data: { items },
     names: items.map(name),
     lines: tableOf(items, columns, Date.now(), tone),
-    note: items.length === 0 ? 'None found.' : note,
+    note: items.length === 0 ? 'No resources found.' : note,
   };
 }
 
@@ -156,7 +156,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
     const data = await bodyOf(api.GET('/api/v1/databases/{id}/connection', database(name)));
     const { host, port, external } = data;
     const lines = aligned([
-      ['in the cluster', `${host}:${port}`],
+      ['internal', `${host}:${port}`],
       ['external', external && `${external.host}:${external.port}`],
       ['database', data.database],
       ['secret', data.secret.name],
@@ -172,7 +172,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
   'dead-letters': async ({ api }, { name, replayable, search, limit }) => {
     if (name !== '') {
       const letter = await bodyOf(api.GET('/api/v1/dead-letters/{id}', withId(name)));
-      const message = letter.payload === '' ? [] : [`message, in base64: ${letter.payload}`];
+      const message = letter.payload === '' ? [] : [`message (base64): ${letter.payload}`];
       return one(tables.deadLetters, letter, message);
     }
     const query = defined({ ...PAGE, replayable, reason: search });
@@ -213,7 +213,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
 function deploymentDetails({ url, outsideChanges }: Schemas['Deployment']): string[] {
   return [
     ...(url === null ? [] : [url]),
-    ...outsideChanges.map(({ manager, fields }) => `${manager} has changed ${fields.join(', ')}`),
+    ...outsideChanges.map(({ manager, fields }) => `${manager} changed ${fields.join(', ')}`),
   ];
 }
 
@@ -223,7 +223,7 @@ function streamDetails({ endpoint }: Session, application: Schemas['StreamApplic
   return [
     diagnosisLines({ ...application.diagnosis, next: [] }, endpoint),
     tableOf(application.workers, tables.workers, nowMs),
-    unread === '' ? [] : [`Nobody reads ${unread}`],
+    unread === '' ? [] : [`Unassigned shards: ${unread}`],
     tableOf(application.behind, tables.behind, nowMs),
     tableOf(application.moves, tables.moves, nowMs),
   ]

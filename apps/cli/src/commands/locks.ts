@@ -14,7 +14,7 @@ export async function findLock({ api }: Session, scope: Scope, key: string) {
   for await (const lock of api.list('/api/v1/locks', { query: { scope, prefix: key } })) {
     if (lock.key === key) return lock;
   }
-  throw new Failure('not-found', `Nobody holds the ${scope} lock "${key}".`);
+  throw new Failure('not-found', `The ${scope} lock "${key}" is not held.`);
 }
 
 export async function release(session: Session, key: string, options: ReleaseOptions) {

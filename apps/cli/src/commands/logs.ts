@@ -40,7 +40,7 @@ export async function logs(session: Session, text: string, options: LogsOptions)
   const owner = await resolveOwner(session, text);
   const reportPods = ({ pods, podCount }: { pods: readonly string[]; podCount: number }) => {
     if (pods.length >= podCount || options.pod !== undefined) return;
-    const hint = options.allPods ? '' : ' For the others, add --all-pods.';
+    const hint = options.allPods ? '' : ' Use --all-pods to see the rest.';
     out.note(`Showing ${pods.length} of ${podCount} pods: ${pods.join(', ')}.${hint}`);
   };
   if (!options.follow) {
@@ -51,7 +51,7 @@ export async function logs(session: Session, text: string, options: LogsOptions)
     else io.stdout(`${log.lines.join('\n')}\n`);
     return 0;
   }
-  if (out.format === 'name') throw new Failure('usage', "--follow can't be used with -o name.");
+  if (out.format === 'name') throw new Failure('usage', '--follow cannot be used with -o name.');
   const of = owner.kind === 'database' ? { database: owner.name } : { deployment: owner.name };
   for await (const event of api.followLogs(of, toLogQuery(options))) {
     if (event.kind === 'ready') reportPods(event);

@@ -11,7 +11,7 @@ export function splitName(text: string): { readonly kind: string | null; readonl
   const [, kind, name = text] =
     /^(deployment|deploy|database|db|stream)s?\/(.*)$/s.exec(text) ?? [];
   // In a URL, these would lead to another path.
-  if (/^\.{0,2}$/.test(name)) throw new Failure('usage', `"${text}" is not a name.`);
+  if (/^\.{0,2}$/.test(name)) throw new Failure('usage', `"${text}" is not a valid name.`);
   return { kind: kind === undefined ? null : (shortKinds[kind] ?? kind), name };
 }
 
@@ -21,11 +21,11 @@ const reservedNames = { deployment: 'requests', database: 'engines', stream: nul
 export function parseName(expectedKind: Owner['kind'] | 'stream', text: string): string {
   const { kind, name } = splitName(text);
   if (name === reservedNames[expectedKind]) {
-    throw new Failure('usage', `No ${expectedKind} can have the name "${name}".`);
+    throw new Failure('usage', `The name "${name}" is reserved.`);
   }
   if (kind === null || kind === expectedKind) return name;
   const notes = kind === 'database' ? ['For databases, see `windlass db --help`.'] : [];
-  throw new Failure('usage', `This command needs a ${expectedKind}, not a ${kind}.`, { notes });
+  throw new Failure('usage', `This command expects a ${expectedKind}, not a ${kind}.`, { notes });
 }
 
 /**
@@ -65,7 +65,7 @@ export async function resolveOwner(session: Session, text: string): Promise<Owne
 }
 
 export function notFound(what: string, name: string): Failure {
-  return new Failure('not-found', `There is no ${what} "${name}" that you can see.`);
+  return new Failure('not-found', `No ${what} named "${name}" was found.`);
 }
 
 /** Leaves out the fields that are undefined, as the types of the API's calls demand. */

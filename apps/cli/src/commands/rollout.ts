@@ -25,7 +25,7 @@ const verbs: Readonly<Record<Request['operation'], string>> = {
   REPLAY: 'replayed',
   DELETE: 'deleted',
   ADOPT: 'adopted',
-  UNADOPT: 'given back',
+  UNADOPT: 'unadopted',
 };
 
 /** @throws Failure unless the change has succeeded, or nobody waits for it */
@@ -66,7 +66,7 @@ export async function finish(
   const verb = changed ? verbs[operation] : 'unchanged';
   if (outcome === 'healthy') return view(last, `${verb}: revision ${last.revision} is healthy`);
   if (outcome === 'unverified') {
-    const text = `revision ${last.revision} has 0 pods: not verified`;
+    const text = `revision ${last.revision} was not verified (0 pods)`;
     if (request.spec.replicas === 0) return view(last, `${verb}: ${text}`);
     throw new Failure('conflict', `Deployment ${name} is scaled to 0, so ${text}.`);
   }
@@ -74,9 +74,9 @@ export async function finish(
   const resume = commandLine(session.endpoint, 'resume', name);
   // Kubernetes also scales a paused Deployment.
   if (operation === 'SCALE' && changed) {
-    return view(last, `${verb}, but paused: its pods are not verified before \`${resume}\``);
+    return view(last, `${verb}, but paused: run \`${resume}\` to verify its pods`);
   }
-  const text = `Revision ${revision} is saved, but not verified: deployment ${name} is paused.`;
+  const text = `Revision ${revision} was saved but not verified, because deployment ${name} is paused.`;
   throw new Failure('conflict', text, { notes: [`next: ${resume}`] });
 }
 
@@ -96,7 +96,7 @@ async function follow(
 function describeReplacement({ endpoint }: Session, own: Request, last: WaitedRequest): Failure {
   const { identifier: name, revision } = own;
   const by = last.revision === revision ? '' : ` by revision ${last.revision}`;
-  const text = `Revision ${revision} of ${name} was replaced${by}. ${last.waited.message ?? ''}`;
+  const text = `Revision ${revision} of ${name} was superseded${by}. ${last.waited.message ?? ''}`;
   const next =
     by === ''
       ? commandLine(endpoint, 'why', `deployment/${name}`)
@@ -128,5 +128,5 @@ async function fetchLastLogLines(session: Session, name: string): Promise<string
   }).catch(() => readLog(session, owner, { tail: LAST_LINES }));
   const source = `container ${container} in pod ${pods.join(', ')}`;
   if (lines.length === 0) return [`the log of ${source} is empty`];
-  return [`last lines of ${source}:`, ...lines.map((line) => `| ${line}`)];
+  return [`last log lines of ${source}:`, ...lines.map((line) => `| ${line}`)];
 }

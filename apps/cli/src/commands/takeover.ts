@@ -18,7 +18,7 @@ export async function takeover(session: Session, installation: string, options: 
   const { items } = await bodyOf(session.api.GET('/api/v1/unknown-objects'));
   const objects = items.filter((each) => each.installation === installation);
   if (objects.length === 0) {
-    const detail = `The installation ${installation} has no Deployment without a record. \`windlass status\` shows the IDs.`;
+    const detail = `No Deployments of installation ${installation} are left to take over. Run \`windlass status\` to see the installation IDs.`;
     throw new Failure('not-found', detail);
   }
   const count = formatCount(objects.length, 'deployment');
@@ -38,7 +38,7 @@ export async function takeover(session: Session, installation: string, options: 
     })(),
   );
   if (errors.length > 0) {
-    const detail = `${errors.length} of ${count} can't be taken over. Fix the causes, and run this again.`;
+    const detail = `${errors.length} of ${count} could not be taken over. Fix these errors, then run the command again.`;
     throw new Failure('conflict', detail, { errors });
   }
 }
@@ -59,7 +59,7 @@ async function adopt(
     const response = await bodyOf(api.POST('/api/v1/deployments/{id}/adopt', init));
     if ('valid' in response) return response.problems[0]?.message ?? null;
     if (response.status === 'SUCCESS') return null;
-    return response.error?.message ?? "It is accepted, but isn't applied yet.";
+    return response.error?.message ?? 'The adoption was accepted, but has not been applied yet.';
   } catch (error) {
     // These would be the same for all the others.
     if (!(error instanceof ApiProblem) || [401, 403, 429, 503].includes(error.status)) throw error;

@@ -14,7 +14,7 @@ export type WaitOptions = { readonly wait: boolean; readonly timeout: number };
 const PROGRESS_INTERVAL_MS = 2_000;
 
 function describeBackgroundChange({ endpoint }: Session, { kind, name }: Owner): string {
-  return `The change goes on. To check it: ${commandLine(endpoint, 'why', `${kind}/${name}`)}`;
+  return `The change continues in the background. To check on it, run: ${commandLine(endpoint, 'why', `${kind}/${name}`)}`;
 }
 
 /** The causes and next steps after a failed change. Empty if they can't be read: the failure is the news. */
@@ -26,7 +26,7 @@ export function readAdvice({ api, endpoint }: Session, { kind, name }: Owner): P
 }
 
 export function timedOut(session: Session, owner: Owner, { timeout }: WaitOptions): Failure {
-  const text = `The change of ${owner.kind} ${owner.name} isn't done after ${formatAge(timeout)}.`;
+  const text = `Timed out after ${formatAge(timeout)} waiting for ${owner.kind} ${owner.name}.`;
   return new Failure('timeout', text, { notes: [describeBackgroundChange(session, owner)] });
 }
 
@@ -47,7 +47,7 @@ export async function waitWithProgress<Result>(
       if (over.signal.aborted) return;
       // `end` reports the errors that matter.
       const text = await progress(over.signal).catch((error: unknown) =>
-        error instanceof ApiUnreachable ? "the API doesn't answer; still trying" : '',
+        error instanceof ApiUnreachable ? 'The API is unreachable. Retrying…' : '',
       );
       if (text !== '' && text !== last) session.out.note(`  ${text}`);
       last = text;
@@ -68,7 +68,9 @@ export async function waitWithProgress<Result>(
 
 export async function confirm({ io, endpoint }: Session, action: string, yes: boolean | undefined) {
   if (yes) return;
-  if (io.prompt === null) throw new Failure('usage', `Without a terminal, add --yes to ${action}.`);
+  if (io.prompt === null)
+    throw new Failure('usage', `Not running interactively: add --yes to ${action}.`);
   const answer = await io.prompt(`${endpoint.context ?? endpoint.url}: ${action}? [y/N] `);
-  if (!/^y(es)?$/i.test(answer.trim())) throw new Failure('cancelled', 'Nothing was changed.');
+  if (!/^y(es)?$/i.test(answer.trim()))
+    throw new Failure('cancelled', 'Cancelled. Nothing was changed.');
 }

@@ -27,7 +27,7 @@ export async function watch(session: Session, read: () => Promise<View>): Promis
     } catch (error) {
       const failure = toFailure(error, advice);
       if (failure.exitCode !== ExitCode.TryAgain) throw failure;
-      if (last !== failure.message) out.note(`${failure.message} Trying again.`);
+      if (last !== failure.message) out.note(`${failure.message} Retrying…`);
       last = failure.message;
     }
   }

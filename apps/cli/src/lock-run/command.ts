@@ -8,31 +8,31 @@ import { terminatingSignals } from './signals.ts';
 const ttlDefault = '30s';
 
 const details = `
-The command gets the fencing token in WINDLASS_LOCK_TOKEN, and a process group
-of its own, to which signals are passed on. The lock is released when the whole
-group has ended.
+The command runs in its own process group, with the fencing token in
+WINDLASS_LOCK_TOKEN. Signals are forwarded to the group. The lock is released
+when all processes in the group have exited.
 
-If the session can't be renewed, the group gets SIGTERM 5 s and SIGKILL 1 s
-before the session ends. If the lock is lost, it gets SIGKILL at once.
-If windlass itself is killed with SIGKILL, the command goes on, and only the
-token protects the resource.
+If the session can't be renewed, the group receives SIGTERM 5 s before the
+session expires, and SIGKILL 1 s before. If the lock is lost, the group is
+killed immediately. If windlass itself is killed with SIGKILL, the command keeps
+running, and only the fencing token protects the resource.
 
-At a terminal, the command can read stdin, and gets Ctrl+C. It can't open
-/dev/tty, so ssh, sudo and git can't ask for a password. Ctrl+Z is ignored.
+In a terminal, the command can read stdin and receives Ctrl+C. It can't open
+/dev/tty, so ssh, sudo and git can't prompt for a password. Ctrl+Z is ignored.
 
-On Linux, the command inherits all open descriptors. nohup is detected in bash
-and zsh; elsewhere, add --ignore-signals HUP.
+On Linux, the command inherits open file descriptors. nohup is detected in bash
+and zsh; in other shells, add --ignore-signals HUP.
 
 If the command isn't started, -o json or yaml prints the error on stdout, such
 as lock-held. Once it has started, stdout belongs to the command.
 
 Environment:
-  LOCKS_ADDRESS  host:port of the lock manager, or several, with commas
+  LOCKS_ADDRESS  comma-separated host:port addresses of the lock manager
                  (default in a checkout: the local stack)
-  LOCKS_CA_FILE  the authority of its certificates; enables TLS
+  LOCKS_CA_FILE  CA certificate of the lock manager; enables TLS
   HTTPS_PROXY    an http:// proxy for the addresses that aren't in NO_PROXY
 
-Exit code: that of the command, or 128 + the number of the signal that ended it.
+Exit code: that of the command, or 128 + N if it was killed by signal N.
 Otherwise 2 for invalid input, 3 if the lock is held or was force-released, and
 4 if the lock manager is unavailable.
 
@@ -48,13 +48,13 @@ function parseSignals(text: string): string[] {
   const names = text.split(',').map((name) => name.toUpperCase().replace(/^(?:SIG)?/, 'SIG'));
   if (names.every((name) => terminatingSignals.some((signal) => signal === name))) return names;
   throw new InvalidArgumentError(
-    `Use some of ${terminatingSignals.join(',').replaceAll('SIG', '')}.`,
+    `Use one or more of ${terminatingSignals.join(',').replaceAll('SIG', '')}.`,
   );
 }
 
 export function addLockRun(lock: Command, stdout: Io['stdout']): void {
-  const ttl = new Option('--ttl <duration>', 'time to live of the session, at least 10s');
-  const output = new Option('-o, --output <format>', 'print errors for programs; see below');
+  const ttl = new Option('--ttl <duration>', 'session TTL, at least 10s');
+  const output = new Option('-o, --output <format>', 'output format for errors; see below');
   lock
     .command('run')
     .description('Run a command while holding a lock')
@@ -63,10 +63,10 @@ export function addLockRun(lock: Command, stdout: Io['stdout']): void {
     .argument('<command...>', 'the program and its arguments')
     .option(
       '-w, --wait <duration>',
-      'give up after this time, such as 90s (default: no limit)',
+      'how long to wait for the lock, such as 90s (default: no limit)',
       parseWait,
     )
-    .option('-n, --no-wait', 'give up at once if the lock is held')
+    .option('-n, --no-wait', 'fail immediately if the lock is held')
     .addOption(ttl.argParser(parseDuration).default(parseDuration(ttlDefault), ttlDefault))
     .option('--ignore-signals <names>', 'ignore these signals, such as HUP,INT', parseSignals)
     .addOption(scopeOption())

@@ -43,15 +43,17 @@ export function readConfig(
   const { context, ttl: ttlMs, wait = true } = options;
   const scope = options.scope === 'GLOBAL' ? 'global' : 'regional';
   const waitMs = typeof wait === 'number' ? wait : wait ? Infinity : 0;
-  if (ttlMs < ttlMsMin) problems.push(`--ttl: must be at least 10s, is ${ttlMs / 1_000}s`);
+  if (ttlMs < ttlMsMin) problems.push(`--ttl: must be at least 10s, got ${ttlMs / 1_000}s`);
 
   const given = (env['LOCKS_ADDRESS'] ?? '').split(/[\s,]+/).filter((each) => each !== '');
   // If it were ignored, the user would hold a lock in another region than they think.
   if (context !== undefined && (context !== 'local' || given.length > 0)) {
-    problems.push('--context: only chooses an API. LOCKS_ADDRESS chooses the lock manager');
+    problems.push(
+      '--context: does not apply to locks. Use LOCKS_ADDRESS to select the lock manager',
+    );
   }
   for (const address of given.filter((each) => !/.:\d{1,5}$/.test(each) || /^https?:/.test(each))) {
-    problems.push(`LOCKS_ADDRESS: must be host:port, is ${address}`);
+    problems.push(`LOCKS_ADDRESS: must be host:port, got ${address}`);
   }
   const addresses = given.length > 0 ? given : localAddresses(env);
   if (addresses.length === 0) {

@@ -33,8 +33,8 @@ it('reports all problems at once', () => {
   expect(readConfig({ ttl: 9_000, context: 'eu' }, {})).toEqual({
     ok: false,
     error: [
-      '--ttl: must be at least 10s, is 9s',
-      '--context: only chooses an API. LOCKS_ADDRESS chooses the lock manager',
+      '--ttl: must be at least 10s, got 9s',
+      '--context: does not apply to locks. Use LOCKS_ADDRESS to select the lock manager',
       'LOCKS_ADDRESS: set it to the host:port of the lock manager',
     ],
   });

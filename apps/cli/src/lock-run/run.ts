@@ -62,7 +62,8 @@ async function runWithLock(
   if (!read.ok) throw new Failure('usage', read.error.join('; '));
   const config = read.value;
   // The other commands may be talking to a real region.
-  if (config.isLocal) printNotice("LOCKS_ADDRESS isn't set, so this is a lock of the local stack");
+  if (config.isLocal)
+    printNotice('LOCKS_ADDRESS is not set. Using the lock manager of the local stack');
   // If a signal ended this process while it waits, its session could still get the lock.
   const interrupt = new AbortController();
   let interruptCode: number | null = null;
@@ -124,7 +125,7 @@ async function acquire(
   } catch (error) {
     // With a cause, the lock manager didn't answer.
     const isHeld = error instanceof LockError && error.code === 'WaitTimeout' && !error.cause;
-    throw isHeld ? new LockError('Held', `${key} is still held. Giving up`) : error;
+    throw isHeld ? new LockError('Held', `timed out waiting for ${key}`) : error;
   }
 }
 
@@ -133,7 +134,7 @@ async function describeHolder(client: LockClient, key: string): Promise<string> 
   const [first] = holders;
   // It was released a moment ago.
   if (first === undefined) return 'another client';
-  const name = first.clientName || 'a client without a name';
+  const name = first.clientName || 'an unnamed client';
   const others = holderCount > 1 ? `, and by ${holderCount - 1} more` : '';
   return `${name} with token ${first.token}${others}`;
 }

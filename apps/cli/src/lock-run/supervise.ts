@@ -54,7 +54,7 @@ export async function supervise(
   for (const signal of passedSignals.filter((each) => !ignored.includes(each))) {
     process.on(signal, () => group?.signal(signal));
   }
-  process.on('SIGTSTP', () => printNotice(`can't be suspended while it holds ${lock.key}`));
+  process.on('SIGTSTP', () => printNotice(`cannot suspend while holding ${lock.key}`));
   // These also suspend a process. A whole pipeline gets them if a part of it uses the terminal.
   for (const signal of ['SIGTTIN', 'SIGTTOU']) process.on(signal, () => undefined);
   // After a bug in this program, nobody would watch the command.
@@ -72,7 +72,7 @@ export async function supervise(
     });
     if (child.pid === undefined) throw (await once(child, 'error'))[0];
   } catch (error) {
-    throw new Failure('usage', `can't run ${program}: ${describeSpawnError(error)}`);
+    throw new Failure('usage', `cannot run ${program}: ${describeSpawnError(error)}`);
   }
   group = new ProcessGroup(child.pid);
   return watch(lock, child, group);
@@ -100,13 +100,15 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
     if (isLockAtRisk && lockFailureCode === null) {
       const { message, exitCode } = toLockFailure(lock);
       printNotice(
-        `${message}. ${hasExited ? 'The command may have run without it' : 'Stopping the command'}`,
+        `${message}. ${hasExited ? 'The command may have run without the lock' : 'Stopping the command'}`,
       );
       lockFailureCode = exitCode;
     }
     if (commandCode !== null && !group.isAlive()) finish(lockFailureCode ?? commandCode);
     else if (remainingMs === 0 && (stoppingMs ?? 0) > giveUpMs) {
-      printNotice(`process group ${child.pid} still runs after SIGKILL, and ${lock.key} is lost`);
+      printNotice(
+        `process group ${child.pid} is still running after SIGKILL, and ${lock.key} was lost`,
+      );
       child.unref();
       finish(ExitCode.Failure);
     }
@@ -132,8 +134,8 @@ function toLockFailure({ key, signal }: Lock): Failure {
   if (reason instanceof LockError && reason.code === 'ForceReleased') {
     return new Failure('conflict', `${key} was force-released`);
   }
-  const why = reason instanceof Error ? reason.message : "the session can't be renewed";
-  const state = signal.aborted ? 'is lost' : 'is about to be lost';
+  const why = reason instanceof Error ? reason.message : 'the session could not be renewed';
+  const state = signal.aborted ? 'was lost' : 'is about to be lost';
   return new Failure('unavailable', `${key} ${state}: ${why}`);
 }
 

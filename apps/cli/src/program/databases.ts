@@ -9,16 +9,18 @@ import { define, defineChange, parseCount, type Run } from './define.ts';
 const load = () => import('../commands/databases.ts');
 
 const fields = {
-  version: () => new Option('--version <version>', 'of the engine; see `get engines`'),
+  version: () => new Option('--version <version>', 'engine version; see `get engines`'),
   replicas: () => new Option('--replicas <count>', 'number of replicas').argParser(parseCount),
-  cpu: () => new Option('--cpu <amount>', 'of each replica, such as 500m'),
-  memory: () => new Option('--memory <amount>', 'of each replica, such as 2Gi'),
-  storage: () => new Option('--storage <amount>', 'of each volume, such as 20Gi'),
+  cpu: () => new Option('--cpu <amount>', 'CPU per replica, such as 500m'),
+  memory: () => new Option('--memory <amount>', 'memory per replica, such as 2Gi'),
+  storage: () => new Option('--storage <amount>', 'size of each volume, such as 20Gi'),
   config: () =>
-    new Option('--config <name=value>', 'a parameter; can be repeated; "none" for none').argParser(
-      parseParameter,
-    ),
-  backupSchedule: () => new Option('--backup-schedule <cron>', 'in UTC; "none" turns it off'),
+    new Option(
+      '--config <name=value>',
+      'engine parameter (repeatable); "none" clears all',
+    ).argParser(parseParameter),
+  backupSchedule: () =>
+    new Option('--backup-schedule <cron>', 'cron schedule in UTC; "none" disables it'),
 };
 
 type Type = Schemas['StartOperation']['type'];
@@ -28,16 +30,20 @@ type Operation = readonly [help: string, example?: string, ...takes: (keyof type
 const operations: Readonly<Record<Type, Operation>> = {
   scale: ['Add or remove replicas', '--replicas 3', 'replicas'],
   resize: ['Change CPU or memory', '--cpu 2 --memory 4Gi', 'cpu', 'memory'],
-  grow: ["Expand the volumes; they can't shrink", '--storage 20Gi', 'storage'],
-  update: ["Update the engine; it can't go back", '--version 17.2', 'version'],
+  grow: ['Expand the volumes (irreversible)', '--storage 20Gi', 'storage'],
+  update: ['Upgrade the engine (irreversible)', '--version 17.2', 'version'],
   restart: ['Restart the pods'],
-  reconfigure: ['Replace all parameters of the engine', '--config max_connections=200', 'config'],
-  'rotate-credentials': ['Set a new password\nThen restart the deployments that use it.'],
-  backup: ['Make a backup now'],
-  'schedule-backups': ['Make regular backups', "--backup-schedule '0 3 * * *'", 'backupSchedule'],
-  halt: ['Remove the pods, and keep the data'],
-  resume: ['Start the pods again'],
-  recreate: ['Bring back a deleted resource, with its data'],
+  reconfigure: ['Replace all engine parameters', '--config max_connections=200', 'config'],
+  'rotate-credentials': ['Set a new password\nAfterwards, restart the deployments that use it.'],
+  backup: ['Create a backup now'],
+  'schedule-backups': [
+    'Set the backup schedule',
+    "--backup-schedule '0 3 * * *'",
+    'backupSchedule',
+  ],
+  halt: ['Stop the pods and keep the data'],
+  resume: ['Start a halted database'],
+  recreate: ['Recreate a deleted Kubernetes resource from the remaining data'],
 };
 
 const isType = (type: string): type is Type => Object.hasOwn(operations, type);
@@ -62,7 +68,7 @@ export function addDatabases(program: Command, run: Run): void {
     .command('db')
     .aliases(['database', 'databases'])
     .summary('Create, change, back up and delete databases')
-    .description('Create, change, back up and delete databases\nTo look at them, use `get`.');
+    .description('Create, change, back up and delete databases\nTo list them, use `get`.');
   addCreateCommands(db, run);
   for (const type of Object.keys(operations).filter(isType)) {
     const [help, example = '', ...takes] = operations[type];
@@ -76,10 +82,10 @@ export function addDatabases(program: Command, run: Run): void {
       ),
     );
   }
-  define(db, 'protect <name>', 'Block its deletion', 'db protect orders').action((name: string) =>
-    run(load, (commands, session) => commands.protect(session, name, true)),
+  define(db, 'protect <name>', 'Enable deletion protection', 'db protect orders').action(
+    (name: string) => run(load, (commands, session) => commands.protect(session, name, true)),
   );
-  define(db, 'unprotect <name>', 'Allow its deletion', 'db unprotect orders').action(
+  define(db, 'unprotect <name>', 'Disable deletion protection', 'db unprotect orders').action(
     (name: string) => run(load, (commands, session) => commands.protect(session, name, false)),
   );
   defineChange(
@@ -88,20 +94,20 @@ export function addDatabases(program: Command, run: Run): void {
     'Delete a database\nIts data is kept, unless you add --delete-data. Its backups are always kept.',
     'db delete orders',
   )
-    .option('--delete-data', 'also delete its data, permanently')
-    .option('-y, --yes', "don't ask; needed without a terminal")
+    .option('--delete-data', 'also delete the data permanently')
+    .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
     .action((name: string, options: DeleteOptions) =>
       run(load, (commands, session) => commands.remove(session, name, options)),
     );
   for (const [verb, help] of [
-    ['retry', 'Try a failed operation again'],
+    ['retry', 'Retry a failed operation'],
     ['cancel', "Cancel an operation that hasn't started"],
   ] as const) {
     const example = `db ${verb} 01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e`;
     defineChange(
       db,
       `${verb} <id>`,
-      `${help}\n\`get operations NAME\` shows the IDs.`,
+      `${help}\nUse \`get operations NAME\` to find the ID.`,
       example,
     ).action((id: string, options: WaitOptions) =>
       run(load, (commands, session) => commands[verb](session, id, options)),
@@ -118,7 +124,7 @@ function addCreateCommands(db: Command, run: Run): void {
     'db create orders --engine postgres --storage 20Gi',
   )
     .requiredOption('--engine <engine>', 'postgres, mysql or redis')
-    .option('-n, --namespace <name>', 'where to create it')
+    .option('-n, --namespace <name>', 'namespace to create it in')
     .action((name: string, options: Options<Fields>) =>
       run(load, (commands, session) =>
         commands.create(session, { ...toRequestBody(options), name }, options),
@@ -127,7 +133,7 @@ function addCreateCommands(db: Command, run: Run): void {
   const restore = defineChange(
     db,
     'restore <name> <backup> <new-name>',
-    'Create a new database from a backup\nThe old one stays as it is. `get backups NAME` shows its backups.',
+    'Create a new database from a backup\nThe original database is not changed. Use `get backups NAME` to list its backups.',
     'db restore orders orders-x7k2p-0123456789ab orders-copy',
   ).action((from: string, backup: string, name: string, options: Options<Fields>) =>
     run(load, (commands, session) =>
@@ -136,6 +142,6 @@ function addCreateCommands(db: Command, run: Run): void {
   );
   for (const command of [create, restore]) {
     for (const option of Object.values(fields)) command.addOption(option());
-    command.option('--storage-class <name>', 'of the volumes');
+    command.option('--storage-class <name>', 'storage class of the volumes');
   }
 }

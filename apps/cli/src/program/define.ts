@@ -50,7 +50,7 @@ export function parseLimit(text: string): number {
 }
 
 export function scopeOption(): Option {
-  const help = 'of locks: regional (default) or global';
+  const help = 'lock scope: regional (default) or global';
   return new Option('--scope <scope>', help).argParser((text) => {
     if (/^(?:regional|global)$/i.test(text)) return text.toUpperCase();
     throw new InvalidArgumentError('Use regional or global.');
@@ -58,11 +58,11 @@ export function scopeOption(): Option {
 }
 
 export function withCommonOptions(command: Command): Command {
-  const output = new Option('-o, --output <format>', 'print for programs').choices(formats);
+  const output = new Option('-o, --output <format>', 'output format').choices(formats);
   return command
     .addOption(output.helpGroup('Common options:'))
     .addOption(
-      new Option('--context <name>', 'the region, from the config file').helpGroup(
+      new Option('--context <name>', 'context to use from the config file').helpGroup(
         'Common options:',
       ),
     );
@@ -78,7 +78,7 @@ export function define(parent: Command, usage: string, help: string, ...examples
 
 /** A command that changes something, and waits until that is done. */
 export function defineChange(parent: Command, usage: string, help: string, ...examples: string[]) {
-  const timeout = new Option('--timeout <duration>', 'stop waiting after this time');
+  const timeout = new Option('--timeout <duration>', 'how long to wait for the change');
   return define(parent, usage, help, ...examples)
     .option('--no-wait', 'return as soon as the change is accepted')
     .addOption(

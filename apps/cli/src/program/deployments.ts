@@ -10,19 +10,19 @@ const load = () => import('../commands/deployments.ts');
 const files = () => import('../commands/apply.ts');
 const takeover = () => import('../commands/takeover.ts');
 
-const DRY_RUN = 'only show what would change';
+const DRY_RUN = 'show what would change, without applying it';
 
 export function addDeployCommands(program: Command, run: Run): void {
   defineChange(
     program,
     'deploy <name>',
-    'Set the image of a deployment, or create it\nInit containers with the same image get the new one too. All other fields stay. The exit code is 1 if the rollout fails. To catch a crash after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
+    'Set the image of a deployment, or create it\nInit containers that use the same image are updated too. All other fields are left unchanged. Exits with 1 if the rollout fails. To detect crashes after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
     'deploy checkout --image shop/co:1.9.3',
     'deploy hello --image nginx:1.27 --create',
   )
     .requiredOption('--image <image>', 'the image to run')
-    .option('--create', "create it if it doesn't exist; needed without a terminal")
-    .option('-n, --namespace <name>', 'where to create it')
+    .option('--create', "create the deployment if it doesn't exist, without prompting")
+    .option('-n, --namespace <name>', 'namespace to create it in')
     .action((name: string, options: DeployOptions) =>
       run(load, (commands, session) => commands.deploy(session, name, options)),
     );
@@ -30,7 +30,7 @@ export function addDeployCommands(program: Command, run: Run): void {
     program,
     'apply',
     [
-      'Create or update the deployments and databases in YAML files',
+      'Create or update deployments and databases from YAML files',
       'The first field of each document is its kind and name:',
       '',
       '  database: orders',
@@ -39,14 +39,14 @@ export function addDeployCommands(program: Command, run: Run): void {
       '  deployment: checkout',
       '  image: shop/co:1.9.3',
       '',
-      'Values need no quotes: `version: 17.10` keeps its text. Files can be UTF-8 or UTF-16.',
+      'Values need no quotes: `version: 17.10` is read as a string. Files can be UTF-8 or UTF-16.',
       '',
-      'Databases come first, and must be ready before deployments start, even with --no-wait. It stops at the first error, and is safe to repeat. It never deletes a deployment or database. A field that you remove from a deployment is removed.',
+      'Databases are applied first, and must be ready before deployments start, even with --no-wait. The command stops at the first error, and is safe to rerun. It never deletes a deployment or database, but it does remove the fields that you omit from a deployment.',
     ].join('\n'),
     'apply -f shop.yaml --dry-run',
     'apply -f deploy/*.yaml',
   )
-    .requiredOption('-f, --file <file...>', 'files or folders; - is stdin')
+    .requiredOption('-f, --file <file...>', 'files or directories; use - for stdin')
     .option('--dry-run', DRY_RUN)
     .action((options: ApplyOptions) =>
       run(files, (commands, session) => commands.apply(session, options)),
@@ -54,7 +54,7 @@ export function addDeployCommands(program: Command, run: Run): void {
   define(
     program,
     'export <name...>',
-    'Print deployments and databases as a file for `apply`',
+    'Print deployments and databases as YAML for `apply`',
     'export orders checkout > shop.yaml',
     'export checkout | windlass apply -f - --context eu',
   ).action((names: string[]) =>
@@ -71,7 +71,7 @@ export function addOperations(program: Command, run: Run): void {
   defineChange(
     program,
     'rollback <name>',
-    'Go back to the last version that worked, or to a revision',
+    'Roll back to the last healthy version, or to a specific revision',
     'rollback checkout',
     'rollback checkout 40',
   )
@@ -86,9 +86,9 @@ export function addOperations(program: Command, run: Run): void {
       run(load, (commands, session) => commands.scale(session, name, replicas, options)),
     );
   addSimple('pause', 'Pause the rollout');
-  addSimple('resume', 'Continue the rollout');
+  addSimple('resume', 'Resume a paused rollout');
   defineChange(program, 'delete <name>', 'Delete a deployment', 'delete checkout')
-    .option('-y, --yes', "don't ask; needed without a terminal")
+    .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
     .action((name: string, options: DeleteOptions) =>
       run(load, (commands, session) => commands.remove(session, name, options)),
     );
@@ -99,10 +99,14 @@ export function addOperations(program: Command, run: Run): void {
     'adopt shop/cart --dry-run',
     'adopt staging/cart --as cart-staging --from helm',
   )
-    .option('--as <name>', 'its name in Windlass, if that is another one')
-    .option('-c, --container <name>', 'its main container, if it has several')
+    .option('--as <name>', 'name to use in Windlass, if different')
+    .option('-c, --container <name>', 'main container, if there are several')
     .addOption(
-      new Option('--from <tool>', 'what has managed it').choices(['helm', 'argocd', 'flux']),
+      new Option('--from <tool>', 'tool that managed it before').choices([
+        'helm',
+        'argocd',
+        'flux',
+      ]),
     )
     .option('--dry-run', DRY_RUN)
     .action((name: string, options: AdoptOptions) =>
@@ -112,10 +116,10 @@ export function addOperations(program: Command, run: Run): void {
   define(
     program,
     'takeover <installation>',
-    "Adopt the deployments of a lost installation\nOnly for admins. No pod restarts, and the deployments keep their owners. `status` shows the ID. Don't take over an installation that still runs: it could no longer change them.",
+    "Adopt the deployments of a lost installation\nRequires the admin role. Pods are not restarted, and the deployments keep their owners. Use `status` to find the installation ID. Don't take over an installation that is still running: it would lose control of its deployments.",
     'takeover 7c9e6679-7425-40de-944b-e07fc1f90ae7 --dry-run',
   )
-    .option('-y, --yes', "don't ask; needed without a terminal")
+    .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
     .option('--dry-run', DRY_RUN)
     .action((installation: string, options: TakeoverOptions) =>
       run(takeover, (commands, session) => commands.takeover(session, installation, options)),
@@ -126,7 +130,7 @@ export function addDeadLetters(program: Command, run: Run): void {
   defineChange(
     program,
     'replay <id...>',
-    'Try the changes of dead letters again',
+    'Retry the failed changes in dead letters',
     'replay $(windlass get dead-letters --replayable -o name)',
   ).action((ids: string[], options: WaitOptions) =>
     run(load, (commands, session) => commands.replay(session, ids, options)),
@@ -134,7 +138,7 @@ export function addDeadLetters(program: Command, run: Run): void {
   define(
     program,
     'drop <id...>',
-    'Give up dead letters',
+    'Discard dead letters',
     'drop 01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e',
   ).action((ids: string[]) => run(load, (commands, session) => commands.drop(session, ids)));
 }

@@ -13,15 +13,15 @@ const owned = ['namespace', 'team', 'user', 'health', 'search', 'limit'];
 const all = {
   deployments: { takes: '[NAME]', filters: owned, help: 'health, image and pods' },
   revisions: { takes: 'NAME [REVISION]', filters: ['limit'], help: 'who changed what' },
-  pods: { takes: 'NAME', help: 'of a deployment or database' },
+  pods: { takes: 'NAME', help: 'pods of a deployment or database' },
   events: { takes: 'NAME', help: 'Kubernetes events of a deployment or database' },
   databases: { takes: '[NAME]', filters: owned, help: 'health, size and last backup' },
-  operations: { takes: 'NAME', filters: ['limit'], help: 'what was done to a database' },
-  backups: { takes: 'NAME', help: 'of a database' },
+  operations: { takes: 'NAME', filters: ['limit'], help: 'operation history of a database' },
+  backups: { takes: 'NAME', help: 'backups of a database' },
   drift: { takes: 'NAME', help: 'how a database differs from its spec' },
-  connection: { takes: 'NAME', help: 'the address of a database' },
-  credentials: { takes: 'NAME', help: 'its user name and password; each read is recorded' },
-  engines: { takes: '', help: 'the available engines and versions' },
+  connection: { takes: 'NAME', help: 'host and port of a database' },
+  credentials: { takes: 'NAME', help: 'username and password of a database (audited)' },
+  engines: { takes: '', help: 'available engines and versions' },
   'dead-letters': {
     takes: '[ID]',
     filters: ['replayable', 'search', 'limit'],
@@ -30,11 +30,11 @@ const all = {
   locks: {
     takes: '[KEY]',
     filters: ['scope', 'prefix', 'waited', 'limit'],
-    help: 'who holds them, and who waits',
+    help: 'holders and waiters',
   },
   'lock-nodes': { takes: '', filters: ['scope'], help: 'nodes and regions of the lock manager' },
-  streams: { takes: '[NAME]', help: 'applications; with a name: workers, lag and moves' },
-  audit: { takes: '[NAME]', filters: ['user', 'since', 'limit'], help: 'who did what' },
+  streams: { takes: '[NAME]', help: 'stream applications, or the workers and lag of one' },
+  audit: { takes: '[NAME]', filters: ['user', 'since', 'limit'], help: 'audit trail' },
 } satisfies Record<string, Kind>;
 
 export type KindName = keyof typeof all;
@@ -79,9 +79,9 @@ export function findUsageError(
   const { takes, filters = [] } = kinds[kind];
   const words = takes.split(' ').filter(Boolean);
   const needed = words.filter((word) => !word.startsWith('[')).length;
-  if (args < needed || args > words.length) return `use: windlass get ${kind} ${takes}`.trim();
+  if (args < needed || args > words.length) return `usage: windlass get ${kind} ${takes}`.trim();
   const wrong = used.find((filter) => !filters.includes(filter));
   if (wrong === undefined) return null;
   const right = filters.map((filter) => `--${filter}`).join(', ') || 'none';
-  return `--${wrong} is no filter for ${kind}; it has ${right}`;
+  return `--${wrong} is not supported for ${kind} (available filters: ${right})`;
 }

@@ -23,39 +23,39 @@ Examples:
   windlass deploy checkout --image shop/co:1.9.3
 
 Names:
-  A deployment and a database can have the same name. Then why and export show
-  both, and logs and get need database/NAME. Only db changes databases.
+  If a deployment and a database have the same name, why and export show both.
+  Use database/NAME with logs and get. Use the db commands to change databases.
 
-Which API, and as whom (the first that applies):
+API and credentials, in order of precedence:
   --context NAME   a context in ~/.config/windlass/config.yaml
   WINDLASS_URL     with WINDLASS_TOKEN or WINDLASS_USER
-  the first context in that file
+  the first context in the config file
   in a checkout, its local stack (--context local), as admin or WINDLASS_USER
 
 Exit codes:
   1  the change failed, or status found a problem
   2  invalid input
   3  not allowed, or not possible in the current state
-  4  something was unavailable or slow: try again`;
+  4  a service was unavailable or timed out: try again`;
 
 export function createProgram(io: Pick<Io, 'stdout' | 'stderr' | 'version'>, run: Run): Command {
   const program = new Command('windlass')
-    .description('Deploy applications, run databases, and find out what is wrong.')
+    .description('Deploy applications, run databases, and troubleshoot them.')
     .version(io.version)
     .configureOutput({ writeOut: io.stdout, writeErr: io.stderr })
     .configureHelp({ subcommandTerm: (command) => command.name() })
-    .showHelpAfterError('Add --help to see how it is used.')
+    .showHelpAfterError('Run with --help for usage.')
     .exitOverride()
     .enablePositionalOptions()
     .addHelpText('after', moreHelp);
   withCommonOptions(program);
-  addReadCommands(program.commandsGroup('Look:'), run);
+  addReadCommands(program.commandsGroup('Inspect:'), run);
   addDeployCommands(program.commandsGroup('Deploy:'), run);
-  addOperations(program.commandsGroup('Operate a deployment:'), run);
-  addDatabases(program.commandsGroup('More:'), run);
+  addOperations(program.commandsGroup('Manage deployments:'), run);
+  addDatabases(program.commandsGroup('Other commands:'), run);
   addLocks(program, run, io.stdout);
   addDeadLetters(program, run);
-  return program.helpCommand('help [command]', 'Show the help of a command');
+  return program.helpCommand('help [command]', 'Show help for a command');
 }
 
 function addLocks(program: Command, run: Run, stdout: Io['stdout']): void {
@@ -64,11 +64,15 @@ function addLocks(program: Command, run: Run, stdout: Io['stdout']): void {
   define(
     lock,
     'release <key>',
-    'Take a lock away from its holder\nThe holder may still be working: only its token protects the resource. Without --token, this ends the hold of whoever has the lock now. Only for admins.',
+    'Force-release a lock\nThe holder may still be running: only its fencing token protects the resource. Without --token, the lock is released from its current holder. Requires the admin role.',
     "lock release invoice-42 --token 8841 --reason 'billing-7 hangs'",
   )
-    .requiredOption('--reason <text>', 'why; it is logged with your name')
-    .option('--token <token>', 'only end this hold; `get locks` shows it after #', parseCount)
+    .requiredOption('--reason <text>', 'reason to record in the audit trail')
+    .option(
+      '--token <token>',
+      'fencing token of the holder, shown after # in `get locks`',
+      parseCount,
+    )
     .addOption(scopeOption())
     .action((key: string, options: ReleaseOptions) =>
       run(locks, (commands, session) => commands.release(session, key, options)),

@@ -9,13 +9,13 @@ const status = () => import('../commands/status.ts');
 const get = () => import('../commands/get.ts');
 const logs = () => import('../commands/logs.ts');
 
-const WATCH = 'keep it up to date, until Ctrl+C';
+const WATCH = 'watch for changes';
 
 export function addReadCommands(program: Command, run: Run): void {
   define(
     program,
     'status',
-    'Show all problems, worst first, and what has changed\nThe exit code is 1 if there is a problem.',
+    'Show current problems and recent changes\nThe most severe problems come first. Exits with 1 if there are any.',
     'status',
     'status --watch --context eu',
   )
@@ -26,7 +26,7 @@ export function addReadCommands(program: Command, run: Run): void {
   define(
     program,
     'why <name>',
-    'Explain the state of one thing, and what to do next\nIt takes a deployment, a database, a stream application, the key of a lock, or a name from `status`.',
+    'Explain the state of a resource, and suggest next steps\nThe name can be a deployment, a database, a stream application, a lock key, or any name from `status`.',
     'why checkout',
     'why database/orders',
   ).action((name: string) => run(status, (commands, session) => commands.why(session, name)));
@@ -34,18 +34,18 @@ export function addReadCommands(program: Command, run: Run): void {
   define(
     program,
     'logs <name>',
-    'Print the log of a deployment or database\nBy default, it is that of the pod in trouble, or else of the newest one.',
+    'Print the logs of a deployment or database\nBy default, an unhealthy pod is selected, or the newest pod if all are healthy.',
     'logs checkout --previous',
     'logs database/orders --follow --all-pods',
   )
-    .option('-f, --follow', 'also print new lines, for an hour or until your token expires')
-    .option('-p, --previous', 'the log before the last crash')
-    .option('--all-pods', 'of up to 10 pods')
-    .option('--pod <name>', 'of this pod')
-    .option('-c, --container <name>', 'of this container')
-    .option('--tail <lines>', 'this many lines from the end', parseLimit)
-    .option('--since <duration>', 'only newer lines, such as 10m', parseDuration)
-    .option('--timestamps', 'add the time to each line')
+    .option('-f, --follow', 'stream new lines, for up to an hour or until your token expires')
+    .option('-p, --previous', 'print the logs from before the last restart')
+    .option('--all-pods', 'print the logs of all pods (at most 10)')
+    .option('--pod <name>', 'print the logs of this pod')
+    .option('-c, --container <name>', 'print the logs of this container')
+    .option('--tail <lines>', 'number of recent lines to print', parseLimit)
+    .option('--since <duration>', 'only print lines newer than this, such as 10m', parseDuration)
+    .option('--timestamps', 'include timestamps')
     .action((name: string, options: LogsOptions) =>
       run(logs, (commands, session) => commands.logs(session, name, options)),
     );
@@ -64,7 +64,7 @@ function addGet(program: Command, run: Run): void {
     [
       'List deployments, databases, locks, streams and more',
       '',
-      'Kinds, in singular or plural:',
+      'Kinds (singular or plural):',
       ...rows,
     ].join('\n'),
     'get deployments --health degraded,progressing',
@@ -78,17 +78,17 @@ function addGet(program: Command, run: Run): void {
     .argument('[name]')
     .argument('[revision]', '', parseCount)
     .option('-w, --watch', WATCH)
-    .option('-n, --namespace <name>', 'only in this namespace')
-    .option('--team <name>', 'only of this team')
-    .option('--user <id>', 'only of this user')
-    .option('--health <list>', 'only with this health, such as degraded')
-    .option('--search <text>', 'only with this in the name; for dead letters, in the reason')
+    .option('-n, --namespace <name>', 'filter by namespace')
+    .option('--team <name>', 'filter by team')
+    .option('--user <id>', 'filter by user')
+    .option('--health <list>', 'filter by health, such as degraded')
+    .option('--search <text>', 'filter by name, or dead letters by reason')
     .option('--replayable', 'only dead letters that can be replayed')
     .addOption(scopeOption())
-    .option('--prefix <text>', 'only locks whose key begins with this')
-    .option('--waited', 'only locks that somebody waits for')
-    .option('--since <duration>', 'only newer audit entries, such as 2h', parseDuration)
-    .option('--limit <count>', 'at most this many; for histories, 50 by default', parseLimit)
+    .option('--prefix <text>', 'filter locks by key prefix')
+    .option('--waited', 'only locks that have waiters')
+    .option('--since <duration>', 'only audit entries newer than this, such as 2h', parseDuration)
+    .option('--limit <count>', 'maximum number of results (default for histories: 50)', parseLimit)
     .action(
       (kind: KindName, name: string | undefined, revision: number | undefined, all: GetOptions) => {
         const filters = Object.keys(all).filter(
@@ -96,7 +96,7 @@ function addGet(program: Command, run: Run): void {
         );
         const misuse =
           name === ''
-            ? 'the name is empty'
+            ? 'the name must not be empty'
             : findUsageError(kind, command.args.length - 1, filters);
         if (misuse !== null) command.error(`error: ${misuse}`);
         return run(get, (commands, session) =>

@@ -36,7 +36,7 @@ export const deployments: Table<Schemas['Deployment']> = {
     REVISION: (it) => it.revision,
     BY: (it) => it.changedBy,
     CHANGED: (it, nowMs) => ago(it.changedAt, nowMs),
-    WHY: (it) => (it.health === 'Healthy' ? '' : it.healthMessage),
+    MESSAGE: (it) => (it.health === 'Healthy' ? '' : it.healthMessage),
   },
 };
 
@@ -46,7 +46,7 @@ export const revisions: Table<Schemas['Revision']> = {
   columns: {
     REVISION: (it) => it.revision,
     STATUS: (it) => ({ OPEN: 'waiting', SUCCESS: 'applied', FAILURE: 'failed' })[it.status],
-    WORKED: (it) => (it.healthy ? 'yes' : '-'),
+    HEALTHY: (it) => (it.healthy ? 'yes' : '-'),
     BY: (it) => it.createdBy,
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
     CHANGE: (it) => (it.error === null ? it.summary : `${it.summary}: ${it.error.message}`),
@@ -65,7 +65,7 @@ export const databases: Table<Schemas['Database']> = {
     REPLICAS: (it) => it.spec.replicas,
     STORAGE: (it) => it.spec.storage,
     BACKUP: (it, nowMs) => ago(it.lastBackupAt, nowMs),
-    WHY: (it) => (it.healthStatus === 'healthy' ? '' : it.healthMessage),
+    MESSAGE: (it) => (it.healthStatus === 'healthy' ? '' : it.healthMessage),
   },
 };
 
@@ -98,8 +98,8 @@ export const drift: Table<Schemas['DatabaseDrift']['items'][number]> = {
   name: (it) => it.field,
   columns: {
     FIELD: (it) => it.field,
-    WANTED: (it) => formatValue(it.wanted),
-    FOUND: (it) => formatValue(it.found),
+    DESIRED: (it) => formatValue(it.wanted),
+    LIVE: (it) => formatValue(it.found),
     ACTION: (it) => it.action,
     REASON: (it) => it.reason,
   },
@@ -124,7 +124,7 @@ export const pods: Table<Schemas['Pod']> = {
     RESTARTS: (it) => it.restarts,
     REVISION: (it) => it.revision,
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
-    WHY: (it) => it.message ?? '',
+    MESSAGE: (it) => it.message ?? '',
   },
 };
 
@@ -175,7 +175,7 @@ export const locks: Table<Schemas['Lock']> = {
   columns: {
     KEY: (it) => it.key,
     MODE: (it) => it.mode,
-    HELD: (it) => it.summary,
+    HOLDER: (it) => it.summary,
     WAITING: ({ waiters, waiterCount }) => {
       const names = waiters.slice(0, WAITERS_SHOWN_MAX).map(({ clientName }) => clientName);
       const more = waiterCount - names.length;

@@ -38,7 +38,7 @@ function toDocument(value: unknown, location: string): Document {
     throw new Failure('usage', `${location}: the first field must be ${expected}${found}.`);
   }
   if (typeof name !== 'string' || name === '') {
-    throw new Failure('usage', `${location}: ${kind} must be a name, as a string.`);
+    throw new Failure('usage', `${location}: ${kind} must be a non-empty string.`);
   }
   return { kind, name, body: Object.fromEntries(rest), location };
 }
@@ -49,7 +49,8 @@ export function orderDocuments(documents: readonly Document[]): Document[] {
   const locations = new Map<string, string>();
   for (const { kind, name, location } of documents) {
     const first = locations.get(`${kind}/${name}`);
-    if (first) throw new Failure('usage', `${location}: ${kind} ${name} is also in ${first}.`);
+    if (first)
+      throw new Failure('usage', `${location}: ${kind} ${name} is already defined in ${first}.`);
     locations.set(`${kind}/${name}`, location);
   }
   return ['database', 'deployment'].flatMap((each) =>
