@@ -77,7 +77,8 @@ const accessSettings = {
     default: [],
     holdsNames: true,
     itemForm: 'user IDs',
-    description: 'Users that read what admins read, except credentials, such as people on call.',
+    description:
+      'Users with read access to everything except credentials, such as on-call engineers.',
   }),
   viewerRole: setting.string({
     env: 'VIEWER_ROLE',
@@ -154,7 +155,7 @@ const accessSettings = {
     env: 'JWT_GROUPS_CLAIM',
     default: 'groups',
     maxLength: 128,
-    description: "Claim with the groups, which decide on the user's teams: a list, or one group.",
+    description: "Claim with the groups, which determine the user's teams: a list, or one group.",
   }),
 };
 
@@ -193,7 +194,7 @@ const safetySettings = {
     itemPattern: /^[A-Za-z0-9*][A-Za-z0-9_./*-]*$/,
     itemForm: 'names, `*` as a wildcard',
     description:
-      'Labels and annotations with a domain that users can set, such as `sidecar.istio.io/inject`. Other controllers may give pods rights because of them. Those that give no rights, such as `prometheus.io/*` and `helm.sh/chart`, are always allowed.',
+      'Labels and annotations with a domain that users can set, such as `sidecar.istio.io/inject`. Other controllers may grant pods privileges based on them. Harmless ones, such as `prometheus.io/*` and `helm.sh/chart`, are always allowed.',
   }),
   serviceTypes: setting.list({
     env: 'SERVICE_TYPES',
@@ -211,7 +212,7 @@ const safetySettings = {
   imageVersionRequired: setting.boolean({
     env: 'IMAGE_VERSION_REQUIRED',
     default: false,
-    description: 'Refuses images without a tag or digest, and the tag `latest`.',
+    description: 'Rejects images without a tag or digest, and the tag `latest`.',
   }),
   podSecurity: setting.oneOf({
     env: 'POD_SECURITY',
@@ -253,14 +254,15 @@ const safetySettings = {
     min: 1_000,
     max: 604_800_000,
     description:
-      'Timeout of an operation on a database, from its start. It then ends as `deadline`. Before that, it waits for up to 24 hours.',
+      'Timeout of a database operation, measured from its start. Its status is then `deadline`. An operation can be queued for up to 24 hours before it starts.',
   }),
   openRevisionsMax: setting.integer({
     env: 'OPEN_REVISIONS_MAX',
     default: 50,
     min: 1,
     max: 1_000,
-    description: 'Changes of one deployment or database that may wait. Further ones get 409.',
+    description:
+      'Maximum number of pending changes per deployment or database. Further changes get 409.',
   }),
   rateLimitMax: setting.integer({
     env: 'RATE_LIMIT_MAX',
@@ -284,14 +286,14 @@ const streamSettings = {
     default: 120_000,
     min: 1_000,
     max: 600_000,
-    description: 'Maximum of `timeoutSeconds`. Longer waits are cut to this.',
+    description: 'Maximum of `timeoutSeconds`. Higher values are capped.',
   }),
   waitsMax: setting.integer({
     env: 'WAITS_MAX',
     default: 1_000,
     min: 1,
     max: 100_000,
-    description: 'Requests with `?wait` at the same time in this process. Further ones get 429.',
+    description: 'Concurrent requests with `?wait` in this process. Further ones get 429.',
   }),
   eventStreamsMax: setting.integer({
     env: 'EVENT_STREAMS_MAX',
@@ -313,7 +315,7 @@ const streamSettings = {
     min: 50,
     max: 300_000,
     description:
-      'Interval of comments on event streams and followed logs, so that proxies keep them open.',
+      'Interval of heartbeats on event streams and followed logs, so that proxies keep them open.',
   }),
   activityRetentionMs: setting.durationMs({
     env: 'ACTIVITY_RETENTION_MS',
@@ -384,7 +386,7 @@ function addressProblems(given: {
     const message = !isAddressRange(range)
       ? `must contain address ranges such as 10.0.0.0/8, not ${JSON.stringify(range)}`
       : range.endsWith('/0')
-        ? `must contain only the addresses of your proxies: with ${range}, anybody could be one`
+        ? `must contain only the addresses of your proxies: with ${range}, any client would be trusted`
         : null;
     return message === null ? [] : [{ env: 'TRUSTED_PROXIES', message }];
   });

@@ -56,7 +56,7 @@ export async function createServerWithoutDeps(): Promise<FastifyInstance> {
 /** A placeholder: its members can be read and passed on, but calling one throws. */
 function createPlaceholder(name: string): unknown {
   const fail = () => {
-    throw new AssertionError(`${name} is used while only the document is made`);
+    throw new AssertionError(`${name} must not be called while the OpenAPI document is generated`);
   };
   return new Proxy(fail, {
     get: (_target, member) =>

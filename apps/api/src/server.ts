@@ -131,8 +131,12 @@ async function limitRates(
     keyGenerator: (request) => request.caller.userId,
     enableDraftSpec: true,
     errorResponseBuilder: (_request, { after, max: allowed, ttl }) =>
-      new WindlassError('rate-limited', `More than ${allowed} requests in ${after}.`, {
-        retryAfterMs: ttl,
-      }),
+      new WindlassError(
+        'rate-limited',
+        `Rate limit of ${allowed} requests exceeded. Try again in ${after}.`,
+        {
+          retryAfterMs: ttl,
+        },
+      ),
   });
 }

@@ -288,7 +288,7 @@ describe.concurrent('advice about deployments', () => {
     await deploy('logged');
     for (const [line, expected] of [
       ['logs logged --tail 99999', '--tail must be at most'],
-      ['logs logged --pod a --all-pods', '--all-pods must not be set together with --pod'],
+      ['logs logged --pod a --all-pods', '--all-pods cannot be combined with a pod name'],
       ['scale logged 99999', '<replicas> must be at most'],
       ['restart Not_Valid', '<name> must'],
       [

@@ -24,7 +24,7 @@ export function createFailedLogins(options: {
   const isWithinRate = createRateCheck(options.nowMs);
   const dropped = options.metrics.counter(
     'failed_logins_dropped_total',
-    'Failed logins that were left out of the log.',
+    'Failed logins that were not logged because of the rate limit.',
   );
   return {
     record: ({ remoteAddress, claimedUser, reason }) => {

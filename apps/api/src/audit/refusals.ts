@@ -53,7 +53,7 @@ export function createRejectionAudit(options: {
   const { journal, log } = options;
   const dropped = options.metrics.counter(
     'audit_refusals_dropped_total',
-    'Refusals that were left out of the audit trail.',
+    'Rejected requests that were not recorded in the audit trail.',
   );
   const isWithinRate = createRateCheck(options.nowMs);
   const queue: NewAuditEntry[] = [];

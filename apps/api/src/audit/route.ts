@@ -14,7 +14,7 @@ const querySchema = listQuery({
     Type.Unsafe<string>({
       ...userFilterSchema,
       description:
-        'Only what this user did. Only admins, viewers and members of teams can select other users.',
+        'Only entries of this user. Only admins, viewers and members of teams can select other users.',
     }),
   ),
   target: Type.Optional(
@@ -31,7 +31,7 @@ export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAu
       operationId: 'listAudit',
       summary: 'Read the audit trail',
       description:
-        'Your changes and refused calls, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.',
+        'Your changes and rejected requests, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.',
       tags: ['audit'],
       querystring: querySchema,
       response: {

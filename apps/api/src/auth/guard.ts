@@ -53,7 +53,7 @@ export function guardRoutes(
       reject(
         new WindlassError(
           'forbidden',
-          'This request came from a page on another site. If it did not, let the proxy pass on the Host header.',
+          'Cross-site requests are not allowed. If this is not one, configure the proxy to forward the Host header.',
         ),
       );
       return;
@@ -72,7 +72,7 @@ function explainToViewers(server: FastifyInstance): WeakSet<FastifyRequest> {
   server.setErrorHandler((error, request) => {
     const isMissing = error instanceof WindlassError && error.code === 'not-found';
     if (!isMissing || !requests.has(request)) throw error;
-    const rule = 'Or you may only read it: viewers need to be its owner or in its team for this.';
+    const rule = 'If it exists, you have read-only access: you must own it or be in its team.';
     throw new WindlassError('not-found', `${error.detail} ${rule}`);
   });
   return requests;

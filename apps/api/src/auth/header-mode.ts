@@ -40,19 +40,19 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
     );
     const userId = claimedUser(request);
     if (userId === '') {
-      throw new WindlassError('unauthenticated', 'The header X-User-ID is missing or empty.');
+      throw new WindlassError('unauthenticated', 'No user ID was provided (X-User-ID header).');
     }
     if (trust === 'none') {
       throw new WindlassError(
         'unauthenticated',
-        'X-User-ID is only accepted from a trusted proxy, and this request did not come from one.',
+        'The user ID was not accepted, because the request did not come from a trusted proxy.',
       );
     }
     const problem = findUntrustedOrigin(trust, request.headers, isAllowedHost);
     if (problem !== null) throw new WindlassError('forbidden', problem);
     const parsed = parseUserId(userId);
     if (!parsed.ok) {
-      throw new WindlassError('validation-failed', 'X-User-ID is not a valid user ID.', {
+      throw new WindlassError('validation-failed', 'The user ID is not valid.', {
         fields: [{ field: 'header.x-user-id', message: parsed.error }],
       });
     }

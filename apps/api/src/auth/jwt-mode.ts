@@ -67,7 +67,7 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
   return async (request: FastifyRequest): Promise<Identity> => {
     const token = bearerToken(request.headers.authorization);
     if (token === null) {
-      throw new WindlassError('unauthenticated', 'The Authorization header has no bearer token.');
+      throw new WindlassError('unauthenticated', 'No bearer token was provided.');
     }
     const { payload, protectedHeader } = await verify(token);
     const problem =
@@ -131,7 +131,7 @@ export function emailProblem(
   if (verified === true || verified === 'true') return null;
   if (verified !== undefined) return "The provider has not verified the token's e-mail address.";
   return emailVerifiedRequired
-    ? 'The token has no claim email_verified. If the provider never sends it, an admin can set JWT_EMAIL_VERIFIED_REQUIRED to false.'
+    ? 'The token has no email_verified claim. If the provider never sends it, an admin can set JWT_EMAIL_VERIFIED_REQUIRED to false.'
     : null;
 }
 
@@ -150,10 +150,14 @@ function toAuthError(error: unknown): WindlassError {
     const detail = `The token is not valid: ${error.message}.`;
     return new WindlassError('unauthenticated', detail, { cause: error });
   }
-  return new WindlassError('unavailable', "The identity provider's keys can't be read.", {
-    cause: error,
-    retryAfterMs: jwksCooldownMs,
-  });
+  return new WindlassError(
+    'unavailable',
+    "The identity provider's signing keys could not be fetched.",
+    {
+      cause: error,
+      retryAfterMs: jwksCooldownMs,
+    },
+  );
 }
 
 function bearerToken(header: string | undefined): string | null {

@@ -20,7 +20,7 @@ export function tokenTypeProblem(
   const isForUser = accessHeaderType.test(headerType) && userClaimType.test(String(claimType));
   // Logout tokens and other security events (RFC 8417) have `events`.
   if (!isForUser || events !== undefined) {
-    return 'This is not an access token, but another type of token.';
+    return 'The token is not an access token.';
   }
   return isIdToken(payload) && !allowsIdTokens
     ? 'This is an ID token. Send an access token, or set JWT_ID_TOKENS_ALLOWED.'

@@ -17,13 +17,13 @@ export function logQuery(tailLinesDefault: number) {
   return Type.Object(
     {
       pod: Type.Optional(
-        subdomain('Name of the pod. Default: the one that is in trouble, or else the newest.'),
+        subdomain('Name of the pod. Default: an unhealthy pod, otherwise the newest.'),
       ),
       allPods: flag(
-        `Reads up to ${allPodsMax} pods, those in trouble first. Each line begins with its pod and a space.`,
+        `Reads up to ${allPodsMax} pods, unhealthy ones first. Each line is prefixed with the pod name and a space.`,
       ),
       container: Type.Optional(
-        label('Name of the container. Default: the one that is in trouble, or else the main one.'),
+        label('Name of the container. Default: a failing container, otherwise the main one.'),
       ),
       tailLines: Type.Optional(
         Type.Integer({
@@ -33,10 +33,12 @@ export function logQuery(tailLinesDefault: number) {
           default: tailLinesDefault,
         }),
       ),
-      sinceSeconds: Type.Optional(integer('Only lines from the last seconds.', 1, 31_536_000)),
+      sinceSeconds: Type.Optional(
+        integer('Only lines newer than this many seconds.', 1, 31_536_000),
+      ),
       previous: flag('Returns the log of the container before its last restart.'),
-      timestamps: flag('Adds the time to each line.'),
-      follow: flag('Also sends new lines, for at most an hour, as server-sent events.'),
+      timestamps: flag('Adds a timestamp to each line.'),
+      follow: flag('Streams new lines as server-sent events, for at most an hour.'),
     },
     { additionalProperties: false },
   );
@@ -44,7 +46,7 @@ export function logQuery(tailLinesDefault: number) {
 type LogQuery = Static<ReturnType<typeof logQuery>>;
 
 export const logDescription =
-  'At most 256 KiB for each pod. With `follow`, each line is an event without a name. The event `warning` names a pod whose log has failed, and `end` says why the stream ends. Each read is in the audit trail.';
+  'At most 256 KiB for each pod. With `follow`, each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.';
 
 export const logResponses = {
   200: {
@@ -52,7 +54,9 @@ export const logResponses = {
     headers: {
       'X-Pod': responseHeader('The pods that were read, separated by commas.'),
       'X-Container': responseHeader('The container that was read in each of them.'),
-      'X-Pod-Count': responseHeader('The number of all pods, also those that were not read.'),
+      'X-Pod-Count': responseHeader(
+        'The total number of pods, including those that were not read.',
+      ),
     },
     content: {
       'text/plain': { schema: { type: 'string' } },
@@ -88,13 +92,13 @@ export async function sendLogs(
     ...options
   } = query;
   if (pod !== undefined && allPods) {
-    throw new WindlassError('validation-failed', 'Ask for one pod, or for all of them.', {
-      fields: [{ field: 'query.allPods', message: 'must not be set together with pod' }],
+    throw new WindlassError('validation-failed', 'Select either one pod or all pods.', {
+      fields: [{ field: 'query.allPods', message: 'cannot be combined with a pod name' }],
     });
   }
   const targets = chooseLogs(pods, query, mainContainer);
   if (targets.length === 0) {
-    throw new WindlassError('not-found', 'There is no such pod or container.');
+    throw new WindlassError('not-found', 'The pod or container was not found.');
   }
   const read = { kube, namespace, targets, options, prefixWithPod: allPods };
   const { caller } = reply.request;

@@ -26,8 +26,8 @@ const endMessages = {
   finished: 'The log has ended.',
   'time-limit': 'A log can be followed for at most an hour.',
   'token-expired': 'Your token has expired.',
-  'access-lost': 'It was deleted, or you can no longer see it.',
-  unavailable: 'The server is shutting down, or has an outage. Try again.',
+  'access-lost': 'The resource was deleted, or you no longer have access to it.',
+  unavailable: 'The server is shutting down or unavailable. Try again.',
 } as const;
 type EndReason = keyof typeof endMessages;
 
@@ -92,8 +92,8 @@ export function createLogStreams(options: LogStreamOptions): LogStreams {
 function tooManyStreamsError(whose: 'user' | 'process'): WindlassError {
   const detail =
     whose === 'user'
-      ? `You already follow ${logStreamLimits.perUserMax} logs. Close one of them.`
-      : `The server already sends ${logStreamLimits.max} followed logs.`;
+      ? `You are already following ${logStreamLimits.perUserMax} logs. Close one of them.`
+      : `The server has reached its limit of ${logStreamLimits.max} log streams. Try again later.`;
   return new WindlassError('rate-limited', detail, { retryAfterMs: 5_000 });
 }
 

@@ -3,6 +3,6 @@ export function notRead(unreadSince: Date, lastHealth: string) {
   return {
     healthReason: 'NotRead',
     healthSince: unreadSince.toISOString(),
-    healthMessage: `The cluster has not been read since ${unreadSince.toISOString()}. The last known health is ${lastHealth}.`,
+    healthMessage: `The cluster has not been read since ${unreadSince.toISOString()}. The last known health was ${lastHealth}.`,
   };
 }

@@ -11,7 +11,7 @@ const podSchema = Type.Object(
   {
     name: Type.String(),
     revision: nullableInteger(
-      'The last revision of the deployment that wanted this pod. Null if it is unknown, and for databases.',
+      'The last revision of the deployment that this pod belongs to. Null if it is unknown, and for databases.',
     ),
     phase: Type.String({ description: 'Pending, Running, Succeeded, Failed or Unknown.' }),
     ready: Type.Boolean(),
@@ -19,8 +19,8 @@ const podSchema = Type.Object(
     image: Type.String(),
     node: nullableText('The node that it runs on; null until it is scheduled.'),
     podIp: nullableText('The IP address; null until it has one.'),
-    reason: nullableText('Why it does not run, such as CrashLoopBackOff; null if it runs.'),
-    message: nullableText('The reason as text.'),
+    reason: nullableText('Why the pod is not running, such as CrashLoopBackOff; null if it is.'),
+    message: nullableText('A human-readable description of the reason.'),
     containers: Type.Array(
       Type.Object({
         name: Type.String(),
@@ -28,7 +28,7 @@ const podSchema = Type.Object(
         restarts: Type.Integer(),
         state: Type.String({ description: 'waiting, running, terminated or unknown.' }),
         reason: nullableText('Why it is in that state.'),
-        message: nullableText('The reason as text.'),
+        message: nullableText('A human-readable description of the reason.'),
         exitCode: nullableInteger('Exit code of the last run; null: none.'),
       }),
       { description: 'If the pod waits for an init container, that one comes first.' },
@@ -53,7 +53,10 @@ const clusterEventSchema = Type.Object(
     firstSeenAt: nullableTimestamp('When it first happened.'),
     lastSeenAt: nullableTimestamp('When it last happened.'),
   },
-  { $id: 'ClusterEvent', description: 'A Kubernetes event of a deployment or its parts.' },
+  {
+    $id: 'ClusterEvent',
+    description: 'A Kubernetes event of a deployment, a database or one of their objects.',
+  },
 );
 export type ClusterEvent = Static<typeof clusterEventSchema>;
 

@@ -18,7 +18,7 @@ export const consoleSettings = {
     pattern: /^[!#-[\]-~]+(?: [!#-[\]-~]+)*$/,
     form: 'scopes, separated by spaces',
     description:
-      'Scopes that the console asks for. They must result in an access token for JWT_AUDIENCE. Some providers need `offline_access` for a refresh token.',
+      'Scopes that the console requests. They must result in an access token for JWT_AUDIENCE. Some providers need `offline_access` for a refresh token.',
   }),
   consoleRegions: setting.list({
     env: 'CONSOLE_REGIONS',
@@ -26,7 +26,7 @@ export const consoleSettings = {
     itemPattern: /^[A-Za-z0-9][\w.-]{0,62}=https?:\/\/\S+$/,
     itemForm: 'names with addresses, such as `us-west=https://windlass.us-west.example.com`',
     description:
-      'The console links to the consoles of these regions. The entry with its own address is its name, so all regions can have the same list.',
+      'Regions whose consoles are linked in the header. A console recognizes its own entry by the URL, so all regions can use the same list.',
   }),
 };
 

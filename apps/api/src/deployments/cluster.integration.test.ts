@@ -352,7 +352,7 @@ describe('what the cluster shows of a deployment', () => {
     // asked.
     const response = await api.call('alice', 'GET', `${path}?pod=${own}&tailLines=5`);
     expect([200, 404, 409, 503]).toContain(response.status);
-    expect(response.body.detail).not.toBe('There is no such pod or container.');
+    expect(response.body.detail).not.toBe('The pod or container was not found.');
     const foreign = await api.call('alice', 'GET', `${path}?pod=another-pod`);
     expect(foreign.status).toBe(404);
     const container = await api.call('alice', 'GET', `${path}?pod=${own}&container=sidecar`);

@@ -52,7 +52,7 @@ export function streamEventsRoute(
       operationId: 'streamEvents',
       summary: 'Follow changes',
       description:
-        'Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. After a `gap`, events are missing: read the current state again. To resume a stream, send Last-Event-ID.',
+        'Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. A `gap` event means that events were lost: read the current state again. To resume a stream, send Last-Event-ID.',
       tags: ['events'],
       querystring: querySchema,
       headers: headersSchema,

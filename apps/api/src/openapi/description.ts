@@ -35,11 +35,11 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
       title: 'Windlass',
       version: runningBuild.version,
       description:
-        'Creates and manages deployments and databases. The API accepts requests at once (202), and a worker carries them out.',
+        'Creates and manages deployments and databases. The API accepts requests immediately (202), and a worker applies them asynchronously.',
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
     tags: [
-      { name: 'overview', description: 'What is wrong, since when, and why.' },
+      { name: 'overview', description: 'Current problems and their causes.' },
       { name: 'requests', description: 'Requests to create, change or delete deployments.' },
       { name: 'deployments', description: 'Deployments and their state in the cluster.' },
       {
@@ -50,9 +50,9 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
       { name: 'locks', description: 'Who holds which lock, and the nodes of the lock manager.' },
       { name: 'streams', description: 'Lease consumers, their shards, and the lag.' },
       { name: 'events', description: 'Live updates.' },
-      { name: 'dead letters', description: 'Work that was given up after too many attempts.' },
-      { name: 'audit', description: 'Who changed what, and which calls were refused.' },
-      { name: 'teams', description: 'Who you are, and where you can work.' },
+      { name: 'dead letters', description: 'Changes that failed after all retries.' },
+      { name: 'audit', description: 'Who changed what, and which requests were rejected.' },
+      { name: 'teams', description: 'Your identity, teams and namespaces.' },
       { name: 'health', description: 'Checks that the server responds.' },
     ],
     components: {

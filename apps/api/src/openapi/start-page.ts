@@ -4,7 +4,7 @@ import { toRelativeUrl } from '../http/relative-url.ts';
 
 const text = `Windlass API
 
-Below this address:
+Paths relative to this URL:
 Console:           console/
 Documentation:     swagger/index.html
 OpenAPI document:  openapi.json

@@ -82,7 +82,7 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
   );
   const stalled = metrics.gauge(
     'changes_stalled_seconds',
-    'Longest time that a revision or an operation has waited for a worker; 0: none waits.',
+    'Longest time that a revision or an operation has waited for a worker; 0: none is waiting.',
     ['kind'],
   );
   const readable = metrics.gauge(

@@ -89,6 +89,6 @@ export function startTeamDirectory(options: {
 function withReadDeadline(reading: Promise<void>): Promise<void> {
   return withDeadline(reading, waitMsMax, 'reading the teams').catch((cause: unknown) => {
     if (!(cause instanceof WindlassError) || cause.code !== 'deadline') throw cause;
-    throw new WindlassError('unavailable', 'PostgreSQL does not answer.', { cause });
+    throw new WindlassError('unavailable', 'PostgreSQL is not responding.', { cause });
   });
 }

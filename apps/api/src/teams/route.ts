@@ -12,27 +12,29 @@ export type NamespaceSettings = NamespaceRules & { readonly defaultNamespace: st
 
 const namespaceSchema = Type.Object({
   name: Type.String({ description: 'For shared namespaces, `*` is a wildcard.' }),
-  team: nullableText('Null: a shared namespace, in which you only see your own.'),
+  team: nullableText('Null: a shared namespace, in which you only see your own resources.'),
   hosts: Type.Array(Type.String(), { description: 'Host names that `ingress` can use.' }),
 });
 
 export const meSchema = Type.Object(
   {
-    userId: Type.String({ description: 'Your user ID, as `windlass.dev/users` must name it.' }),
+    userId: Type.String({
+      description: 'Your user ID, as it must appear in `windlass.dev/users`.',
+    }),
     role: oneOf('Your role.', ['user', 'viewer', 'admin']),
     groups: Type.Array(Type.String(), {
-      description: 'Your groups, as `windlass.dev/groups` must name them.',
+      description: 'Your groups, as they must appear in `windlass.dev/groups`.',
     }),
     groupsOmitted: Type.Boolean({
-      description: 'You are in too many groups, so some or all are missing, and give no access.',
+      description: 'True if you are in too many groups. The omitted groups grant no access.',
     }),
     teams: Type.Array(Type.String(), { description: 'The teams in which you are a member.' }),
     namespaces: Type.Array(namespaceSchema, {
       description: 'Where you can create deployments and databases.',
     }),
-    jobs: Type.Array(oneOf('A job.', ['deployments', 'databases', 'locks', 'streams']), {
+    jobs: Type.Array(oneOf('A feature.', ['deployments', 'databases', 'locks', 'streams']), {
       description:
-        'The jobs that are connected to this API. Streams are, once a consumer has reported.',
+        'The features that are available through this API. `streams` appears once a consumer has reported its status.',
     }),
     defaultNamespace: Type.String({ description: 'Used if a request names no namespace.' }),
   },
@@ -52,7 +54,7 @@ export function meRoute(
     schema: {
       operationId: 'getMe',
       summary: 'Get your groups, teams and namespaces',
-      description: 'Start here if you get 404 for something of your team.',
+      description: 'Start here if you get 404 for a resource of your team.',
       tags: ['teams'],
       querystring: noQuery,
       response: { 200: jsonResponse('The caller.', 'Me'), ...problemResponses() },

@@ -1,11 +1,11 @@
-/** Rewrites an error of the API in the terms of the command that the user has typed. */
+/** Translates the field names in an API error to the options and arguments of the command. */
 import { Failure } from '../failure.ts';
 import { addContext } from './next-steps.ts';
 
 /** The options and arguments of a command as its help shows them, such as `tail` → `--tail`. */
 export type Terms = ReadonlyMap<string, string>;
 
-/** The options or arguments that a field comes from, if their name is another one. */
+/** The options or arguments that a field comes from, if they are named differently. */
 const sources: Readonly<Record<string, readonly string[]>> = {
   tailLines: ['tail'],
   sinceSeconds: ['since'],
@@ -20,21 +20,10 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   'restore.database': ['name'],
 };
 
-const phrases: readonly (readonly [RegExp, string])[] = [
-  [/send "from": "(\w+)"/g, 'add --from $1'],
-  [/together with pod$/g, 'together with --pod'],
-  [/The header X-User-ID is missing or empty/g, 'No user is set'],
-  [/The Authorization header has no bearer token/g, 'No token is set'],
-  [/X-User-ID/g, 'The user name'],
-  [/send a new X-Request-ID/g, 'run the command again'],
-];
-
 export function inTermsOfCommand(failure: Failure, terms: Terms, context: string | null): Failure {
+  // Adoption errors tell API clients to `send "from": "helm"`, and have no field to match on.
   const reword = (text: string) =>
-    addContext(
-      phrases.reduce((result, [pattern, words]) => result.replaceAll(pattern, words), text),
-      { context },
-    );
+    addContext(text.replace(/send "from": "(\w+)"/, 'add --from $1'), { context });
   return new Failure(failure.code, reword(failure.message), {
     errors: failure.errors.map((each) => ({
       ...each,
@@ -47,11 +36,11 @@ export function inTermsOfCommand(failure: Failure, terms: Terms, context: string
 
 /** Fields of the user's file, or of a Deployment to adopt, have no option. They keep their names. */
 function findTerm(field: string, terms: Terms): string {
-  if (field === 'header.x-user-id') return 'the user name';
+  if (field === 'header.x-user-id') return 'the user ID';
   const name = field.replace(/^(?:query|path)\./, '');
   const [, parameter] = /^config(?:\.|\[")(.+?)(?:"\])?$/.exec(name) ?? [];
   if (parameter !== undefined && terms.has('config')) return `--config ${parameter}`;
-  // `name` is the new database, also if the command has an argument with that name.
+  // `name` is the new database, even if the command has an argument with that name.
   const candidates = name === 'name' ? sources[name] : [name, ...(sources[name] ?? [])];
   const term = candidates?.map((each) => terms.get(each)).find((each) => each !== undefined);
   return term ?? (name === 'identifier' || name === 'id' ? 'the name' : name);

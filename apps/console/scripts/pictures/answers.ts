@@ -35,7 +35,11 @@ export const problem = (status: number, code: string, detail: string) => ({
   detail,
   errors: [],
 });
-export const noUser = problem(401, 'unauthenticated', 'The header X-User-ID is missing or empty.');
+export const noUser = problem(
+  401,
+  'unauthenticated',
+  'No user ID was provided (X-User-ID header).',
+);
 
 const me: Schemas['Me'] = {
   userId: 'ada',
