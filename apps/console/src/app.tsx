@@ -49,7 +49,7 @@ function Routes() {
           ))}
           <Route>
             <Page title="Page not found">
-              <Note>No page has this address. Choose one from the menu.</Note>
+              <Note>This page does not exist. Choose one from the menu.</Note>
             </Page>
           </Route>
         </Switch>

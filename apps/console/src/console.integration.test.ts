@@ -158,7 +158,7 @@ function firstVisit(): void {
     await page.unrouteAll();
     await button(page, 'Sign in again').click();
     await page.getByRole('heading', { name: 'Databases' }).waitFor();
-    await sees(page, /^(?!.*session has ended)/s);
+    await sees(page, /^(?!.*session has expired)/s);
   });
 }
 
@@ -214,7 +214,7 @@ function signInWithProvider(): void {
     await button(page, 'Sign in again').click();
     await link(page, 'Log in').waitFor();
     await page.goto(`${apiUrl}/console/?code=stolen&state=guessed`);
-    await sees(page, /does not belong to a sign-in/);
+    await sees(page, /was not started in this tab/);
   });
 
   it('keeps the prefix in redirects, the runbooks and Swagger UI', async () => {
@@ -262,7 +262,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await press(link(row, 'log before the crash'));
     // The simulated cluster answers with a line of its own.
     await sees(page.getByRole('region', { name: 'Log' }), /KWOK/);
-    await seesSoon(page, /rev 2: 0 of 1 ready.*rev 1: 1 ready, serves/s);
+    await seesSoon(page, /rev 2: 0 of 1 ready.*rev 1: 1 ready, serving/s);
     await press(button(page, 'roll back to 1'));
     await sees(page.getByRole('dialog'), /1\.9\.3 -> \S+1\.9\.2.*would accept/s);
     await confirm(page, 'Roll back');
@@ -279,7 +279,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await sees(row, /restart.*failed/s);
     await press(button(row, 'retry the restart'));
     await confirm(page, 'Retry');
-    await sees(page, /Before.*failed.*restart accepted/s);
+    await sees(page, /History.*failed.*restart accepted/s);
     expect(await button(page, 'Retry…').count()).toBe(0);
     await expect.poll(() => fetchState(stack, `orders-${hand}`), patiently).toBe('healthy');
   });
@@ -288,7 +288,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     const page = await open('', 'admin', viewport);
     await press(link(problem(page, 'dead letters'), 'dead letters'));
     await press(button(page, `Replay… cart-${hand}`));
-    await sees(page.getByRole('dialog'), /failed after 4 tries.*webhook/s);
+    await sees(page.getByRole('dialog'), /failed after 4 attempts.*webhook/s);
     await confirm(page, 'Replay');
     await expect.poll(() => fetchState(stack, `cart-${hand}`), patiently).toBe('healthy');
   });
@@ -300,7 +300,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await press(link(page, 'Locks'));
     await sees(page, new RegExp(`invoice-${hand}.*billing-7.*<-\\sbilling-2`, 's'));
     await press(button(page, `Force-release… invoice-${hand}`));
-    await sees(page.getByRole('dialog'), /holder isn't stopped/);
+    await sees(page.getByRole('dialog'), /does not stop the holder/);
     await press(page.getByLabel('Reason'));
     await page.keyboard.type('it hangs');
     await confirm(page, 'Force-release');
@@ -342,7 +342,7 @@ function outages(): void {
     const { nats, lockmgr, postgres, api } = stack;
     const page = await open('');
     const working =
-      /^(?!.*(?:unavailable|no answer|doesn't answer| old\b)).*1 of 1 node.*outbox empty/s;
+      /^(?!.*(?:unavailable|no answer|unreachable| old\b)).*1 of 1 node.*outbox empty/s;
     await seesSoon(page, working);
     await Promise.all([nats.current().process.kill(), lockmgr.nodes[0]?.kill()]);
     await seesSoon(
@@ -360,7 +360,7 @@ function outages(): void {
     await api.kill();
     // From here on, the pages must notice everything by themselves.
     await Promise.all([
-      sees(page, /\d s old.*PostgreSQL.*The API doesn't answer/s),
+      sees(page, /\d s old.*PostgreSQL.*The API is unreachable/s),
       nats.restart(),
       postgres.restart(),
       lockmgr.nodes[0]?.start(),

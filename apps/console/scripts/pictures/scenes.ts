@@ -40,7 +40,7 @@ function createScenes(page: string, path: string): Record<string, Scene> {
 }
 
 const checkout = '/deployments/checkout';
-const accepts = 'would accept it';
+const accepts = 'would accept this';
 const rollBack = { path: checkout, steps: ['roll back to 40', 'Roll back'] };
 
 const deploymentScenes: Record<string, Scene> = {
@@ -60,7 +60,7 @@ const deploymentScenes: Record<string, Scene> = {
   'deployment-scale': { path: checkout, steps: ['Scale…', ['Replicas', '5']], shows: accepts },
   'deployment-pause': { path: checkout, steps: ['Pause…'], shows: accepts },
   'deployment-resume': { path: checkout, responses: paused, steps: ['Resume…'], shows: accepts },
-  'deployment-refused': {
+  'deployment-rejected': {
     path: checkout,
     responses: {
       [`${checkout}/scale`]: {
@@ -71,7 +71,7 @@ const deploymentScenes: Record<string, Scene> = {
       },
     },
     steps: ['Scale…', ['Replicas', '90']],
-    shows: 'would be refused',
+    shows: 'would be rejected',
   },
   'deployment-outdated': {
     ...rollBack,
@@ -140,6 +140,10 @@ export const scenes: Readonly<Record<string, Scene>> = {
   regions: { path: '/', steps: ['us-east'], shows: 'us-west' },
   'not-found': { path: '/nowhere' },
   'sign-in': { path: '/', signIn: 'name', steps: ['Sign in'], shows: 'Use 1 to 254' },
-  'sign-in-refused': { path: '/', responses: { '/me': noUser }, shows: "doesn't accept you" },
-  'session-ended': { path: '/', responses: { '/overview': noUser }, shows: 'session has ended' },
+  'sign-in-rejected': { path: '/', responses: { '/me': noUser }, shows: 'Access denied' },
+  'session-expired': {
+    path: '/',
+    responses: { '/overview': noUser },
+    shows: 'session has expired',
+  },
 };

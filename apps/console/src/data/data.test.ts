@@ -73,7 +73,7 @@ test("a proxy's 404 is an outage, and its page isn't shown", () => {
     retryAfterMs: null,
   });
   expect(isRejection(error)).toBe(false);
-  expect(describeError(error)).toBe("The API doesn't answer (HTTP 404).");
+  expect(describeError(error)).toBe('The API is unreachable (HTTP 404).');
 });
 
 test('only times of other days have a date', () => {
@@ -98,7 +98,7 @@ test('a rollout has a line for each revision with pods, and always one for the c
   expect(lines(41, 1)).toEqual([
     'rev 41: 0 of 1 ready',
     'rev 40: 2 ready, serve',
-    'not from Windlass: 0 of 1 ready',
+    'unmanaged: 0 of 1 ready',
   ]);
   expect(lines(42, 3)[0]).toBe('rev 42: no pods, 3 wanted');
 });

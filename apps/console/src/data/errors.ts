@@ -10,10 +10,10 @@ export function isRejection(error: unknown): boolean {
 }
 
 export function describeError(error: Error): string {
-  if (error instanceof ApiUnreachable) return "The API doesn't answer.";
+  if (error instanceof ApiUnreachable) return 'The API is unreachable.';
   if (!(error instanceof ApiProblem)) return error.message;
   // The text is then a proxy's error page.
-  if (error.code === UNEXPECTED_ANSWER) return `The API doesn't answer (HTTP ${error.status}).`;
+  if (error.code === UNEXPECTED_ANSWER) return `The API is unreachable (HTTP ${error.status}).`;
   const fields = error.errors.map(({ field, message }) => `${field} ${message}.`);
   return [error.detail.replace(/\w$/, '$&.'), ...fields].join(' ');
 }

@@ -29,7 +29,7 @@ const podColumns: readonly Column<Schemas['Pod']>[] = [
   { title: 'Revision', widthRem: 6, phone: 'hidden', cell: (it) => it.revision },
   { title: 'Restarts', widthRem: 6, phone: 'hidden', cell: (it) => it.restarts },
   { title: 'Created', widthRem: 9, phone: 'hidden', cell: (it) => <Ago at={it.createdAt} /> },
-  { title: 'Why', cell: (it) => it.message },
+  { title: 'Message', cell: (it) => it.message },
 ];
 
 /** All parts of a page that use it share one call. */
@@ -51,7 +51,7 @@ function Pods({ kind, name }: Subject) {
           items={items}
           columns={columns}
           getKey={(it) => it.name}
-          empty="It has no pods."
+          empty="No pods found."
         />
       )}
     </Loaded>
@@ -59,7 +59,7 @@ function Pods({ kind, name }: Subject) {
 }
 
 const eventColumns: readonly Column<Schemas['ClusterEvent']>[] = [
-  { title: 'Seen', widthRem: 8, phone: 'state', cell: (it) => <Ago at={it.lastSeenAt} /> },
+  { title: 'Last seen', widthRem: 8, phone: 'state', cell: (it) => <Ago at={it.lastSeenAt} /> },
   {
     title: 'Reason',
     widthRem: 14,
@@ -91,7 +91,7 @@ function Events({ kind, name }: Subject) {
           items={items}
           columns={eventColumns}
           getKey={(it) => [it.object.name, it.reason, it.firstSeenAt, it.message].join(' ')}
-          empty="There are no events. Kubernetes usually keeps them for an hour."
+          empty="No events found. Kubernetes usually keeps them for an hour."
         />
       )}
     </Loaded>

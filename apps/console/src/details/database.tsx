@@ -53,7 +53,7 @@ export function Credentials({ name }: Named) {
   const [isShown, setIsShown] = useState(false);
   return (
     <>
-      <Note>Each look is recorded in the audit trail.</Note>
+      <Note>Viewing credentials is recorded in the audit trail.</Note>
       <Button my="sm" onClick={() => setIsShown(!isShown)}>
         {isShown ? 'Hide credentials' : 'Show credentials'}
       </Button>
@@ -93,7 +93,7 @@ export function Backups({ name }: Named) {
       {({ items }) => (
         <>
           <Note>
-            A restore creates a new database, and leaves this one as it is:
+            A restore creates a new database and does not change this one:
             <br />
             <code>windlass db restore {name} BACKUP NEW_NAME</code>
           </Note>
@@ -102,7 +102,7 @@ export function Backups({ name }: Named) {
             items={items}
             columns={backupColumns}
             getKey={(it) => it.name}
-            empty="There is no backup yet."
+            empty="No backups yet."
           />
         </>
       )}

@@ -40,7 +40,7 @@ export function Logs(subject: Subject) {
           disabled={log.previous}
           onChange={({ target }) => setFollowChecked(target.checked)}
         />
-        <Button onClick={() => setRound(round + 1)}>Read again</Button>
+        <Button onClick={() => setRound(round + 1)}>Refresh</Button>
       </Filters>
       {follows ? (
         <FollowedLog key={`${round} ${log.allPods}`} {...log} />
@@ -64,7 +64,7 @@ function Log({ kind, name, allPods, previous, round }: LogProps & { readonly rou
       {({ text, pods }) => (
         <>
           <Note>
-            {text === '' ? 'The log is empty' : 'The last lines'}
+            {text === '' ? 'The log is empty' : 'Most recent lines'}
             {pods && `: ${pods}`}
           </Note>
           <LogText text={text} />

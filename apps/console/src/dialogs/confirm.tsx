@@ -87,7 +87,7 @@ export function Confirm(props: {
           <Group justify="end" gap="sm" mt="sm">
             {isPending && <Quiet>Sending…</Quiet>}
             <Button onClick={close} {...off(isPending)}>
-              {verb.startsWith('Cancel') ? 'Keep it' : 'Cancel'}
+              {verb.startsWith('Cancel') ? 'Go back' : 'Cancel'}
             </Button>
             <Button type="submit" variant="filled" {...off(change === null || isPending)}>
               {verb}
@@ -101,11 +101,11 @@ export function Confirm(props: {
 
 function failureText(error: Error): string {
   if (hasStatus(error, 412)) {
-    return 'It has changed in the meantime, so nothing was done. Above is what would happen now.';
+    return 'The resource changed in the meantime, so nothing was applied. Review the updated preview above.';
   }
   const retryHint =
     error instanceof ApiUnreachable
-      ? ' The change may have been made. It is safe to try again.'
+      ? ' The change may have been applied. It is safe to try again.'
       : '';
   return describeError(error) + retryHint;
 }

@@ -26,17 +26,21 @@ type Form = {
 };
 
 const forms: Readonly<Record<DialogProps<'database'>['action'], Form>> = {
-  restart: { verb: 'Restart', fields: [], note: 'Its pods restart, which ends open connections.' },
-  resume: { verb: 'Resume', fields: [], note: 'Its pods start again.' },
+  restart: {
+    verb: 'Restart',
+    fields: [],
+    note: 'Restarting the pods closes all open connections.',
+  },
+  resume: { verb: 'Resume', fields: [], note: 'The pods will be started again.' },
   backup: { verb: 'Back up', fields: [], note: 'The database keeps running.' },
   scale: { verb: 'Scale', fields: ['replicas'] },
   resize: { verb: 'Resize', fields: ['cpu', 'memory'] },
   recreate: {
     verb: 'Recreate',
     fields: [],
-    note: 'Its resource is created again, with the data that remains.',
+    note: 'The Kubernetes resource will be recreated from the remaining data.',
   },
-  grow: { verb: 'Grow', fields: ['storage'], note: "Volumes can't shrink again." },
+  grow: { verb: 'Grow', fields: ['storage'], note: 'Volumes cannot be shrunk later.' },
 };
 
 /** `2` is wrong for a volume, but may be the start of `20Gi`. */
@@ -73,7 +77,7 @@ function SizeInput(props: {
   return (
     <TextInput
       label={labels[field]}
-      description={view && `Now: ${now}${soon === now ? '' : `, soon ${soon}`}`}
+      description={view && `Current: ${now}${soon === now ? '' : `, pending: ${soon}`}`}
       error={settled === value && problem !== null && `${labels[field]} ${problem}.`}
       errorProps={{ role: 'alert' }}
       styles={{ wrapper: { maxWidth: '9rem' } }}
@@ -88,7 +92,7 @@ function NewestOperation({ of: { newest } }: { readonly of: DatabaseView }) {
   if (newest === undefined) return null;
   return (
     <div data-tone="quiet">
-      Newest operation: {operationText(newest)} by {newest.createdBy}, <Ago at={newest.createdAt} />{' '}
+      Latest operation: {operationText(newest)} by {newest.createdBy}, <Ago at={newest.createdAt} />{' '}
       ({newest.status}).
     </div>
   );
@@ -175,7 +179,7 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
     const header = { 'X-Request-ID': requestId };
     if (action === 'cancel') {
       await api.POST('/api/v1/operations/{id}/cancel', { params: { path, header }, body: {} });
-      return `${name}: asked to cancel the ${type}.`;
+      return `${name}: cancellation of the ${type} requested.`;
     }
     await sendIfUnchanged(shown, fields, {
       read: () => readView(api, name),
@@ -189,7 +193,7 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
   return (
     <Confirm
       question={`${action} the ${type} of ${name}?`}
-      verb={action === 'retry' ? 'Retry' : 'Cancel the operation'}
+      verb={action === 'retry' ? 'Retry' : 'Cancel operation'}
       change={view && change ? (requestId) => send(view, Object.keys(change), requestId) : null}
       onOutdated={seen.readAgain}
     >

@@ -37,17 +37,17 @@ export function DeadLetterDialog({ action, id }: DialogProps<'dead-letter'>) {
         {({ identifier, revision, attempts, reason, replayMessage }) => (
           <>
             <div>
-              It failed after {formatCount(attempts, 'try', 'tries')}: {reason}
+              The change failed after {formatCount(attempts, 'attempt')}: {reason}
             </div>
             {identifier !== null && revision !== null && (
               <RevisionChanges name={identifier} revision={revision} />
             )}
-            {!isPossible && <Failure>It can't be replayed: {replayMessage}</Failure>}
+            {!isPossible && <Failure>Cannot be replayed: {replayMessage}</Failure>}
             {isPossible && action === 'replay' && (
-              <div>The same change is tried again, as a new revision.</div>
+              <div>The change will be retried as a new revision.</div>
             )}
             {action === 'drop' && (
-              <div>It can't be replayed afterwards. The cluster stays as it is.</div>
+              <div>A dropped dead letter cannot be replayed. The cluster is not affected.</div>
             )}
           </>
         )}
@@ -71,7 +71,7 @@ export function DeadLettersDialog({ letters }: DialogProps<'dead-letters'>) {
       change={replay}
     >
       <div>{letters.map((it) => `${it.identifier} (revision ${it.revision})`).join(', ')}</div>
-      <div>Each change is tried again, as a new revision.</div>
+      <div>Each change will be retried as a new revision.</div>
     </Confirm>
   );
 }

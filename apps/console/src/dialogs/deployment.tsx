@@ -27,9 +27,9 @@ const verbs = {
 
 /** Their dry run only shows a field, which doesn't say what happens. */
 const notes: { readonly [Action in Change['action']]?: string } = {
-  restart: 'All its pods are replaced.',
-  pause: "Its pods keep running. Changes don't reach them until you resume it.",
-  resume: 'Changes reach its pods again, also those made during the pause.',
+  restart: 'All pods will be replaced.',
+  pause: 'The pods keep running. Changes are not rolled out until you resume.',
+  resume: 'Changes made during the pause will be rolled out.',
 };
 
 function formatQuestion({ action, name, revision }: Change): string {
@@ -94,7 +94,7 @@ export function DeploymentDialog(change: Change) {
       {action === 'scale' && (
         <TextInput
           label="Replicas"
-          description={seen.data && `Now: ${seen.data.body.replicas}`}
+          description={seen.data && `Current: ${seen.data.body.replicas}`}
           inputMode="numeric"
           w="10rem"
           value={typed}
@@ -111,11 +111,13 @@ export function DeploymentDialog(change: Change) {
               <Ago at={body.changedAt} />.
             </div>
             {body.paused && (action === 'rollback' || action === 'restart') && (
-              <div data-tone="warning">It is paused. No pod is replaced until you resume it.</div>
+              <div data-tone="warning">
+                The deployment is paused. No pods are replaced until you resume it.
+              </div>
             )}
             <Loaded once result={dryRun}>
               {(result) =>
-                result ? <Consequences of={result} /> : <Note>Enter a number of pods.</Note>
+                result ? <Consequences of={result} /> : <Note>Enter the number of replicas.</Note>
               }
             </Loaded>
           </>
@@ -142,10 +144,10 @@ function Consequences({
         of={changes.length > 0 ? changes : inCluster}
         empty={valid ? 'Nothing would change.' : ''}
       />
-      {valid && <div>The cluster would accept it.</div>}
+      {valid && <div>The cluster would accept this change.</div>}
       {problems.map(({ field, message }) => (
         <Failure key={`${field} ${message}`}>
-          It would be refused: {field} {message}
+          This change would be rejected: {field} {message}
         </Failure>
       ))}
     </>
@@ -189,7 +191,7 @@ export function RevisionChanges({
 export function CompareDialog({ name, revision }: DialogProps<'compare'>) {
   const { cancel } = useDialogs();
   return (
-    <Frame title={`What revision ${revision} of ${name} changed`} onClose={cancel}>
+    <Frame title={`Changes in revision ${revision} of ${name}`} onClose={cancel}>
       <RevisionChanges name={name} revision={revision} />
       <Group justify="end" mt="md">
         <Button onClick={cancel}>Close</Button>

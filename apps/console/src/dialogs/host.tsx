@@ -87,8 +87,8 @@ function OutageNotice() {
   if (outage === null) return null;
   return (
     <p data-tone="warning">
-      {describeError(outage.error)} This page shows the state of{' '}
-      <Time at={new Date(outage.updatedAtMs).toISOString()} seconds />, and keeps trying.
+      {describeError(outage.error)} Showing data from{' '}
+      <Time at={new Date(outage.updatedAtMs).toISOString()} seconds />. Retrying…
     </p>
   );
 }

@@ -32,12 +32,12 @@ export function LockDialog({ scope, lock: { key, holders } }: DialogProps<'lock'
         />
       )}
       <div>
-        The holder isn't stopped: only its token is refused. It may still be working when the next
-        one gets the lock.
+        This invalidates the holder's token, but does not stop the holder. It may still be running
+        when the next client acquires the lock.
       </div>
       <TextInput
         label="Reason"
-        description="It is kept in the audit trail, with your name."
+        description="Recorded in the audit trail with your name."
         aria-required
         value={reason}
         onChange={({ target }) => setReason(target.value)}

@@ -27,7 +27,12 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
     cell: ({ outcome }) =>
       outcome === 'accepted' ? <Quiet>{outcome}</Quiet> : <State of="warning">{outcome}</State>,
   },
-  { title: 'From', widthRem: 8, phone: 'hidden', cell: (it) => <code>{it.remoteAddress}</code> },
+  {
+    title: 'IP address',
+    widthRem: 8,
+    phone: 'hidden',
+    cell: (it) => <code>{it.remoteAddress}</code>,
+  },
 ];
 
 export default function AuditPage() {
@@ -46,7 +51,7 @@ export default function AuditPage() {
       <Filters>
         <SelectFilter name="last" label="Time" options={periods} />
         <TextFilter name="user" label="User" />
-        <TextFilter name="target" label="Target (whole name)" />
+        <TextFilter name="target" label="Target (exact name)" />
       </Filters>
       <PagedTable
         label="Audit"
@@ -55,8 +60,8 @@ export default function AuditPage() {
         getKey={(it) => it.id}
         empty={
           Object.keys(filters).length > 0
-            ? 'No entry matches these filters.'
-            : 'There are no entries yet. Each change appears here.'
+            ? 'No entries match these filters.'
+            : 'No entries yet. Every change is recorded here.'
         }
       />
     </Page>

@@ -93,7 +93,7 @@ export function Operations(props: {
         </>
       ),
     },
-    { title: 'Asked', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
+    { title: 'Requested', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
     { title: 'Status', cell: (it) => <Progress of={it} /> },
     { title: ACTIONS, widthRem: 10, cell: (it) => renderActions(it, failures, canChange) },
   ];
@@ -111,10 +111,15 @@ export function Operations(props: {
   const finished = { ...list, data: list.data?.filter((it) => it.endedAt !== null) };
   return (
     <>
-      {open('Now', 'running')}
-      {open('Next', 'queued')}
-      <Section title="Before">
-        <PagedTable {...table} label="Before" list={finished} empty="No operation has ended yet." />
+      {open('Running', 'running')}
+      {open('Queued', 'queued')}
+      <Section title="History">
+        <PagedTable
+          {...table}
+          label="History"
+          list={finished}
+          empty="No completed operations yet."
+        />
       </Section>
     </>
   );
@@ -140,7 +145,7 @@ export function Drift({ name }: { readonly name: string }) {
 
 function scheduleText(schedule: string): string {
   const words = describeSchedule(schedule);
-  return words === schedule ? `, schedule ${schedule} (UTC)` : `, planned ${words}`;
+  return words === schedule ? `, schedule ${schedule} (UTC)` : `, scheduled ${words}`;
 }
 
 export function BackupSummary(props: {
@@ -151,7 +156,7 @@ export function BackupSummary(props: {
   return (
     <Section title="Backups">
       <div className="line prose">
-        {lastBackupAt === null ? 'no good one is known' : 'last good one '}
+        {lastBackupAt === null ? 'No successful backup' : 'Last successful backup: '}
         <Ago at={lastBackupAt} />
         {spec.backupSchedule === null ? ', no schedule' : scheduleText(spec.backupSchedule)}
         <div className="steps">
@@ -160,7 +165,7 @@ export function BackupSummary(props: {
               Back up now…
             </DialogLink>
           )}
-          <PageLink to={`/databases/${name}?tab=backups`}>how to restore</PageLink>
+          <PageLink to={`/databases/${name}?tab=backups`}>How to restore</PageLink>
         </div>
       </div>
     </Section>

@@ -41,7 +41,7 @@ export default function DatabasePage() {
         {([it, diagnosis]) => (
           <>
             {diagnosis && (
-              <Section title="Why">
+              <Section title="Status">
                 <div className="line">
                   <Explanation diagnosis={diagnosis} warns />
                 </div>

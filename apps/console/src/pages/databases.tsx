@@ -32,12 +32,12 @@ const columns: readonly Column<Schemas['Database']>[] = [
   { title: 'Replicas', widthRem: 5, phone: 'hidden', cell: (it) => it.spec.replicas },
   { title: 'Storage', widthRem: 6, phone: 'hidden', cell: (it) => it.spec.storage },
   {
-    title: 'Last good backup',
+    title: 'Last backup',
     widthRem: 10,
     phone: 'hidden',
     cell: (it) => (it.lastBackupAt === null ? <Quiet>none</Quiet> : <Ago at={it.lastBackupAt} />),
   },
-  { title: 'Why', cell: (it) => (it.healthStatus === 'healthy' ? null : it.healthMessage) },
+  { title: 'Message', cell: (it) => (it.healthStatus === 'healthy' ? null : it.healthMessage) },
 ];
 
 export default function DatabasesPage() {

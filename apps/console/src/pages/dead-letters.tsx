@@ -29,9 +29,9 @@ const columns: readonly Column<Letter>[] = [
   {
     title: 'Reason',
     phone: 'line',
-    cell: (it) => `${formatCount(it.attempts, 'try', 'tries')}, ${it.reason}`,
+    cell: (it) => `${formatCount(it.attempts, 'attempt')}, ${it.reason}`,
   },
-  { title: 'Given up', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
+  { title: 'Failed', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
   { title: 'Replay', widthRem: 14, cell: (it) => <Quiet>{it.replayMessage}</Quiet> },
   { title: ACTIONS, widthRem: 10, cell: (it) => <Actions of={it} /> },
 ];
@@ -96,8 +96,8 @@ export default function DeadLettersPage() {
         getKey={(it) => it.id}
         empty={
           Object.keys(filters).length > 0
-            ? 'No dead letter matches these filters.'
-            : 'There are no dead letters. A change appears here if it still fails after all retries.'
+            ? 'No dead letters match these filters.'
+            : 'No dead letters. A change appears here if it still fails after all retries.'
         }
       />
     </Page>

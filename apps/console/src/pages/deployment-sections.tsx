@@ -44,7 +44,7 @@ function Timeline({ of: { health, healthSince }, applied }: Parameters<typeof Ro
   if (!applied?.endedAt) return null;
   return (
     <Quiet>
-      <Time at={applied.createdAt} /> asked, <Time at={applied.endedAt} /> applied
+      <Time at={applied.createdAt} /> requested, <Time at={applied.endedAt} /> applied
       {healthSince >= applied.createdAt && (
         <>
           , <Time at={healthSince} /> {health.toLowerCase()}
@@ -57,7 +57,7 @@ function Timeline({ of: { health, healthSince }, applied }: Parameters<typeof Ro
 export function OutsideChanges({ of: { outsideChanges } }: { readonly of: Deployment }) {
   if (outsideChanges.length === 0) return null;
   return (
-    <Section title="Outside">
+    <Section title="Drift">
       {outsideChanges.map(({ manager, fields, at }) => (
         <div key={manager} className="line prose">
           {manager} changed {fields.join(', ')} <Ago at={at} />
@@ -70,7 +70,7 @@ export function OutsideChanges({ of: { outsideChanges } }: { readonly of: Deploy
 function getOutcome({ status, revision, healthy }: Revision, deployment: Deployment | null) {
   if (status !== 'SUCCESS') return status === 'OPEN' ? 'waiting' : 'failed';
   if (revision === deployment?.revision) return 'current';
-  return healthy ? 'worked' : 'applied';
+  return healthy ? 'was healthy' : 'applied';
 }
 
 export function History(props: {

@@ -72,11 +72,11 @@ export default function DeploymentPage() {
       <Loaded result={answer}>
         {() =>
           deployment === null && diagnosis === null ? (
-            <Note>There is no deployment with this name, or it is not yours.</Note>
+            <Note>This deployment does not exist, or you do not have access to it.</Note>
           ) : (
             <>
               {diagnosis && (
-                <Section title="Why">
+                <Section title="Status">
                   <div className="line">
                     <Explanation diagnosis={diagnosis} warns />
                   </div>

@@ -50,7 +50,7 @@ const columns: readonly Column<Schemas['Deployment']>[] = [
     ),
   },
   { title: 'Changed', widthRem: 9, phone: 'hidden', cell: (it) => <Ago at={it.changedAt} /> },
-  { title: 'Why', cell: (it) => (it.health === 'Healthy' ? null : it.healthMessage) },
+  { title: 'Message', cell: (it) => (it.health === 'Healthy' ? null : it.healthMessage) },
 ];
 
 export default function DeploymentsPage() {

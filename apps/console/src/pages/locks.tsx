@@ -26,7 +26,7 @@ export default function LocksPage() {
         <Locks />
       ) : (
         <Note>
-          The lock manager is not connected. Its locks appear here once the API has its address.
+          The lock manager is not connected. Set LOCKS_ADDRESS on the API to see locks here.
         </Note>
       )}
     </Page>
@@ -45,7 +45,7 @@ function Locks() {
       <Filters>
         <SelectFilter name="scope" label="Scope" options={{ '': 'REGIONAL', GLOBAL: 'GLOBAL' }} />
         <TextFilter name="prefix" label="Prefix" />
-        <CheckFilter name="waited" label="Only those waited for" />
+        <CheckFilter name="waited" label="Only with waiters" />
       </Filters>
       <Loaded result={result}>
         {(cluster) =>
@@ -60,7 +60,7 @@ function Locks() {
                 {cluster.state === 'working' ? (
                   <HeldLocks scope={scope} />
                 ) : (
-                  <Note>The locks appear here when the nodes work again.</Note>
+                  <Note>Locks will appear here when the lock manager recovers.</Note>
                 )}
               </Section>
             </>
@@ -72,7 +72,7 @@ function Locks() {
 }
 
 function formatQueue({ waiters, waiterCount }: Lock): string {
-  const names = waiters.slice(0, WAITERS_SHOWN_MAX).map((it) => it.clientName || '(no name)');
+  const names = waiters.slice(0, WAITERS_SHOWN_MAX).map((it) => it.clientName || '(unnamed)');
   const more = waiterCount - names.length;
   return [...names, ...(more > 0 ? [`${formatNumber(more)} more`] : [])]
     .map((name) => `<-\u00a0${name}`)
@@ -102,7 +102,7 @@ function HeldLocks({ scope }: Pick<Cluster, 'scope'>) {
     { title: ACTIONS, widthRem: 9, phone: 'state', cell: release },
   ];
   const empty =
-    Object.keys(filters).length > 0 ? 'No lock matches these filters.' : 'Nobody holds a lock.';
+    Object.keys(filters).length > 0 ? 'No locks match these filters.' : 'No locks are held.';
   return (
     <PagedTable
       headless

@@ -22,7 +22,7 @@ export function rolloutLines(desired: Desired, pods: readonly Pod[]): RolloutLin
       const ready = own.filter((pod) => pod.ready).length;
       const isCurrent = revision === desired.revision;
       return {
-        name: revision === null ? 'not from Windlass' : `rev ${revision}`,
+        name: revision === null ? 'unmanaged' : `rev ${revision}`,
         isCurrent,
         text: isCurrent ? currentText(ready, own.length, desired) : olderText(ready, own.length),
         share: ready / Math.max(1, desired.replicas),
@@ -32,10 +32,10 @@ export function rolloutLines(desired: Desired, pods: readonly Pod[]): RolloutLin
 
 function currentText(ready: number, count: number, { replicas }: Desired): string {
   const text = count === 0 ? 'no pods' : `${ready} of ${count} ready`;
-  return count === replicas ? text : `${text}, ${replicas} wanted`;
+  return count === replicas ? text : `${text}, ${replicas} desired`;
 }
 
 function olderText(ready: number, count: number): string {
   const text = ready === count ? `${ready} ready` : `${ready} of ${count} ready`;
-  return ready === 0 ? text : `${text}, ${ready === 1 ? 'serves' : 'serve'}`;
+  return ready === 0 ? text : `${text}, serving traffic`;
 }

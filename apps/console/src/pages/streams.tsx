@@ -13,12 +13,12 @@ import { useSession } from '../session/session.ts';
 type Application = Schemas['StreamApplication'];
 
 /** The row of the unread shards. */
-const UNASSIGNED = 'nobody';
+const UNASSIGNED = 'unassigned';
 
 const marks = {
   seconds: { shape: '·', text: 'seconds behind', tone: undefined },
-  minutes: { shape: '○', text: 'minutes', tone: undefined },
-  long: { shape: '●', text: 'over 30 min', tone: 'warning' },
+  minutes: { shape: '○', text: 'minutes behind', tone: undefined },
+  long: { shape: '●', text: 'over 30 min behind', tone: 'warning' },
   unread: { shape: '×', text: 'unread', tone: 'warning' },
 };
 
@@ -37,7 +37,7 @@ export default function StreamsPage() {
       {me.jobs.includes('streams') ? (
         <Streams />
       ) : (
-        <Note>Streams are not connected. They appear here once a consumer has reported.</Note>
+        <Note>Streams are not connected. They appear here once a consumer reports its status.</Note>
       )}
     </Page>
   );
@@ -63,7 +63,7 @@ function Streams() {
                 !isRepeated && <Quiet>{summary}</Quiet>
               )}
               {shown.length < applications.length && (
-                <PageLink to="/streams">all applications</PageLink>
+                <PageLink to="/streams">All applications</PageLink>
               )}
             </Group>
             {shown.map((each) => (
@@ -88,7 +88,7 @@ const moveColumns: readonly Column<Application['moves'][number]>[] = [
     title: 'Move',
     cell: (it) => (
       <>
-        {`${it.from ?? 'nobody'} -> ${it.to ?? 'nobody'}`} <Quiet>({it.reason})</Quiet>
+        {`${it.from ?? 'unassigned'} -> ${it.to ?? 'unassigned'}`} <Quiet>({it.reason})</Quiet>
       </>
     ),
   },
@@ -110,7 +110,7 @@ function ApplicationStatus({ of: it }: { readonly of: Application }) {
         <Quiet>{it.summary}</Quiet>
       </Group>
       {diagnosis.severity !== 'none' && (
-        <Section order={3} title="Why">
+        <Section order={3} title="Status">
           <div className="line">
             <Explanation diagnosis={diagnosis} here="streams" />
           </div>
@@ -178,10 +178,10 @@ function Workers({ of: application }: { readonly of: Application }) {
         items={toReaders(application)}
         columns={columns}
         getKey={(it) => it.name}
-        empty="No worker reports."
+        empty="No workers are reporting."
       />
       {otherWorkers.length > 0 && (
-        <Note>Also with leases, but not heard of: {otherWorkers.join(', ')}</Note>
+        <Note>Holding leases, but not reporting: {otherWorkers.join(', ')}</Note>
       )}
       <Group gap="0 1rem" fz="xs" c="dimmed" py="xs" aria-hidden>
         {Object.values(marks).map(({ shape, text, tone }) => (
@@ -189,7 +189,7 @@ function Workers({ of: application }: { readonly of: Application }) {
             <b data-tone={tone}>{shape}</b> {text}
           </span>
         ))}
-        {max !== null && <span>| the maximum</span>}
+        {max !== null && <span>| max shards per worker</span>}
       </Group>
     </Section>
   );

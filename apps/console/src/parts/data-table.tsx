@@ -95,7 +95,7 @@ export function PagedTable<Item>(props: TableProps<Item> & { readonly list: Page
             <DataTable
               {...table}
               items={items}
-              empty={showMore || showEarlier ? 'None in this part of the list.' : empty}
+              empty={showMore || showEarlier ? 'No results on this page.' : empty}
             />
             {showMore && (
               <Button mt="sm" onClick={isFull ? replaceRows(showMore) : showMore}>

@@ -86,7 +86,7 @@ export function Loaded<Data>(props: {
   return (
     <Failure>
       {describeError(error)}
-      {!props.once && !isRejection(error) && !hasStatus(error, 401) && ' This page keeps trying.'}
+      {!props.once && !isRejection(error) && !hasStatus(error, 401) && ' Retrying…'}
     </Failure>
   );
 }

@@ -24,7 +24,7 @@ function Summary({ kind }: { readonly kind: Kind }) {
   return (
     <>
       <Quiet>{part.summary}</Quiet>
-      {hasProblems && <PageLink to="/">see the problems</PageLink>}
+      {hasProblems && <PageLink to="/">View problems</PageLink>}
     </>
   );
 }
@@ -66,8 +66,8 @@ export function ResourceList<Item, Health extends string>(props: {
         getKey={getKey}
         empty={
           Object.keys(filters).length > 0
-            ? `No ${kind} matches these filters.`
-            : `There are no ${kind}s yet. Create one with “${createCommand}”.`
+            ? `No ${kind}s match these filters.`
+            : `No ${kind}s yet. Create one with “${createCommand}”.`
         }
       />
     </Page>

@@ -24,7 +24,7 @@ const deadlineMs = 5_000;
 
 /** Null if the browser is leaving for the login page. The messages of errors are for the user. */
 export async function logIn(provider: Provider): Promise<Login | null> {
-  if (!isSecureContext) throw new Error('Sign-in needs HTTPS. Open the console with https://.');
+  if (!isSecureContext) throw new Error('Sign-in requires HTTPS. Open the console with https://.');
   const callback = takeCallback();
   const server = await discover(provider);
   if (callback === null) {
@@ -73,7 +73,7 @@ function takeCallback(): Callback | null {
   // The page never comes from the address, and replaceState can't leave this origin.
   history.replaceState(null, '', attempt?.page ?? home);
   if (attempt === null || parameters.get('state') !== attempt.state) {
-    throw new Error('This answer does not belong to a sign-in that began in this tab.');
+    throw new Error('This sign-in was not started in this tab.');
   }
   return { parameters, attempt };
 }
@@ -84,14 +84,14 @@ async function discover(provider: Provider): Promise<oauth.AuthorizationServer> 
     const response = await oauth.discoveryRequest(issuer, getRequestOptions(provider));
     return await oauth.processDiscoveryResponse(issuer, response);
   } catch (cause) {
-    const message = `The provider ${provider.issuer} doesn't answer, or doesn't allow calls from ${location.origin}.`;
+    const message = `The identity provider ${provider.issuer} is unreachable, or does not allow requests from ${location.origin}.`;
     throw new Error(message, { cause });
   }
 }
 
 async function visitProvider(server: oauth.AuthorizationServer, provider: Provider): Promise<void> {
   if (server.authorization_endpoint === undefined) {
-    throw new Error(`The provider ${provider.issuer} has no login page.`);
+    throw new Error(`The identity provider ${provider.issuer} has no authorization endpoint.`);
   }
   const attempt: Attempt = {
     state: oauth.generateRandomState(),
@@ -141,10 +141,13 @@ function explain(cause: unknown): never {
     cause instanceof oauth.AuthorizationResponseError ||
     cause instanceof oauth.ResponseBodyError
   ) {
-    throw new Error(`The provider says: ${cause.error_description ?? cause.error}`, { cause });
+    throw new Error(
+      `The identity provider returned an error: ${cause.error_description ?? cause.error}`,
+      { cause },
+    );
   }
   const reason = cause instanceof Error ? cause.message : String(cause);
-  throw new Error(`The provider gave no token: ${reason}`, { cause });
+  throw new Error(`The identity provider did not issue a token: ${reason}`, { cause });
 }
 
 function toTokens(response: oauth.TokenEndpointResponse): Tokens {

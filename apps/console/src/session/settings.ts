@@ -21,6 +21,6 @@ const deadlineMs = 10_000;
 export async function readSettings(): Promise<ConsoleSettings> {
   const signal = AbortSignal.timeout(deadlineMs);
   const response = await fetch(`${apiUrl}/console/settings.json`, { signal });
-  if (!response.ok) throw new Error(`It answers with the status ${response.status}.`);
+  if (!response.ok) throw new Error(`The API responded with HTTP ${response.status}.`);
   return response.json();
 }

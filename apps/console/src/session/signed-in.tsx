@@ -53,7 +53,7 @@ export function SignedIn({ credentials, regions, signOut, children }: SignedInPr
       {isExpired && (
         <Group role="alert" className="frame" py="sm" gap="0.5rem 1rem">
           <Text fw={600} c="var(--warning)">
-            Your session has ended, so this page is no longer updated.
+            Your session has expired, so this page is no longer updated.
           </Text>
           <Button onClick={() => location.reload()}>Sign in again</Button>
         </Group>
@@ -77,7 +77,7 @@ async function fetchInSession(
   const problem = {
     code: 'unauthenticated',
     title: 'Not signed in',
-    detail: 'Your session has ended.',
+    detail: 'Your session has expired.',
   };
   return Response.json(problem, { status: 401 });
 }
@@ -88,17 +88,17 @@ function NoSession({
 }: { readonly problem: Error | null } & Pick<SignedInProps, 'signOut'>) {
   if (problem === null) return <Notice title="Loading…" />;
   if (!(problem instanceof ApiProblem)) {
-    return <Notice title="Windlass" problem="The API doesn't answer. This page keeps trying." />;
+    return <Notice title="Windlass" problem="The API is unreachable. Retrying…" />;
   }
   if (problem.status >= 429) {
     return (
-      <Notice title="Windlass" problem={`${problem.detail} This page keeps trying.`}>
+      <Notice title="Windlass" problem={`${problem.detail} Retrying…`}>
         <a href={`${apiUrl}/runbooks/`}>Runbooks</a>
       </Notice>
     );
   }
   return (
-    <Notice title="The API doesn't accept you" problem={problem.detail}>
+    <Notice title="Access denied" problem={problem.detail}>
       {signOut === null && (
         <Text>
           The console needs a proxy that signs you in, or CONSOLE_CLIENT_ID in the API's settings.
