@@ -1,6 +1,6 @@
 apiVersion: v2
 name: windlass-api
-description: "The REST API of Windlass: takes requests, keeps them, hands them to the worker."
+description: "The REST API of Windlass: accepts requests, stores them, and passes them to the worker."
 type: application
 version: 0.1.0
 appVersion: 0.1.0

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: windlass-lease-consumer
-description: "The lease consumer of Windlass: reads a Kinesis stream by leases, and puts every record into NATS JetStream."
+description: "The lease consumer of Windlass: reads a Kinesis stream, and writes every record to NATS JetStream."
 type: application
 version: 0.1.0
 appVersion: 0.1.0

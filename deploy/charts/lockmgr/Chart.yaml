@@ -1,6 +1,6 @@
 apiVersion: v2
 name: windlass-lockmgr
-description: "The lock manager of Windlass: locks, semaphores and elections with fencing tokens, by Raft."
+description: "The lock manager of Windlass: locks, semaphores and elections with fencing tokens, replicated with Raft."
 type: application
 version: 0.1.0
 appVersion: 0.1.0

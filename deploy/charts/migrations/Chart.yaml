@@ -1,6 +1,6 @@
 apiVersion: v2
 name: windlass-migrations
-description: "Brings Windlass' database to the release's schema, before anything else of an upgrade."
+description: "Migrates the Windlass database to the schema of this release. Upgrade this chart first."
 type: application
 version: 0.1.0
 appVersion: 0.1.0

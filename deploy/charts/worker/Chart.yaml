@@ -1,6 +1,6 @@
 apiVersion: v2
 name: windlass-worker
-description: "The worker of Windlass: carries out revisions in Kubernetes, writes back what the cluster shows."
+description: "The worker of Windlass: applies revisions to Kubernetes, and records the observed state."
 type: application
 version: 0.1.0
 appVersion: 0.1.0

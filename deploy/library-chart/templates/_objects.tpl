@@ -271,7 +271,7 @@ spec:
 
 {{- define "windlass.subject" -}}
 {{- if eq (include "windlass.serviceAccountName" .) "default" -}}
-{{- fail "serviceAccount.name: name an account for Windlass alone. With `default`, all pods of the namespace would get its permissions" -}}
+{{- fail "serviceAccount.name: use a dedicated service account for Windlass. With `default`, all pods of the namespace would get its permissions" -}}
 {{- end -}}
 subjects:
   - kind: ServiceAccount

@@ -58,7 +58,7 @@ const deployments: readonly Alert[] = [
     severity: 'warning',
     expr: `${max('windlass_dead_letters_open')} > 0`,
     for: '5m',
-    summary: 'Windlass gave up on changes. Open dead letters: {{ $value }}.',
+    summary: '{{ $value }} change(s) failed after all retries. Replay or drop the dead letters.',
     runbook: 'dead-letters',
   },
   {
@@ -66,7 +66,7 @@ const deployments: readonly Alert[] = [
     severity: 'warning',
     expr: `${min('windlass_kube_watch_signal_age_seconds{resource="deployments"}')} > 60`,
     for: '1m',
-    summary: `No watcher has heard from Kubernetes for ${duration}.`,
+    summary: `No watcher has received an update from Kubernetes for ${duration}.`,
     runbook: 'watcher-stale',
   },
   {
@@ -93,7 +93,7 @@ const databases: readonly Alert[] = [
     severity: 'warning',
     expr: `${max('windlass_database_operations_overdue')} > 0`,
     for: '5m',
-    summary: 'Operations on databases are past their deadline: {{ $value }}.',
+    summary: '{{ $value }} database operation(s) exceeded the deadline.',
     runbook: 'operation-stuck',
   },
   {
@@ -102,7 +102,7 @@ const databases: readonly Alert[] = [
     expr: `${max('windlass_reconciler_leads')} == 0`,
     // Processes aren't scraped at the same time, so a handover can look like this for one interval.
     for: '1m',
-    summary: 'No reconciler is the leader, so direct edits of databases are not repaired.',
+    summary: 'The reconciler has no leader, so database drift is not being repaired.',
     runbook: 'no-leader',
   },
   {
@@ -110,7 +110,7 @@ const databases: readonly Alert[] = [
     severity: 'warning',
     expr: `${max('windlass_database_differences{action="unseen"}')} > 0`,
     for: '10m',
-    summary: 'Databases that the reconciler cannot read in the cluster: {{ $value }}.',
+    summary: 'The reconciler cannot read {{ $value }} database(s) in the cluster.',
     runbook: 'no-leader',
   },
   {
@@ -144,7 +144,7 @@ const locks: readonly Alert[] = [
     expr: `${max('windlass_lockmgr_members_silent')} > 0`,
     // Longer than a rolling restart.
     for: '5m',
-    summary: 'Nodes of the lock manager that do not answer the leader: {{ $value }}.',
+    summary: '{{ $value }} lock manager node(s) stopped responding to the leader.',
     runbook: 'lock-node-lost',
   },
   {
@@ -160,7 +160,7 @@ const locks: readonly Alert[] = [
     severity: 'critical',
     expr: `${max('windlass_lockmgr_regions_has_leader')} == 0`,
     for: '30s',
-    summary: 'GLOBAL locks do not work in this region, because it knows no leader of all regions.',
+    summary: 'GLOBAL locks are unavailable in this region, because it has no cross-region leader.',
     runbook: 'region-lost',
   },
   {
@@ -169,8 +169,7 @@ const locks: readonly Alert[] = [
     // Of two regions, none may ever be lost.
     expr: `min ${mayBeLost} == 0 and count ${mayBeLost} >= 3`,
     for: '1m',
-    summary:
-      'A region of the lock manager is lost. If another one fails, GLOBAL locks stop working.',
+    summary: 'A lock manager region is down. One more failure would make GLOBAL locks unavailable.',
     runbook: 'region-lost',
   },
 ];
@@ -195,7 +194,7 @@ const streams: readonly Alert[] = [
     // Without the permission to read the retention, this assumes the shortest one.
     expr: `${lag} > 0.5 * (${max('windlass_stream_retention_seconds')} or 0 * ${lag} + 86400)`,
     for: '1m',
-    summary: `A shard is ${duration} behind, more than half of the time that Kinesis keeps records.`,
+    summary: `A shard is ${duration} behind, more than half of the Kinesis retention period.`,
     runbook: 'stream-lag-grows',
   },
   {
@@ -204,7 +203,7 @@ const streams: readonly Alert[] = [
     // A worker that starts after a long outage counts the loss before its first scrape.
     expr: `${sum(`increase(${lost}[1h]) > 0 or (${lost} unless last_over_time(${lost}[1h] offset 1h))`)} > 0`,
     for: '0s',
-    summary: 'Kinesis has deleted records before they were read.',
+    summary: 'Records expired in Kinesis before they were read.',
     runbook: 'stream-lag-grows',
   },
   {
@@ -222,7 +221,7 @@ const streams: readonly Alert[] = [
     expr: `${max('windlass_stream_shards_open')} - ${sum('windlass_stream_leases_held')} > 0 unless ${max('windlass_stream_kcl_workers_live')} > 0`,
     // After a split, the new shards wait until the old one is read to its end.
     for: '10m',
-    summary: 'Open shards that no worker reads: {{ $value }}.',
+    summary: 'No worker is reading {{ $value }} open shard(s).',
     runbook: 'stream-lag-grows',
   },
   {
@@ -239,7 +238,8 @@ const streams: readonly Alert[] = [
     severity: 'warning',
     expr: `${max('windlass_stream_leases_overflow')} > 0`,
     for: '1m',
-    summary: 'Shards above the maximum of all workers together: {{ $value }}.',
+    summary:
+      'The stream has {{ $value }} more shard(s) than the lease limits of all workers allow.',
     runbook: 'stream-overflow',
   },
   {
@@ -247,7 +247,7 @@ const streams: readonly Alert[] = [
     severity: 'critical',
     expr: `${max('windlass_stream_leases_unread')} > 0`,
     for: '1m',
-    summary: 'Shards that are not read, because all workers are at their maximum: {{ $value }}.',
+    summary: '{{ $value }} shard(s) cannot be read, because all workers are at their lease limit.',
     runbook: 'stream-overflow',
   },
   {
@@ -265,7 +265,7 @@ const streams: readonly Alert[] = [
     // Moves are normal if they balance the load, or after a worker has started.
     expr: `${moves('handed-over')} - ${sum('increase(windlass_stream_hot_moves_total[5m])')} > 0.5 unless time() - ${max('process_start_time_seconds')} < 300`,
     for: '10m',
-    summary: 'Workers keep handing over leases, although none has started.',
+    summary: 'Workers keep handing over leases, although no worker has started recently.',
     runbook: 'stream-leases-thrash',
   },
   {
@@ -281,7 +281,7 @@ const streams: readonly Alert[] = [
     severity: 'warning',
     expr: `${sum('rate(windlass_dynamodb_requests_total{outcome="throttled"}[2m])')} > 0`,
     for: '5m',
-    summary: 'DynamoDB throttles the requests of the workers.',
+    summary: 'DynamoDB is throttling requests from the workers.',
     runbook: 'stream-table-throttled',
   },
 ];
@@ -300,7 +300,7 @@ const windlass: readonly Alert[] = [
     severity: 'critical',
     expr: `${running('last_over_time(windlass_build_info[1d])')} unless ${running('windlass_build_info')}`,
     for: '2m',
-    summary: 'No process of {{ $labels.app }} answers Prometheus.',
+    summary: 'Prometheus cannot scrape any instance of {{ $labels.app }}.',
     runbook: 'process-down',
   },
   {
@@ -308,7 +308,7 @@ const windlass: readonly Alert[] = [
     severity: 'warning',
     expr: 'absent_over_time(windlass_build_info[1d])',
     for: '10m',
-    summary: 'Prometheus has no metrics of Windlass, so no other alert can fire.',
+    summary: 'Prometheus has no Windlass metrics, so no other alert can fire.',
     runbook: 'process-down',
   },
   {
@@ -316,7 +316,7 @@ const windlass: readonly Alert[] = [
     severity: 'critical',
     expr: `${max('windlass_postgres_readable')} == 0`,
     for: '1m',
-    summary: 'The API cannot use PostgreSQL, so it accepts no requests.',
+    summary: 'PostgreSQL is unavailable, so the API cannot accept requests.',
     runbook: 'postgres-down',
   },
   {
@@ -324,7 +324,7 @@ const windlass: readonly Alert[] = [
     severity: 'critical',
     expr: `${max('windlass_nats_connected')} == 0`,
     for: '2m',
-    summary: 'No process of {{ $labels.job }} is connected to NATS.',
+    summary: 'No instance of {{ $labels.job }} is connected to NATS.',
     runbook: 'nats',
   },
   {

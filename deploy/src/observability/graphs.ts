@@ -33,7 +33,7 @@ const deployments: readonly Graph[] = [
     lines: { '{{outcome}}': `sum by (outcome) (${rate('windlass_revision_tries_total')})` },
   },
   {
-    title: 'Delay, 99th percentile',
+    title: 'Latency (p99)',
     unit: 's',
     lines: {
       'request to cluster': p99('windlass_revision_seconds'),
@@ -41,7 +41,7 @@ const deployments: readonly Graph[] = [
     },
   },
   {
-    title: 'Waiting',
+    title: 'Backlog',
     unit: 'short',
     lines: {
       outbox: total('windlass_outbox_unsent'),
@@ -50,18 +50,18 @@ const deployments: readonly Graph[] = [
     },
   },
   {
-    title: 'Age',
+    title: 'Staleness',
     unit: 's',
     lines: {
       'oldest request in the outbox': `max(${chosen('windlass_outbox_oldest_seconds')})`,
-      'last signal from Kubernetes': `max(${chosen('windlass_kube_watch_signal_age_seconds', 'resource="deployments"')})`,
+      'last update from Kubernetes': `max(${chosen('windlass_kube_watch_signal_age_seconds', 'resource="deployments"')})`,
     },
   },
 ];
 
 const databases: readonly Graph[] = [
   {
-    title: 'Stuck',
+    title: 'Stuck operations and repairs',
     unit: 'short',
     lines: {
       'operations past their deadline': total('windlass_database_operations_overdue'),
@@ -69,17 +69,17 @@ const databases: readonly Graph[] = [
     },
   },
   {
-    title: 'Differences from the cluster',
+    title: 'Drift',
     unit: 'short',
     lines: { '{{action}}': `sum by (action) (${chosen('windlass_database_differences')})` },
   },
   {
-    title: 'Leading reconciler',
+    title: 'Reconciler leader',
     unit: 'short',
     lines: { '{{instance}}': chosen('windlass_reconciler_leads') },
   },
   {
-    title: 'Duration of a comparison',
+    title: 'Reconcile duration',
     unit: 's',
     // By default, there is one in five minutes.
     lines: {
@@ -103,9 +103,9 @@ const locks: readonly Graph[] = [
     title: 'Nodes',
     unit: 'short',
     lines: {
-      'know a leader': `sum(${chosen('windlass_lockmgr_has_leader')})`,
-      'know a leader of all regions': `sum(${chosen('windlass_lockmgr_regions_has_leader')})`,
-      'do not answer': total('windlass_lockmgr_members_silent'),
+      'with a leader': `sum(${chosen('windlass_lockmgr_has_leader')})`,
+      'with a cross-region leader': `sum(${chosen('windlass_lockmgr_regions_has_leader')})`,
+      unresponsive: total('windlass_lockmgr_members_silent'),
     },
   },
   {
@@ -116,7 +116,7 @@ const locks: readonly Graph[] = [
     },
   },
   {
-    title: 'Write to disk, 99th percentile',
+    title: 'Disk sync latency (p99)',
     unit: 's',
     lines: {
       '{{instance}}': `histogram_quantile(0.99, ${rate('windlass_lockmgr_log_sync_seconds_bucket')})`,
@@ -140,23 +140,23 @@ const streams: readonly Graph[] = [
     unit: 'short',
     lines: {
       open: total('windlass_stream_shards_open'),
-      'with a worker': `sum(${chosen('windlass_stream_leases_held')})`,
+      assigned: `sum(${chosen('windlass_stream_leases_held')})`,
     },
   },
   {
-    title: 'Moves of leases',
+    title: 'Lease moves',
     unit: 'ops',
     lines: { '{{kind}}': `sum by (kind) (${rate('windlass_stream_lease_moves_total')})` },
   },
   {
-    title: 'Used space in JetStream',
+    title: 'JetStream storage used',
     unit: 'percentunit',
     lines: {
       '{{job}}': `max by (job) (${chosen('windlass_stream_output_bytes')} / (windlass_stream_output_bytes_max > 0))`,
     },
   },
   {
-    title: 'Capacity units of DynamoDB',
+    title: 'DynamoDB capacity units',
     unit: 'ops',
     lines: {
       '{{access}} {{operation}}': `sum by (access, operation) (${rate('windlass_dynamodb_units_total')})`,
@@ -171,14 +171,14 @@ const windlass: readonly Graph[] = [
     lines: { '{{job}} {{version}}': `count by (job, version) (${chosen('windlass_build_info')})` },
   },
   {
-    title: 'Responses of the API',
+    title: 'API responses',
     unit: 'ops',
     lines: {
       '{{status}}': `sum by (status) (${rate('windlass_http_request_duration_seconds_count', 'route=~"/api/.*"')})`,
     },
   },
   {
-    title: 'Processes without a connection',
+    title: 'Disconnected processes',
     unit: 'short',
     lines: {
       PostgreSQL: `sum(1 - ${chosen('windlass_postgres_readable')})`,
@@ -196,7 +196,7 @@ const windlass: readonly Graph[] = [
     lines: { '{{job}} {{instance}}': ours(chosen('process_resident_memory_bytes')) },
   },
   {
-    title: 'Delay of the event loop, 99th percentile',
+    title: 'Event loop lag (p99)',
     unit: 's',
     lines: { '{{job}} {{instance}}': ours(chosen('nodejs_eventloop_lag_p99_seconds')) },
   },

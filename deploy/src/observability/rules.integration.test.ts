@@ -87,7 +87,7 @@ it('an alert says what is wrong, where, and which runbook helps', async () => {
   const notScraped = expectedAlert(
     'WindlassNotScraped',
     { severity: 'warning' },
-    'Prometheus has no metrics of Windlass, so no other alert can fire.',
+    'Prometheus has no Windlass metrics, so no other alert can fire.',
     'process-down',
   );
   const series = buildSeries({ 'api windlass_outbox_oldest_seconds': 150 });

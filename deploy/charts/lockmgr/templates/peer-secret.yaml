@@ -19,5 +19,5 @@ metadata:
     kubernetes.io/service-account.name: {{ $account | quote }}
 type: kubernetes.io/service-account-token
 {{- else if not (or .Values.secrets.PEER_TOKEN (include "lockmgr.hasNodeCertificates" .)) -}}
-{{- fail "peerToken.create: if this is false, set secrets.PEER_TOKEN, or use mutual TLS with settings.PEER_CERTIFICATE_NAMES. Otherwise, everybody who can connect could act as a node" -}}
+{{- fail "peerToken.create: if this is false, set secrets.PEER_TOKEN, or use mutual TLS with settings.PEER_CERTIFICATE_NAMES. Otherwise, any client could act as a node" -}}
 {{- end -}}
