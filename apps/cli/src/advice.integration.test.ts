@@ -175,7 +175,7 @@ async function follow(user: string, output: string, only = /./): Promise<string[
   const found = output.matchAll(/`windlass ([^`]+)`|(?:^ +|: )windlass (.+)$/gm);
   const commands = [...new Set([...found].map(([, quoted, step]) => quoted ?? step ?? ''))];
   for (const command of commands.filter((each) => only.test(each))) {
-    // On a terminal, the first ones ask. The cases make the others slow on purpose.
+    // Deletions prompt for confirmation. The tests make rollbacks and cancellations slow.
     const yes = /^(db delete|delete|takeover) /.test(command) ? ' --yes' : '';
     const noWait = /^(rollback|db cancel) /.test(command) ? ' --no-wait' : '';
     await succeed(user, command + yes + noWait);

@@ -230,7 +230,7 @@ describe.concurrent('windlass', () => {
     expect(await windlass(`db cancel ${id}`)).toBe('database bad: grow cancelled\n');
   });
 
-  it('adopts a Deployment, and gives it back', async () => {
+  it('adopts a Deployment, and unadopts it', async () => {
     await kubectl('create deployment cart --image cart:1');
     const adopt = `adopt ${servers[2].namespace}/cart`;
     expect(await windlass(`${adopt} --dry-run`)).toContain('would be adopted');
@@ -273,7 +273,7 @@ describe.concurrent('windlass', () => {
     expect(String(line)).toMatch(/^\{"line":"KWOK/);
   });
 
-  it.skipIf(!hasScript)('has colours and asks in a terminal (needs `script`)', async () => {
+  it.skipIf(!hasScript)('uses colours and prompts in a terminal (needs `script`)', async () => {
     const run = `'${process.execPath}' '${mainFile}'`;
     const args = [
       '-qec',

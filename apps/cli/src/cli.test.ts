@@ -47,7 +47,7 @@ describe('the program', () => {
     ['restart web --timeout 5', 'such as 90s'],
     ['logs web --tail 0', 'Use at least 1.'],
     ['status', 'No API is configured'],
-  ])('refuses "%s"', async (line, text) => {
+  ])('rejects "%s"', async (line, text) => {
     const { code, stdout, stderr } = await runWindlass(`${line} -o json`, {});
     expect([code, JSON.parse(stdout).error.code]).toEqual([2, 'usage']);
     expect(stderr).toContain(text);
@@ -56,10 +56,10 @@ describe('the program', () => {
   it.each([
     ['lock run k --wait soon -- true', 'such as 90s'],
     ['lock run k --ttl 90 -- true', 'such as 90s'],
-    // Without the separator, -w would be taken away from grep.
+    // Without the separator, grep's -w would be parsed as ours.
     ['lock run k grep -w 5m log', 'put -- before the command'],
     ['lock run k --bad -- kubectl -o json', 'unknown option'],
-  ])('refuses "%s", and leaves stdout alone', async (line, text) => {
+  ])('rejects "%s", and leaves stdout alone', async (line, text) => {
     const stderr = expect.stringContaining(text);
     expect(await runWindlass(line, {})).toEqual({ code: 2, stdout: '', stderr });
   });
@@ -137,7 +137,7 @@ describe('the target', () => {
   });
 });
 
-it('renews each expired token once, also if several calls are refused', async () => {
+it('renews each expired token once, even if several requests get a 401', async () => {
   let valid = 1;
   let issued = 1;
   const fetch = async ({ headers }: Request) => {
@@ -162,7 +162,7 @@ it.each([
     'document 2: database a is already defined in a.yaml, document 1',
   ],
   ['# nothing', 'no documents'],
-])('refuses the file %j', (text, message) => {
+])('rejects the file %j', (text, message) => {
   expect(() => orderDocuments(parseDocuments('a.yaml', text))).toThrow(message);
 });
 

@@ -1,4 +1,4 @@
-/** Which API to call, and as whom: from --context, the environment, the config file or the checkout. */
+/** Selects the API and credentials: from --context, the environment, the config or the checkout. */
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -28,7 +28,7 @@ export function readTarget(env: Io['env'], contextName: string | undefined): Tar
   const folder = env['XDG_CONFIG_HOME'] || join(env['HOME'] || getHome(), '.config');
   const file = join(folder, 'windlass', 'config.yaml');
   const hasOwn = env['WINDLASS_URL'] && (env['WINDLASS_TOKEN'] || env['WINDLASS_USER']);
-  // Then a broken or unreadable file must not stop a pipeline.
+  // If the environment is complete, a broken config file must not fail a pipeline.
   const isUsed = !(hasOwn && contextName === undefined) && existsSync(file);
   const contexts = isUsed ? parseContexts(file, () => decodeText(readFileSync(file))) : [];
   const checkout = env['WINDLASS_CHECKOUT'];

@@ -1,4 +1,4 @@
-/** Creates the client for a target: checks that the API is there, and gets the token. */
+/** Creates the client for a target: checks that the API is reachable, and gets the token. */
 import { spawn } from 'node:child_process';
 import {
   type ApiClient,
@@ -11,7 +11,7 @@ import { Failure } from './failure.ts';
 import type { Io } from './io.ts';
 import { createFetch, type Fetch } from './network.ts';
 
-/** A ping needs no other system, so an API that takes longer counts as gone. */
+/** A ping depends on no other system, so an API that takes longer counts as down. */
 const PING_DEADLINE_MS = 4_000;
 /** Longer than the API waits for PostgreSQL or the cluster, so that its own error arrives. */
 const CALL_DEADLINE_MS = 20_000;
@@ -39,7 +39,7 @@ async function ping(baseUrl: string, fetch: Fetch): Promise<void> {
     const api = createApiClient({ baseUrl, deadlineMs: PING_DEADLINE_MS, fetch });
     await api.GET('/api/v1/ping', { parseAs: 'text' });
   } catch (error) {
-    // A proxy may want a login even here. The next call has one.
+    // A proxy may require credentials even for the ping. Later requests carry them.
     if (!(error instanceof ApiProblem) || error.status >= 500) throw error;
   }
 }
@@ -71,7 +71,7 @@ function asHeader(value: string, what: string): string {
   );
 }
 
-/** Once the API has accepted a token, a refused one has expired: gets a new one, and retries once. */
+/** A 401 after a successful request means that the token expired: renews it, and retries once. */
 export function withTokenRenewal(first: string, renew: () => Promise<string>, fetch: Fetch) {
   let token = Promise.resolve(first);
   let hasWorked = false;
@@ -83,7 +83,7 @@ export function withTokenRenewal(first: string, renew: () => Promise<string>, fe
       const response = await fetch(request);
       hasWorked ||= response.status !== 401;
       if (response.status !== 401 || !hasWorked) return response;
-      // A wait and its progress run at the same time, so another call may have renewed it.
+      // Requests run concurrently, so another one may already have renewed the token.
       const newest = token;
       if (sent === `Bearer ${await newest}` && token === newest) token = renew();
       again.headers.set('authorization', `Bearer ${await token}`);

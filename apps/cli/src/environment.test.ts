@@ -1,4 +1,4 @@
-/** What surrounds the command line: proxies, certificates, login pages and terminals. */
+/** The CLI's environment: proxies, certificates, login pages and terminals. */
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
@@ -36,7 +36,7 @@ function withLog(line: string): RequestListener {
 }
 
 describe('the network', () => {
-  it('has a proxy with a password, and a private certificate authority', async () => {
+  it('works with a proxy with a password, and a private certificate authority', async () => {
     const authority = await testAuthority('acme');
     const { certificate: cert, key } = await authority.issue('api', ['api.invalid']);
     const apiPort = await listen(createTlsServer({ cert, key }, withLog('hello')));

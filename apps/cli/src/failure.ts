@@ -1,8 +1,8 @@
-/** Why a command has failed, in words for people and with a code for programs. */
+/** The error of a failed command: a message for people, and a code for programs. */
 import { ApiProblem, ApiUnreachable, type ProblemField } from '@windlass/api-client';
 import { type ErrorEntry, ExitCode, errorRegistry } from '@windlass/errors';
 
-/** The codes that aren't those of the API. */
+/** The CLI's own error codes. All others come from the API. */
 const ownCodes: Readonly<Record<string, ExitCode>> = {
   usage: ExitCode.Usage,
   'change-failed': ExitCode.Failure,
@@ -35,7 +35,7 @@ export class Failure extends Error {
     return ownCodes[this.code] ?? ExitCode[entries[this.code]?.exitCode ?? 'Failure'];
   }
 
-  /** The same failure, with where it happened, such as a file. */
+  /** Prefixes the message with a location, such as a file name. */
   at(location: string): Failure {
     return new Failure(this.code, `${location}: ${this.message}`, this);
   }
@@ -45,7 +45,7 @@ export function isProblem(error: unknown, code: string): error is ApiProblem {
   return error instanceof ApiProblem && error.code === code;
 }
 
-/** Null if the API says that it doesn't exist. */
+/** Null if the API returns `not-found`. */
 export async function orNull<Value>(call: Promise<Value>): Promise<Value | null> {
   try {
     return await call;
@@ -62,7 +62,7 @@ export function getRootMessage(error: unknown): string {
   return error.cause instanceof Error ? getRootMessage(error.cause) : error.message;
 }
 
-/** Where the API is, and what to check if it isn't there or doesn't accept the user. */
+/** The API's URL, and hints for connection errors (`address`) and for 401s (`login`). */
 export type Advice = { readonly url: string; readonly address: string; readonly login: string };
 
 export function toFailure(error: unknown, advice: Advice | null): Failure {

@@ -1,9 +1,9 @@
-/** As shells report a process that SIGINT has ended. */
+/** The exit code that shells report for SIGINT. */
 export const INTERRUPTED = 130;
 
 /**
- * After Ctrl+C, a shell only stops its script if the signal has ended the command. So this replaces
- * the exit code 130 with the signal.
+ * After Ctrl+C, a shell only stops its script if the command was killed by the signal. So this
+ * replaces the exit code 130 with the signal.
  */
 export function exitWithSigint(): void {
   process.once('exit', (code) => {

@@ -1,4 +1,4 @@
-/** Everything that a command uses of its process. main.ts connects it, and tests replace it. */
+/** A command's access to its process. main.ts provides it, and tests replace it. */
 export type Io = {
   readonly version: string;
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -7,9 +7,9 @@ export type Io = {
   readonly readStdin: () => Promise<Uint8Array>;
   /** Whether stdout is a terminal. */
   readonly isTerminal: boolean;
-  /** Asks on stderr, and returns the answer. Null if there is no terminal to ask. */
+  /** Prompts on stderr, and returns the user's input. Null without a terminal. */
   readonly prompt: ((question: string) => Promise<string>) | null;
-  /** Ctrl+C prints the text before it ends the process, until the returned function is called. */
+  /** Prints the text if Ctrl+C terminates the process. Returns a function that cancels this. */
   readonly onInterrupt: (text: string) => () => void;
 };
 

@@ -7,7 +7,7 @@ import { exitWithSigint, INTERRUPTED } from './interrupt.ts';
 process.on('SIGUSR1', () => undefined);
 const { runProgram } = await import('./program/program.ts');
 
-/** As shells report a process that SIGPIPE has ended. */
+/** The exit code that shells report for SIGPIPE. */
 const PIPE_CLOSED = 141;
 
 const { stdin, stdout, stderr } = process;
@@ -17,7 +17,7 @@ stdout.on('error', (error: NodeJS.ErrnoException) => {
   stderr.write(`error: cannot write to stdout: ${error.message}\n`);
   process.exit(1);
 });
-// A change, or a command under a lock, goes on even if nobody reads its progress.
+// A closed stderr must not abort a change, or a command that holds a lock.
 stderr.on('error', () => undefined);
 
 async function prompt(question: string): Promise<string> {

@@ -49,7 +49,7 @@ export function createFetch(proxy: URL | null, { env, version }: Io): Fetch {
       return await attempt();
     } catch (error) {
       if (!isUntrusted(error)) throw error;
-      // Only now, because they take 80 ms to load. Nothing has been sent yet.
+      // Loaded lazily, because that takes 80 ms. Nothing has been sent yet.
       trust.secureContext ??= tls.createSecureContext({ ca: readAuthorities(env) });
       return await attempt().catch((last: unknown) => {
         if (!(last instanceof Error) || !isUntrusted(last)) throw last;
@@ -80,7 +80,7 @@ type Options = Omit<RequestOptions, 'headers'> & {
 async function openThrough(proxy: URL, url: URL, options: Options): Promise<http.ClientRequest> {
   if (proxy.protocol.startsWith('socks')) {
     const { SocksProxyAgent } = await import('socks-proxy-agent');
-    // As for kubectl, the proxy resolves the name.
+    // As in kubectl, the proxy resolves the name.
     const agent = new SocksProxyAgent(proxy.href.replace(/^socks5:/, 'socks5h:'));
     return open(url, { ...options, agent });
   }
@@ -133,7 +133,7 @@ function isUntrusted(error: unknown): boolean {
   return isObject(error) && untrustedCodes.test(String(error['code']));
 }
 
-/** Those of Node.js, of the operating system, and of SSL_CERT_FILE and SSL_CERT_DIR. */
+/** The CA certificates of Node.js, the operating system, SSL_CERT_FILE and SSL_CERT_DIR. */
 function readAuthorities(env: Io['env']): string[] {
   const folders = (env['SSL_CERT_DIR'] ?? '').split(delimiter).filter((folder) => folder !== '');
   const files = folders.flatMap((folder) => readdirSync(folder).map((name) => join(folder, name)));

@@ -56,7 +56,7 @@ export function createOutput(io: Io, format: CommonOptions['output']) {
     if (view.note) note(view.note);
   }
 
-  /** People see each result at once. Programs get one document, which has them as `items`. */
+  /** Prints text results as they arrive. JSON and YAML are one document with a list of `items`. */
   async function printEach(views: AsyncIterable<View>): Promise<void> {
     const items: unknown[] = [];
     for await (const view of views) {

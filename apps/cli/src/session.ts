@@ -47,7 +47,7 @@ export async function runTask(
   }
 }
 
-/** Prints an error of commander for programs. It has already printed it for people. */
+/** Prints a usage error as JSON or YAML. commander has already printed it as text. */
 export function printUsageError(io: Io, format: 'json' | 'yaml', message: string): void {
   const failure = new Failure('usage', message.replace(/^error: /, ''));
   io.stdout(errorText(format, failure));

@@ -1,4 +1,4 @@
-/** What the real API doesn't do on demand: each error, races, outages, and tokens that expire. */
+/** Uses a stub API for cases that are hard to trigger: errors, races, outages, expired tokens. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -23,7 +23,7 @@ afterAll(() => {
   folder.remove();
 });
 
-/** Answers each ping, and the other calls in the order of `responses`. The last one is repeated. */
+/** Responds to pings with `ping`, and to other requests in order. The last response is repeated. */
 async function standIn(responses: readonly StubResponse[], ping: StubResponse = [200, {}]) {
   const calls: IncomingMessage[] = [];
   const server = createServer((call, response) => {
@@ -65,7 +65,7 @@ it('names the deployment, and not its request, if a viewer tries to deploy', asy
   expect(await api.run('deploy web --image a:2')).toEqual({ code: 3, stdout: '', stderr });
 });
 
-it('names the address of an API that is gone, silent, or behind a broken proxy', async () => {
+it('names the address of an API that is down, unresponsive, or behind a broken proxy', async () => {
   const pings: StubResponse[] = ['cut', 'never', [502, 'Bad Gateway']];
   await Promise.all(
     pings.map(async (ping) => {
@@ -78,7 +78,7 @@ it('names the address of an API that is gone, silent, or behind a broken proxy',
   );
 });
 
-it('only patches the image if somebody else creates the deployment first', async () => {
+it('only patches the image if the deployment is created concurrently', async () => {
   const api = await standIn([
     [200, { items: [] }],
     [412, { code: 'version-mismatch' }],
@@ -111,7 +111,7 @@ it.each([
   expect(result).toMatchObject({ code, stdout: '', stderr: expect.stringContaining(text) });
 });
 
-it("takes no other revision for its own from an older API, which can't compare them", async () => {
+it("detects a superseded revision with an older API, which can't compare revisions", async () => {
   const api = await standIn([
     [202, request],
     [400, { code: 'validation-failed' }],
@@ -142,7 +142,7 @@ it('replays and drops dead letters', async () => {
   expect((await api.run('drop b c -o name')).stdout).toBe('b\nc\n');
 });
 
-it('does not take the list of engines for a database', async () => {
+it('does not mistake the list of engines for a database', async () => {
   const api = await standIn([[200, { items: [] }]]);
   expect(await api.run('get databases engines')).toMatchObject({ code: 2 });
 });
@@ -180,7 +180,7 @@ function start(args: readonly string[], env: object) {
   return { child, seen, ended: once(child, 'close') };
 }
 
-it('ignores SIGUSR1, and says after Ctrl+C that the change goes on', async () => {
+it('ignores SIGUSR1, and reports after Ctrl+C that the change continues', async () => {
   const api = await standIn([[202, request], 'never']);
   const { child, seen, ended } = start(['restart', 'web'], api.env);
   await eventually(() => expect(seen.stderr).toContain('Waiting'));
@@ -201,7 +201,7 @@ it('works for a user without a home folder', async () => {
   expect([await ended, seen.stderr]).toEqual([[0, null], '']);
 });
 
-it('ends quietly if nobody reads its output', async () => {
+it('exits quietly if stdout is closed', async () => {
   const { child, seen, ended } = start(['--help'], {});
   child.stdout.destroy();
   expect([await ended, seen.stderr]).toEqual([[141, null], '']);

@@ -49,7 +49,7 @@ export async function apply(session: Session, options: ApplyOptions): Promise<vo
   await session.out.printEach(applyEach(session, documents, options));
 }
 
-/** As for kubectl, a folder stands for its YAML and JSON files. */
+/** As in kubectl, a directory expands to its YAML and JSON files. */
 async function listFiles(path: string): Promise<readonly string[]> {
   const names = path === '-' ? null : await readdir(path).catch(() => null);
   if (names === null) return [path];
@@ -117,7 +117,7 @@ async function* applyEach(session: Session, documents: Document[], options: Appl
   }
 }
 
-// The API checks the fields, and names each wrong one.
+// The API checks the fields, and reports each invalid one.
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion
 const deploymentBody = (body: object) => body as Schemas['PutDeploymentRequest'];
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion
@@ -133,7 +133,7 @@ async function putDatabase(session: Session, { name, body }: Document, options: 
   return { data: { ...put, operations }, names: [`database/${name}`], lines };
 }
 
-/** A database can be unchanged and still not ready. A degraded one serves. */
+/** An unchanged database may still not be ready. A degraded one counts as ready. */
 async function waitUntilSettled(session: Session, name: string, options: WaitOptions) {
   const deadlineAtMs = performance.now() + options.timeout;
   for (let reported = ''; performance.now() < deadlineAtMs; await sleep(READY_INTERVAL_MS)) {
@@ -189,7 +189,7 @@ async function dryRunDeployment(
   return dryRunView(name, isNew ? 'created' : 'updated', dryRun);
 }
 
-/** A name alone means both the database and the deployment, if both exist. */
+/** A name without a kind exports both the database and the deployment, if both exist. */
 export async function exportAll(session: Session, texts: readonly string[]): Promise<void> {
   const documents = new Map<string, object>();
   for (const text of texts) {

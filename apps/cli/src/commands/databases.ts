@@ -1,4 +1,4 @@
-/** `db`: starts an operation, and waits for its end. */
+/** `db`: starts an operation, and waits for it to finish. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -9,7 +9,7 @@ type Operation = Schemas['DatabaseOperation'];
 
 export type DeleteOptions = WaitOptions & { readonly yes?: true; readonly deleteData?: true };
 
-/** @throws Failure unless the operation is done, or nobody waits for it */
+/** @throws Failure if the operation fails or times out. Returns immediately with --no-wait. */
 export async function finishOperation(
   session: Session,
   operation: Operation,
@@ -92,7 +92,7 @@ export async function remove(session: Session, text: string, options: DeleteOpti
   await report(session, await bodyOf(call), options);
 }
 
-/** The deployments whose `env` names the database. Its Secret is only of use in its namespace. */
+/** The deployments whose `env` refers to the database. They must be in its namespace. */
 async function fetchDependents({ api }: Session, name: string): Promise<string[]> {
   const { namespace } = await bodyOf(api.GET('/api/v1/databases/{id}', withId(name)));
   const found: string[] = [];

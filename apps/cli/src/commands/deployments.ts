@@ -41,7 +41,7 @@ export async function deploy(session: Session, text: string, options: DeployOpti
   const name = parseName('deployment', text);
   const body = { image: options.image, ...defined({ namespace: options.namespace }) };
   const change = await setImage(session, name, body, options).catch((error: unknown) => {
-    // Somebody else has just created or changed it.
+    // The deployment was created or changed concurrently.
     if (isProblem(error, 'version-mismatch')) return setImage(session, name, body, options);
     throw error;
   });
@@ -62,7 +62,7 @@ async function setImage(
       throw new Failure('not-found', text);
     }
     await confirm(session, `create deployment ${name}`, create);
-    // Without the header, this PUT would remove all other fields of a deployment that exists by now.
+    // Without the header, this PUT would overwrite a deployment that was created in the meantime.
     const params = { path: { id: name }, header: { 'If-None-Match': '*' } };
     return toChange(await bodyOf(api.PUT('/api/v1/deployments/{id}', { params, body })));
   }
@@ -86,7 +86,7 @@ async function patchImage({ api, out }: Session, known: Request, body: { readonl
   if (!known.spec.initContainers?.some(({ image }) => image === known.spec.image)) {
     return bodyOf(api.PATCH(path, { ...withId(known.id), body }));
   }
-  // A patch replaces the whole list, so nobody may change it in between.
+  // A patch replaces the whole list, so it must not change between the read and the write.
   const read = api.GET(path, withId(known.id));
   const { spec } = await bodyOf(read);
   const header = { 'If-Match': (await read).response.headers.get('etag') ?? '*' };
@@ -107,7 +107,7 @@ async function patchImage({ api, out }: Session, known: Request, body: { readonl
   return response;
 }
 
-/** @throws Failure if the new list of init containers would undo edits with kubectl */
+/** @throws Failure if the new list of init containers would undo changes made with kubectl */
 async function rejectLostEdits(
   api: Session['api'],
   { id, identifier }: Request,
@@ -130,7 +130,7 @@ async function rejectLostEdits(
   throw new Failure('conflict', text, { notes: [...lost, advice] });
 }
 
-/** Another image alone isn't enough: an admission webhook may rewrite each one. */
+/** A different live image alone isn't drift: an admission webhook may rewrite every image. */
 async function needsRepair({ api }: Session, { id, identifier, status, spec }: Request) {
   if (status !== 'SUCCESS') return false;
   // After an edit in the cluster, only a new revision can be verified.
@@ -212,7 +212,7 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   else await report(session, response, options);
 }
 
-/** @throws Failure if the API would refuse the change */
+/** @throws Failure if the API would reject the change */
 export function assertValid({ problems }: Pick<Schemas['DryRun'], 'problems'>): void {
   if (problems[0] === undefined) return;
   const errors = problems.map(({ field, message }) => ({ field: field ?? '', message }));
@@ -239,7 +239,7 @@ export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']
 export function replay(session: Session, ids: readonly string[], options: WaitOptions) {
   return session.out.printEach(
     (async function* () {
-      // All are started first, so that one failed rollout doesn't hold back the others.
+      // Start all replays first, so that one failed rollout doesn't block the rest.
       const requests: Request[] = [];
       for (const id of ids) {
         const init = { ...withId(id), body: {} };

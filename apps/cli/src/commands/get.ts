@@ -33,7 +33,7 @@ type Reader = (session: Session, query: Query) => Promise<View>;
 
 /** The API's largest page. */
 const PAGE = { limit: 200 };
-/** Histories have no end, so only the newest entries are shown by default. */
+/** Histories are unbounded, so only the newest entries are shown by default. */
 const HISTORY_LIMIT = 50;
 const LIST_LIMIT = 10_000;
 
@@ -71,7 +71,7 @@ function one<Item>(table: tables.Table<Item>, item: Item, more: readonly Line[] 
   return { data: item, names: [table.name(item)], lines };
 }
 
-/** The API's words for health, which `--health` takes in any case, separated by commas. */
+/** Parses `--health`: a comma-separated, case-insensitive list. */
 function parseHealths<Health extends string>(all: readonly Health[], text: string | undefined) {
   return text?.split(',').map((word) => {
     const health = all.find((each) => each.toLowerCase() === word.toLowerCase());

@@ -1,4 +1,4 @@
-/** Finds what a name means. `checkout` can also be written as `deployment/checkout`. */
+/** Resolves names to resources. `checkout` can also be written as `deployment/checkout`. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -29,17 +29,17 @@ export function parseName(expectedKind: Owner['kind'] | 'stream', text: string):
 }
 
 /**
- * For /overview and /why. Unlike the console, a command only asks once. So it waits until the API
- * can tell a busy machine from an outage, which takes 5 s.
+ * For /overview and /why. A command doesn't poll like the console, so it waits the 5 s that the API
+ * needs to distinguish a busy machine from an outage.
  */
 export const preferWait = { header: { Prefer: 'wait=6' } };
 
-/** The parameters of a call whose path has this name or ID. */
+/** The parameters of a request whose path has this name or ID. */
 export function withId(id: string) {
   return { params: { path: { id } } };
 }
 
-/** Null if there is no such deployment. Unlike /deployments, this also has one that isn't applied yet. */
+/** Null if there is no such deployment. Unlike /deployments, also finds one not yet applied. */
 export async function fetchRequest(
   { api }: Session,
   identifier: string,
@@ -54,7 +54,7 @@ export function fetchDatabase({ api }: Session, name: string): Promise<Schemas['
   return orNull(bodyOf(api.GET('/api/v1/databases/{id}', withId(name))));
 }
 
-/** A name alone means the deployment, or else the database. */
+/** A name without a kind is looked up as a deployment first, then as a database. */
 export async function resolveOwner(session: Session, text: string): Promise<Owner> {
   const { kind, name } = splitName(text);
   if (kind === 'database') return { kind, name };
@@ -68,7 +68,7 @@ export function notFound(what: string, name: string): Failure {
   return new Failure('not-found', `No ${what} named "${name}" was found.`);
 }
 
-/** Leaves out the fields that are undefined, as the types of the API's calls demand. */
+/** Omits undefined fields, which the API client's types don't allow. */
 export function defined<Fields extends object>(
   fields: Fields,
 ): { [Key in keyof Fields]?: Exclude<Fields[Key], undefined> };

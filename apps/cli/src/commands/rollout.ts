@@ -28,7 +28,7 @@ const verbs: Readonly<Record<Request['operation'], string>> = {
   UNADOPT: 'unadopted',
 };
 
-/** @throws Failure unless the change has succeeded, or nobody waits for it */
+/** @throws Failure if the change fails or times out. Returns immediately with --no-wait. */
 export async function finish(
   session: Session,
   { request, changed }: Change,
@@ -108,18 +108,18 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
   const { identifier: name, waited, error } = last;
   const { revision } = error === null && waited.outcome === 'failed' ? own : last;
   const reason = error?.message ?? [waited.reason, waited.message].filter(Boolean).join(', ');
-  // The failure is the news. It is reported even if these can't be read.
-  const [words, steps] = await Promise.all([
+  // Report the failure even if the logs or the next steps can't be fetched.
+  const [logLines, steps] = await Promise.all([
     waited.outcome === 'degraded' ? fetchLastLogLines(session, name).catch(() => []) : [],
     readAdvice(session, { kind: 'deployment', name }),
   ]);
-  const notes = [...words, ...steps];
+  const notes = [...logLines, ...steps];
   return new Failure('change-failed', `Revision ${revision} of ${name} failed: ${reason}`, {
     notes,
   });
 }
 
-/** The API chooses the container that is in trouble. Before its first restart, it has no previous log. */
+/** The API selects the failing container, which has no previous log until it restarts. */
 async function fetchLastLogLines(session: Session, name: string): Promise<string[]> {
   const owner = { kind: 'deployment', name } as const;
   const { pods, container, lines } = await readLog(session, owner, {

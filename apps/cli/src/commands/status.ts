@@ -8,7 +8,7 @@ import { aligned } from '../text/lines.ts';
 import { notFound, preferWait, splitName } from './names.ts';
 import { watch } from './watch.ts';
 
-/** One word, for shells. The API reads `lock-manager` as `lock manager`. */
+/** Without spaces, for use in a shell. The API reads `lock-manager` as `lock manager`. */
 function fullName({ kind, name }: Schemas['Diagnosis']): string {
   return `${kind}/${name.replaceAll(' ', '-')}`;
 }

@@ -43,7 +43,7 @@ export async function takeover(session: Session, installation: string, options: 
   }
 }
 
-/** Returns why it has failed, or null. Doesn't wait for the health: no pod changes. */
+/** Returns the error message, or null. Doesn't wait for a rollout, because no pod changes. */
 async function adopt(
   { api }: Session,
   { identifier, namespace, name }: Unknown,
@@ -61,7 +61,7 @@ async function adopt(
     if (response.status === 'SUCCESS') return null;
     return response.error?.message ?? 'The adoption was accepted, but has not been applied yet.';
   } catch (error) {
-    // These would be the same for all the others.
+    // These errors would repeat for every remaining Deployment.
     if (!(error instanceof ApiProblem) || [401, 403, 429, 503].includes(error.status)) throw error;
     return [error.detail, ...error.errors.map(({ field, message }) => `${field} ${message}.`)].join(
       ' ',

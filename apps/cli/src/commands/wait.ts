@@ -17,7 +17,7 @@ function describeBackgroundChange({ endpoint }: Session, { kind, name }: Owner):
   return `The change continues in the background. To check on it, run: ${commandLine(endpoint, 'why', `${kind}/${name}`)}`;
 }
 
-/** The causes and next steps after a failed change. Empty if they can't be read: the failure is the news. */
+/** The causes and next steps after a failed change. Empty if they can't be fetched. */
 export function readAdvice({ api, endpoint }: Session, { kind, name }: Owner): Promise<string[]> {
   return bodyOf(api.GET('/api/v1/why/{name}', { params: { ...preferWait, path: { name } } })).then(
     ({ items }) => items.flatMap((each) => (each.kind === kind ? explanation(each, endpoint) : [])),

@@ -1,14 +1,14 @@
-/** `--watch`: asks again and again, because locks, streams and the overview have no events. */
+/** `--watch`: polls, because locks, streams and the overview have no events. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ExitCode } from '@windlass/errors';
 import { toFailure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 
-/** The API reuses some answers for this long. */
+/** The API caches some responses for this long. */
 const WATCH_INTERVAL_MS = 2_000;
 
-/** Redraws a terminal. Elsewhere, prints again after a change. Only ends with a lasting error. */
+/** Redraws a terminal, or otherwise prints each change. Only stops on a permanent error. */
 export async function watch(session: Session, read: () => Promise<View>): Promise<never> {
   const { io, out, advice } = session;
   const redraws = io.isTerminal && out.format === undefined;
@@ -17,7 +17,7 @@ export async function watch(session: Session, read: () => Promise<View>): Promis
   for (; ; await sleep(WATCH_INTERVAL_MS)) {
     try {
       const view = await read();
-      // Ages and times of reading change by themselves.
+      // Ignore the timestamps that change on every poll.
       const state = redraws ? null : JSON.stringify(view.data, withoutReadingTimes);
       if (state !== null && state === last) continue;
       if (redraws) session.clearScreen();

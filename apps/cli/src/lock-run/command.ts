@@ -39,7 +39,7 @@ Otherwise 2 for invalid input, 3 if the lock is held or was force-released, and
 Example:
   windlass lock run nightly-report --wait 5m -- ./report.sh --all`;
 
-/** As for flock, a number alone is in seconds, and 0 doesn't wait. */
+/** As in flock, a plain number is in seconds, and 0 doesn't wait. */
 function parseWait(text: string): number {
   return /^\d{1,5}(?:\.\d+)?$/.test(text) ? Math.ceil(Number(text) * 1_000) : parseDuration(text);
 }
@@ -73,7 +73,7 @@ export function addLockRun(lock: Command, stdout: Io['stdout']): void {
     .addOption(output.choices(formats))
     .addHelpText('after', details)
     .action(async (key: string, command: string[], own: LockRunOptions, self: Command) => {
-      // Otherwise, we would take -n, -o and -w away from the command.
+      // Otherwise, the command's own -n, -o and -w would be parsed as ours.
       if (!lock.args.slice(0, -command.length).includes('--')) {
         self.error('error: put -- before the command');
       }

@@ -18,7 +18,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 export type LockRunConfig = {
   readonly addresses: readonly string[];
-  /** True if they are those of the local stack. */
+  /** True if the addresses belong to the local stack. */
   readonly isLocal: boolean;
   /** PEM. Null: no TLS. */
   readonly ca: string | null;
@@ -31,7 +31,7 @@ export type LockRunConfig = {
   readonly env: Environment;
 };
 
-/** SIGTERM comes 5 s before the session ends. The rest must be enough for a failover. */
+/** SIGTERM comes 5 s before the session expires. The rest must be enough for a failover. */
 const ttlMsMin = 10_000;
 
 /** The error lists all problems. */

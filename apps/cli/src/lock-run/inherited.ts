@@ -1,6 +1,6 @@
 /**
- * What this process has inherited, and Node.js hides: when it starts, it resets ignored signals,
- * and marks descriptors as close-on-exec. Only Linux shows enough to undo that.
+ * Recovers inherited state that Node.js hides: at startup, it resets ignored signals and marks
+ * descriptors as close-on-exec. This only works on Linux.
  */
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -17,7 +17,7 @@ const ACCESS_MODE_MASK = 3;
 export function findInheritedDescriptors(): readonly number[] {
   const own = readDescriptors('self');
   const parents = new Set(readDescriptors(String(process.ppid)).map(({ target }) => target));
-  // Node.js has both ends of its own pipes. So has a job of make, but then make has them too.
+  // Node.js holds both ends of its own pipes. So does a make job, but its parent holds them too.
   const isOwnPipe = ({ target, accessMode }: Descriptor) =>
     target.startsWith('pipe:') &&
     !parents.has(target) &&
@@ -28,7 +28,7 @@ export function findInheritedDescriptors(): readonly number[] {
 }
 
 /**
- * True if the shell has started `nohup`, which bash and zsh say in `_`, or if the parent ignores
+ * True if the shell has started `nohup`, which bash and zsh record in `_`, or if the parent ignores
  * SIGHUP, as a script under `nohup` does. For other cases, there is --ignore-signals.
  */
 export function isUnderNohup(env: NodeJS.ProcessEnv): boolean {

@@ -1,4 +1,4 @@
-/** `lock run` with real lock managers and processes. Most tests wait, so all run at once. */
+/** `lock run` with real lock managers and processes. Most tests wait, so they run concurrently. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
@@ -47,7 +47,7 @@ function start(args: readonly string[], addresses = single.addresses) {
 function startProgram(program: string, args: readonly string[], addresses = single.addresses) {
   const env = { ...plainEnv(), LOCKS_ADDRESS: addresses.join(',') };
   const child = spawn(program, args, { env });
-  // windlass takes its command with it.
+  // windlass also terminates its command.
   cleanUps.push(() => void (child.kill('SIGCONT') && child.kill('SIGHUP')));
   const output = { stdout: '', stderr: '' };
   child.stdout.on('data', (text) => (output.stdout += text));
@@ -71,7 +71,7 @@ async function startScript(args: readonly string[], script: string, addresses?: 
   return { ...run, living };
 }
 
-describe.concurrent('the command is dead before anybody else gets the lock', () => {
+describe.concurrent('the command is dead before another client acquires the lock', () => {
   it('if the network is cut', async () => {
     const network = createDistance(0);
     cleanUps.push(network.close);
@@ -106,7 +106,7 @@ describe.concurrent('the command is killed without a SIGTERM', () => {
     expect(stderr).toBe('windlass: forced was force-released. Stopping the command\n');
   });
 
-  it('if windlass wakes up after the end of its session', async () => {
+  it('if windlass wakes up after its session has expired', async () => {
     const run = await startScript(['late', '--ttl', '10s'], stubborn);
     run.child.kill('SIGSTOP');
     await rival.acquire('late');
@@ -138,7 +138,7 @@ describe.concurrent('like flock', () => {
     expect((await startProgram('sh', ['-c', script]).ended).stdout).toBe('7\n');
   });
 
-  it('ends on SIGUSR1 while it waits, and opens no debugger', async () => {
+  it('exits on SIGUSR1 while it waits, and opens no debugger', async () => {
     await rival.acquire('usr1');
     const { child, output, ended } = start(['usr1', '--wait', '30s', '--', 'true']);
     await eventually(() => expect(output.stderr).toContain('Waiting'));
@@ -166,7 +166,7 @@ describe.concurrent('lock run', () => {
     expect([code, stderr]).toEqual([0, '']);
   });
 
-  it('goes on if the leader is killed, and after Ctrl+Z', async () => {
+  it('keeps running if the leader is killed, and after Ctrl+Z', async () => {
     const script = 'echo $$; read line; echo "$line"; exit 7';
     const run = await startScript(['failover', '--ttl', '15s'], script, three.addresses);
     run.child.kill('SIGTSTP');
@@ -181,7 +181,7 @@ describe.concurrent('lock run', () => {
     });
   });
 
-  it('says who holds the lock, waits as long as it should, and passes the token', async () => {
+  it('reports the holder, respects --wait, and passes the token', async () => {
     const lock = await rival.acquire('busy');
     const held = `windlass: busy is held by rival with token ${lock.token}`;
     const command = ['--', 'printenv', 'WINDLASS_LOCK_TOKEN'];
@@ -212,7 +212,7 @@ describe.concurrent('lock run', () => {
     await eventually(async () => (await rival.tryAcquire('typo')) !== null, { deadlineMs: 10_000 });
   });
 
-  it('asks for a global lock', async () => {
+  it('requests a global lock', async () => {
     const { code, stderr } = await start(['everywhere', '--scope=global', '--', 'true']).ended;
     expect([code, stderr]).toEqual([3, expect.stringMatching(/global/i)]);
   });

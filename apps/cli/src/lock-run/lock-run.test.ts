@@ -7,7 +7,7 @@ it.each([
   [5_000, false, null, 'SIGTERM'],
   [1_001, false, 3_999, null],
   [1_000, false, 100, 'SIGKILL'],
-  // Woke up late, or the lock was taken away.
+  // Woke up late, or the lock was force-released.
   [900, false, null, 'SIGKILL'],
   [0, false, null, 'SIGKILL'],
   // Renewed after the SIGTERM.
@@ -40,11 +40,11 @@ it('reports all problems at once', () => {
   });
 });
 
-it("doesn't take a lock at LOCKS_ADDRESS for somebody who asks for the local stack", () => {
+it('rejects --context local together with LOCKS_ADDRESS', () => {
   expect(readConfig({ ttl: 30_000, context: 'local' }, { LOCKS_ADDRESS: 'a:1' }).ok).toBe(false);
 });
 
-it.each(['lockmgr', 'http://lockmgr:9090'])('refuses the address %s', (address) => {
+it.each(['lockmgr', 'http://lockmgr:9090'])('rejects the address %s', (address) => {
   expect(readConfig({ ttl: 30_000 }, { LOCKS_ADDRESS: address })).toEqual({
     ok: false,
     error: [`LOCKS_ADDRESS: must be host:port, is ${address}`],

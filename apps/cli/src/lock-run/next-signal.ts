@@ -1,8 +1,8 @@
 /** Decides when the command's process group must stop. Pure. */
 
-/** How long before the end of the session the group gets SIGTERM. */
+/** The group receives SIGTERM this long before the session expires. */
 export const termBeforeExpiryMs = 5_000;
-/** The same for SIGKILL. Timers can be late, and a large process takes a moment to end. */
+/** The same for SIGKILL. Timers can be late, and a large process takes a moment to exit. */
 const killBeforeExpiryMs = 1_000;
 /** Time between the two, also for processes that the command leaves behind. */
 const graceMs = termBeforeExpiryMs - killBeforeExpiryMs;
@@ -10,7 +10,7 @@ const graceMs = termBeforeExpiryMs - killBeforeExpiryMs;
 export type GroupState = {
   /** How long the lock is certainly held. 0: it is lost. */
   readonly remainingMs: number;
-  /** The command has ended. Other processes of its group may still run. */
+  /** The command has exited. Other processes of its group may still run. */
   readonly hasExited: boolean;
   /** Time since the first signal that this function chose. Null before that. */
   readonly stoppingMs: number | null;
@@ -18,7 +18,7 @@ export type GroupState = {
 
 export function nextSignal(situation: GroupState): 'SIGTERM' | 'SIGKILL' | null {
   const { remainingMs, hasExited, stoppingMs } = situation;
-  // Also without a SIGTERM before it: if this process wakes up late, there is no time for one.
+  // If this process wakes up late, there is no time to send SIGTERM first.
   if (remainingMs <= killBeforeExpiryMs) return 'SIGKILL';
   // A renewal can't take back a SIGTERM, so it doesn't end the countdown.
   if (stoppingMs !== null) return stoppingMs >= graceMs ? 'SIGKILL' : null;

@@ -4,7 +4,7 @@ import { isObject } from '@windlass/base';
 
 export class ProcessGroup {
   readonly #id: number;
-  /** From then on, the ID can be given to other processes, which must get no signal. */
+  /** Once the group is gone, its ID can be reused, so it must not be signalled again. */
   #isGone = false;
 
   /** @param id the process ID of its leader */
@@ -34,7 +34,7 @@ export class ProcessGroup {
   }
 }
 
-/** In a container without an init process, nobody reaps orphans, so they stay in their group. */
+/** In a container without an init process, orphans are never reaped and stay in the group. */
 function hasOnlyZombies(groupId: number): boolean {
   if (process.platform !== 'linux') return false;
   const members = readdirSync('/proc')
@@ -50,7 +50,7 @@ function readStat(pid: string): readonly string[] {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   } catch {
-    // The process has ended since it was listed.
+    // The process has exited since it was listed.
     return [];
   }
 }

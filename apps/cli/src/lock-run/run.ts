@@ -1,4 +1,4 @@
-/** Takes the lock, runs the command, and releases the lock. Read next: supervise.ts. */
+/** Acquires the lock, runs the command, and releases the lock. Read next: supervise.ts. */
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 import { formatDuration } from '@windlass/base';
@@ -64,7 +64,7 @@ async function runWithLock(
   // The other commands may be talking to a real region.
   if (config.isLocal)
     printNotice('LOCKS_ADDRESS is not set. Using the lock manager of the local stack');
-  // If a signal ended this process while it waits, its session could still get the lock.
+  // If a signal killed this process while it waits, its session could still get the lock.
   const interrupt = new AbortController();
   let interruptCode: number | null = null;
   const ignored = [
@@ -98,21 +98,21 @@ function connect(
   { addresses, ca, proxy, scope, ttlMs }: LockRunConfig,
   [program = '']: readonly string[],
 ) {
-  // Everybody can read the name, and arguments can contain secrets.
+  // All clients can read the name, and arguments can contain secrets.
   const name = basename(program).slice(0, programNameLengthMax);
   const clientName = `${name} on ${hostname()} (windlass, pid ${process.pid})`;
   const route = { ...(ca !== null && { tls: { ca } }), ...(proxy && { proxy: proxy.href }) };
   return createLockClient({ addresses, scope, ttlMs, clientName, callDeadlineMs, ...route });
 }
 
-/** @throws LockError, with the code Held if others have the lock for too long */
+/** @throws LockError, with the code Held if another client holds the lock for too long */
 async function acquire(
   client: LockClient,
   key: string,
   waitMs: number,
   signal: AbortSignal,
 ): Promise<Lock> {
-  // Unlike a wait without a limit, this fails if no lock manager answers.
+  // Unlike a wait without a limit, this fails if no lock manager responds.
   const free = await client.tryAcquire(key, { signal });
   if (free !== null) return free;
   const held = `${key} is held by ${await describeHolder(client, key)}`;
@@ -123,7 +123,7 @@ async function acquire(
   try {
     return await client.acquire(key, { waitMs, signal });
   } catch (error) {
-    // With a cause, the lock manager didn't answer.
+    // With a cause, the lock manager didn't respond.
     const isHeld = error instanceof LockError && error.code === 'WaitTimeout' && !error.cause;
     throw isHeld ? new LockError('Held', `timed out waiting for ${key}`) : error;
   }

@@ -1,6 +1,6 @@
 /**
- * Signals that would end this process, and leave the command without supervision. Not those that
- * mean a crash, such as SIGSEGV. Node.js can't handle real-time signals.
+ * Signals that would terminate this process and leave the command unsupervised. Excludes crashes,
+ * such as SIGSEGV. Node.js can't handle real-time signals.
  */
 export const terminatingSignals = [
   'SIGHUP',

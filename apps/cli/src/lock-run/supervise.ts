@@ -18,17 +18,17 @@ type Inherited = {
   readonly env: NodeJS.ProcessEnv;
   /** Above stderr. They keep their numbers. */
   readonly descriptors: readonly number[];
-  /** Signals that aren't passed on. */
+  /** Signals that aren't forwarded. */
   readonly ignored: readonly string[];
 };
 
 /**
- * One long timer wouldn't count the time while the machine is suspended, and no event tells us when
- * a group is empty. This is short compared to the second between SIGKILL and the session's end.
+ * One long timer wouldn't count the time while the machine is suspended, and there is no event for
+ * an empty group. This is short compared to the second between SIGKILL and the session's expiry.
  */
 const checkIntervalMs = 50;
 
-/** When the lock is lost, how long to wait for processes that SIGKILL doesn't end. */
+/** When the lock is lost, how long to wait for processes that survive SIGKILL. */
 const giveUpMs = 10_000;
 
 /** As in a shell. */
@@ -37,7 +37,7 @@ export function toSignalExitCode(signal: NodeJS.Signals): number {
 }
 
 /**
- * Returns the exit code when the whole group has ended. The caller then releases the lock.
+ * Returns the exit code when the whole group has exited. The caller then releases the lock.
  * @throws Failure if the command isn't started
  */
 export async function supervise(
@@ -57,7 +57,7 @@ export async function supervise(
   process.on('SIGTSTP', () => printNotice(`cannot suspend while holding ${lock.key}`));
   // These also suspend a process. A whole pipeline gets them if a part of it uses the terminal.
   for (const signal of ['SIGTTIN', 'SIGTTOU']) process.on(signal, () => undefined);
-  // After a bug in this program, nobody would watch the command.
+  // If this process crashes, the command must not keep running unsupervised.
   process.on('exit', () => group?.signal('SIGKILL'));
 
   let child: ChildProcess;
@@ -78,7 +78,7 @@ export async function supervise(
   return watch(lock, child, group);
 }
 
-/** Events only wake it up. What to do always follows from the clock, so it is safe to be late. */
+/** Events only trigger a check. Each decision is based on the clock, so a late check is safe. */
 function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<number> {
   const { promise, resolve } = Promise.withResolvers<number>();
   let commandCode: number | null = null;
@@ -95,7 +95,7 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
       group.signal(signal);
       stoppingSinceMs ??= nowMs;
     }
-    // A command that has ended by itself only counts if it certainly had the lock until then.
+    // The command's own exit code only counts if the lock was certainly held until it exited.
     const isLockAtRisk = hasExited ? remainingMs === 0 && stoppingMs === null : signal !== null;
     if (isLockAtRisk && lockFailureCode === null) {
       const { message, exitCode } = toLockFailure(lock);

@@ -1,4 +1,4 @@
-/** The parts from which the commands are defined. Nothing here loads more than commander. */
+/** Helpers for defining commands. This file loads only commander. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { formats } from '../io.ts';
 import type { Session } from '../session.ts';

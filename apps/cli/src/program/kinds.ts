@@ -60,7 +60,7 @@ export function parseKind(text: string): KindName {
   );
 }
 
-/** The share of neighbouring letters that both words have, from 0 to 1 (Dice coefficient). */
+/** The share of bigrams that both words have in common, from 0 to 1 (Dice coefficient). */
 function similarity(one: string, other: string): number {
   const [mine, theirs] = [toBigrams(one), toBigrams(other)];
   return (2 * mine.filter((pair) => theirs.includes(pair)).length) / (mine.length + theirs.length);
@@ -70,7 +70,7 @@ function toBigrams(word: string): string[] {
   return Array.from(word, (_, index) => ` ${word}`.slice(index, index + 2));
 }
 
-/** What is wrong with the arguments and filters for this kind. Null if nothing is. */
+/** Validates the arguments and filters for this kind. Returns the error message, or null. */
 export function findUsageError(
   kind: KindName,
   args: number,

@@ -1,4 +1,4 @@
-/** The commands that change nothing. */
+/** The read-only commands. */
 import type { Command } from 'commander';
 import type { GetOptions } from '../commands/get.ts';
 import type { LogsOptions } from '../commands/logs.ts';

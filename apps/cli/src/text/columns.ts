@@ -4,7 +4,7 @@ import { formatAge } from '@windlass/base';
 import { ago, type Columns, formatFields, formatValue, type Tone } from './lines.ts';
 
 export type Table<Item> = {
-  /** For `-o name`. Where a command takes such a thing, it takes this name. */
+  /** For `-o name`. Other commands accept this name as an argument. */
   readonly name: (item: Item) => string;
   readonly columns: Columns<Item>;
   readonly tone?: (item: Item) => Tone | undefined;

@@ -43,7 +43,7 @@ function toDocument(value: unknown, location: string): Document {
   return { kind, name, body: Object.fromEntries(rest), location };
 }
 
-/** Databases first. Two documents for one thing would undo each other in every run. */
+/** Databases first. Rejects duplicates, which would overwrite each other in every run. */
 export function orderDocuments(documents: readonly Document[]): Document[] {
   if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
   const locations = new Map<string, string>();
@@ -80,7 +80,7 @@ export function mapDatabaseVariables(
   return changed;
 }
 
-/** Without what operations set, and without the hosts and Secrets of this region's databases. */
+/** Omits the fields that operations set, and the hosts and Secrets of this region's databases. */
 export function deploymentDocument(
   request: Pick<Schemas['DeploymentRequest'], 'identifier' | 'namespace' | 'spec'>,
 ): object {

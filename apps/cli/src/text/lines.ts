@@ -5,7 +5,7 @@ export type Tone = 'critical' | 'warning' | 'heading';
 export type Line = string | { readonly text: string; readonly tone: Tone };
 export type Cell = string | number | null | undefined;
 
-/** Removes what could move the cursor or reorder the text: much of it comes from other people. */
+/** Strips characters that could move the cursor or reorder the text, which is often untrusted. */
 export function plain(text: string): string {
   return text.replaceAll(/[\t\r\n]+/g, ' ').replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, '');
 }

@@ -19,7 +19,7 @@ function quote(word: string): string {
   return /^[\w./:@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Sentences of the API have commands in backticks. Without the context, those would run in another region. */
+/** Adds --context to the commands in the API's messages, so that they run in the same region. */
 export function addContext(text: string, { context }: Pick<Endpoint, 'context'>): string {
   if (context === null) return text;
   return text.replaceAll(/`(windlass [^`]+)`/g, (all, command: string) =>
@@ -41,7 +41,7 @@ function toCommandWords(
   step: Schemas['NextStep'],
 ): readonly Word[] | null {
   const isDatabase = kind === 'database';
-  // A name alone means the deployment, if there are both.
+  // A name without a kind would select a deployment with the same name.
   const owner = isDatabase ? `database/${name}` : name;
   const inScope = scope === 'GLOBAL' ? ['--scope', scope] : [];
   switch (step.action) {

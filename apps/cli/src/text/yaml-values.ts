@@ -51,7 +51,7 @@ function toTyped(value: unknown, field: string): unknown {
     const name = textMaps.has(field) ? 'value' : key;
     const isNull = member instanceof Untyped && member.value === null;
     if (!isNull || name === 'value') return [[key, toTyped(member, name)]];
-    // As for kubectl, an empty field isn't set. Only here, null has its own meaning.
+    // As in kubectl, an empty field is unset. Only for backupSchedule is null a value.
     return name === 'backupSchedule' ? [[key, null]] : [];
   });
   return Object.fromEntries(members);
