@@ -61,7 +61,7 @@ describe('one request per (user, request id)', () => {
   });
 });
 
-describe('nobody reads or changes what is out of the scope', () => {
+describe('users cannot read or change resources outside their scope', () => {
   const shop = { namespace: 'shop', team: 'shop', users: ['owner', 'member', 'both'] };
   const blog = { namespace: 'blog', team: 'blog', users: ['blogger', 'both'] };
   const fake = { namespace: 'fake', team: 'shop', users: ['impostor'] };
@@ -99,7 +99,7 @@ describe('nobody reads or changes what is out of the scope', () => {
       if (route.endsWith('adopt') && namespace === 'default') continue;
       // And only they can unadopt what Windlass has created.
       if (route.endsWith('unadopt') && response.status === 403 && user !== 'root') continue;
-      // 404: no revision to roll back to. 409: an earlier call has changed it. 503: no cluster.
+      // 404: no revision to roll back to. 409: an earlier request has changed it. 503: no cluster.
       const statuses = route.startsWith('PUT ') ? [202] : [200, 202, 204, 404, 409, 503];
       expect(response).toMatchObject({ route, status: expect.toBeOneOf(statuses) });
       if (response.status !== 404) continue;
@@ -266,7 +266,7 @@ describe('the dead letters', () => {
     expect((await api.call(user, 'GET', dropPath)).body.droppedAt).not.toBeNull();
   });
 
-  it('say whether they can be replayed, are filtered, and are replayed by ID', async () => {
+  it('report whether they can be replayed, are filtered, and are replayed by ID', async () => {
     const user = 'chooser';
     const path = '/api/v1/dead-letters';
     for (const identifier of ['outdated', 'spared', 'chosen']) {
@@ -309,8 +309,8 @@ describe('the audit trail', () => {
     }
   });
 
-  it('has accepted and refused calls, with user and address', async () => {
-    // Earlier tests have used up the limit per second for refusals in the audit trail.
+  it('has accepted and rejected requests, with user and address', async () => {
+    // Earlier tests have used up the limit per second for rejections in the audit trail.
     await sleep(1_000);
     const user = 'audited';
     const body = { identifier: 'audited-web', image: 'nginx:1.27' };
@@ -361,7 +361,7 @@ function isList(route: string): boolean {
   return route.startsWith('GET ') && !route.includes('{id}') && !withoutRows.includes(route);
 }
 
-/** Names are unique among all users, so these routes have to say that a name is taken. */
+/** Names are unique among all users, so these routes have to reveal that a name is taken. */
 function mayCreate(route: string): boolean {
   return /^PUT |^POST .*\/(create|databases|adopt)$/.test(route);
 }
@@ -400,7 +400,7 @@ async function pastEvents(user: string, { name }: Resources) {
   }
 }
 
-/** Without the ID, so that answers can be compared. */
+/** Without the ID, so that responses can be compared. */
 async function probeRoute(user: string, route: string, resources: Resources, id: string) {
   const { status, body } = await callRoute(api, user, route, { ...resources, id });
   return { route, status, text: JSON.stringify(body).replaceAll(id, '{id}') };

@@ -88,12 +88,12 @@ export type RunningApi = Listening & {
 
 /** Added to the longest wait, so that the server doesn't close connections that still wait. */
 const idleMarginMs = 30_000;
-/** If a stream can't start within this time, it is refused, and the client retries. */
+/** If a stream can't start within this time, it is rejected, and the client retries. */
 const streamsJoinDeadlineMs = 5_000;
-/** Share of the grace period for the server. The parts that stop after it get the rest. */
+/** Share of the grace period for the server. The components that stop after it get the rest. */
 const closeShare = 0.7;
 
-/** Starts everything and listens. Each part registers its stop function with the scope. */
+/** Starts everything and listens. Each component registers its stop function with the scope. */
 export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const { settings, scope, log, metrics, journal, health } = deps;
   const rejections = createRejectionAudit({ journal, nowMs: systemClock.nowMs, log, metrics });
@@ -144,7 +144,7 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const teams = startTeams(deps);
   const locks = await startLocks(deps);
   const server = createServer(deps);
-  // Streams never end by themselves, and the server waits for open ones.
+  // Streams stay open indefinitely, and the server waits for open ones.
   server.addHook('preClose', async () => events.stop());
   await addApi(server, {
     ...buildRouteDeps(deps, { waits, logStreams: startLogStreams(deps), onCommitted }),
@@ -211,7 +211,7 @@ function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInsta
   });
 }
 
-/** The endpoints of each job only get what they need. The two `readDatabase…` functions are their only link. */
+/** Deployment and database routes are linked only by the two `readDatabase…` functions. */
 function buildRouteDeps(
   { settings, requests, deadLetters, installation, databases, journal, recovery, kube }: ApiDeps,
   running: Pick<DeploymentDeps, 'waits' | 'logStreams' | 'onCommitted'>,

@@ -18,7 +18,7 @@ describe('the settings', () => {
     ['every address', { HTTP_HOST: '0.0.0.0' }],
     ['every IPv6 address', { HTTP_HOST: '::' }],
     ['an address of the network', { HTTP_HOST: '10.0.0.5' }],
-  ])('refuse header mode on %s without a trusted proxy', (_what, env) => {
+  ])('reject header mode on %s without a trusted proxy', (_what, env) => {
     expect(listProblems(env)).toEqual(['HTTP_HOST']);
   });
 
@@ -46,7 +46,7 @@ describe('the settings', () => {
     ['ADMIN_USERS', { ADMIN_USERS: 'CN=root,OU=People' }],
     ['VIEWER_USERS', { VIEWER_USERS: 'uid=ada, dc=acme' }],
     ['ALLOWED_HOSTS', { ALLOWED_HOSTS: 'localhost,https://windlass.example.com' }],
-  ])('refuse what lets anybody act as any user: %s of %j', (problem, env) => {
+  ])('reject values that allow impersonation: %s of %j', (problem, env) => {
     expect(listProblems(env)).toEqual([problem]);
   });
 

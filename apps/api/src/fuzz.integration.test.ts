@@ -34,7 +34,7 @@ type Call = {
 
 let api: TestApi;
 let operations: readonly Operation[];
-/** IDs that exist, so that not every call returns 404. */
+/** IDs that exist, so that not every request returns 404. */
 type Known = {
   readonly requests: readonly string[];
   readonly deployments: readonly string[];
@@ -79,7 +79,7 @@ it.each([1, 2, 3])(
         );
         const shown = `seed ${seed}: ${JSON.stringify({ ...call, body: call.body?.toString() })}`;
         const response = await send(api.url, call).catch((error: unknown) => {
-          throw new Error(`no answer to ${shown}`, { cause: error });
+          throw new Error(`no response to ${shown}`, { cause: error });
         });
         calls += 1;
         statuses.set(response.status, (statuses.get(response.status) ?? 0) + 1);
@@ -113,9 +113,9 @@ it('responds to invalid HTTP, and keeps running', async () => {
   ];
   for (const head of heads) {
     const response = await sendRaw(api.url, head);
-    expect({ head, isRefused: /^HTTP\/1\.1 4\d\d /.test(response) }).toEqual({
+    expect({ head, isRejected: /^HTTP\/1\.1 4\d\d /.test(response) }).toEqual({
       head,
-      isRefused: true,
+      isRejected: true,
     });
   }
   expect((await api.call(null, 'GET', '/api/v1/ping')).status).toBe(200);

@@ -39,7 +39,7 @@ export async function generateOpenapiDocument(): Promise<OpenapiDocument> {
   return parsed;
 }
 
-/** Answers calls that need no user and no other server. Doesn't listen; the caller closes it. */
+/** Serves only routes that need no user or dependency. Doesn't listen; the caller closes it. */
 export async function createServerWithoutDeps(): Promise<FastifyInstance> {
   const server = createHttpServer({
     app: 'api',

@@ -1,3 +1,3 @@
-/** The API server as a library, for main.ts and for apps that run several parts in one process. */
+/** The API server as a library, for main.ts and for the single pod. */
 export { startApi } from './app.ts';
 export { settings } from './config.ts';

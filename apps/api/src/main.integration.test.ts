@@ -1,4 +1,4 @@
-/** The process itself: startup, refusing to start, shutdown, and the state after a kill. */
+/** The process itself: startup, invalid settings, shutdown, and the state after a kill. */
 import { spawn } from 'node:child_process';
 import { eventually, plainEnv, testNats, testPostgres } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';

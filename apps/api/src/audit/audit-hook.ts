@@ -1,4 +1,4 @@
-/** Records refused calls in the audit trail. */
+/** Records rejected requests in the audit trail. */
 import { getErrorCode } from '@windlass/errors';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { RejectionAudit } from './refusals.ts';

@@ -1,6 +1,6 @@
 /**
  * Logs failed logins, so that attempts to guess or forge an identity leave a trace. They aren't in the
- * audit trail, because there is no user to whom they belong.
+ * audit trail, because they belong to no user.
  */
 import type { Log, Metrics } from '@windlass/telemetry';
 import { userIdLengthMax } from '../http/caller.ts';
@@ -41,7 +41,7 @@ export function createFailedLogins(options: {
   };
 }
 
-/** Text from the client, without characters that could hide or change lines in a terminal. */
+/** Replaces characters in client input that could forge or hide lines in a terminal. */
 function sanitize(text: string): string {
   return text.slice(0, userIdLengthMax).replaceAll(/[^ -~]/g, '?');
 }

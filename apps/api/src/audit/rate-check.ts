@@ -1,4 +1,4 @@
-/** Limits what refused calls can write to the audit trail and the log. */
+/** Limits what rejected requests can write to the audit trail and the log. */
 
 /** Entries per second: at most about 4 million a day. */
 const perSecondMax = 50;

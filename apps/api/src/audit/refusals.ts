@@ -1,9 +1,10 @@
 /**
- * Refusals in the audit trail. Accepted changes are audited in their own transaction. Refusals have
- * no transaction, so they are written here in the background, without delaying the response.
+ * Records rejected requests in the audit trail. Accepted changes are audited in their own
+ * transaction. Rejections have no transaction, so they are written here in the background, without
+ * delaying the response.
  *
- * A rate limit and a bounded queue keep a flood of refused calls from filling the table or the
- * memory. Refusals that are left out are counted.
+ * A rate limit and a bounded queue keep a flood of rejections from filling the table or the
+ * memory. Dropped entries are counted.
  */
 import type { ErrorCode } from '@windlass/errors';
 import type { Journal, NewAuditEntry } from '@windlass/postgres';
@@ -11,14 +12,14 @@ import type { Log, Metrics } from '@windlass/telemetry';
 import { type Caller, toActor } from '../http/caller.ts';
 import { createRateCheck } from './rate-check.ts';
 
-/** Refusals that wait for PostgreSQL. */
+/** Entries that are waiting to be written. */
 const queueMax = 1_000;
 /** Longest stored target. An identifier has up to 63 characters, a request ID 200. */
 export const targetLengthMax = 256;
 
 /**
- * Refusals to record: a known user was not allowed to do something. Left out are malformed
- * requests, calls without a user, and the rate limit, which would flood the trail.
+ * Rejections to record: a known user was not allowed to do something. Malformed, unauthenticated
+ * and rate-limited requests are excluded, because they would flood the trail.
  */
 const audited: ReadonlySet<ErrorCode> = new Set<ErrorCode>([
   'forbidden',
@@ -40,7 +41,7 @@ export type RejectionAudit = {
     readonly target: string;
     readonly code: ErrorCode;
   }) => void;
-  /** Resolves when all recorded refusals are written, or PostgreSQL has rejected them. */
+  /** Resolves when every queued entry has been written or has failed. */
   readonly stop: () => Promise<void>;
 };
 
@@ -71,7 +72,8 @@ export function createRejectionAudit(options: {
         ...toActor(caller),
         action,
         target: target.slice(0, targetLengthMax),
-        // Only the caller sees it. With a namespace, a missing entry would show that the target exists.
+        // Without a namespace, only the caller sees the entry. It can't reveal that a target
+        // exists.
         namespace: null,
         revision: null,
         outcome: code,

@@ -54,7 +54,7 @@ export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAu
   });
 }
 
-/** The schema also allows what JavaScript can't read, such as leap seconds. */
+/** The schema also allows times that JavaScript can't parse, such as leap seconds. */
 function parseSince(since: string): Date {
   const time = new Date(since);
   if (!Number.isNaN(time.getTime())) return time;

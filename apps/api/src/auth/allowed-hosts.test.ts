@@ -45,4 +45,4 @@ it.each([
   'a.*',
   'a b',
   'ä.example',
-])('%s is refused as a setting', (item) => expect(item).not.toMatch(allowedHostPattern));
+])('%s is rejected as a setting', (item) => expect(item).not.toMatch(allowedHostPattern));

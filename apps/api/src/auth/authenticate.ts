@@ -11,7 +11,7 @@ export type Access = {
   readonly authenticate: Authenticate;
   /** The user ID in the request, for the log. It isn't checked, and empty if there is none. */
   readonly claimedUser: (request: FastifyRequest) => string;
-  /** Whether the console may simply ask the sender of this request for a name. */
+  /** Whether this client may sign in to the console by just entering a name. */
   readonly acceptsAnyName: (request: FastifyRequest) => boolean;
   /** WWW-Authenticate header of a 401; null: none. */
   readonly challenge: string | null;

@@ -21,7 +21,7 @@ it("notices Entra ID's overage", () => {
   );
 });
 
-it('leaves out what exceeds the limits, and says so', () => {
+it('leaves out what exceeds the limits, and reports that', () => {
   const many = Array.from({ length: groupsMax + 1 }, (_, index) => `group-${index}`);
   expect(getTokenGroups(many, {})).toEqual({ groups: many.slice(0, -1), groupsOmitted: true });
   const long = 'x'.repeat(groupLengthMax + 1);

@@ -1,4 +1,4 @@
-/** The caller's groups, from a token or a header. They decide in which teams the caller is. */
+/** The caller's groups, from a token or a header. They determine the caller's teams. */
 import { isObject } from '@windlass/base';
 import type { Identity } from '../http/caller.ts';
 
@@ -11,7 +11,7 @@ export const groupLengthMax = 512;
 
 export const noGroups: Groups = { groups: [], groupsOmitted: false };
 
-/** Leaves out what exceeds the limits. That is safe, because groups only give access. */
+/** Drops groups that exceed the limits. That is safe, because groups only grant access. */
 export function limitGroups(names: readonly string[]): Groups {
   const distinct = [...new Set(names)].filter((name) => name !== '');
   const groups = distinct.filter((name) => name.length <= groupLengthMax).slice(0, groupsMax);

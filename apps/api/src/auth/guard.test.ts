@@ -12,7 +12,7 @@ import { guardRoutes } from './guard.ts';
 
 type Headers = Readonly<Record<string, string>>;
 
-/** A server that answers with the caller. */
+/** A server that responds with the caller. */
 function guarded(env: Headers, nowMs = () => 0) {
   const parsed = parseSettings(definition, { DATABASE_URL: 'postgres://u:p@127.0.0.1/db', ...env });
   const settings = required(parsed.ok ? parsed.value : null, 'valid settings');
@@ -53,7 +53,7 @@ function guarded(env: Headers, nowMs = () => 0) {
 
 const behindProxy = { TRUSTED_PROXIES: '127.0.0.1/32,10.0.0.1' };
 
-it('refuses a web page with DNS rebinding, even from the address of a trusted proxy', async () => {
+it('rejects a web page with DNS rebinding, even from the address of a trusted proxy', async () => {
   const { call } = guarded(behindProxy);
   const page = { host: 'evil.example:8000', 'x-forwarded-host': 'localhost:8000' };
   const rejected = await call(page);
@@ -62,7 +62,7 @@ it('refuses a web page with DNS rebinding, even from the address of a trusted pr
   expect(await call({})).toMatchObject({ status: 200, userId: 'alice' });
 });
 
-it('makes viewers by name or role, but only for calls that read', async () => {
+it('makes viewers by name or role, but only for read requests', async () => {
   const { call } = guarded({ ...behindProxy, VIEWER_USERS: 'vera', VIEWER_ROLE: 'on-call' });
   const callers = [{ 'x-user-id': 'vera' }, { 'x-user-roles': 'dev, on-call' }, {}];
   const rolesFor = (method: 'GET' | 'POST') =>
@@ -82,7 +82,7 @@ it('accepts the hosts in the settings, and all hosts with the shared secret', as
   );
 });
 
-it('without a trusted proxy, refuses other hosts, and clients of a proxy on this machine', async () => {
+it('without a trusted proxy, rejects other hosts, and clients of a proxy on this machine', async () => {
   const { call } = guarded({ ALLOWED_HOSTS: '*', ADMIN_ROLE: 'admin' });
   expect(await call({ 'x-user-roles': 'admin' })).toMatchObject({ status: 200, role: 'user' });
   expect((await call({ host: 'evil.example' })).status).toBe(403);
@@ -142,7 +142,7 @@ it('logs failed logins with address, claimed user and reason', async () => {
   ]);
 });
 
-it('logs the user in a refused token, but not the token, and no text that forges lines', async () => {
+it('logs the user in a rejected token, but not the token, and no text that forges lines', async () => {
   const { call, lines } = guarded({
     AUTH_MODE: 'jwt',
     JWT_ISSUER: 'https://id.example.com',
@@ -158,7 +158,7 @@ it('logs the user in a refused token, but not the token, and no text that forges
   expect(lines[0]).not.toContain('c2lnbmF0dXJl');
 });
 
-it('logs at most 50 failed logins per second, and counts the others', async () => {
+it('logs at most 50 failed logins per second, and counts the rest', async () => {
   let nowMs = 0;
   const { call, lines, metrics } = guarded(behindProxy, () => nowMs);
   for (let login = 0; login < 53; login += 1) await call({}, '192.0.2.1');

@@ -20,7 +20,7 @@ export function guardRoutes(
 ): void {
   const viewersAsUsers = explainToViewers(server);
   server.addHook('onRequest', (request, reply, done) => {
-    // A cache, such as that of a proxy, could otherwise give an answer to another user.
+    // A cache, such as that of a proxy, could otherwise serve a response to another user.
     reply.header('cache-control', 'no-store');
     const accept = (identity: Identity) => {
       const role = identity.role === 'viewer' && !isOpenToViewers(request) ? 'user' : identity.role;
@@ -29,7 +29,7 @@ export function guardRoutes(
         request.caller = { ...identity, role, teams: found };
         done();
       };
-      // Teams decide nothing about what admins and viewers read.
+      // What admins and viewers can read doesn't depend on teams.
       const found =
         role !== 'user' && request.routeOptions.config.worksWithoutPostgres === true
           ? teams.getLastKnownTeams(identity)
@@ -39,7 +39,7 @@ export function guardRoutes(
     };
     const reject = (error: unknown) => {
       addChallenge(reply, error, challenge);
-      // Not if the provider or PostgreSQL can't be reached.
+      // An outage of the provider or of PostgreSQL is not a failed login.
       if (error instanceof WindlassError && error.status < 500) {
         failedLogins.record({
           remoteAddress: getClientAddress(request),

@@ -70,8 +70,9 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
 }
 
 /**
- * Whether the sender of this request could name any user: it is trusted, and no proxy is between.
- * That is so on the local stack, and with `kubectl port-forward` if loopback is trusted.
+ * Whether the sender of this request could claim to be any user: it is trusted, and there is no
+ * proxy in between. This is the case on the local stack, and with `kubectl port-forward` if
+ * loopback is trusted.
  */
 export function createAnyNameCheck(
   options: TrustRules & Pick<HeaderModeOptions, 'allowedHosts'>,
@@ -98,8 +99,8 @@ const isLocalHost = createHostCheck(['localhost']);
 const forwardingHeaders = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-host', 'x-real-ip'];
 
 /**
- * Why somebody else may have sent the request through this trusted peer: a web page, with DNS
- * rebinding, or a client of a proxy that isn't configured. Null if nothing says so.
+ * Detects a request that a trusted peer relays for an untrusted client: a web page that uses DNS
+ * rebinding, or a client of an unconfigured proxy. Returns the error message, or null.
  */
 function findUntrustedOrigin(
   trust: Trust,

@@ -120,7 +120,7 @@ export function claimedTokenUser({ headers }: FastifyRequest, userClaim: string)
   }
 }
 
-/** Otherwise, whoever can enter any e-mail address at the provider could act as its owner. */
+/** Requires a verified e-mail address. Otherwise, users could claim any address at the provider. */
 export function emailProblem(
   payload: JWTPayload,
   { userClaim, emailVerifiedRequired }: Pick<JwtModeOptions, 'userClaim' | 'emailVerifiedRequired'>,

@@ -48,7 +48,7 @@ describe('header mode on loopback', () => {
     }
   });
 
-  it('refuses changes from pages of other sites, and requests to other host names', async () => {
+  it('rejects changes from pages of other sites, and requests to other host names', async () => {
     const restart = '/api/v1/deployments/web/restart';
     for (const [site, status] of [
       ['cross-site', 403],
@@ -168,7 +168,7 @@ describe('jwt mode', () => {
     expect((await api.call('alice', 'GET', requests)).status).toBe(401);
   });
 
-  it('refuses all other requests with 401 and a challenge', async () => {
+  it('rejects all other requests with 401 and a challenge', async () => {
     const now = Math.floor(Date.now() / 1000);
     const tokens: Record<string, string | null> = {
       none: null,
@@ -193,7 +193,7 @@ describe('jwt mode', () => {
     }
   });
 
-  it('takes no unverified e-mail address, and no ID token, unless it is set to', async () => {
+  it('rejects unverified e-mail addresses and ID tokens, unless a setting allows them', async () => {
     const own = await startTestApi({
       env: {
         ...jwtEnv(keys.url),

@@ -1,4 +1,4 @@
-/** In which namespaces users may create something. */
+/** Decides in which namespaces users may create resources. */
 import {
   type NamespaceContext,
   namespaceViolations,
@@ -8,7 +8,7 @@ import type { WindlassError } from '@windlass/errors';
 import type { Caller } from '../http/caller.ts';
 import { toPolicyError, violationProblem } from '../http/refusals.ts';
 
-/** For objects without pods of ours, where only the namespace is checked. */
+/** Checks only the namespace. For resources whose pods Windlass doesn't define. */
 export type NamespaceAdmission = (context: NamespaceContext) => WindlassError | null;
 
 export function createNamespaceAdmission(policy: SafetyPolicy): NamespaceAdmission {

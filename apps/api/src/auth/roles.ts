@@ -1,4 +1,4 @@
-/** Who is an admin or a viewer, and what the role viewer is good for. */
+/** Determines who is an admin or a viewer, and what viewers may do. */
 import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import type { Caller, CallerRole } from '../http/caller.ts';
@@ -24,15 +24,15 @@ export function resolveRole(
 }
 
 /**
- * Whether the role viewer counts for this call. For all others, a viewer is a user, so no handler
- * that changes something has to know about viewers.
+ * Whether the viewer role applies to this request. In all other requests, a viewer is a regular
+ * user, so mutating handlers don't have to know about viewers.
  */
 export function isOpenToViewers({ method, routeOptions }: FastifyRequest): boolean {
   return (method === 'GET' || method === 'HEAD') && routeOptions.config.showsCredentials !== true;
 }
 
 /**
- * For what belongs to nobody, such as locks and streams.
+ * For resources without an owner, such as locks and streams.
  *
  * @param what continues "Only admins can", such as `release locks`
  * @throws WindlassError `forbidden`

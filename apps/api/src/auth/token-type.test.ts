@@ -28,7 +28,7 @@ describe('ID tokens', () => {
     ['Keycloak', 'JWT', { typ: 'ID' }],
     ['Amazon Cognito', undefined, { token_use: 'id' }],
     ['Dex, whose access tokens are ID tokens', undefined, { at_hash: 'x', nonce: 'x' }],
-  ])('of %s are refused, unless a setting allows them', (_provider, typ, payload) => {
+  ])('of %s are rejected, unless a setting allows them', (_provider, typ, payload) => {
     expect(findProblem(typ, payload)).toMatch(/ID token.*JWT_ID_TOKENS_ALLOWED/);
     expect(findProblem(typ, payload, true)).toBeNull();
   });
@@ -41,7 +41,7 @@ it.each([
   ['refresh tokens of Keycloak', 'JWT', { typ: 'Refresh' }],
   ['offline tokens of Keycloak', 'JWT', { typ: 'Offline' }],
   ['security events', 'secevent+jwt', {}],
-  ['answers of the introspection endpoint', 'token-introspection+jwt', {}],
-])('%s are always refused', (_what, typ, payload) => {
+  ['responses of the introspection endpoint', 'token-introspection+jwt', {}],
+])('%s are always rejected', (_what, typ, payload) => {
   expect(findProblem(typ, payload, true)).toMatch(/not an access token/);
 });

@@ -1,6 +1,6 @@
 /**
- * Tells access tokens from the other tokens that a provider signs with the same keys, such as ID
- * tokens and logout tokens (RFC 8725, section 3.11). Those go to other programs, which could
+ * Distinguishes access tokens from the other tokens that a provider signs with the same keys, such
+ * as ID tokens and logout tokens (RFC 8725, section 3.11). Those go to other programs, which could
  * otherwise call the API as the user.
  */
 import type { JWTHeaderParameters, JWTPayload } from 'jose';

@@ -33,7 +33,7 @@ export function createPeerClassifier(rules: TrustRules): ClassifyPeer {
   const trustsNeighbours = ranges.length === 0 && rules.sharedSecret === null && rules.loopbackOnly;
   return (peerAddress, presentedSecret) => {
     const secret = rules.sharedSecret;
-    // Digests have the same length, so the comparison always takes the same time.
+    // Digests have the same length, so the comparison takes constant time.
     if (secret !== null && timingSafeEqual(digest(presentedSecret ?? ''), digest(secret))) {
       return 'secret';
     }

@@ -1,4 +1,4 @@
-/** Decides whose logs a call gets. People read logs when something is wrong, so trouble comes first. */
+/** Selects the pods and containers to read logs from. Unhealthy ones come first. */
 import type { ContainerStatus, Pod } from '@windlass/kube';
 import { blockingInitContainer, getActiveStatuses, isReady } from './pods.ts';
 
@@ -6,10 +6,10 @@ import { blockingInitContainer, getActiveStatuses, isReady } from './pods.ts';
 export const allPodsMax = 10;
 
 export type LogChoice = {
-  /** Default: the one that is in trouble, or else the newest. */
+  /** Default: an unhealthy pod, otherwise the newest. */
   readonly pod?: string;
   readonly allPods?: boolean;
-  /** Default: the one that is in trouble, or else the main container. */
+  /** Default: a failing container, otherwise the main one. */
   readonly container?: string;
   readonly previous?: boolean;
 };
@@ -52,7 +52,7 @@ function toTarget(pod: Pod, container: string, previousRequested: boolean): LogT
     (each) => each.name === container,
   );
   const { running, terminated, waiting } = status?.state ?? {};
-  // Until the restart, the run that has just crashed is the current one. The kubelet has already deleted the one before.
+  // Until the container restarts, its crashed run is the current log, not the previous one.
   const previous = previousRequested && terminated === undefined;
   const target = { pod: name, container, previous, absence: null };
   if (terminated !== undefined || status?.lastState?.terminated !== undefined) return target;

@@ -1,5 +1,5 @@
 /**
- * Direct calls to the cluster, for dry runs, pods, events and logs. During an outage of the
+ * Direct requests to the cluster, for dry runs, pods, events and logs. During an outage of the
  * cluster, these return 503, and the rest of the API works.
  */
 import { WindlassError } from '@windlass/errors';
@@ -7,7 +7,7 @@ import { classifyKubeError, type KubeClient, KubeError } from '@windlass/kube';
 
 /** A client waits for the result, and gateways usually time out after 30 s or less. */
 export const clusterDeadlineMs = 10_000;
-/** Calls per user to each endpoint that reads the cluster. All users share its sockets. */
+/** Requests per user to each endpoint that reads the cluster. All users share its sockets. */
 export const clusterRateLimit = { max: 20, timeWindow: 1_000 } as const;
 /** Retry-After for the client if the cluster doesn't send one. */
 const clusterRetryAfterMs = 5_000;
@@ -18,7 +18,7 @@ export function requireKube(kube: KubeClient | null): KubeClient {
   throw new WindlassError('unavailable', 'This server has no access to a cluster.');
 }
 
-/** The result of a call to the cluster. Errors: see `clusterFailure`. */
+/** The result of a request to the cluster. Errors: see `clusterFailure`. */
 export function fromCluster<Value>(call: Promise<Value>): Promise<Value> {
   return call.catch((error: unknown) => {
     throw clusterFailure(error);
@@ -36,7 +36,7 @@ export async function orNull<Value>(call: Promise<Value>): Promise<Value | null>
 }
 
 /**
- * The error for the client: 409 with the cluster's message if it rejected the call, 503 if it is
+ * The error for the client: 409 with the cluster's message if it rejected the request, 503 if it is
  * unavailable or busy. Errors other than KubeError are bugs, and are returned unchanged.
  */
 export function clusterFailure(error: unknown): unknown {
@@ -64,7 +64,7 @@ export function clusterFailure(error: unknown): unknown {
   }
 }
 
-/** @throws WindlassError `unavailable` if there is a cluster, and it doesn't answer */
+/** @throws WindlassError `unavailable` if there is a cluster, and it doesn't respond */
 export async function pingCluster(kube: KubeClient | null): Promise<void> {
   await kube?.version({ deadlineMs: clusterDeadlineMs }).catch((error: unknown) => {
     throw clusterFailure(error);

@@ -9,7 +9,7 @@ import type { ClusterEvent } from './schemas.ts';
  * scan. Pods of one replica set usually have the same problem, so a few are enough.
  */
 const podsMax = 10;
-/** For each user. One call can need 18 calls to Kubernetes, and all users share its sockets. */
+/** Per user. One request can cause 18 requests to Kubernetes, and all users share its sockets. */
 export const eventsRateLimit = { max: 10, timeWindow: 1_000 } as const;
 /** Events per object. Kubernetes combines repeated events into one. */
 const eventsPerObjectMax = 100;

@@ -1,4 +1,4 @@
-/** What the log endpoints of deployments and databases share: query, responses, and the handler's end. */
+/** The query, responses and handler that the log endpoints of deployments and databases share. */
 import { WindlassError } from '@windlass/errors';
 import type { KubeClient, Pod } from '@windlass/kube';
 import type { FastifyReply } from 'fastify';

@@ -1,6 +1,7 @@
 /**
  * Followed logs, as server-sent events. Plain text would have no room for heartbeats, without which
- * this server, proxies and fetch all close a silent response. And it couldn't say why it ends.
+ * this server, proxies and fetch all close an idle response. Nor could it report why the stream
+ * ends.
  *
  * Nothing is queued: while the client doesn't read, the logs aren't read either.
  */
@@ -17,7 +18,7 @@ import { followLog, type LogRead, logFailure } from './logs.ts';
 
 /** Each stream has up to 10 connections to the cluster. */
 export const logStreamLimits = { max: 100, perUserMax: 5 } as const;
-/** So that a forgotten terminal doesn't keep its place, and long reads are audited again. */
+/** So that a forgotten terminal doesn't hold its slot, and long reads are audited again. */
 export const followMaxMs = 3_600_000;
 /** How long a caller who has lost access still gets lines. Each check is one query. */
 export const accessCheckMs = 5_000;
@@ -133,7 +134,7 @@ function createOutput(left: AbortSignal): Output {
   };
 }
 
-/** Sends heartbeats until the time is over, the token expires, or the process stops. */
+/** Sends heartbeats until the time limit is reached, the token expires, or the process stops. */
 function scheduleEnd(output: Output, caller: Caller, options: LogStreamOptions): void {
   const { stream } = output;
   const tokenMs = (caller.expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
@@ -163,7 +164,7 @@ async function watchAccess({ caller, isVisible }: Follow, output: Output): Promi
   }
 }
 
-/** A log that fails only causes a warning, so that the others go on. */
+/** A log that fails only causes a warning, so that the other logs continue. */
 async function copyLog(
   target: LogTarget,
   opened: Promise<AsyncIterable<readonly string[]>>,

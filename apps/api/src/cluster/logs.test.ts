@@ -78,7 +78,7 @@ describe('the choice of pods', () => {
   ];
   const chosen = (choice: LogChoice) => chooseLogs(pods, choice).map((target) => target.pod);
 
-  it('begins with the one that is in trouble', () => {
+  it('starts with an unhealthy pod', () => {
     expect(chosen({})).toEqual(['crashed']);
     expect(chosen({ pod: 'fine' })).toEqual(['fine']);
     const last = ['fine', 'leaving', 'evicted'];
@@ -175,7 +175,7 @@ describe('a followed log', () => {
       async *unwatched() {
         yield 'first\nfailed to create fsnotify watcher: too many open files';
       },
-      async *silent(signal) {
+      async *idle(signal) {
         yield 'started\n';
         if (!signal.aborted) await once(signal, 'abort');
       },
@@ -200,7 +200,7 @@ describe('a followed log', () => {
   const parseEndReason = (text: string) =>
     /event: end\ndata: \{"reason":"(.+?)".*\n\n$/.exec(text)?.[1];
 
-  it('has whole lines, and goes on if other pods fail', async () => {
+  it('has whole lines, and continues if other pods fail', async () => {
     const text = await readText(await setUp().open(['lost', 'broken', 'unwatched', 'short']));
     const lines = text.split('\n').filter((line) => line.startsWith('data: short '));
     const long = 'x'.repeat(lineLengthMax);
@@ -216,10 +216,10 @@ describe('a followed log', () => {
   it.each([
     ['time-limit', followMaxMs, {}, {}],
     ['token-expired', 60_000, {}, { expiresAtMs: 60_000 }],
-    ['unavailable', accessCheckMs, { isVisible: () => Promise.reject(new Error('away')) }, {}],
+    ['unavailable', accessCheckMs, { isVisible: () => Promise.reject(new Error('down')) }, {}],
   ])('ends with %s', async (reason, afterMs, more, who) => {
     const { open, state } = setUp();
-    const text = readText(await open(['silent'], more, who));
+    const text = readText(await open(['idle'], more, who));
     vi.advanceTimersByTime(afterMs - 1);
     expect(state.signals[0]?.aborted).toBe(false);
     await vi.advanceTimersByTimeAsync(1);
@@ -233,7 +233,7 @@ describe('a followed log', () => {
     const caller = testCaller('ada', () => [{ namespace: 'shop', team: 'shop', users }]);
     const isVisible: Follow['isVisible'] = async ({ teams }) =>
       teams?.own.includes('shop') === true;
-    const stream = await setUp().open(['silent'], { caller, isVisible });
+    const stream = await setUp().open(['idle'], { caller, isVisible });
     await vi.advanceTimersByTimeAsync(accessCheckMs);
     expect(stream.writable).toBe(true);
     users = [];
@@ -243,7 +243,7 @@ describe('a followed log', () => {
 
   it('has heartbeats, and ends when the process stops', async () => {
     const { open, stopping } = setUp();
-    const text = readText(await open(['silent']));
+    const text = readText(await open(['idle']));
     await vi.advanceTimersByTimeAsync(30_000);
     stopping.abort();
     expect((await text).match(/^: keep-alive$/gm)).toHaveLength(3);
@@ -259,18 +259,18 @@ describe('a followed log', () => {
     for await (const _ of stream) if (state.piecesRead > before + 20) break;
   });
 
-  it('needs a place, which is free again if it fails or the client leaves', async () => {
+  it('takes a slot, which is released if it fails or the client leaves', async () => {
     const { open, state } = setUp();
     await expect(open(['lost', 'lost'])).rejects.toMatchObject({ detail: unavailable('lost') });
     await vi.advanceTimersByTimeAsync(0);
     const leaving = new AbortController();
-    const first = await open(['silent'], { signal: leaving.signal });
-    for (let count = 1; count < logStreamLimits.perUserMax; count += 1) await open(['silent']);
-    await expect(open(['silent'])).rejects.toMatchObject({ code: 'rate-limited' });
-    await open(['silent'], {}, { userId: 'bob' });
+    const first = await open(['idle'], { signal: leaving.signal });
+    for (let count = 1; count < logStreamLimits.perUserMax; count += 1) await open(['idle']);
+    await expect(open(['idle'])).rejects.toMatchObject({ code: 'rate-limited' });
+    await open(['idle'], {}, { userId: 'bob' });
     leaving.abort();
     await once(first, 'close');
     expect(state.signals[2]?.aborted).toBe(true);
-    await open(['silent']);
+    await open(['idle']);
   });
 });

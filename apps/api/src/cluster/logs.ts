@@ -20,7 +20,7 @@ export type LogRead = {
   /** At least one. */
   readonly targets: readonly LogTarget[];
   readonly options: Pick<LogOptions, 'tailLines' | 'sinceSeconds' | 'timestamps'>;
-  /** Whether each line begins with its pod. */
+  /** Whether each line is prefixed with the pod name. */
   readonly prefixWithPod: boolean;
 };
 

@@ -1,4 +1,4 @@
-/** Why and since when the health is unknown: nobody has read the cluster for too long. */
+/** The health fields for a resource whose state hasn't been read from the cluster for too long. */
 export function notRead(unreadSince: Date, lastHealth: string) {
   return {
     healthReason: 'NotRead',

@@ -36,7 +36,7 @@ it.each([
   '/console/deployments/a.b?tab=pods',
   '/console/index.html',
   '/console/deployments/%E0%A4',
-])('has the page at %s, and asks browsers not to keep it', async (url) => {
+])('serves the page at %s without caching', async (url) => {
   const { statusCode, body, headers } = await server.inject(url);
   expect([statusCode, body, headers['cache-control']]).toEqual([200, 'index.html', 'no-cache']);
   expect(headers['content-security-policy']).toMatch(/script-src 'self';.*connect-src 'self';/);
@@ -46,7 +46,7 @@ it.each([
   ['gzip, br', 'assets/a-1.js.br'],
   ['gzip', 'assets/a-1.js.gz'],
   ['identity', 'assets/a-1.js'],
-])('sends an asset for the encoding %s, to be kept', async (encoding, file) => {
+])('sends an asset for the encoding %s, with caching', async (encoding, file) => {
   const { body, headers } = await server.inject({
     url: '/console/assets/a-1.js',
     headers: { 'accept-encoding': encoding },
@@ -64,14 +64,14 @@ it.each(['old-0.js', '..%2findex.html', ''])('has no asset "%s"', async (name) =
   expect([statusCode, headers['cache-control']]).toEqual([404, undefined]);
 });
 
-it('says how to build the console if it is missing', async () => {
+it('explains how to build the console if it is missing', async () => {
   const { statusCode, body } = await (await serve({ root: join(folder.path, 'none') })).inject(
     '/console/',
   );
   expect([statusCode, body]).toEqual([503, expect.stringContaining('npm run build')]);
 });
 
-it('lets the page call the provider, and nobody else', async () => {
+it('lets the page connect to the provider, and to no other host', async () => {
   const provider = { issuer: 'https://id.example.com/realms/a', clientId: 'a', scope: 'openid' };
   const response = await (await serve({ provider })).inject('/console/settings.json');
   expect(response.json().signIn).toEqual({ kind: 'provider', ...provider });
@@ -95,7 +95,7 @@ it.each([
   expect(response.json().signIn).toEqual({ kind });
 });
 
-it('refuses settings with which the console cannot work', () => {
+it('rejects settings with which the console cannot work', () => {
   const signIn = (authMode: 'header' | 'jwt', jwtIssuer: string) =>
     consoleSignInProblems({ authMode, jwtIssuer, consoleClientId: 'a' }).map(({ env }) => env);
   expect(signIn('jwt', 'https://id.example.com')).toEqual([]);

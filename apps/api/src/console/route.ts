@@ -23,8 +23,8 @@ const notBuilt = `The console isn't built yet. Run this command, and reload the 
 `;
 
 /**
- * A link that was cut off can end in half a character. The router would refuse it with JSON. This
- * way, the page loads, and says that it has no such address.
+ * A truncated link can end in an incomplete percent-encoding, which the router would reject with a
+ * JSON error. With this rewrite, the console loads and shows "Page not found".
  */
 export function rewriteConsoleUrl(url: string): string {
   return /^\/console\/(?!assets\/)[^?]*%/.test(url) ? '/console/' : url;
@@ -67,7 +67,7 @@ export async function serveConsole(
         .header('vary', 'accept-encoding')
         .sendFile(`assets/${name}`, { maxAge: '1y', immutable: true });
     });
-    // The page reads the rest of the address itself.
+    // The console routes the rest of the path in the browser.
     files.get('/console/*', hidden, async (request, reply) => {
       reply.header('cache-control', 'no-cache');
       if (!existsSync(join(root, 'index.html'))) {

@@ -1,4 +1,4 @@
-/** The settings of the console, and what the page is told about them. */
+/** The settings of the console, and the subset that is sent to the browser. */
 import { type SettingProblem, setting } from '@windlass/config';
 import { isLoopback } from '../auth/trusted-proxies.ts';
 
@@ -38,7 +38,7 @@ type SignInSettings = {
 
 type Region = { readonly name: string; readonly url: string };
 
-/** Anybody can read these. apps/console/src/session/settings.ts does. */
+/** Served without authentication, and read by apps/console/src/session/settings.ts. */
 export type ConsoleOptions = {
   readonly provider: {
     readonly issuer: string;

@@ -129,7 +129,7 @@ export function createActivityFeed(options: {
   }
 }
 
-/** Wakes a waiting loop. If nothing waits, the next wait returns at once. */
+/** Wakes a waiting loop. If nothing waits, the next wait returns immediately. */
 function createWakeSignal() {
   let notified = false;
   let wakeUp: (() => void) | null = null;

@@ -45,7 +45,7 @@ describe('event streams', () => {
     expect(client.status).toBe(200);
     expect(client.headers['content-type']).toContain('text/event-stream');
     expect(client.headers['cache-control']).toBe('no-store');
-    await created('somebody-else');
+    await created('other-user');
     const request = await created(user);
     await finishOldestRevision(api, request.identifier);
     await showDeployment(api, request);
@@ -192,7 +192,7 @@ describe('event streams', () => {
 });
 
 describe('the limits of event streams', () => {
-  it('apply per user and in total, and closed streams free their places', async () => {
+  it('apply per user and in total, and closed streams release their slots', async () => {
     const own = await startTestApi({
       env: { EVENT_STREAMS_PER_USER_MAX: '2', EVENT_STREAMS_MAX: '3' },
     });

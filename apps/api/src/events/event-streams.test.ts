@@ -113,13 +113,13 @@ describe('event streams', () => {
     expect(failures).toEqual([]);
   });
 
-  it('are refused if the server stops while they are opened', async () => {
+  it('are rejected if the server stops while they are opened', async () => {
     const opening = streams.open(alice, {}, null);
     streams.stop();
     await expect(opening).rejects.toMatchObject({ code: 'unavailable' });
   });
 
-  it("free their place if they can't join the feed", async () => {
+  it("release their slot if they can't join the feed", async () => {
     memory.fail(3);
     const opened: unknown[] = [];
     const failures: unknown[] = [];
@@ -129,7 +129,7 @@ describe('event streams', () => {
       } catch (error) {
         failures.push(error);
       }
-      // If places were lost, the error would be another one, and this loop would never end.
+      // If slots leaked, the error would be different, and this loop would never end.
       for (const failure of failures) expect(failure).toMatchObject({ code: 'deadline' });
     }
     expect(failures.length).toBeGreaterThan(0);

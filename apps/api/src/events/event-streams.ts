@@ -31,7 +31,7 @@ const pendingEventsMax = 10_000;
 export const streamBufferBytesMax = 1_048_576;
 /** A client that reads nothing for this long while catching up counts as disconnected. */
 const stalledMs = 30_000;
-/** Longest delay of a JavaScript timer. Later expiry times are cut to it. */
+/** Longest delay of a JavaScript timer. Later expiry times are capped. */
 const timerMsMax = 2_147_483_647;
 
 export type EventStreams = {
@@ -45,7 +45,7 @@ export type EventStreams = {
     filter: ActivityFilter,
     lastEventId: string | null,
   ) => Promise<PassThrough>;
-  /** Ends all streams, and refuses new ones. */
+  /** Ends all streams, and rejects new ones. */
   readonly stop: () => void;
 };
 

@@ -4,17 +4,17 @@ import type { ActivityRecord } from '@windlass/postgres';
 /** How long a client waits before it reconnects. */
 const reconnectMs = 1_000;
 
-/** A comment, so that proxies don't close a silent stream. */
+/** A comment, so that proxies don't close an idle stream. */
 export const heartbeatFrame = ': keep-alive\n\n';
 
-/** The first frame, with the position from which a client can resume if it is cut off at once. */
+/** The first frame, with the position from which a client can resume even if no event follows. */
 export function readyFrame(position: string): string {
   return `retry: ${reconnectMs}\nid: ${position}\nevent: ready\ndata: {}\n\n`;
 }
 
 /**
  * Events were lost: the client should read its data again.
- * @param lastEventId where the client asked to resume, older than the stored events; null: the
+ * @param lastEventId the requested position, which is older than the stored events; null: the
  *   stream was live
  */
 export function gapFrame(lastEventId: string | null): string {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createServerWithoutDeps } from '../generate-openapi.ts';
 
-it('has a Content-Security-Policy in every answer for browsers', async () => {
+it('has a Content-Security-Policy in every response for browsers', async () => {
   const server = await createServerWithoutDeps();
   for (const [url, status] of [
     ['/', 302],

@@ -2,7 +2,7 @@ import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { startHousekeeping } from './housekeeping.ts';
 
-it('reports what waits in PostgreSQL, and keeps the values during an outage', async () => {
+it('reports the backlog in PostgreSQL, and keeps the values during an outage', async () => {
   vi.useFakeTimers();
   const metrics = createMetrics('api');
   let isDown = false;

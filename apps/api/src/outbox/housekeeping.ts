@@ -1,4 +1,4 @@
-/** Periodic tasks: measures what waits in PostgreSQL, and deletes rows after their retention time. */
+/** Periodic tasks: measures the backlog in PostgreSQL, and deletes expired rows. */
 import { pause } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { DeadLetterStore, StatusStore } from '@windlass/deployment-store';
@@ -6,7 +6,7 @@ import { superviseLoop } from '@windlass/lifecycle';
 import type { Journal } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 
-/** Short, so that an alarm on the lag fires within seconds. */
+/** Short, so that an alert on the lag fires within seconds. */
 const measureMs = 5_000;
 /** Old rows only cost space, so this can be rare. */
 const pruneMs = 60_000;

@@ -114,7 +114,7 @@ describe('the relay', () => {
 
   it('keeps accepted revisions during a NATS outage, and publishes them after it', async () => {
     const own = await ownServer(startNats, {});
-    const nats = { url: own.current().url, prefix: 'away' };
+    const nats = { url: own.current().url, prefix: 'outage' };
     const api = await startTestApi({ nats });
     const before = await accepted(api, 'before', 3);
     await eventually(async () => expect(await relayed(nats.url, nats.prefix)).toHaveLength(3));

@@ -2,9 +2,9 @@
  * Sends the outbox to JetStream. Each change commits a row together with the request, and the row
  * becomes a wake-up for the worker.
  *
- * Several processes can do this at once, because rows are locked, and other processes skip them. It
- * is also safe if a process crashes: a row that was published but not marked is published again
- * with the same ID, and the stream removes the duplicate. Extra wake-ups do no harm.
+ * Several processes can do this concurrently, because rows are locked, and other processes skip
+ * them. It is also safe if a process crashes: a row that was published but not marked is published
+ * again with the same ID, and the stream removes the duplicate. Extra wake-ups do no harm.
  */
 import { type BackoffPolicy, backoffDelayMs, systemRandom, unreachable } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
@@ -107,7 +107,7 @@ export function createOutboxRelay(options: {
     return { locked, sent, lastId };
   }
 
-  /** Never rejects. A row that can't become a message is kept: a newer version may know it. */
+  /** Never rejects. A row that can't become a message is kept: a newer version may handle it. */
   async function publishRow(row: OutboxRow): Promise<boolean> {
     const { id, traceparent } = row;
     try {

@@ -43,7 +43,7 @@ it('leaves out pictures', () => {
 });
 
 it.each(['none', 'quota.md', '..%2f..%2fREADME', 'docs/..%2fREADME'])(
-  'answers /runbooks/%s with 404 and the index',
+  'responds to /runbooks/%s with 404 and the index',
   async (name) => {
     expect((await server.inject(`/runbooks/${name}`)).statusCode).toBe(404);
     expect(await linksIn(`/runbooks/${name}`)).toEqual(expect.arrayContaining(runbooks));

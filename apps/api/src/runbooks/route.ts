@@ -1,5 +1,5 @@
 /**
- * GET /runbooks/…: the runbooks as web pages, for the links in alerts and in the API's answers.
+ * GET /runbooks/…: the runbooks as web pages, for the links in alerts and in the API's responses.
  * They need no user and no other server, so they also work during an outage.
  */
 import { existsSync } from 'node:fs';
@@ -17,7 +17,7 @@ const docsDir = existsSync(bundledDir) ? bundledDir : join(import.meta.dirname, 
 export function serveRunbooks(server: FastifyInstance): void {
   /** By URL. A request can only choose among these files. */
   let files: ReadonlyMap<string, string> | null = null;
-  /** By file. Anybody can ask for them, so each is only rendered once. */
+  /** By file. Cached, because unauthenticated clients can request them. */
   const pages = new Map<string, string>();
 
   async function send(reply: FastifyReply, url: string): Promise<FastifyReply> {

@@ -25,7 +25,7 @@ function start(first: readonly string[] | null) {
   return { table, directory };
 }
 
-it("isn't ready and serves nobody until it has read the teams", async () => {
+it("isn't ready and fails requests until it has read the teams", async () => {
   const { table, directory } = start(null);
   await expect(directory.ping()).rejects.toThrow('no PostgreSQL');
   await expect(directory.getTeams(ada)).rejects.toThrow('no PostgreSQL');
@@ -33,7 +33,7 @@ it("isn't ready and serves nobody until it has read the teams", async () => {
   await expect(directory.getTeams(ada)).resolves.toMatchObject({ own: ['shop'] });
 });
 
-it('answers from memory, and has a change after two seconds', async () => {
+it('serves from memory, and picks up a change within two seconds', async () => {
   const { table, directory } = start(['ada']);
   await directory.ping();
   table.users = [];

@@ -15,7 +15,7 @@ import {
 export type TeamDirectory = {
   /** Only a promise if the teams must be read first. It rejects during an outage of PostgreSQL. */
   readonly getTeams: (identity: Identity) => CallerTeams | Promise<CallerTeams>;
-  /** However old they are. Not for decisions about access. */
+  /** May be stale. Not for access decisions. */
   readonly getLastKnownTeams: (identity: Identity) => CallerTeams;
   /** For readiness: fails if requests would fail. */
   readonly ping: () => Promise<void>;
@@ -26,7 +26,7 @@ export type TeamDirectory = {
 
 /** Workers list the namespaces every 5 s, and a change must take effect within 10 s. */
 const readIntervalMs = 2_000;
-/** Older teams aren't used, for example after an outage: somebody may have left in the meantime. */
+/** Older data isn't used, for example after an outage: a member may have left in the meantime. */
 export const teamsAgeMsMax = 5_000;
 /** Below the console's deadline, so that it can name PostgreSQL as the cause of a hang. */
 const waitMsMax = 5_000;

@@ -1,4 +1,4 @@
-/** What the members of a team can do together. ../access.integration.test.ts has who can't. */
+/** What the members of a team can do together. ../access.integration.test.ts covers non-members. */
 
 import { connectForTest } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';

@@ -46,7 +46,7 @@ it('shows callers their groups, teams and namespaces', async () => {
 it.each([
   ['CN=Shop,OU=Groups,sales', { groups: ['sales'], groupsOmitted: true }],
   ['["CN=Shop,OU=Groups"]', { groups: ['CN=Shop,OU=Groups'], groupsOmitted: false }],
-])("doesn't take the parts of a group's name for groups: %s", async (groups, expected) => {
+])("doesn't mistake the parts of an LDAP name for groups: %s", async (groups, expected) => {
   const headers = { 'x-user-groups': groups };
   expect((await api.call('grace', 'GET', '/api/v1/me', { headers })).body).toMatchObject(expected);
 });
@@ -59,7 +59,7 @@ it.each([
   // It has lost its label.
   ['ada', 'sold', 422],
   ['root', 'sold', 202],
-])('answers a creation by %s in %s with %i', async (user, namespace, status) => {
+])('responds to a creation by %s in %s with %i', async (user, namespace, status) => {
   const name = `${user}-${namespace}`;
   const deployment = { identifier: name, namespace, image: 'nginx:1.27' };
   const database = { name, namespace, engine: 'postgres' };
@@ -68,7 +68,7 @@ it.each([
   expect(response.status).toBe(status);
 });
 
-it("lists the caller's namespaces in a refusal", async () => {
+it("lists the caller's namespaces in a rejection", async () => {
   const body = { identifier: 'lost', namespace: 'other', image: 'nginx:1.27' };
   const { errors } = (await api.call('ada', 'POST', createPath, { body })).body;
   expect(errors[0].message).toMatch(/allowed namespaces \(shop, default, .*\), not other/);
@@ -104,7 +104,7 @@ it('hands workers what it has accepted before the label was lost', async () => {
   expect(await fetchStatus(`operations/${operations[0].id}`)).toBe('done');
 });
 
-describe('a right that was removed', () => {
+describe('a revoked permission', () => {
   const call = (method: string, path: string, body?: object, user = 'ada') =>
     api.call(user, method, `/api/v1/${path}`, { body });
   const setShop = (more: object) => api.setTeams([{ ...shop, ...more }, blog]);
@@ -155,7 +155,7 @@ describe('a right that was removed', () => {
     expect(updated.status).toBe(202);
   });
 
-  it("doesn't come back from the spec after somebody has removed it from the pods", async () => {
+  it("doesn't come back from the spec after it was removed from the pods", async () => {
     await api.setTeams([shop, blog, { namespace: 'default', team: 'all', users: ['ada'] }]);
     const body = { image: 'nginx:1.27', serviceAccountName: 'deployer' };
     const { id } = (await call('PUT', 'deployments/account', body)).body;

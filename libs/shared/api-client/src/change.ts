@@ -6,7 +6,7 @@ export type ChangeOptions = {
   /**
    * 1 to 200 visible ASCII characters. By default, an ID is generated. If your program can crash,
    * store the ID first. Then the same call after the restart changes nothing.
-   * If what it has created was deleted since, the call throws `conflict`.
+   * If the resource has been deleted since, the call throws `conflict`.
    */
   readonly requestId?: string;
   readonly signal?: AbortSignal;

@@ -13,12 +13,12 @@ const pong = json(200, { status: 'ok' });
 const web = { identifier: 'web', image: 'nginx:1.27' };
 const request = { id: 'r1', status: 'CREATED' };
 
-it('refuses an address without a scheme at once', () => {
+it('rejects a URL without a scheme immediately', () => {
   expect(() => createApiClient({ baseUrl: 'localhost:8000' })).toThrow('baseUrl must start with');
 });
 
 describe('a call', () => {
-  it('sends the user, or a token that may change between tries', async () => {
+  it('sends the user, or a token that may change between attempts', async () => {
     await using api = await startLocalApi(pong, problem(503, 'unavailable'), pong);
     const user = createApiClient({
       baseUrl: `${api.baseUrl}/`,
@@ -125,7 +125,7 @@ describe('createRequest', () => {
 });
 
 describe('putDeployment', () => {
-  it('retries with one ID, and tells whether it has changed something', async () => {
+  it('retries with one ID, and reports whether it has changed something', async () => {
     await using api = await startLocalApi(
       hangUp,
       json(202, request),
@@ -170,15 +170,18 @@ describe('adoptDeployment, unadoptDeployment and putDatabase', () => {
     ],
     ['deployments/web/unadopt', (api, more) => api.unadoptDeployment('web', more)],
     ['databases/orders', (api, more) => api.putDatabase('orders', { engine: 'postgres' }, more)],
-  ])('retry %s with one ID, and tell whether they have changed something', async (path, change) => {
-    await using api = await startLocalApi(hangUp, json(202, {}), json(200, {}));
-    const client = createApiClient({ baseUrl: api.baseUrl });
-    expect((await change(client)).changed).toBe(true);
-    expect((await change(client, own)).changed).toBe(false);
-    const [first, ...later] = api.requests.map(({ headers }) => headers['x-request-id']);
-    expect(later).toEqual([first, own.requestId]);
-    expect(api.requests[0]?.url).toBe(`/api/v1/${path}`);
-  });
+  ])(
+    'retry %s with one ID, and report whether they have changed something',
+    async (path, change) => {
+      await using api = await startLocalApi(hangUp, json(202, {}), json(200, {}));
+      const client = createApiClient({ baseUrl: api.baseUrl });
+      expect((await change(client)).changed).toBe(true);
+      expect((await change(client, own)).changed).toBe(false);
+      const [first, ...later] = api.requests.map(({ headers }) => headers['x-request-id']);
+      expect(later).toEqual([first, own.requestId]);
+      expect(api.requests[0]?.url).toBe(`/api/v1/${path}`);
+    },
+  );
 });
 
 describe('list', () => {
@@ -208,7 +211,7 @@ describe('list', () => {
 describe('waitForRequest', () => {
   const seen = (outcome: string) => json(200, { ...request, waited: { outcome } });
 
-  it('waits until the request has ended, despite a temporary error', async () => {
+  it('waits until the request has finished, despite a transient error', async () => {
     await using api = await startLocalApi(
       seen('timeout'),
       problem(504, 'deadline'),
@@ -238,7 +241,7 @@ describe('waitForRequest', () => {
 });
 
 describe('waitForOperation', () => {
-  it('waits until the operation has ended, despite a temporary error', async () => {
+  it('waits until the operation has finished, despite a transient error', async () => {
     await using api = await startLocalApi(
       json(200, { status: 'running', endedAt: null }),
       problem(504, 'deadline'),

@@ -32,7 +32,7 @@ export type ApiClientOptions = {
   readonly userId?: string;
   /** Sent as X-User-Groups, if the API runs with GROUPS_HEADER=X-User-Groups. */
   readonly groups?: readonly string[];
-  /** Bearer token, if the API runs with AUTH_MODE=jwt. A function is called before each try. */
+  /** Bearer token, if the API runs with AUTH_MODE=jwt. A function is called before each attempt. */
   readonly token?: string | (() => string | Promise<string>);
   /** Sent with every call. */
   readonly headers?: Readonly<Record<string, string>>;
@@ -43,7 +43,7 @@ export type ApiClientOptions = {
 };
 
 export type ApiClient = Calls & {
-  /** The caller's groups and teams, and the namespaces in which it can create something. */
+  /** The caller's groups and teams, and the namespaces in which it can create resources. */
   readonly me: (options?: { readonly signal?: AbortSignal }) => Promise<Schemas['Me']>;
   /**
    * Requests a deployment. Retries don't create a second request. If your program can crash, pass a
@@ -59,7 +59,7 @@ export type ApiClient = Calls & {
     body: Schemas['PutDeploymentRequest'],
     options?: ChangeOptions,
   ) => Promise<ChangedRequest>;
-  /** Takes over a running Deployment. The request's `spec` is what runs. */
+  /** Takes over a running Deployment. The request's `spec` is the live spec. */
   readonly adoptDeployment: (
     identifier: string,
     body: Schemas['AdoptDeploymentRequest'],
@@ -78,7 +78,7 @@ export type ApiClient = Calls & {
     body: Schemas['PutDatabase'],
     options?: ChangeOptions,
   ) => Promise<ChangedDatabase>;
-  /** Waits until an operation of a database has ended. Survives API restarts. */
+  /** Waits until a database operation has finished. Survives API restarts. */
   readonly waitForOperation: (
     id: string,
     options?: WaitOptions,

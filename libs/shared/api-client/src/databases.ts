@@ -5,7 +5,7 @@ import { longPoll, type WaitOptions } from './long-poll.ts';
 import type { Deps } from './surroundings.ts';
 
 export type ChangedDatabase = Schemas['DatabaseWithOperations'] & {
-  /** False if there was nothing to change, maybe because of a try without a response. */
+  /** False if there was nothing to change, maybe because an earlier attempt got no response. */
   readonly changed: boolean;
 };
 
@@ -23,7 +23,7 @@ export async function putDatabase(
 
 /**
  * @returns the operation as last seen; `status` is `queued` or `running` if the deadline came first
- * @throws ApiProblem `not-found`; the last temporary error if nothing was seen before the deadline
+ * @throws ApiProblem `not-found`; the last transient error if nothing was seen before the deadline
  */
 export function waitForOperation(
   calls: Calls,

@@ -4,13 +4,13 @@ import { type ChangeOptions, readOutcome, toRequestInit } from './change.ts';
 
 export type CreatedRequest = {
   readonly request: Schemas['DeploymentRequest'];
-  /** False if a request with this ID already existed, maybe from a try without a response. */
+  /** False if a request with this ID already existed, maybe from an earlier attempt. */
   readonly created: boolean;
 };
 
 export type ChangedRequest = {
   readonly request: Schemas['DeploymentRequest'];
-  /** False if there was nothing to change, maybe because of a try without a response. */
+  /** False if there was nothing to change, maybe because an earlier attempt got no response. */
   readonly changed: boolean;
 };
 

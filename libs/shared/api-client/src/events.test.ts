@@ -41,7 +41,7 @@ describe('events', () => {
     });
   });
 
-  it('continue after a silence', async () => {
+  it('reconnect after an idle timeout', async () => {
     await using api = await startLocalApi(
       eventStream([ready('1')]),
       eventStream([ready('1'), activityFrame('2')]),
@@ -58,7 +58,7 @@ describe('events', () => {
     await expect(given).rejects.toMatchObject({ code: 'unavailable' });
   });
 
-  it('throw at once if a retry is useless', async () => {
+  it('throw immediately on a permanent error', async () => {
     await using api = await startLocalApi(problem(401, 'unauthenticated'));
     await expect(follow(api.baseUrl, 1)).rejects.toMatchObject({ code: 'unauthenticated' });
     await using page = await startLocalApi((response) => response.end('<h1>hello</h1>'));
@@ -139,7 +139,7 @@ describe('followed logs', () => {
     ]);
   });
 
-  it('throw if they are refused, or break off', async () => {
+  it('throw if they are rejected or disconnected', async () => {
     await expect(followed('{"code":"not-found"}', 404)).rejects.toMatchObject({
       code: 'not-found',
     });

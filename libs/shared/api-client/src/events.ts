@@ -1,7 +1,7 @@
 /**
- * Follows events as they happen. If the stream ends, breaks or goes silent, the client reconnects
+ * Follows events as they happen. If the stream ends, breaks or stalls, the client reconnects
  * and continues after the last event. So no event is lost or repeated. If the API no longer has the
- * missed events, a `gap` says so.
+ * missed events, it sends a `gap`.
  */
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
 import { isTransient } from './long-poll.ts';
@@ -17,13 +17,13 @@ import type { Deps } from './surroundings.ts';
 
 /** Longer than a rollout of the API takes. */
 const GIVE_UP_AFTER_MS_DEFAULT = 300_000;
-/** The first delay is about what the API asks for. The longest one spares a failing API. */
+/** The first delay is about what the API requests. The longest one protects a failing API. */
 const backoff: BackoffPolicy = { initialMs: 1_000, maxMs: 15_000 };
 
 export type ApiEvent =
   /** The client is connected, and gets new events from now on. Sent after each connection. */
   | { readonly kind: 'ready'; readonly id: string | null }
-  /** The API no longer has some of the missed events. Read again what you follow. */
+  /** The API no longer has some of the missed events. Read the current state again. */
   | { readonly kind: 'gap'; readonly id: string | null }
   | {
       readonly kind: 'activity';
@@ -76,8 +76,8 @@ export async function* streamEvents(
   let failures = 0;
   while (!signal.aborted) {
     const connection = await connect(source, options, lastEventId, signal);
-    if (connection.kind === 'refused' && !isTransient(connection.error)) throw connection.error;
-    let requestedDelayMs = connection.kind === 'refused' ? connection.error.retryAfterMs : null;
+    if (connection.kind === 'rejected' && !isTransient(connection.error)) throw connection.error;
+    let requestedDelayMs = connection.kind === 'rejected' ? connection.error.retryAfterMs : null;
     if (connection.kind === 'open') {
       try {
         for await (const event of connection.events()) {
@@ -93,7 +93,7 @@ export async function* streamEvents(
     }
     failures += 1;
     if (!signal.aborted && clock.monotonicMs() - aliveMs > giveUpAfterMs) {
-      throw connection.kind === 'refused'
+      throw connection.kind === 'rejected'
         ? connection.error
         : new ApiUnreachable(UnreachableReason.Network, failures, connection.cause());
     }
@@ -104,7 +104,7 @@ export async function* streamEvents(
 
 type Connection =
   | ({ readonly kind: 'open' } & EventReader)
-  | { readonly kind: 'refused'; readonly error: ApiProblem }
+  | { readonly kind: 'rejected'; readonly error: ApiProblem }
   | { readonly kind: 'lost'; readonly cause: () => unknown };
 
 async function connect(
@@ -129,7 +129,7 @@ async function connect(
     const response = await fetch(request);
     const contentType = response.headers.get('content-type') ?? '';
     if (!response.ok || response.body === null || !contentType.startsWith(EVENT_STREAM)) {
-      return { kind: 'refused', error: await readProblem(response, clock.nowMs()) };
+      return { kind: 'rejected', error: await readProblem(response, clock.nowMs()) };
     }
     const silenceMs = options.silenceMs ?? SILENCE_MS_DEFAULT;
     return { kind: 'open', ...readEvents(response.body, signal, silenceMs) };

@@ -18,9 +18,9 @@ export type FollowLogsOptions = Omit<LogQuery, 'follow'> & {
 export type LogEvent =
   /** The first event: the pods that are followed, and the number of all pods. */
   | { readonly kind: 'ready'; readonly pods: readonly string[]; readonly podCount: number }
-  /** Without a line break. With `allPods`, it begins with its pod. */
+  /** Without a line break. With `allPods`, it is prefixed with the pod name. */
   | { readonly kind: 'line'; readonly text: string }
-  /** The log of this pod has failed. The others go on. */
+  /** The log of this pod could not be read. The other logs continue. */
   | { readonly kind: 'warning'; readonly pod: string; readonly message: string }
   /** The last event. `reason` is `finished` if the logs have ended; see docs/api.md for the others. */
   | { readonly kind: 'end'; readonly reason: string; readonly message: string };

@@ -66,7 +66,7 @@ export async function* listItems(
     const call = getPage(listPath, { params, ...(signal === undefined ? {} : { signal }) });
     const page: Page<unknown> = await bodyOf(call);
     yield* page.items;
-    // Without the field, this would ask for the first page forever.
+    // Without the field, this would request the first page forever.
     cursor = page.nextCursor ?? null;
   } while (cursor !== null);
 }

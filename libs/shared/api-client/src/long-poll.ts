@@ -1,33 +1,33 @@
 /**
- * Waits for the end of a request or an operation. The API delays each response until there is news.
- * If there is none, or a temporary error such as a restart, the client asks again until the deadline.
+ * Waits for a request or an operation to finish. The API holds each response until the state
+ * changes. After a timeout or a transient error, the client polls again until the deadline.
  */
 import { ApiProblem, ApiUnreachable, UnreachableReason } from './problem.ts';
 import type { Deps } from './surroundings.ts';
 
 /** Proxies often cut off responses that take 30 or 60 seconds. */
 const ROUND_SECONDS_MAX = 20;
-/** Time between two calls, because an API that is stopping responds at once. */
+/** Time between two polls, because an API that is shutting down responds immediately. */
 const ROUND_PAUSE_MS = 100;
 const WAIT_DEADLINE_MS_DEFAULT = 300_000;
-/** The API only waits in whole seconds. Later than this after the deadline, a call is cut. */
+/** The API only waits in whole seconds. A poll is aborted this long after the deadline. */
 const LAST_POLL_GRACE_MS = 2_000;
 
 export type WaitOptions = {
-  /** Default: five minutes. The last call may take up to two seconds longer. */
+  /** Default: five minutes. The last poll may take up to two seconds longer. */
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
 };
 
 type Target<State> = {
-  /** One call with `?wait`. */
+  /** One request with `?wait`. */
   readonly read: (timeoutSeconds: number, signal: AbortSignal) => Promise<State>;
   readonly isOpen: (state: State) => boolean;
 };
 
 /**
  * @returns the state as last seen, which is still open if the deadline came first
- * @throws the last temporary error if nothing was seen before the deadline; any other error at once
+ * @throws the last transient error if nothing was seen before the deadline; others immediately
  */
 export async function longPoll<State>(
   deps: Deps,
@@ -89,7 +89,7 @@ async function pollOnce<State>(
   }
 }
 
-/** A temporary error, which may be over soon. */
+/** Whether a retry may succeed. */
 export function isTransient(error: unknown): error is ApiProblem | ApiUnreachable {
   if (error instanceof ApiProblem) return [429, 502, 503, 504].includes(error.status);
   return error instanceof ApiUnreachable;

@@ -8,7 +8,7 @@ export type ProblemField = {
   readonly limit?: number | string;
 };
 
-/** `code` if the response is no problem document: it came from a proxy, or not from the API. */
+/** `code` if the response is not a problem document: it came from a proxy, or not from the API. */
 export const UNEXPECTED_ANSWER = 'unexpected-answer';
 
 /** Enough to see where an unexpected response came from. */
@@ -27,7 +27,7 @@ export class ApiProblem extends Error {
   readonly detail: string;
   /** All invalid fields. Often empty. */
   readonly errors: readonly ProblemField[];
-  /** From Retry-After: when to try again. null if the API didn't say. */
+  /** From Retry-After: when to try again. null without this header. */
   readonly retryAfterMs: number | null;
 
   constructor(problem: {
@@ -53,16 +53,16 @@ export class ApiProblem extends Error {
 export const UnreachableReason = { Network: 'network', Deadline: 'deadline' } as const;
 export type UnreachableReason = (typeof UnreachableReason)[keyof typeof UnreachableReason];
 
-/** There was no response: all tries failed, or the deadline was over. */
+/** There was no response: all attempts failed, or the deadline passed. */
 export class ApiUnreachable extends Error {
   override readonly name = 'ApiUnreachable';
   readonly reason: UnreachableReason;
-  /** How often the call was sent. */
+  /** The number of attempts. */
   readonly tries: number;
 
   constructor(reason: UnreachableReason, tries: number, cause: unknown) {
     const because = reason === UnreachableReason.Deadline ? ' within the deadline' : '';
-    super(`the API did not answer${because}, tried ${tries} times`, { cause });
+    super(`the API did not respond${because} (attempts: ${tries})`, { cause });
     this.reason = reason;
     this.tries = tries;
   }

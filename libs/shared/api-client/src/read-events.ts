@@ -58,7 +58,7 @@ export function readEvents(
   async function read(): Promise<string | null> {
     // Runs only while waiting for data, not while the caller handles an event.
     const silence = setTimeout(() => {
-      cause = new Error(`no data for ${silenceMs} ms`);
+      cause = new Error(`no data received for ${silenceMs / 1_000} s`);
       close();
     }, silenceMs);
     try {

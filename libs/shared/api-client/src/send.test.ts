@@ -48,13 +48,13 @@ describe('send', () => {
     expect(pausesMs).toEqual([7_000, 3_000]);
   });
 
-  it('returns the response at once if Retry-After is after the deadline', async () => {
+  it('returns the response immediately if Retry-After is after the deadline', async () => {
     const { send, pausesMs } = setUp([busy('61')]);
     expect((await send(get())).status).toBe(503);
     expect(pausesMs).toEqual([]);
   });
 
-  it('returns the last error of a read if the deadline ends the next try', async () => {
+  it('returns the last error of a read if the deadline ends the next attempt', async () => {
     const hangs: Reply = ({ signal }) =>
       new Promise((_resolve, reject) => signal.addEventListener('abort', reject));
     const send = (request: Request) => setUp([busy('0'), hangs], 50).send(request);
@@ -62,7 +62,7 @@ describe('send', () => {
     await expect(send(post(keyed))).rejects.toThrow(ApiUnreachable);
   });
 
-  it('waits longer after each failure, and gives up after TRIES_MAX', async () => {
+  it('waits longer after each failure, and gives up after ATTEMPTS_MAX', async () => {
     const { send, pausesMs, tries } = setUp([broken]);
     const error = await send(get()).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(ApiUnreachable);
@@ -72,9 +72,9 @@ describe('send', () => {
   });
 
   it.each([
-    ['a GET without an answer', get(), broken, 2],
+    ['a GET without a response', get(), broken, 2],
     ['a GET after 502', get(), busy('0', 502), 2],
-    ['a POST with a request id without an answer', post(keyed), broken, 2],
+    ['a POST with a request id without a response', post(keyed), broken, 2],
     ['a POST with an idempotency key after 503', post({ 'idempotency-key': 'a' }), busy('0'), 2],
     ['a POST with neither after 429', post(), busy('0', 429), 2],
   ])('retries %s', async (_, request, first, expected) => {

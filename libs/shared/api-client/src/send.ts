@@ -1,5 +1,5 @@
 /**
- * Sends a call, and retries it until its deadline, if that is safe and may help.
+ * Sends an HTTP request, and retries it until its deadline, if that is safe and may help.
  *
  * Retries are safe for calls that change nothing, and for those with a request ID: the API makes
  * only one request per ID. After a 429, the API has done nothing, so any call can be retried.
@@ -13,7 +13,7 @@ export const ATTEMPTS_MAX = 8;
 /** Short at first: most failures are a single broken connection. */
 const backoff: BackoffPolicy = { initialMs: 100, maxMs: 5_000 };
 
-/** How long the API delays a response for `?wait` if the call doesn't say. */
+/** How long the API delays a response for `?wait` without `timeoutSeconds`. */
 const WAIT_SECONDS_DEFAULT = 30;
 
 /** Headers that identify a retried request. */
@@ -21,17 +21,17 @@ export const keyHeaders = ['x-request-id', 'idempotency-key'] as const;
 
 export type SendOptions = {
   readonly deps: Deps;
-  /** For the whole call: all tries, the delays and the body. The time of `?wait` is added. */
+  /** For the whole call: all attempts, the delays and the body. The time of `?wait` is added. */
   readonly deadlineMs: number;
-  /** Called before each try, because the token may have changed. */
+  /** Called before each attempt, because the token may have changed. */
   readonly credentials: () => Promise<Readonly<Record<string, string>>>;
 };
 
 export type Send = (request: Request) => Promise<Response>;
 
 type Outcome =
-  | { readonly kind: 'answer'; readonly response: Response }
-  | { readonly kind: 'no-answer'; readonly cause: unknown };
+  | { readonly kind: 'response'; readonly response: Response }
+  | { readonly kind: 'no-response'; readonly cause: unknown };
 
 /** Waits for the complete body, so a call is also retried if the body breaks off. */
 export function createSend(options: SendOptions): Send {
@@ -64,12 +64,13 @@ async function sendUntil(
   for (let attempts = 1; ; attempts += 1) {
     const outcome = await sendOnce(options, request, body, signal);
     request.signal.throwIfAborted();
-    if (outcome.kind === 'no-answer' && deadline.over.aborted) {
-      // An earlier error names the cause. Only for reads: the last try of a change may have worked.
+    if (outcome.kind === 'no-response' && deadline.over.aborted) {
+      // An earlier error names the cause. Only for reads: the last attempt of a change may have
+      // worked.
       if (lastResponse !== null && request.method === 'GET') return lastResponse;
       throw new ApiUnreachable(UnreachableReason.Deadline, attempts, outcome.cause);
     }
-    lastResponse = outcome.kind === 'answer' ? outcome.response : null;
+    lastResponse = outcome.kind === 'response' ? outcome.response : null;
     const delayMs =
       delayBeforeNextMs(outcome, clock.nowMs()) ?? backoffDelayMs(attempts, backoff, random);
     const inTime = clock.monotonicMs() + delayMs < deadline.endMs;
@@ -78,7 +79,7 @@ async function sendUntil(
       request.signal.throwIfAborted();
       continue;
     }
-    if (outcome.kind === 'answer') return outcome.response;
+    if (outcome.kind === 'response') return outcome.response;
     const reason = inTime ? UnreachableReason.Network : UnreachableReason.Deadline;
     throw new ApiUnreachable(reason, attempts, outcome.cause);
   }
@@ -104,19 +105,19 @@ async function sendOnce(
       statusText,
       headers: received.headers,
     });
-    return { kind: 'answer', response };
+    return { kind: 'response', response };
   } catch (cause) {
-    return { kind: 'no-answer', cause };
+    return { kind: 'no-response', cause };
   }
 }
 
 function delayBeforeNextMs(outcome: Outcome, nowMs: number): number | null {
-  return outcome.kind === 'answer' ? parseRetryAfterMs(outcome.response.headers, nowMs) : null;
+  return outcome.kind === 'response' ? parseRetryAfterMs(outcome.response.headers, nowMs) : null;
 }
 
 function mayRetry(request: Request, outcome: Outcome): boolean {
   const safe = request.method === 'GET' || keyHeaders.some((name) => request.headers.has(name));
-  if (outcome.kind === 'no-answer') return safe;
+  if (outcome.kind === 'no-response') return safe;
   switch (outcome.response.status) {
     case 429:
       return true;

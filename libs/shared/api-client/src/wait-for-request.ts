@@ -1,4 +1,4 @@
-/** Waits for the end of a request. Read next: long-poll.ts. */
+/** Waits for a request to finish. Read next: long-poll.ts. */
 import { bodyOf, type Calls, type Schemas } from './calls.ts';
 import { longPoll, type WaitOptions } from './long-poll.ts';
 import { ApiProblem } from './problem.ts';
@@ -11,8 +11,8 @@ export type WaitForRequestOptions = WaitOptions & {
    */
   readonly until?: 'applied' | 'rollout';
   /**
-   * The revision that your change has returned. If somebody replaces it, the outcome is `superseded`.
-   * Without it, the outcome can be that of a later change.
+   * The revision that your change has returned. If a newer change replaces it, the outcome is
+   * `superseded`. Without it, the outcome can be that of a later change.
    */
   readonly revision?: number;
 };
@@ -26,7 +26,7 @@ export type WaitedRequest = Schemas['DeploymentRequest'] & {
  * @param id the ID of the request, or the X-Request-ID that was sent with it
  * @returns the request as last seen; `waited.outcome` is `failed` after a FAILURE, and `timeout` or
  *   `interrupted` if the deadline came first
- * @throws ApiProblem `not-found`; the last temporary error if nothing was seen before the deadline
+ * @throws ApiProblem `not-found`; the last transient error if nothing was seen before the deadline
  */
 export function waitForRequest(
   calls: Calls,

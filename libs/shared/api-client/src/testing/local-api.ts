@@ -1,4 +1,4 @@
-/** A server that gives the responses of a test one after the other, and records the calls. */
+/** A stub server that sends the given responses in order, and records the requests. */
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 
@@ -16,7 +16,7 @@ export type LocalApi = AsyncDisposable & {
   readonly requests: readonly RecordedRequest[];
 };
 
-/** The last response is used for all further calls. */
+/** The last response is used for all further requests. */
 export async function startLocalApi(
   ...responders: readonly [Responder, ...Responder[]]
 ): Promise<LocalApi> {
