@@ -1,4 +1,4 @@
-/** The frame and the routes. Only the overview is in the first download. */
+/** The layout and the routes. All pages except the overview are loaded lazily. */
 import { type ComponentType, lazy, Suspense } from 'react';
 import { Route, Router, Switch, useLocation } from 'wouter';
 import { consolePath } from './data/api-url.ts';
@@ -40,7 +40,7 @@ function Routes() {
   return (
     <ErrorBoundary key={path}>
       <Suspense fallback={<Note>Loading…</Note>}>
-        {/* No name has a percent sign. It is left over from an invalid encoding. */}
+        {/* Names never contain a percent sign, so this is an invalid encoding. */}
         <Switch location={path.includes('%') ? '/invalid' : path}>
           {Object.entries(pages).map(([pattern, Content]) => (
             <Route key={pattern} path={pattern}>

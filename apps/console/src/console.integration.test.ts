@@ -103,7 +103,7 @@ describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 },
 });
 
 function firstVisit(): void {
-  it('opens at /, asks for a name, and loads at most 250 KB', async () => {
+  it('opens at /, prompts for a name, and loads at most 250 KB', async () => {
     const page = await open('audit', null);
     await button(page, 'Sign in').waitFor();
     expect(await findDefects(page)).toEqual([]);
@@ -145,7 +145,7 @@ function firstVisit(): void {
     await sees(page, /Page not found/);
   });
 
-  it('needs no sign-in behind a proxy, and says when its session ends', async () => {
+  it('needs no sign-in behind a proxy, and reports when its session expires', async () => {
     const page = await open('audit', null);
     await page.setExtraHTTPHeaders({ 'x-user-id': 'ada' });
     await page.reload();
@@ -206,7 +206,7 @@ function signInWithProvider(): void {
     await other.close();
   });
 
-  it('stops after a refusal, and after an answer that it did not ask for', async () => {
+  it('stops after a denied sign-in, and after an unsolicited callback', async () => {
     const page = await open(`${apiUrl}/console/locks`, null);
     await link(page, 'Cancel').click();
     await sees(page, /Sign-in failed.*access_denied/s);
@@ -235,7 +235,7 @@ function signInWithProvider(): void {
 }
 
 function accessibility(): void {
-  it('has nothing that axe finds, light or dark, wide or narrow', async () => {
+  it('has no axe violations, light or dark, wide or narrow', async () => {
     const [lock, shard] = await Promise.all([stuckLock(stack, 'shown'), laggingShard(stack)]);
     onTestFinished(async () => void (await Promise.all([lock.close(), shard.close()])));
     await untilState(stack, 'kds-consumer', 'behind');
@@ -260,7 +260,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     const row = problem(page, `checkout-${hand}`);
     await sees(row, /degraded.*(?:CrashLoopBackOff|exited).*1\.9\.2 -> 1\.9\.3/s);
     await press(link(row, 'log before the crash'));
-    // The simulated cluster answers with a line of its own.
+    // The simulated cluster returns a fixed line.
     await sees(page.getByRole('region', { name: 'Log' }), /KWOK/);
     await seesSoon(page, /rev 2: 0 of 1 ready.*rev 1: 1 ready, serving/s);
     await press(button(page, 'roll back to 1'));
@@ -322,7 +322,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
 }
 
 function conflicts(): void {
-  it('does not undo a change that somebody made while the dialog was open', async () => {
+  it('does not undo a change that was made while the dialog was open', async () => {
     await stack.client.putDeployment('shared', { image: 'shop/shared:1' });
     await untilState(stack, 'shared', 'healthy');
     const page = await open('deployments/shared');
@@ -338,7 +338,7 @@ function conflicts(): void {
 }
 
 function outages(): void {
-  it('says so when NATS, the lock manager, PostgreSQL and the API die, and recovers', async () => {
+  it('reports outages of NATS, the lock manager, PostgreSQL and the API, and recovers', async () => {
     const { nats, lockmgr, postgres, api } = stack;
     const page = await open('');
     const working =
@@ -358,7 +358,7 @@ function outages(): void {
     await late.close();
 
     await api.kill();
-    // From here on, the pages must notice everything by themselves.
+    // From here on, the pages must update without any interaction.
     await Promise.all([
       sees(page, /\d s old.*PostgreSQL.*The API is unreachable/s),
       nats.restart(),

@@ -2,7 +2,7 @@ import { QueryClient } from '@tanstack/react-query';
 
 export const queryClient = new QueryClient({
   defaultOptions: {
-    // The API client retries by itself. The API may be reachable while the browser is "offline".
+    // The API client has its own retries. The API may be reachable while the browser is "offline".
     queries: { retry: false, networkMode: 'always' },
     mutations: { networkMode: 'always' },
   },

@@ -1,4 +1,4 @@
-/** What the API answers in the scenes. */
+/** The API's responses in the scenes. */
 import type { Schemas } from '@windlass/api-client';
 import * as db from './databases.ts';
 import * as app from './deployments.ts';

@@ -1,4 +1,4 @@
-/** The same night for the databases: orders is being resized, and its backups fail. */
+/** Sample databases: orders is being resized, and its backups fail. */
 import type { Schemas } from '@windlass/api-client';
 import { ago, runbook } from './deployments.ts';
 

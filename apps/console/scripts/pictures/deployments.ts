@@ -1,4 +1,4 @@
-/** A bad night for the deployments: checkout crashes, cart rolls, and changes have failed. */
+/** Sample deployments: checkout is crashing, cart is rolling out, and changes have failed. */
 import type { Schemas } from '@windlass/api-client';
 
 export const NOW_MS = Date.parse('2026-12-26T03:13:00Z');

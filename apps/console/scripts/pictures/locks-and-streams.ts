@@ -1,4 +1,4 @@
-/** The same night: a lock is held for hours, and a shard falls behind. */
+/** Sample locks and streams: a lock is held for hours, and a shard falls behind. */
 import type { Schemas } from '@windlass/api-client';
 import { ago, runbook } from './deployments.ts';
 

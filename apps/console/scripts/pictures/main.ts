@@ -1,7 +1,7 @@
 /**
- * Takes pictures of the built console, to judge its looks: `npm run pictures -- [scene…]`.
- * It fails if axe finds something in a picture, or if a page is wider than the screen.
- * No API runs. Chromium's calls are answered from answers.ts.
+ * Takes screenshots of the built console for review: `npm run pictures -- [scene…]`.
+ * It fails if axe finds a violation, or if a page is wider than the screen.
+ * No API runs. The responses come from answers.ts.
  */
 import { join } from 'node:path';
 import { required } from '@windlass/base';
@@ -37,7 +37,7 @@ function serveApiRequest(route: Route, scene: Scene): Promise<void> {
   const isChange = method !== 'GET' && !searchParams.has('dryRun');
   const key = pathname.replace('/api/v1', isChange ? `${method} ` : '');
   const response = scene.responses?.[key] ?? defaultResponses[key];
-  if (response === undefined) throw new Error(`answers.ts has no answer for ${key}`);
+  if (response === undefined) throw new Error(`answers.ts has no response for ${key}`);
   if (typeof response === 'string') return route.fulfill({ body: response });
   const status =
     'status' in response && typeof response.status === 'number' ? response.status : 200;

@@ -1,4 +1,4 @@
-/** What is photographed: each page, tab and dialog. */
+/** The scenes to capture: each page, tab and dialog. */
 import {
   empty,
   halted,

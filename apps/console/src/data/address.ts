@@ -1,4 +1,4 @@
-/** Filters and tabs are part of the address, so that a link shows the same to a colleague. */
+/** Filters and tabs are stored in the URL, so that links can be shared. */
 import { useParams, useSearchParams } from 'wouter';
 
 /** An empty value removes the parameter. */
@@ -13,7 +13,7 @@ export function useParameter(name: string): [string, (value: string) => void] {
   return [parameters.get(name) ?? '', set];
 }
 
-/** Those of the parameters that have a value. */
+/** The named parameters that are set. */
 export function useFilters<Name extends string>(...names: Name[]): { [Each in Name]?: string } {
   const [parameters] = useSearchParams();
   const filters: { [Each in Name]?: string } = {};

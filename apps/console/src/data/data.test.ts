@@ -10,7 +10,7 @@ import { mayChange } from './rights.ts';
 import { getPagePath, getStepTarget } from './steps.ts';
 import { clockText } from './words.ts';
 
-test('held rows keep their places, get new data, and new rows follow', () => {
+test('held rows keep their order, get new data, and new rows follow', () => {
   const row = (key: string, item: number, isGone = false) => ({ key, item, isGone });
   expect(keepOrder([row('a', 1), row('b', 1)], [row('c', 2), row('b', 2)])).toEqual([
     row('a', 1, true),
@@ -38,7 +38,7 @@ test.each([
   expect(mayChange({ role: 'viewer', userId: 'ada', teams: ['shop'] }, owner)).toBe(expected);
 });
 
-test('a step leads to the place of its kind', () => {
+test('a step leads to the page of its kind', () => {
   const orders = { kind: 'database', name: 'orders' } as const;
   expect(getStepTarget(orders, { action: 'logs', label: '', previous: true })).toEqual({
     kind: 'page',
@@ -83,7 +83,7 @@ test('only times of other days have a date', () => {
   expect(clockText(time, new Date(2026, 11, 27))).toBe('2026-12-26 03:07');
 });
 
-test('the bar of a lock node shows a real lag, and is only empty without an answer', () => {
+test('the bar of a lock node shows a real lag, and is only empty for an unreachable node', () => {
   const share = (entriesBehind: number | null) => logShare({ entriesBehind }, [{ entriesBehind }]);
   expect([0, 5_000, null].map(share)).toEqual([1, 0.75, 0]);
   expect(share(9_000_000)).toBeCloseTo(0.2);
@@ -103,7 +103,7 @@ test('a rollout has a line for each revision with pods, and always one for the c
   expect(lines(42, 3)[0]).toBe('rev 42: no pods, 3 wanted');
 });
 
-test('a list of any length is read with at most three calls, and skips no row', async () => {
+test('a list of any length is read with at most three requests, and skips no row', async () => {
   const rows = Array.from({ length: 450 }, (_, index) => index);
   const read = ({ limit, cursor = '0' }: Position) => {
     const end = Number(cursor) + limit;

@@ -4,7 +4,7 @@ export function hasStatus(error: unknown, ...statuses: readonly number[]): error
   return error instanceof ApiProblem && statuses.includes(error.status);
 }
 
-/** The API works, and says no. Waiting doesn't help, and the last answer is no longer true. */
+/** The API rejected the request: retrying won't help, and cached data is no longer valid. */
 export function isRejection(error: unknown): boolean {
   return hasStatus(error, 400, 403, 404) && error.code !== UNEXPECTED_ANSWER;
 }

@@ -1,6 +1,6 @@
 export type Row<Item> = { readonly key: string; readonly item: Item; readonly isGone: boolean };
 
-/** The shown rows in their places, with their current data. New rows follow. */
+/** Keeps the visible rows in their order, with current data, and appends new rows. */
 export function keepOrder<Item>(
   shown: readonly Row<Item>[],
   current: readonly Row<Item>[],
@@ -10,7 +10,7 @@ export function keepOrder<Item>(
   return [...rows.values()];
 }
 
-/** Items can have the same key, such as two problems of one thing. None of them may get lost. */
+/** Items can have the same key, such as two problems of one resource. Each gets its own row. */
 export function toRows<Item>(items: readonly Item[], getKey: (item: Item) => string): Row<Item>[] {
   const counts = new Map<string, number>();
   return items.map((item) => {

@@ -1,10 +1,10 @@
 /**
- * The part of a list that is shown. Each poll reads all of it again, so it has a limit. The rest
- * of a longer list is shown in its place.
+ * The visible window of a list. Each poll refetches the whole window, so its size is limited. For
+ * longer lists, the window moves.
  */
 
 export const PAGE_ROWS = 100;
-/** Also the number of calls per poll. */
+/** Also the number of requests per poll. */
 const PAGES_MAX = 3;
 
 export type ListPage<Item> = {

@@ -14,7 +14,7 @@ function subscribe(listener: () => void) {
   return () => listeners.delete(listener);
 }
 
-/** Renders again whenever time changes the text. */
+/** Re-renders whenever the text changes with the time. */
 export function useTicking(textAt: (nowMs: number) => string): string {
   return useSyncExternalStore(subscribe, () => textAt(nowMs));
 }

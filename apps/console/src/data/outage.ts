@@ -2,7 +2,7 @@ import { useQueryClient } from '@tanstack/react-query';
 import { useCallback, useSyncExternalStore } from 'react';
 import { isRejection } from './errors.ts';
 
-/** The oldest answer on the page whose renewal has failed. Null if all are current. */
+/** The oldest data on the page that failed to refresh. Null if all data is current. */
 export function useOutage(): { readonly error: Error; readonly updatedAtMs: number } | null {
   const cache = useQueryClient().getQueryCache();
   const subscribe = useCallback((listener: () => void) => cache.subscribe(listener), [cache]);

@@ -1,13 +1,13 @@
 /**
- * Back returns to the same place in a list. The browser can't do that, because the rows only arrive
- * after it has tried.
+ * Restores the position in a list after Back. The browser can't do that, because the rows only
+ * arrive after it has tried.
  */
 import { type MouseEvent, useEffect, useRef } from 'react';
 
 /** About as many steps as browsers keep in their history. */
 const POSITIONS_MAX = 50;
 
-/** True from Back or Forward until the place is found, or the user moves on. */
+/** True from Back or Forward until the position is restored, or the user navigates away. */
 let isReturning = false;
 addEventListener('popstate', () => (isReturning = true));
 // wouter sends these.
@@ -15,7 +15,7 @@ for (const type of ['pushState', 'replaceState']) {
   addEventListener(type, () => (isReturning = false));
 }
 
-/** Values for a return to a page. A new visit forgets them. */
+/** Stores values for Back and Forward. A new visit to the page discards them. */
 export function createMemory<Value>() {
   const values = new Map<string, Value>();
   return {
@@ -34,7 +34,7 @@ export function createMemory<Value>() {
 const leftRows = createMemory<{ list: string; key: string | undefined; index: number }>();
 
 /**
- * After Back, the row whose link was followed gets the focus. If it is gone, the row in its place
+ * After Back, the row whose link was followed gets the focus. If it is gone, the row at its index
  * does. Spread the result on the parent of the rows.
  */
 export function useReturnToRow<Parent extends HTMLElement>(
@@ -51,7 +51,7 @@ export function useReturnToRow<Parent extends HTMLElement>(
     row?.querySelector('a')?.focus({ preventScroll: true });
     row?.scrollIntoView({ block: 'center' });
   }, []);
-  // Before the link changes the address.
+  // Before the link changes the URL.
   const onClickCapture = ({ target, currentTarget }: MouseEvent) => {
     const link = target instanceof Element ? target.closest('a') : null;
     const index = [...currentTarget.children].findIndex((row) => row.contains(link));

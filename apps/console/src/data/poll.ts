@@ -1,4 +1,4 @@
-/** How pages read: again and again, or exactly once. The session's client has the deadline. */
+/** Hooks that poll data, or fetch it once. The session's API client sets the deadline. */
 import { hashKey, type UseQueryResult, useQuery } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { isRejection } from './errors.ts';
@@ -16,13 +16,13 @@ import {
 import { createMemory } from './place.ts';
 
 const POLL_INTERVAL_MS = 5_000;
-/** Refusals are in the audit trail, which a forgotten tab must not fill. */
+/** Rejected requests are recorded in the audit trail, which a forgotten tab must not fill. */
 const REJECTED_INTERVAL_MS = 300_000;
 
 type Key = readonly unknown[];
 type Read<Data> = (signal: AbortSignal) => Promise<Data>;
 
-/** After a failure, `data` is the last answer. Both are empty until the first call has ended. */
+/** After a failure, `data` is the last response. Both are empty until the first request ends. */
 export type QueryResult<Data> = { readonly data: Data | undefined; readonly error: Error | null };
 
 export type PagedList<Item> = QueryResult<readonly Item[]> & {
@@ -37,7 +37,7 @@ export type PagedList<Item> = QueryResult<readonly Item[]> & {
 function useQueryResult<Data>(
   query: Pick<UseQueryResult<Data>, 'data' | 'error' | 'errorUpdateCount'>,
 ): QueryResult<Data> {
-  // A query without data forgets its error during each new try. The page would flicker.
+  // A query without data forgets its error during each new attempt. The page would flicker.
   const [lastError, setLastError] = useState(query.error);
   if (query.error !== null && query.error !== lastError) setLastError(query.error);
   const hasOnlyFailed = query.data === undefined && query.errorUpdateCount > 0;
@@ -54,17 +54,17 @@ function usePolledQuery<Data>(key: Key, read: Read<Data>) {
     queryKey: ['poll', ...key],
     queryFn: ({ signal }) => read(signal),
     refetchInterval: ({ state }) => intervalAfter(state.error),
-    // Otherwise, a page that is opened again would first show the past as if it were current.
+    // Otherwise, a page that is opened again would first show stale data as current.
     gcTime: 0,
   });
 }
 
-/** Asks again while the page is visible. */
+/** Polls while the page is visible. */
 export function usePoll<Data>(key: Key, read: Read<Data>): QueryResult<Data> {
   return useQueryResult(usePolledQuery(key, read));
 }
 
-/** For what is audited, or must stay as the user saw it. Only a new key asks again. */
+/** For audited reads, and data that must stay as the user saw it. Only a new key refetches. */
 export function useOnce<Data>(key: Key, read: Read<Data>): QueryResult<Data> {
   const { data, error } = useQuery({
     queryKey: ['once', ...key],
@@ -106,7 +106,7 @@ export function usePagedList<Item>(
 
 const ranges = createMemory<Range>();
 
-/** Other filters are another list, which starts at its top. */
+/** Changing the filters resets the range to the top of the list. */
 function useRange(list: string): [Range, (range: Range) => void] {
   const start = () => ({ list, range: ranges.recall(list) ?? firstRange });
   const [chosen, choose] = useState(start);

@@ -1,4 +1,4 @@
-/** Where the API's names and next steps lead. */
+/** Maps the API's resources and next steps to pages, runbooks and dialogs. */
 import type { Schemas } from '@windlass/api-client';
 import type { Dialog } from '../dialogs/dialog.ts';
 

@@ -1,7 +1,7 @@
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
 import { nullIfMissing } from './errors.ts';
 
-/** Null if the API knows no such thing. */
+/** Null if the resource doesn't exist. */
 export async function readDiagnosis(
   api: ApiClient,
   kind: 'deployment' | 'database',

@@ -1,4 +1,4 @@
-/** Values as text, in the words of the command line. */
+/** Formats values with the same wording as the CLI. */
 import type { Schemas } from '@windlass/api-client';
 
 export type Tone = 'critical' | 'warning' | 'quiet';
@@ -31,7 +31,7 @@ export function capitalized(text: string): string {
 
 const two = (number: number) => String(number).padStart(2, '0');
 
-/** Local time, such as `03:12`. Other days than today have their date. So has each, without `now`. */
+/** Local time, such as `03:12`. Includes the date, unless it is the same day as `now`. */
 export function clockText(time: Date, now: Date | null, withSeconds = false): string {
   const parts = [time.getHours(), time.getMinutes(), ...(withSeconds ? [time.getSeconds()] : [])];
   const clock = parts.map(two).join(':');

@@ -1,4 +1,4 @@
-/** What deployments and databases have in the cluster. */
+/** The tabs for the pods, logs and events of a deployment or database. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
 import { usePoll } from '../data/poll.ts';
@@ -32,7 +32,7 @@ const podColumns: readonly Column<Schemas['Pod']>[] = [
   { title: 'Message', cell: (it) => it.message },
 ];
 
-/** All parts of a page that use it share one call. */
+/** All components that use this hook share one request. */
 export function usePods({ kind, name }: Subject) {
   const { api } = useSession();
   return usePoll([kind, name, 'pods'], (signal) =>

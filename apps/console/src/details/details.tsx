@@ -19,7 +19,7 @@ export function Details({ tabs }: { readonly tabs: readonly Tab[] }) {
   }, [chosen, visit]);
   const open = tabs.find(({ id }) => id === chosen) ?? tabs[0];
   return (
-    // An arrow key must not open the logs on its way, because that is audited.
+    // Arrow keys must not open the logs in passing, because reading them is audited.
     <Tabs
       ref={root}
       mt="md"

@@ -10,7 +10,7 @@ import { Loaded, Note } from '../parts/page.tsx';
 import { useSession } from '../session/session.ts';
 import type { Subject } from './details.tsx';
 
-/** A followed log forgets older lines, so that the page stays fast. */
+/** A followed log drops older lines, so that the page stays fast. */
 const FOLLOWED_LINES_MAX = 2_000;
 /** A busy pod writes more lines than the page could render one by one. */
 const RENDER_INTERVAL_MS = 200;
@@ -116,7 +116,7 @@ function LogText({ text }: { readonly text: string }) {
   useLayoutEffect(() => {
     if (isAtEnd.current) element.current?.scrollTo(0, element.current.scrollHeight);
   }, [text]);
-  // The last words of a crash must not be below the edge of the window.
+  // The last lines before a crash must be visible without scrolling.
   useEffect(() => {
     element.current?.scrollIntoView({ block: 'nearest' });
   }, []);

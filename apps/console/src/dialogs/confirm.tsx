@@ -1,4 +1,4 @@
-/** Every change asks in this way: a question, the consequences, and two buttons. */
+/** The confirmation dialog for all changes: a question, the consequences, and two buttons. */
 import { Button, Group, Modal, Stack } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import { ApiUnreachable } from '@windlass/api-client';
@@ -47,16 +47,16 @@ export function Confirm(props: {
   /** Such as `restart checkout?`. It follows the name of the region. */
   readonly question: string;
   readonly verb: string;
-  /** Makes the change, and returns a sentence about it. Null until its consequences are shown. */
+  /** Makes the change, and returns a success message. Null until the preview is shown. */
   readonly change: ((requestId: string) => Promise<string>) | null;
-  /** Reads the consequences again, because somebody else was faster. */
+  /** Reloads the preview after a concurrent change. */
   readonly onOutdated?: () => void;
   readonly children: ReactNode;
 }) {
   const { question, verb, change, onOutdated, children } = props;
   const { region } = useSession();
   const { cancel, finish } = useDialogs();
-  // The same for each try, so that a try after a lost answer changes nothing twice.
+  // Shared by all attempts, so that a retry after a lost response is idempotent.
   const [requestId] = useState(newUuid);
   // `isPending` only changes with the next render, which a double click can beat.
   const isSent = useRef(false);

@@ -53,17 +53,17 @@ test.each<[string, DatabaseView, string[], boolean]>([
   ['only the health has changed', { ...seen, etag: '2' }, ['replicas'], true],
   ['the earlier scale is done', view('2', 3, scale('a', 3, 'done')), ['replicas'], true],
   [
-    'it has ended between the reads',
+    'it finished between the reads',
     view('2', 1, { ...scale('a', 3, 'done'), endedAt: '2026-12-26T03:00:01Z' }),
     ['replicas'],
     true,
   ],
   ['it has failed', view('2', 1, scale('a', 3, 'failed')), ['replicas'], false],
   ['it has failed, and no field is shown', view('2', 1, scale('a', 3, 'failed')), [], true],
-  ['somebody has added an operation', view('2', 3, scale('b', 3, 'queued')), [], false],
+  ['an operation was added', view('2', 3, scale('b', 3, 'queued')), [], false],
   ['the database changes all the time', { ...seen, etag: 'old' }, [], false],
 ])(
-  'a 412 is only final if the dialog is out of date: %s',
+  'a 412 is retried unless the dialog is out of date: %s',
   async (_, current, fields, isAccepted) => {
     const sent = sendIfUnchanged(seen, fields, {
       read: () => Promise.resolve(current),

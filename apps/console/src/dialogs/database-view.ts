@@ -2,7 +2,7 @@
  * What a dialog shows of a database, and whether that is still true.
  *
  * The ETag covers more: it also changes with the health, and when an operation takes effect. So a
- * 412 doesn't mean that somebody else has done something.
+ * 412 doesn't always mean a concurrent change.
  */
 import type { Schemas } from '@windlass/api-client';
 import { canonicalJson } from '@windlass/base';
@@ -32,14 +32,14 @@ export function toDatabaseView(
 ): DatabaseView {
   const planned = { ...database.spec };
   for (const { status, endedAt, change } of operations.toReversed()) {
-    // The second case: it has ended between the two reads.
+    // The second case: it finished between the two reads.
     const isMissing = endedAt === null || (status === 'done' && endedAt > database.updatedAt);
     if (isMissing) Object.assign(planned, change);
   }
   return { etag, database, planned, newest: operations[0] };
 }
 
-/** Why the API would refuse what was typed, by the same rules. Null if it wouldn't. */
+/** Validates the input with the API's rules. Returns the error message, or null. */
 export function sizeProblem(view: DatabaseView, field: SizeField, text: string): string | null {
   const { engine, operator } = view.database;
   const driver = drivers.find(
@@ -51,7 +51,7 @@ export function sizeProblem(view: DatabaseView, field: SizeField, text: string):
   return checkChange(driver, { ...view.planned, restoredFrom: null }, change)[0]?.message ?? null;
 }
 
-/** Sends a change. After a 412, it tries again, unless an operation was added or a field differs. */
+/** Sends a change. After a 412, it retries, unless an operation was added or a field differs. */
 export async function sendIfUnchanged(
   seen: DatabaseView,
   fields: readonly string[],

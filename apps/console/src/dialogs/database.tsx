@@ -87,7 +87,7 @@ function SizeInput(props: {
   );
 }
 
-/** After a refusal, this says what the other person has done. */
+/** After a 412, this shows the concurrent change. */
 function NewestOperation({ of: { newest } }: { readonly of: DatabaseView }) {
   if (newest === undefined) return null;
   return (

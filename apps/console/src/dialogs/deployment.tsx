@@ -14,7 +14,7 @@ import { readBodyAndEtag, useSeen } from './seen.ts';
 
 type Change = DialogProps<'deployment'>;
 
-/** Each dry run is a call to the cluster. */
+/** Each dry run is a request to the cluster. */
 const TYPING_PAUSE_MS = 300;
 
 const verbs = {
@@ -25,7 +25,7 @@ const verbs = {
   resume: 'Resume',
 };
 
-/** Their dry run only shows a field, which doesn't say what happens. */
+/** For these actions, the dry run's diff doesn't explain the effect. */
 const notes: { readonly [Action in Change['action']]?: string } = {
   restart: 'All pods will be replaced.',
   pause: 'The pods keep running. Changes are not rolled out until you resume.',
@@ -37,7 +37,7 @@ function formatQuestion({ action, name, revision }: Change): string {
   return `roll ${name} back${revision === undefined ? '' : ` to revision ${revision}`}?`;
 }
 
-/** The dry run and the change are the same call. */
+/** The dry run and the change use the same endpoint. */
 function send(
   api: ApiClient,
   { action, name, revision, replicas }: Change & { readonly replicas: number },

@@ -2,7 +2,7 @@ import type { Schemas } from '@windlass/api-client';
 import { required } from '@windlass/base';
 import { createContext, use } from 'react';
 
-/** What a button asks for. The dialog reads the rest itself. */
+/** Identifies the dialog that a button opens. The dialog fetches its own data. */
 export type Dialog =
   | {
       readonly kind: 'deployment';
@@ -36,7 +36,7 @@ export type DialogProps<Kind extends Dialog['kind']> = Extract<Dialog, { readonl
 export type Dialogs = {
   readonly open: (dialog: Dialog) => void;
   readonly cancel: () => void;
-  /** After a change: shows its result, and a sentence about it. */
+  /** After a change: shows the affected page and a success message. */
   readonly finish: (notice: string) => Promise<void>;
 };
 

@@ -1,4 +1,4 @@
-/** Holds the open dialog, apart from the rows and buttons that a poll can remove. */
+/** Renders the open dialog outside of the rows and buttons, which a poll can remove. */
 import { useQueryClient } from '@tanstack/react-query';
 import { raceDeadline } from '@windlass/base';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
@@ -13,9 +13,9 @@ import { type Dialog, type Dialogs, DialogsContext } from './dialog.ts';
 
 const AnyDialog = lazy(() => import('./any-dialog.tsx'));
 
-/** Long enough to read it after a look at the page. */
+/** Long enough to check the page first, and then read the notice. */
 const NOTICE_MS = 15_000;
-/** One slow answer must not keep the dialog of a finished change open. */
+/** One slow response must not keep the dialog of a finished change open. */
 const REFRESH_WAIT_MS = 1_500;
 
 export function DialogHost({ children }: { readonly children: ReactNode }) {
@@ -73,7 +73,7 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
   );
 }
 
-/** The page on which one sees whether the change has helped. */
+/** The page that shows the effect of the change. */
 function getResultPath(dialog: Dialog): string | null {
   if (!('name' in dialog)) return null;
   return getPagePath({

@@ -5,7 +5,7 @@ import { useSession } from '../session/session.ts';
 import { Confirm } from './confirm.tsx';
 import type { DialogProps } from './dialog.ts';
 
-/** The token is the one that the user saw, so this never hits the next holder. */
+/** The token is the one that the user saw, so a later holder is never released. */
 export function LockDialog({ scope, lock: { key, holders } }: DialogProps<'lock'>) {
   const { api } = useSession();
   const [token, setToken] = useState(String(holders[0]?.token));

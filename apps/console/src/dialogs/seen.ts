@@ -9,8 +9,8 @@ export async function readBodyAndEtag<Body>(call: Parameters<typeof bodyOf<Body>
 }
 
 /**
- * Reads a thing when its dialog opens. No poll touches it, so `If-Match` has the version whose
- * consequences the user has seen. After `readAgain`, `data` is empty until the new answer is there.
+ * Fetches a resource once, when its dialog opens, so that `If-Match` has the version that the user
+ * previewed. After `readAgain`, `data` is empty until the new response arrives.
  */
 export function useSeen<Data>(
   key: readonly unknown[],

@@ -39,7 +39,7 @@ export default function AuditPage() {
   const { api } = useSession();
   const filters = useFilters('user', 'target', 'last');
   const { last = '', ...rest } = filters;
-  // A cursor only works with the filters of its first page, so the time must stand still.
+  // A cursor only works with the filters of its first page, so `since` must stay fixed.
   const since = useMemo(() => new Date(Date.now() - Number.parseInt(last, 10) * HOUR_MS), [last]);
   const list = usePagedList(['audit', filters, since], (position, signal) => {
     const period = Number.isNaN(since.getTime()) ? {} : { since: since.toISOString() };

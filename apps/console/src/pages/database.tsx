@@ -1,4 +1,4 @@
-/** One database: what is being done to it, what waits, and whether it could be restored. */
+/** The page of one database: its status, operations, drift and backups. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
 import { useName } from '../data/address.ts';

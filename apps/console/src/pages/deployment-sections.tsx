@@ -16,7 +16,7 @@ export function Rollout(props: {
 }) {
   const { identifier: name, replicas, updatedReplicas, readyReplicas, revision } = props.of;
   const { data: pods } = usePods({ kind: 'deployment', name });
-  // The pods come from the cluster. These numbers are also known while it doesn't answer.
+  // The pods come from the cluster. These numbers are available even if it is unreachable.
   const known = {
     name: `rev ${revision}`,
     isCurrent: true,

@@ -1,4 +1,4 @@
-/** One deployment. The reason and the way back come before the details. */
+/** The page of one deployment. Its status and history come before the details. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { useName } from '../data/address.ts';
 import { nullIfMissing } from '../data/errors.ts';

@@ -1,4 +1,4 @@
-/** A queue drawn as a queue, and a node as how much of the log it has. */
+/** The locks with their waiters, and the nodes with their replication progress. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
 import { useFilters } from '../data/address.ts';

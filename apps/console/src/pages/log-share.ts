@@ -1,6 +1,6 @@
 type Node = { readonly entriesBehind: number | null };
 
-/** A node counts as behind from 1,000 entries. Less than that must hardly show. */
+/** A node counts as behind from 1,000 entries. A smaller lag should barely be visible. */
 const SCALE_ENTRIES_MIN = 20_000;
 
 /**

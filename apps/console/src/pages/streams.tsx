@@ -1,4 +1,4 @@
-/** A row's length is its load, a mark is a shard, and its shape is the lag. */
+/** One row per worker, with one mark per shard. The shape of a mark shows the shard's lag. */
 import { Group, Title } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatAge, formatCount } from '@windlass/base';
@@ -52,7 +52,7 @@ function Streams() {
       {({ state, summary, applications }) => {
         const chosen = applications.filter(({ name }) => name === application);
         const shown = chosen.length > 0 ? chosen : applications;
-        // A single application says the same below.
+        // With a single application, its own summary would repeat this one.
         const isRepeated = state === 'current' && applications.length === 1;
         return (
           <>

@@ -4,7 +4,7 @@ type Operation = Pick<Schemas['DatabaseOperation'], 'id' | 'type' | 'status'>;
 
 /**
  * The IDs of the operations that are worth a retry. As in the API's diagnosis, a newer operation
- * of the same type ends the problem, unless it was cancelled.
+ * of the same type resolves the problem, unless it was cancelled.
  *
  * @param operations newest first
  */

@@ -1,4 +1,4 @@
-/** The one table. On a phone, each row becomes two lines. */
+/** The table that all pages use. On a phone, each row becomes two lines. */
 import { Button, Table, VisuallyHidden } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { useReturnToRow } from '../data/place.ts';
@@ -21,7 +21,7 @@ type TableProps<Item> = {
   readonly getKey: (item: Item) => string;
   /** A sentence for a table without rows. */
   readonly empty?: string;
-  /** For rows that explain themselves. */
+  /** Hides the column headings. */
   readonly headless?: boolean;
 };
 

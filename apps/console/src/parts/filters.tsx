@@ -1,10 +1,10 @@
-/** Fields that change a parameter of the address. */
+/** Fields that set a query parameter of the URL. */
 import { Checkbox, Group, NativeSelect, TextInput } from '@mantine/core';
 import { useDebouncedCallback } from '@mantine/hooks';
 import { type ReactNode, useState } from 'react';
 import { useParameter } from '../data/address.ts';
 
-/** One call per word, not per letter. */
+/** One request per word, not per letter. */
 const TYPING_PAUSE_MS = 300;
 
 type FilterProps = { readonly name: string; readonly label: string };
@@ -19,7 +19,7 @@ export function Filters({ children }: { readonly children: ReactNode }) {
 
 export function TextFilter({ name, label }: FilterProps) {
   const [value, setValue] = useParameter(name);
-  /** Null unless the address is behind. */
+  /** Input that isn't in the URL yet. */
   const [typed, setTyped] = useState<string | null>(null);
   const apply = useDebouncedCallback((text: string) => {
     setValue(text.trim());

@@ -1,4 +1,4 @@
-/** What every page is made of. */
+/** The building blocks of all pages. */
 import { Group, Title } from '@mantine/core';
 import { type ReactNode, useEffect } from 'react';
 import { describeError, hasStatus, isRejection } from '../data/errors.ts';
@@ -73,10 +73,10 @@ export function Failure({ children }: Children) {
   );
 }
 
-/** Shows the answer, or says in a sentence why there is none. */
+/** Renders the data, a loading state or an error message. */
 export function Loaded<Data>(props: {
   readonly result: QueryResult<Data>;
-  /** The answer is from `useOnce`, so nothing tries again. */
+  /** The result is from `useOnce`, so it isn't retried. */
   readonly once?: boolean;
   readonly children: (data: Data) => ReactNode;
 }) {

@@ -35,7 +35,7 @@ function signOut(): void {
   leave();
 }
 
-/** Reloads, so that the next user sees none of this user's answers. */
+/** Reloads, so that the next user sees none of this user's data. */
 function leave(): void {
   localStorage.removeItem(storageKey);
   location.reload();

@@ -19,7 +19,7 @@ type Attempt = { readonly state: string; readonly verifier: string; readonly pag
 const attemptKey = 'windlass.sign-in';
 const home = `${consolePath}/`;
 const redirectUri = `${location.origin}${home}`;
-/** Calls of the API wait for a renewal, so it must not hang. */
+/** API requests wait for a renewal, so it must not hang. */
 const deadlineMs = 5_000;
 
 /** Null if the browser is leaving for the login page. The messages of errors are for the user. */
@@ -47,7 +47,7 @@ export async function logIn(provider: Provider): Promise<Login | null> {
       return toTokens(await oauth.processRefreshTokenResponse(server, client, response));
     },
     logInAgain: async () => {
-      // Not while the user decides on a change. And only if the provider answers: otherwise, the
+      // Not while the user decides on a change. And only if the provider responds: otherwise, the
       // browser's error page would replace the last data.
       if (document.querySelector('[role=dialog]') !== null) return;
       await visitProvider(await discover(provider), provider);
@@ -63,14 +63,14 @@ export async function logIn(provider: Provider): Promise<Login | null> {
 
 type Callback = { readonly parameters: URLSearchParams; readonly attempt: Attempt };
 
-/** If the provider sent the browser here: replaces the address by that of the user's page. */
+/** If the provider sent the browser here: restores the URL of the user's page. */
 function takeCallback(): Callback | null {
   const parameters = new URLSearchParams(location.search);
   const isCallback = parameters.has('code') || parameters.has('error');
   if (location.pathname !== home || !isCallback) return null;
   const attempt: Attempt | null = JSON.parse(sessionStorage.getItem(attemptKey) ?? 'null');
   sessionStorage.removeItem(attemptKey);
-  // The page never comes from the address, and replaceState can't leave this origin.
+  // The page never comes from the URL, and replaceState can't leave this origin.
   history.replaceState(null, '', attempt?.page ?? home);
   if (attempt === null || parameters.get('state') !== attempt.state) {
     throw new Error('This sign-in was not started in this tab.');

@@ -5,7 +5,7 @@ import { createContext, use } from 'react';
 
 export type Session = {
   readonly api: ApiClient;
-  /** Asked again from time to time, because `jobs` can change. */
+  /** Refetched periodically, because `jobs` can change. */
   readonly me: Schemas['Me'];
   /** The name of this region; null if it has none. */
   readonly region: string | null;

@@ -1,4 +1,4 @@
-/** What the API tells the page before anybody has signed in: apps/api/src/console/settings.ts. */
+/** The settings that the API serves before sign-in: apps/api/src/console/settings.ts. */
 import { apiUrl } from '../data/api-url.ts';
 
 export type Provider = {
@@ -15,7 +15,7 @@ export type ConsoleSettings = {
   readonly regions: readonly { readonly name: string; readonly url: string }[];
 };
 
-/** The API answers from memory. */
+/** The API serves them from memory. */
 const deadlineMs = 10_000;
 
 export async function readSettings(): Promise<ConsoleSettings> {

@@ -1,4 +1,4 @@
-/** Creates the API client, asks who the user is, and notices when the session ends. */
+/** Creates the API client, fetches the current user, and detects an expired session. */
 import { Button, Group, Text } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { type ApiClientOptions, ApiProblem, createApiClient } from '@windlass/api-client';
@@ -11,7 +11,7 @@ import type { ConsoleSettings } from './settings.ts';
 export const retryIntervalMs = 5_000;
 /** Teams and connected jobs rarely change. */
 const meIntervalMs = 30_000;
-/** Includes the client's retries. Short, so that the page soon says that something is wrong. */
+/** Includes the client's retries. Short, so that the page reports an outage quickly. */
 const callDeadlineMs = 8_000;
 
 type SignedInProps = Pick<ConsoleSettings, 'regions'> & {
@@ -38,7 +38,7 @@ export function SignedIn({ credentials, regions, signOut, children }: SignedInPr
     retry: false,
     refetchInterval: ({ state }) => (state.data === undefined ? retryIntervalMs : meIntervalMs),
   });
-  // A query without data forgets its error during each new try.
+  // A query without data forgets its error during each new attempt.
   if (error !== null && error !== problem) setProblem(error);
   const session = useMemo(() => {
     if (me === undefined) return null;

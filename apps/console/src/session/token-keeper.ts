@@ -1,9 +1,9 @@
-/** Decides when a token is renewed. It needs no timer, because each call of the API asks for it. */
+/** Decides when a token is renewed. It needs no timer, because each API request calls it. */
 
 export type Tokens = {
   readonly accessToken: string;
   readonly refreshToken: string | null;
-  /** Infinite if the provider didn't say. */
+  /** Infinite if the provider sent no expiry. */
   readonly lifetimeMs: number;
 };
 
@@ -15,13 +15,13 @@ type Renewal = {
   readonly logInAgain: () => Promise<void>;
 };
 
-/** Shares of a token's lifetime. Between the two, a failed refresh is tried again. */
+/** Shares of a token's lifetime. Between the two, a failed refresh is retried. */
 const refreshShare = 0.6;
 const logInShare = 0.9;
-/** Otherwise, tokens that expire at once would cause a redirect loop. */
+/** Otherwise, tokens that expire immediately would cause a redirect loop. */
 const logInAgeMinMs = 30_000;
 
-/** The function never fails. If it can't renew the token, the API refuses it, and the page says so. */
+/** The function never fails. If it can't renew the token, the page shows the API's 401. */
 export function keepToken(first: Tokens, renewal: Renewal): () => Promise<string> {
   let tokens = first;
   let receivedAtMs = renewal.nowMs();

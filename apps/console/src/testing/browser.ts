@@ -1,4 +1,4 @@
-/** What the tests do with a page: open it, use it by pointer or keyboard, and let axe judge it. */
+/** What the tests do with a page: open it, use it by pointer or keyboard, and check it with axe. */
 import { eventually } from '@windlass/testkit';
 import axe from 'axe-core';
 import type { Browser, Locator, Page } from 'playwright-core';
@@ -16,7 +16,7 @@ export async function newPage(browser: Browser, user: string | null, viewport = 
   if (user !== null)
     await context.addInitScript((name) => localStorage.setItem('windlass.user', name), user);
   const page = await context.newPage();
-  /** Exceptions, and whatever the content security policy has refused. */
+  /** Exceptions, and whatever the content security policy has blocked. */
   const errors: string[] = [];
   page.on('pageerror', (error) => errors.push(error.message));
   page.on('console', (message) => {
@@ -33,7 +33,7 @@ export async function openSecondTab(page: Page): Promise<Page> {
   return tab;
 }
 
-/** Waits until the text is visible. The error contains what the page says instead. */
+/** Waits until the text is visible. The error contains the page's actual text. */
 export function sees(where: Page | Locator, text: RegExp): Promise<void> {
   const locator = 'goto' in where ? where.locator('body') : where;
   return eventually(async () => {
@@ -42,7 +42,7 @@ export function sees(where: Page | Locator, text: RegExp): Promise<void> {
   }, patience);
 }
 
-/** Like `sees`, but doesn't wait 5 s for each poll: a page also asks when its tab is shown again. */
+/** Like `sees`, but triggers a refetch instead of waiting 5 s for each poll. */
 export async function seesSoon(where: Page | Locator, text: RegExp): Promise<void> {
   const page = 'goto' in where ? where : where.page();
   const timer = await page.evaluate<number>(

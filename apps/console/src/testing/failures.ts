@@ -1,4 +1,4 @@
-/** Causes what somebody on call has to repair. Each function resolves once the API shows it. */
+/** Causes failures for the tests to repair. Each function resolves once the API shows it. */
 import { bodyOf } from '@windlass/api-client';
 import { createLockClient } from '@windlass/lock-client';
 import { connectNats, encodeMessage, publishCore, subjects } from '@windlass/nats';
@@ -8,7 +8,7 @@ import { eventually } from '@windlass/testkit';
 import { expect } from 'vitest';
 import { patience, type Stack } from './stack.ts';
 
-/** What the API says about a deployment or database, such as `healthy`. */
+/** The state that the API reports for a deployment or database, such as `healthy`. */
 export async function fetchState({ client }: Stack, name: string) {
   const { items } = await bodyOf(client.GET('/api/v1/why/{name}', { params: { path: { name } } }));
   return items[0]?.state;
@@ -98,7 +98,7 @@ export async function deadLetters(
   await eventually(probe, patience);
 }
 
-/** `billing-7` holds the lock for ever. `granted` resolves when the waiting `billing-2` gets it. */
+/** `billing-7` holds the lock forever. `granted` resolves when the waiting `billing-2` gets it. */
 export async function stuckLock({ lockmgr: { addresses } }: Stack, name: string) {
   const holder = createLockClient({ addresses, clientName: 'billing-7' });
   const waiter = createLockClient({ addresses, clientName: 'billing-2' });
