@@ -5,7 +5,7 @@
 # CLUSTER    current (default): the current cluster of kubectl; kind or minikube: `setup` also starts it, and `build` loads the images
 # APP        `restart` only restarts this Deployment or StatefulSet
 # DATA       delete: `clean` also deletes the volumes
-# tools/stack/place.sh chooses the place, and runs this script.
+# tools/stack/place.sh selects the target, and runs this script.
 set -eu
 cd "$(dirname "$0")/.."
 

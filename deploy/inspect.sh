@@ -1,7 +1,7 @@
 #!/bin/sh
 # Shows what Windlass does in a cluster, whether `make deploy` or the charts have installed it.
 #   make status|logs|leader
-# tools/stack/place.sh chooses the place, and runs this script.
+# tools/stack/place.sh selects the target, and runs this script.
 set -eu
 
 windlass=app.kubernetes.io/part-of=windlass

@@ -16,8 +16,8 @@ metadata:
     app.kubernetes.io/part-of: windlass
 automountServiceAccountToken: false
 ---
-# What it may do in the namespaces of users. The RoleBinding below is for `default`. For another namespace, also give it to a
-# team, or add it to NAMESPACE_ALLOW_LIST: see docs/cluster.md.
+# Permissions in the namespaces of users. The RoleBinding below is for `default`. For another namespace, also give it to
+# a team, or add it to NAMESPACE_ALLOW_LIST: see docs/cluster.md.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -91,7 +91,7 @@ subjects:
     name: kubedb-dbaas
     namespace: dep-manager
 ---
-# What it may read in all namespaces.
+# Read permissions in all namespaces.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -227,7 +227,8 @@ spec:
           ports:
             - name: http
               containerPort: 8000
-          # Not /health: it fails while a part of the pod restarts, and the kubelet would then stop the working parts too.
+          # Not /health: it fails while a component restarts, and the kubelet would then stop the healthy components
+          # too.
           livenessProbe:
             httpGet:
               path: /info

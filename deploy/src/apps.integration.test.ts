@@ -1,7 +1,7 @@
 /**
  * Tests a release as in a cluster, but without Docker and a kubelet. It uses the build steps of the
  * images, the variables, files and probes of the rendered pods, and the permissions of their
- * service accounts. Then it deploys something through all apps.
+ * service accounts. Then it runs a deployment through all apps.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -206,7 +206,7 @@ async function untilSuccess(id: unknown): Promise<void> {
 }
 
 describe('a release', { timeout: 300_000 }, () => {
-  it.each(appCharts)('%s answers the probes of its chart', async (name) => {
+  it.each(appCharts)('%s passes the probes of its chart', async (name) => {
     const { url, probes, container } = getApp(name);
     for (const path of [...probes, '/metrics']) {
       const responds = async () => (await fetch(`${url}${path}`)).status === 200;

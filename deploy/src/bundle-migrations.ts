@@ -25,7 +25,7 @@ const banner = [
  * Writes `main.js`, `migrations/`, the engine's package and `THIRD-PARTY.txt` into a folder. Deletes
  * its old contents first.
  *
- * @throws the error of esbuild, whose message names the cause and the place
+ * @throws the error of esbuild, whose message names the cause and the location
  */
 export async function bundleMigrations(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true });

@@ -135,7 +135,7 @@ describe('the schema', () => {
     ['migrations', 'image.digest=latest', '/image/digest'],
   ];
 
-  it.each(rejections)('of %s refuses %s', async (chart, value, named) => {
+  it.each(rejections)('of %s rejects %s', async (chart, value, named) => {
     const { exitCode, stderr } = await tryRender(chart, { set: [value] });
     expect(exitCode).not.toBe(0);
     expect(stderr).toContain(named);
@@ -286,7 +286,7 @@ describe('the single pod', () => {
   const file = join(repositoryDir, 'deploy/kubernetes/kubedb-dbaas.yaml');
   const plain = parseManifests(readFileSync(file, 'utf8'));
 
-  it('is only restarted if it no longer answers, not if a part of it fails', async () => {
+  it('is only restarted if it stops responding, not if one of its components fails', async () => {
     for (const manifests of [plain, await render('single-pod')]) {
       const { startupProbe, livenessProbe } = getContainer(only(manifests, 'Deployment'));
       expect(livenessProbe?.httpGet?.path).toBe('/info');
@@ -294,7 +294,7 @@ describe('the single pod', () => {
     }
   });
 
-  it('loses one replica at most if a machine is drained, and no calls, with and without Helm', async () => {
+  it('loses one replica at most if a machine is drained, and no requests, with and without Helm', async () => {
     for (const manifests of [plain, await render('single-pod')]) {
       expect(only(manifests, 'PodDisruptionBudget').spec).toMatchObject({ maxUnavailable: 1 });
       const deployment = only(manifests, 'Deployment');

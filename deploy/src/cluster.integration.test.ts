@@ -116,7 +116,7 @@ describe('the API server', () => {
   });
 });
 
-it('NATS starts with the configuration of its manifest, and answers its probes', async () => {
+it('NATS starts with the configuration of its manifest, and passes its probes', async () => {
   const manifests = parseManifests(readFileSync(join(manifestsDir, 'nats/nats.yaml'), 'utf8'));
   const folder = temporaryFolder();
   onTestFinished(folder.remove);
@@ -197,7 +197,7 @@ const forbidden: readonly Question[] = [
 
 const elsewhere = 'kube-system';
 
-describe('the rights', { timeout: 180_000 }, () => {
+describe('the permissions', { timeout: 180_000 }, () => {
   it.each(appCharts)('of %s are exactly those that it needs', async (chart) => {
     const { namespace } = cluster;
     const set = chart === 'api' || chart === 'worker' ? ['rbac.namespaces={*}'] : [];

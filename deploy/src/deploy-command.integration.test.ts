@@ -12,7 +12,7 @@ it('deploys, restarts and deletes only its own objects', async () => {
   const { drop, kubeconfigPath, namespace } = await testKubernetes();
   onTestFinished(drop);
   const kubectl = createKubectl(kubeconfigPath);
-  // Of its own, so that the commands of this checkout's user don't reach for the test's cluster.
+  // A separate stack, so that the developer's own commands never use the test's cluster.
   const record = join(repositoryDir, `.windlass/${namespace}.deployed`);
   onTestFinished(() => rmSync(record, { force: true }));
   const env = {

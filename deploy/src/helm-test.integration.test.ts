@@ -12,7 +12,7 @@ describe('`helm test`', () => {
     const manifests = await render(chart, { set });
     const { podSelector, ingress } = only(manifests, 'NetworkPolicy').spec ?? {};
     const { labels } = only(manifests, 'Pod').metadata;
-    // The policy would also apply to the test, and forbid its call.
+    // The policy would also apply to the test, and block its request.
     expect(labels).not.toMatchObject(podSelector?.matchLabels ?? {});
     const allowed = ingress?.at(-1)?.from?.[0]?.podSelector?.matchLabels;
     expect(labels).toMatchObject(allowed ?? { none: '' });
@@ -30,7 +30,7 @@ describe('`helm test`', () => {
   );
 
   it.each(charts)(
-    'has resources in %s, because a quota refuses pods without them',
+    'has resources in %s, because a ResourceQuota rejects pods without them',
     async (chart) => {
       const { spec } = only(await render(chart), 'Pod');
       const both = { cpu: expect.any(String), memory: expect.any(String) };

@@ -54,7 +54,7 @@ describe.each(helmNames)('with %s the chart', (helm) => {
     expect(annotations).toHaveProperty(['eks.amazonaws.com/role-arn']);
   });
 
-  it('starts all pods at once, with their names and their StatefulSet', async () => {
+  it('starts all pods in parallel, with their names and their StatefulSet', async () => {
     const set = only(
       await render(chart, { helm, set: ['consumer.replicaCount=5'] }),
       'StatefulSet',
@@ -133,7 +133,7 @@ describe('the chart', () => {
     ['aws.credentials.secret=aws', '/aws/credentials'],
     ['autoscaling.enabled=true', "'autoscaling'"],
     ['rbac.namespaces={shop}', "'namespaces'"],
-  ])('refuses %s', async (value, named) => {
+  ])('rejects %s', async (value, named) => {
     const { exitCode, stderr } = await tryRender(chart, { set: [value] });
     expect(exitCode).not.toBe(0);
     expect(stderr).toContain(named);
@@ -192,7 +192,7 @@ describe('a release', () => {
 });
 
 describe('the image', () => {
-  it('runs like the rendered pod: answers its probes, has the metrics of the alerts, and stops within its grace period', {
+  it('runs like the rendered pod: passes its probes, has the metrics of the alerts, and stops within its grace period', {
     timeout: 300_000,
   }, async () => {
     const folder = temporaryFolder();

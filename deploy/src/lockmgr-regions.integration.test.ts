@@ -112,7 +112,7 @@ function replaced(text: string, address: string, port: number | undefined): stri
   return text.replace(address, `127.0.0.1:${port}`);
 }
 
-it('form one cluster in each region, and answer the probes of the chart', async () => {
+it('form one cluster in each region, and pass the probes of the chart', async () => {
   const { livenessProbe } = getContainer(set);
   for (const node of nodes) {
     const { container, url } = node;

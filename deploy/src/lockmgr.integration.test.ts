@@ -38,7 +38,7 @@ describe.each(helmNames)('with %s the chart', (helm) => {
     }
   });
 
-  it('allows a first start: creates all pods at once, with DNS names before they are ready', async () => {
+  it('allows a first start: creates all pods in parallel, with DNS names before they are ready', async () => {
     const manifests = await render('lockmgr', { helm, namespace });
     const set = only(manifests, 'StatefulSet');
     expect(set.spec).toMatchObject({
@@ -136,7 +136,7 @@ describe('the chart', () => {
     ).toEqual([false, '/etc/windlass/PEER_TOKEN']);
   });
 
-  it('tells a service mesh the protocol of the port', async () => {
+  it('names the port after its protocol, for service meshes', async () => {
     const tls = ['GRPC_TLS_CERT_FILE', 'GRPC_TLS_KEY_FILE'].flatMap((file) => [
       `files.${file}.secret=tls`,
       `files.${file}.key=${file}`,
@@ -195,7 +195,7 @@ describe('the chart', () => {
     ['peerToken.create=false', 'secrets.PEER_TOKEN'],
     ['peerToken.create=false,settings.PEER_CERTIFICATE_NAMES=lockmgr', 'secrets.PEER_TOKEN'],
     ['extraEnv[0].name=NODE_OPTIONS,extraEnv[0].value=--trace-gc', '/extraEnv/0'],
-  ])('refuses %s', async (value, named) => {
+  ])('rejects %s', async (value, named) => {
     const { exitCode, stderr } = await tryRender('lockmgr', { set: [value] });
     expect(exitCode).not.toBe(0);
     expect(stderr).toContain(named);
@@ -278,7 +278,7 @@ describe('a release', () => {
   );
 
   it.each(helmNames)(
-    'of %s creates all pods at once, and can be uninstalled',
+    'of %s creates all pods in parallel, and can be uninstalled',
     { timeout: 300_000 },
     async (helm) => {
       const { cluster, get, kubectl, run } = await clusterFor(helm);

@@ -242,7 +242,7 @@ describe('docker-compose.yml', () => {
       for (const setting of Object.keys(settings)) {
         expect(table).toContain(`| \`${setting.replace(/_FILE$/, '')}\``);
       }
-      // No token that everybody knows.
+      // No publicly known token.
       expect(settings).not.toHaveProperty('PEER_TOKEN');
       expect(volumes).toEqual([
         `${name}:${settings['DATA_FOLDER']}`,

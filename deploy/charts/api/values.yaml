@@ -85,8 +85,8 @@ rbac:
   # Namespaces with the users' deployments and databases. ["*"]: all. []: none; create the RoleBindings yourself. List
   # them in the worker's chart too, and those without a team in settings.NAMESPACE_ALLOW_LIST.
   namespaces: [default]
-  # `?dryRun=server` asks the cluster what a change would do. For this, Kubernetes requires permission to make the
-  # change. Without it, dry runs show that the cluster refused.
+  # `?dryRun=server` previews a change in the cluster. For this, Kubernetes requires permission to make the
+  # change. Without it, dry runs fail as forbidden.
   dryRun: true
 
 podDisruptionBudget:

@@ -31,17 +31,17 @@ imagePullSecrets: []
 resources:
   requests: { memory: 256Mi, cpu: 250m }
   # Remove the CPU limit (cpu: null) if your locks are used a lot. A node that reaches the limit is paused for a part of
-  # each 100 ms, and the others may elect another leader.
+  # each 100 ms, and the other nodes may elect another leader.
   limits: { memory: 512Mi, cpu: 500m }
 # Heap of the JavaScript engine. The rest of the memory limit is for buffers, connections and the program.
 heapMiB: 352
-# Half of the heap's space for new objects. With Node's default of 16, a garbage collection copies so much at once that
-# all locks wait. With 2, collections are more frequent but short, even with 1,000,000 locks.
+# Half of the heap's space for new objects. With Node's default of 16, a garbage collection takes so long that it delays
+# all clients. With 2, collections are more frequent but short, even with 1,000,000 locks.
 semiSpaceMiB: 2
 
 # These values are in the file of CONFIG_FILE, with the same names.
 raft:
-  # How long the leader can be silent before an election. Must be longer than the longest pause of a disk or of a
+  # Time without a heartbeat from the leader before an election. Must be longer than the longest pause of a disk or of a
   # throttled CPU.
   electionTimeoutMs: 150
   heartbeatIntervalMs: 50

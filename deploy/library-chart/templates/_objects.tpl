@@ -91,7 +91,7 @@ app.kubernetes.io/name: {{ include "windlass.name" . | trunc 58 | trimSuffix "-"
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
-{{/* For `helm test`: checks that the release answers and is ready. */}}
+{{/* For `helm test`: checks that the release responds and is ready. */}}
 {{- define "windlass.test" -}}
 {{- $port := default .Values.service.port .Values.service.actuatorPort -}}
 {{- /* A headless Service doesn't translate ports. */ -}}
@@ -127,7 +127,7 @@ spec:
           console.log(answer.status, await answer.text());
           process.exitCode = answer.ok ? 0 : 1;
         - http://{{ include "windlass.fullname" . }}.{{ include "windlass.namespace" . }}:{{ $port }}/ready
-      {{- /* A quota refuses pods without them. The program needs 62 MiB, and 0.3 s of CPU time. */}}
+      {{- /* A ResourceQuota rejects pods without them. The program needs 62 MiB, and 0.3 s of CPU time. */}}
       resources:
         requests: {cpu: 50m, memory: 64Mi}
         limits: {cpu: 500m, memory: 128Mi}
@@ -157,7 +157,7 @@ spec:
     - host: {{ . | quote }}
       http:
         paths:
-          {{- /* What users need. Metrics and health checks are only for the cluster. */}}
+          {{- /* Only the paths that users need. Metrics and health checks are only for the cluster. */}}
           {{- range $path, $type := dict "/" "Exact" "/api" "Prefix" "/console" "Prefix" "/openapi.json" "Exact" "/runbooks" "Prefix" "/swagger" "Prefix" }}
           - path: {{ $path }}
             pathType: {{ $type }}

@@ -328,8 +328,8 @@ volumes:
 
 {{- define "windlass.probes" -}}
 {{- /*
-The app has up to a minute to start. If it can't start, it ends by itself. /health would fail while a part of the single
-pod restarts, and the kubelet would then stop the working parts too.
+The app has up to a minute to start. If it can't start, it exits. /health would fail while a component of the single
+pod restarts, and the kubelet would then stop the healthy components too.
 */}}
 startupProbe:
   httpGet: {path: /info, port: http}

@@ -1,6 +1,6 @@
 /**
  * The table of all alerts. Both rule files in deploy/observability are generated from it: see the
- * README there. Read next: rules.ts, and ../testing/incidents.ts, which says when each one fires.
+ * README there. Read next: rules.ts, and ../testing/incidents.ts, which tests when each one fires.
  */
 
 /** The four jobs of Windlass, and what they have in common. */
@@ -9,7 +9,7 @@ export type Area = (typeof areas)[number];
 
 export type Alert = {
   readonly name: `Windlass${string}`;
-  /** critical: wake somebody. warning: it can wait until the morning. */
+  /** critical: page the on-call engineer. warning: it can wait until the morning. */
   readonly severity: 'critical' | 'warning';
   readonly expr: string;
   readonly for: string;
@@ -23,7 +23,7 @@ export type Alert = {
 /**
  * The labels that tell Helm releases apart, so that a healthy region never hides a broken one.
  * Prometheus adds them, and ignores those that are missing. Never select by `app`: in the single
- * pod, it is the same for all parts.
+ * pod, it is the same for all components.
  */
 const release = 'cluster, region, namespace, job';
 

@@ -32,7 +32,7 @@ it('no rule or graph selects by app', () => {
   expect(JSON.stringify([ruleFile, dashboard])).not.toMatch(/\bapp\s*[=!]/);
 });
 
-it('each alert fires in an incident, and just not in another one', () => {
+it('each alert fires in an incident, and stays inactive in a similar one', () => {
   const fired = incidents.flatMap(({ fires }) => Object.keys(fires));
   const avoided = incidents.flatMap(({ nearly = [] }) => nearly);
   // It has a test of its own, without any metrics.
@@ -41,7 +41,7 @@ it('each alert fires in an incident, and just not in another one', () => {
   expect(new Set(avoided)).toEqual(new Set(names));
 });
 
-it('the tables of the runbooks list the alerts that link to them, and no alarm without one', () => {
+it('the tables of the runbooks list the alerts that link to them, and no others', () => {
   const rows = readdirSync(runbooksDir).flatMap((file) =>
     readFileSync(join(runbooksDir, file), 'utf8')
       .split('\n')

@@ -23,7 +23,7 @@ beforeAll(
 );
 afterAll(folder.remove);
 
-/** What promtool says if it fails; empty if it doesn't. */
+/** The output of promtool if it fails; otherwise empty. */
 async function runPromtool(command: readonly string[], content: object): Promise<string> {
   const file = join(folder.path, 'input.yaml');
   writeFileSync(file, JSON.stringify(content));
@@ -64,7 +64,7 @@ it('each incident fires its alerts at the right time, and no others', {
   expect(await runRuleTests(incidents.map(toRuleTest))).toBe('');
 });
 
-it('an alert says what is wrong, where, and which runbook helps', async () => {
+it('an alert has a summary, the labels of its release, and a runbook', async () => {
   const expectedAlert = (alertname: string, labels: object, summary: string, runbook: string) => ({
     alertname,
     eval_time: `${endSeconds}s`,

@@ -1,4 +1,4 @@
-/** Asks the API server what service accounts are allowed to do. */
+/** Checks with the API server what service accounts are allowed to do. */
 import type { Kubectl } from './kubectl.ts';
 
 /** The resource has the same format as in `kubectl auth can-i`: `deployments.apps`, `pods/log`. */
@@ -8,7 +8,7 @@ export function of(resource: string, ...verbs: readonly string[]): readonly Ques
   return verbs.map((verb) => [verb, resource] as const);
 }
 
-/** Returns the questions that were answered with no. @param account `<namespace>:<name>` */
+/** Returns the requests that are denied. @param account `<namespace>:<name>` */
 export async function listDeniedRequests(
   account: string,
   {
@@ -33,6 +33,7 @@ export async function listDeniedRequests(
   const form = 'jsonpath={.status.allowed}{"\\n"}';
   const responses = await kubectl(['create', '-o', form, '-f', '-'], { items: reviews });
   const allowed = responses.trimEnd().split('\n');
-  if (allowed.length !== questions.length) throw new Error(`not an answer each: ${responses}`);
+  if (allowed.length !== questions.length)
+    throw new Error(`expected one result per review: ${responses}`);
   return questions.filter((_, index) => allowed[index] !== 'true');
 }

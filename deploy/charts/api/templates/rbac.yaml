@@ -8,7 +8,7 @@ metadata:
 rules:
   - apiGroups: [apps]
     resources: [deployments]
-    # Kubernetes requires the same permissions for a dry run as for the real call.
+    # Kubernetes requires the same permissions for a dry run as for the real request.
     verbs: [get{{ if .Values.rbac.dryRun }}, create, patch, delete{{ end }}]
   {{- if .Values.rbac.dryRun }}
   - apiGroups: [""]

@@ -27,7 +27,7 @@ spec:
       targetPort: http
       appProtocol: http
 ---
-{{- /* The StatefulSet needs it. A cluster from before the Services below also has its names in the log. */}}
+{{- /* The StatefulSet needs it. Clusters created before the per-node Services also have its names in their log. */}}
 apiVersion: v1
 kind: Service
 metadata:

@@ -101,7 +101,7 @@ spec:
               value: /etc/lockmgr-peers/token
             {{- end }}
             {{- if and .Values.region.peers (not .Values.secrets.REGION_TOKEN) }}
-            {{- /* Not a file, because the node would refuse to start until the Secret exists. */}}
+            {{- /* Not a file, because the node would fail to start until the Secret exists. */}}
             - name: REGION_TOKEN
               valueFrom:
                 secretKeyRef: {name: {{ include "lockmgr.regionSecret" . }}, key: token, optional: true}

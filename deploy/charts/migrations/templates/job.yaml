@@ -13,7 +13,7 @@ spec:
   ttlSecondsAfterFinished: {{ .Values.job.keepSeconds }}
   podFailurePolicy:
     rules:
-      # 1: wrong settings, 3: refused or failed. A retry would fail again.
+      # 1: invalid settings, 3: rejected or failed. A retry would fail again.
       - action: FailJob
         onExitCodes:
           operator: In

@@ -44,7 +44,7 @@ rules:
   - apiGroups: [""]
     resources: [pods/log]
     verbs: [get]
-  # To delete the data of a database, if its user asks for it.
+  # To delete the data of a database, if its owner requests that.
   - apiGroups: [""]
     resources: [persistentvolumeclaims, secrets]
     verbs: [list, delete]
