@@ -16,7 +16,7 @@ spec:
   ttlSecondsAfterFinished: 86400
   podFailurePolicy:
     rules:
-      # 1: wrong settings, 3: refused or failed. A retry would fail again.
+      # 1: invalid settings, 3: rejected or failed. A retry would fail again.
       - action: FailJob
         onExitCodes:
           operator: In

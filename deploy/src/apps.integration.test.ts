@@ -81,7 +81,7 @@ beforeAll(async () => {
 }, bundlesDeadlineMs);
 afterAll(async () => {
   for (const { container } of apps.values()) container.terminate();
-  await Promise.all([...apps.values()].map(({ container }) => container.ended));
+  await Promise.all([...apps.values()].map(({ container }) => container.exited));
   await kubectl(['delete', '--ignore-not-found', '-f', '-'], { items: rights });
   await Promise.all([database.drop(), nats.drop(), cluster.drop()]);
   folder.remove();
@@ -185,8 +185,8 @@ async function call(method: string, path: string, body?: object) {
   });
   const text = await response.text();
   const isJson = response.headers.get('content-type')?.includes('json') === true;
-  const answer: Readonly<Record<string, unknown>> = isJson ? JSON.parse(text) : {};
-  return { status: response.status, body: answer };
+  const parsed: Readonly<Record<string, unknown>> = isJson ? JSON.parse(text) : {};
+  return { status: response.status, body: parsed };
 }
 
 async function operate(method: string, path: string, body?: object): Promise<void> {
@@ -309,7 +309,7 @@ describe('a release', { timeout: 300_000 }, () => {
     for (const { name, container } of apps.values()) {
       const lines = container.output().split('\n');
       const denied = lines.filter((line) => line.includes('forbidden'));
-      expect({ name, refused: denied }).toEqual({ name, refused: [] });
+      expect({ name, denied }).toEqual({ name, denied: [] });
     }
   });
 
@@ -317,7 +317,7 @@ describe('a release', { timeout: 300_000 }, () => {
     const { container, graceSeconds } = getApp(name);
     const startedMs = performance.now();
     container.terminate();
-    expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });
+    expect({ code: await container.exited, log: container.output() }).toMatchObject({ code: 0 });
     expect(performance.now() - startedMs).toBeLessThan(graceSeconds * 1_000);
   });
 });

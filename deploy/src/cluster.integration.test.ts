@@ -137,7 +137,7 @@ it('NATS starts with the configuration of its manifest, and passes its probes', 
     env: { POD_NAME: 'nats-0' },
     stdio: 'ignore',
   });
-  const ended = once(server, 'exit');
+  const exited = once(server, 'exit');
   try {
     const { startupProbe, livenessProbe, readinessProbe } = getContainer(
       only(manifests, 'StatefulSet'),
@@ -150,7 +150,7 @@ it('NATS starts with the configuration of its manifest, and passes its probes', 
     expect(varz).toMatchObject({ server_name: 'nats-0' });
   } finally {
     server.kill('SIGTERM');
-    await ended;
+    await exited;
   }
 });
 

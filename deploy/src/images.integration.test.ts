@@ -41,7 +41,7 @@ async function runJob(url: string, set: readonly string[] = []) {
     files: { '/etc/windlass/DATABASE_URL': url },
     args: container.args ?? [],
   });
-  const exitCode = await running.ended;
+  const exitCode = await running.exited;
   return { exitCode, output: running.output() };
 }
 
@@ -102,7 +102,7 @@ describe('the image of the migrations', { timeout: 180_000 }, () => {
 
   it('has the same settings as the chart', async () => {
     const help = startContainer({ image, folder: folder.path, env: {}, args: ['--help'] });
-    expect(await help.ended).toBe(0);
+    expect(await help.exited).toBe(0);
     const names = [...help.output().matchAll(/^ {2}([A-Z_]+) {2}\(/gm)].map(([, name]) => name);
     const schema: unknown = (
       await import('../charts/migrations/values.schema.json', { with: { type: 'json' } })

@@ -247,7 +247,7 @@ describe('the image', () => {
     });
     const startedMs = performance.now();
     container.terminate();
-    expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });
+    expect({ code: await container.exited, log: container.output() }).toMatchObject({ code: 0 });
     const { terminationGracePeriodSeconds = 0 } = getPodSpec(set);
     expect(performance.now() - startedMs).toBeLessThan(terminationGracePeriodSeconds * 1_000);
   });

@@ -52,7 +52,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   for (const { container } of nodes) container.terminate();
-  await Promise.all(nodes.map(({ container }) => container.ended));
+  await Promise.all(nodes.map(({ container }) => container.exited));
   folder.remove();
 });
 
@@ -141,7 +141,7 @@ it('share GLOBAL locks as soon as they have a token', async () => {
     message: expect.stringContaining('REGION_TOKEN'),
   });
   for (const { container } of nodes) container.terminate();
-  await Promise.all(nodes.map(({ container }) => container.ended));
+  await Promise.all(nodes.map(({ container }) => container.exited));
   for (const node of nodes) node.container = node.start({ REGION_TOKEN: 'a-token-of-the-regions' });
   const held = await eventually(() => east?.acquire('invoice'), patiently);
   expect(await west?.tryAcquire('invoice')).toBeNull();
@@ -165,7 +165,7 @@ it('are upgraded while clients hold and use locks', async () => {
   // A StatefulSet replaces its pods one by one, the last one first.
   for (const node of nodes.filter(({ region }) => region === 'us-east').toReversed()) {
     node.container.terminate();
-    expect(await node.container.ended).toBe(0);
+    expect(await node.container.exited).toBe(0);
     const others = nodes.filter((other) => other !== node && other.region === node.region);
     await eventually(async () => {
       const texts = others.map(async ({ url }) => (await fetch(`${url}/metrics`)).text());
@@ -195,7 +195,7 @@ it('stop within their grace period, with exit code 0', async () => {
   const startedMs = performance.now();
   for (const { container } of nodes) container.terminate();
   for (const { container } of nodes) {
-    expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });
+    expect({ code: await container.exited, log: container.output() }).toMatchObject({ code: 0 });
   }
   const { terminationGracePeriodSeconds = 0 } = getPodSpec(set);
   expect(performance.now() - startedMs).toBeLessThan(terminationGracePeriodSeconds * 1_000);

@@ -52,7 +52,7 @@ describe('one request per (user, request id)', () => {
   });
 
   it('with 50 concurrent users and one identifier: one gets it', async () => {
-    const body = { identifier: 'wanted', image: 'nginx:1.27' };
+    const body = { identifier: 'contested', image: 'nginx:1.27' };
     const responses = await Promise.all(
       Array.from({ length: 50 }, (_, index) => api.call(`user-${index}`, 'POST', create, { body })),
     );
@@ -161,7 +161,7 @@ describe('users cannot read or change resources outside their scope', () => {
     for (const route of withId.filter((each) => !isRead(each) && !mayCreate(each))) {
       await expectMissing('viewer', route, resources);
       const { text } = await probe('viewer', route);
-      expect(text).toContain('viewers need to be its owner or in its team');
+      expect(text).toContain('you have read-only access');
     }
   });
 
@@ -433,14 +433,8 @@ async function expectTaken(user: string, route: string, resources: Resources): P
   for (const more of [{}, { key: name }, { namespace: 'default' }]) {
     const { status, body } = await callRoute(api, user, route, { ...resources, id: name, ...more });
     const ids = Object.values(names).flatMap((each) => each.filter((id) => id !== name));
-    const recorded = [...ids, 'already exists'].filter((text) =>
-      JSON.stringify(body).includes(text),
-    );
+    const leaked = [...ids, 'already exists'].filter((text) => JSON.stringify(body).includes(text));
     const rejected = expect.toBeOneOf([409, 422]);
-    expect({ route, status, onRetention: recorded }).toEqual({
-      route,
-      status: rejected,
-      onRetention: [],
-    });
+    expect({ route, status, leaked }).toEqual({ route, status: rejected, leaked: [] });
   }
 }

@@ -9,7 +9,7 @@ const create = '/api/v1/deployments/requests/create';
 
 type Process = {
   readonly output: () => string;
-  readonly ended: Promise<{ readonly code: number | null; readonly signal: string | null }>;
+  readonly exited: Promise<{ readonly code: number | null; readonly signal: string | null }>;
   readonly kill: (signal: 'SIGTERM' | 'SIGKILL') => void;
   /** Resolves with the address once it listens. */
   readonly url: () => Promise<string>;
@@ -26,12 +26,12 @@ function startProcess(env: Readonly<Record<string, string>>): Process {
       output += chunk.toString();
     });
   }
-  const ended = new Promise<{ code: number | null; signal: string | null }>((resolve) => {
+  const exited = new Promise<{ code: number | null; signal: string | null }>((resolve) => {
     child.once('exit', (code, signal) => resolve({ code, signal }));
   });
   return {
     output: () => output,
-    ended,
+    exited,
     kill: (signal) => void child.kill(signal),
     url: () =>
       eventually(
@@ -67,7 +67,7 @@ describe('the process', { timeout }, () => {
       DATABASE_URL: 'postgres://nobody@127.0.0.1:1/none',
       HTTP_HOST: '0.0.0.0',
     });
-    expect(await rejected.ended).toEqual({ code: 1, signal: null });
+    expect(await rejected.exited).toEqual({ code: 1, signal: null });
     expect(rejected.output()).toContain('HTTP_HOST must be a loopback address');
   });
 
@@ -82,7 +82,7 @@ describe('the process', { timeout }, () => {
     expect((await post(url, 'web')).status).toBe(202);
     expect((await fetch(`${url}/api/v1/ping`)).status).toBe(200);
     server.kill('SIGTERM');
-    expect(await server.ended).toEqual({ code: 0, signal: null });
+    expect(await server.exited).toEqual({ code: 0, signal: null });
     await nats.drop();
     await database.drop();
   });
@@ -97,7 +97,7 @@ describe('the process', { timeout }, () => {
     });
     await server.url();
     server.kill('SIGTERM');
-    expect(await server.ended).toEqual({ code: 0, signal: null });
+    expect(await server.exited).toEqual({ code: 0, signal: null });
     await database.drop();
   });
 
@@ -132,7 +132,7 @@ describe('the process', { timeout }, () => {
       const before = promised.size;
       await eventually(() => promised.size > before + 20 + round * 13);
       server.kill('SIGKILL');
-      await server.ended;
+      await server.exited;
       await Promise.all(clients);
     }
     // The next process finds all accepted requests, and a retry returns the same request.

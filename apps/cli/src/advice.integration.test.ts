@@ -167,7 +167,7 @@ async function run(user: string, line: string, stdin?: string): Promise<string> 
 
 async function succeed(user: string, line: string, stdin?: string): Promise<void> {
   const { code, stderr } = await start(user, line, stdin);
-  if (code !== 0) throw new Error(`"${line}" as ${user} ended with ${code}: ${stderr}`);
+  if (code !== 0) throw new Error(`"${line}" as ${user} exited with ${code}: ${stderr}`);
 }
 
 /** Runs the commands in this output in order, and opens its runbooks. Returns the commands. */

@@ -81,7 +81,7 @@ afterAll(async () => {
 /** Returns the output of a command that must succeed. */
 async function windlass(line: string, stdin?: string | Buffer): Promise<string> {
   const { code, stdout, stderr } = await runWindlass(line, env, stdin);
-  if (code !== 0) throw new Error(`"${line}" ended with ${code}: ${stderr}`);
+  if (code !== 0) throw new Error(`"${line}" exited with ${code}: ${stderr}`);
   return stdout;
 }
 
@@ -277,7 +277,7 @@ describe.concurrent('windlass', () => {
     const run = `'${process.execPath}' '${mainFile}'`;
     const args = [
       '-qec',
-      `${run} deploy asked --image a:1 && ${run} get deployments && ${run} delete asked`,
+      `${run} deploy prompted --image a:1 && ${run} get deployments && ${run} delete prompted`,
       '/dev/null',
     ];
     const child = spawn('script', args, {
@@ -287,14 +287,14 @@ describe.concurrent('windlass', () => {
     child.stdout.on('data', (text: Buffer) => {
       screen += text.toString();
     });
-    const ended = once(child, 'close');
+    const exited = once(child, 'close');
     for (const verb of ['create', 'delete']) {
-      const question = `${verb} deployment asked? [y/N]`;
+      const question = `${verb} deployment prompted? [y/N]`;
       await eventually(() => expect(screen).toContain(question), { deadlineMs: 90_000 });
       child.stdin.write('y\n');
     }
-    await ended;
+    await exited;
     expect(screen).toContain('\u001b[1mNAME');
-    expect(screen).toContain('deployment asked deleted');
+    expect(screen).toContain('deployment prompted deleted');
   });
 });

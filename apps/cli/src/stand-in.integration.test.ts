@@ -27,13 +27,13 @@ afterAll(() => {
 async function standIn(responses: readonly StubResponse[], ping: StubResponse = [200, {}]) {
   const calls: IncomingMessage[] = [];
   const server = createServer((call, response) => {
-    const answer =
+    const stub =
       call.url === '/api/v1/ping'
         ? ping
         : responses[Math.min(calls.push(call), responses.length) - 1];
-    if (answer === 'cut') call.socket.destroy();
-    if (typeof answer !== 'object') return;
-    response.writeHead(answer[0], { 'retry-after': '0' }).end(JSON.stringify(answer[1]));
+    if (stub === 'cut') call.socket.destroy();
+    if (typeof stub !== 'object') return;
+    response.writeHead(stub[0], { 'retry-after': '0' }).end(JSON.stringify(stub[1]));
   });
   servers.push(server);
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -177,17 +177,17 @@ function start(args: readonly string[], env: object) {
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     seen.stderr += text;
   });
-  return { child, seen, ended: once(child, 'close') };
+  return { child, seen, exited: once(child, 'close') };
 }
 
 it('ignores SIGUSR1, and reports after Ctrl+C that the change continues', async () => {
   const api = await standIn([[202, request], 'never']);
-  const { child, seen, ended } = start(['restart', 'web'], api.env);
+  const { child, seen, exited } = start(['restart', 'web'], api.env);
   await eventually(() => expect(seen.stderr).toContain('Waiting'));
   child.kill('SIGUSR1');
   child.kill('SIGINT');
   // After an exit code, even 130, a shell would run the next command of its script.
-  expect(await ended).toEqual([null, 'SIGINT']);
+  expect(await exited).toEqual([null, 'SIGINT']);
   expect(seen.stderr).not.toContain('Debugger');
   expect(seen.stderr).toContain('To check on it, run: windlass why deployment/web');
 });
@@ -197,12 +197,12 @@ it('works for a user without a home folder', async () => {
   const withoutHome = `data:text/javascript,import os from 'node:os'; import m from 'node:module';
     os.homedir = () => { throw new Error('ENOENT') }; m.syncBuiltinESMExports();`;
   const NODE_OPTIONS = `--import ${encodeURI(withoutHome)}`;
-  const { seen, ended } = start(['drop', 'a'], { WINDLASS_URL: api.url, HOME: '', NODE_OPTIONS });
-  expect([await ended, seen.stderr]).toEqual([[0, null], '']);
+  const { seen, exited } = start(['drop', 'a'], { WINDLASS_URL: api.url, HOME: '', NODE_OPTIONS });
+  expect([await exited, seen.stderr]).toEqual([[0, null], '']);
 });
 
 it('exits quietly if stdout is closed', async () => {
-  const { child, seen, ended } = start(['--help'], {});
+  const { child, seen, exited } = start(['--help'], {});
   child.stdout.destroy();
-  expect([await ended, seen.stderr]).toEqual([[141, null], '']);
+  expect([await exited, seen.stderr]).toEqual([[141, null], '']);
 });

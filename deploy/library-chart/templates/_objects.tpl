@@ -123,9 +123,9 @@ spec:
       command: [node, --eval]
       args:
         - |
-          const answer = await fetch(process.argv[1], { signal: AbortSignal.timeout(10_000) });
-          console.log(answer.status, await answer.text());
-          process.exitCode = answer.ok ? 0 : 1;
+          const response = await fetch(process.argv[1], { signal: AbortSignal.timeout(10_000) });
+          console.log(response.status, await response.text());
+          process.exitCode = response.ok ? 0 : 1;
         - http://{{ include "windlass.fullname" . }}.{{ include "windlass.namespace" . }}:{{ $port }}/ready
       {{- /* A ResourceQuota rejects pods without them. The program needs 62 MiB, and 0.3 s of CPU time. */}}
       resources:

@@ -179,10 +179,10 @@ Kubernetes would scale to 1. So these releases repeat the current number.
 {{- if not (has $last (list "" "autoscaler")) -}}
 {{- $live.spec.replicas -}}
 {{- end -}}
-{{- else if has $last (list (toString .wanted) "autoscaler") -}}
+{{- else if has $last (list (toString .desired) "autoscaler") -}}
 {{- $live.spec.replicas -}}
 {{- else -}}
-{{- .wanted -}}
+{{- .desired -}}
 {{- end -}}
 {{- end -}}
 
@@ -211,7 +211,7 @@ tolerations:
 
 {{- define "windlass.deployment" -}}
 {{- $autoscaled := dig "enabled" false (default dict .Values.autoscaling) -}}
-{{- $replicas := include "windlass.replicas" (dict "root" . "kind" "Deployment" "wanted" .Values.replicas "autoscaled" $autoscaled) -}}
+{{- $replicas := include "windlass.replicas" (dict "root" . "kind" "Deployment" "desired" .Values.replicas "autoscaled" $autoscaled) -}}
 apiVersion: apps/v1
 kind: Deployment
 metadata:

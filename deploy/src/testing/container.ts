@@ -27,7 +27,7 @@ export type ContainerOptions = {
 export type RunningContainer = {
   readonly output: () => string;
   readonly terminate: () => void;
-  readonly ended: Promise<number | null>;
+  readonly exited: Promise<number | null>;
 };
 
 export function startContainer(options: ContainerOptions): RunningContainer {
@@ -53,9 +53,9 @@ export function startContainer(options: ContainerOptions): RunningContainer {
       output += text;
     });
   }
-  const ended = new Promise<number | null>((resolve, reject) => {
+  const exited = new Promise<number | null>((resolve, reject) => {
     child.once('close', resolve);
     child.once('error', reject);
   });
-  return { output: () => output, terminate: () => void child.kill('SIGTERM'), ended };
+  return { output: () => output, terminate: () => void child.kill('SIGTERM'), exited };
 }

@@ -66,7 +66,7 @@ export function guardRoutes(
   });
 }
 
-/** Otherwise, a viewer would be told that something doesn't exist, right after reading it. */
+/** Adds a hint to the 404 that a viewer gets for changing a resource that they can read. */
 function explainToViewers(server: FastifyInstance): WeakSet<FastifyRequest> {
   const requests = new WeakSet<FastifyRequest>();
   server.setErrorHandler((error, request) => {

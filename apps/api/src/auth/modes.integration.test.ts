@@ -76,8 +76,8 @@ describe('header mode on loopback', () => {
       [`[::1]:${port}`, 200],
       [`evil.example:${port}`, 403],
     ] as const) {
-      const answered = await fetchStatus(`${api.url}${requests}`, { host, 'x-user-id': 'alice' });
-      expect({ host, status: answered }).toEqual({ host, status });
+      const actual = await fetchStatus(`${api.url}${requests}`, { host, 'x-user-id': 'alice' });
+      expect({ host, status: actual }).toEqual({ host, status });
     }
   });
 
@@ -228,10 +228,10 @@ describe('jwt mode', () => {
   });
 
   it('fetches the keys once, not for every request', async () => {
-    const before = keys.asked();
+    const before = keys.requestCount();
     const token = await keys.sign({});
     await Promise.all(Array.from({ length: 20 }, () => get(token)));
-    expect(keys.asked()).toBe(before);
+    expect(keys.requestCount()).toBe(before);
   });
 
   it("returns 503 while the keys can't be read", async () => {
@@ -327,7 +327,7 @@ async function startKeyServer() {
   assert(typeof address === 'object' && address !== null, 'it listens on a port');
   return {
     url: `http://127.0.0.1:${address.port}/keys`,
-    asked: () => requestCount,
+    requestCount: () => requestCount,
     sign: signWith(own.privateKey, 'ES256'),
     signElsewhere: signWith(other.privateKey, 'ES256'),
     signSymmetric: signWith(new TextEncoder().encode(JSON.stringify(jwk)), 'HS256'),

@@ -15,7 +15,7 @@ export const eventsRateLimit = { max: 10, timeWindow: 1_000 } as const;
 const eventsPerObjectMax = 100;
 
 /** Events of these objects and of some pods, pods that aren't ready first. Sorted newest first. */
-export async function eventsOfAll(
+export async function listEventsWithPods(
   kube: KubeClient,
   namespace: string,
   owners: readonly KubeObject[],

@@ -11,7 +11,7 @@ import {
   type ReplicaSet,
 } from '@windlass/kube';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
-import { eventsOfAll } from '../cluster/events.ts';
+import { listEventsWithPods } from '../cluster/events.ts';
 import { listPods, presentPod } from '../cluster/pods.ts';
 import type { ClusterEvent, Pod as ShownPod } from '../cluster/schemas.ts';
 import type { DeploymentDeps } from './dependencies.ts';
@@ -96,7 +96,7 @@ export function listClusterEvents(
     ...(deployment === null ? [] : [deployment]),
     ...newestSets.slice(0, replicaSetsMax),
   ];
-  return eventsOfAll(kube, namespace, owners, pods);
+  return listEventsWithPods(kube, namespace, owners, pods);
 }
 
 function createdAt(object: KubeObject): number {

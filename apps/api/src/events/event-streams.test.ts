@@ -97,10 +97,10 @@ describe('event streams', () => {
     memory.add('missed');
     const held = Promise.withResolvers<void>();
     const read = memory.readActivity;
-    vi.spyOn(memory, 'readActivity').mockImplementation(async (...asked) => {
-      const [, , afterId] = asked;
+    vi.spyOn(memory, 'readActivity').mockImplementation(async (...args) => {
+      const [, , afterId] = args;
       if (afterId === '0') await held.promise;
-      return read(...asked);
+      return read(...args);
     });
     const stream = await streams.open(alice, {}, '0');
     const failures: unknown[] = [];

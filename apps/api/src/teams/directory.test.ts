@@ -12,9 +12,9 @@ afterEach(() => void vi.useRealTimers());
 
 /** @param first the members of `shop`; null: PostgreSQL is not reachable */
 function start(first: readonly string[] | null) {
-  const table = { users: first, answered: Promise.resolve() };
+  const table = { users: first, responded: Promise.resolve() };
   const listNamespaces = async () => {
-    await table.answered;
+    await table.responded;
     if (table.users === null) throw new Error('no PostgreSQL');
     return [teamNamespace({ namespace: 'shop', team: 'shop', users: table.users })];
   };
@@ -54,7 +54,7 @@ it("doesn't use the teams from before an outage", async () => {
 it('names PostgreSQL after five seconds if it hangs', async () => {
   const { table, directory } = start(['ada']);
   const { promise, resolve } = Promise.withResolvers<void>();
-  table.answered = promise;
+  table.responded = promise;
   await vi.advanceTimersByTimeAsync(teamsAgeMsMax + 1);
   const failure = Promise.resolve(directory.getTeams(ada)).catch((error: unknown) => error);
   await vi.advanceTimersByTimeAsync(5_000);

@@ -41,7 +41,7 @@ describe('two colleagues', () => {
     await finishOldestRevision(api, 'cart', { kind: 'failure' });
     await finishOldestRevision(api, 'search', { kind: 'failure', deadLetter: true });
 
-    const body = { image: 'shop:mended' };
+    const body = { image: 'shop:fixed' };
     const patched = await api.call('bob', 'PATCH', `${requests}/${cart.id}`, { body });
     expect(patched).toMatchObject({ status: 202, body: { userId: 'alice', team: 'shop' } });
     expect(await fetchItems('alice', '/api/v1/dead-letters', 'userId', 'team')).toEqual([

@@ -6,7 +6,7 @@ import type { KindName } from '../program/kinds.ts';
 import type { Session } from '../session.ts';
 import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
-import { aligned, changeLines, type Line, tableOf } from '../text/lines.ts';
+import { aligned, changeLines, type Line, toTableLines } from '../text/lines.ts';
 import { findLock } from './locks.ts';
 import { defined, notFound, parseName, resolveOwner, withId } from './names.ts';
 import { watch } from './watch.ts';
@@ -60,13 +60,13 @@ async function list<Item>(
   return {
     data: { items },
     names: items.map(name),
-    lines: tableOf(items, columns, Date.now(), tone),
+    lines: toTableLines(items, columns, Date.now(), tone),
     note: items.length === 0 ? 'No resources found.' : note,
   };
 }
 
 function one<Item>(table: tables.Table<Item>, item: Item, more: readonly Line[] = []): View {
-  const row = tableOf([item], table.columns, Date.now(), table.tone);
+  const row = toTableLines([item], table.columns, Date.now(), table.tone);
   const lines = more.length === 0 ? row : [...row, '', ...more];
   return { data: item, names: [table.name(item)], lines };
 }
@@ -222,10 +222,10 @@ function streamDetails({ endpoint }: Session, application: Schemas['StreamApplic
   const unread = application.unread.map(({ name }) => name).join(', ');
   return [
     diagnosisLines({ ...application.diagnosis, next: [] }, endpoint),
-    tableOf(application.workers, tables.workers, nowMs),
+    toTableLines(application.workers, tables.workers, nowMs),
     unread === '' ? [] : [`Unassigned shards: ${unread}`],
-    tableOf(application.behind, tables.behind, nowMs),
-    tableOf(application.moves, tables.moves, nowMs),
+    toTableLines(application.behind, tables.behind, nowMs),
+    toTableLines(application.moves, tables.moves, nowMs),
   ]
     .flatMap((section) => (section.length === 0 ? [] : ['', ...section]))
     .slice(1);

@@ -52,11 +52,11 @@ function startProgram(program: string, args: readonly string[], addresses = sing
   const output = { stdout: '', stderr: '' };
   child.stdout.on('data', (text) => (output.stdout += text));
   child.stderr.on('data', (text) => (output.stderr += text));
-  const ended = once(child, 'close').then(([code, signal]) => ({
+  const exited = once(child, 'close').then(([code, signal]) => ({
     code: code ?? signal,
     ...output,
   }));
-  return { child, output, ended };
+  return { child, output, exited };
 }
 
 /** Returns when the script has printed its process IDs. */
@@ -80,7 +80,7 @@ describe.concurrent('the command is dead before another client acquires the lock
     network.cut(['link']);
     await rival.acquire('cut');
     expect(run.living()).toBe(0);
-    const { code, stdout, stderr } = await run.ended;
+    const { code, stdout, stderr } = await run.exited;
     expect([code, stdout]).toEqual([4, expect.stringContaining('TERM')]);
     expect(stderr).toContain("the session can't be renewed. Stopping the command");
   });
@@ -92,7 +92,7 @@ describe.concurrent('the command is dead before another client acquires the lock
     run.child.kill('SIGTERM');
     await rival.acquire('term');
     expect(run.living()).toBe(0);
-    expect(await run.ended).toMatchObject({ code: 143, stderr: '' });
+    expect(await run.exited).toMatchObject({ code: 143, stderr: '' });
   });
 });
 
@@ -100,7 +100,7 @@ describe.concurrent('the command is killed without a SIGTERM', () => {
   it('if the lock is force-released', async () => {
     const run = await startScript(['forced', '-o', 'json'], stubborn);
     await rival.forceRelease('forced', { reason: 'a test' });
-    const { code, stdout, stderr } = await run.ended;
+    const { code, stdout, stderr } = await run.exited;
     // Neither TERM nor the error: stdout belongs to the command.
     expect([code, run.living(), stdout]).toEqual([3, 0, expect.stringMatching(/^\d+ \d+\n$/)]);
     expect(stderr).toBe('windlass: forced was force-released. Stopping the command\n');
@@ -111,7 +111,7 @@ describe.concurrent('the command is killed without a SIGTERM', () => {
     run.child.kill('SIGSTOP');
     await rival.acquire('late');
     run.child.kill('SIGCONT');
-    const { code, stdout } = await run.ended;
+    const { code, stdout } = await run.exited;
     expect([code, run.living(), stdout.includes('TERM')]).toEqual([4, 0, false]);
   });
 });
@@ -124,7 +124,7 @@ describe.concurrent('like flock', () => {
     const pipes = 'find /proc/$$/fd/ ! -name "???*" -lname "pipe:*" -printf "%f "';
     const command = `cat <&7; echo out >&3; ${pipes}`;
     const script = `echo in | ${run} fds -- sh -c '${command}' 3>&1 7<&0 </dev/null`;
-    const { stdout } = await startProgram('sh', ['-c', script]).ended;
+    const { stdout } = await startProgram('sh', ['-c', script]).exited;
     expect(stdout).toBe('in\nout\n7 ');
   });
 
@@ -135,15 +135,15 @@ describe.concurrent('like flock', () => {
     const traps = 'trap "exit 1" HUP; trap "exit 7" XCPU';
     const command = `${traps}; kill -HUP $PPID; kill -XCPU $PPID; sleep 100 & wait`;
     const script = `ulimit -c 0; ${prefix} -- env --default-signal sh -c '${command}'; echo $?`;
-    expect((await startProgram('sh', ['-c', script]).ended).stdout).toBe('7\n');
+    expect((await startProgram('sh', ['-c', script]).exited).stdout).toBe('7\n');
   });
 
   it('exits on SIGUSR1 while it waits, and opens no debugger', async () => {
     await rival.acquire('usr1');
-    const { child, output, ended } = start(['usr1', '--wait', '30s', '--', 'true']);
+    const { child, output, exited } = start(['usr1', '--wait', '30s', '--', 'true']);
     await eventually(() => expect(output.stderr).toContain('Waiting'));
     child.kill('SIGUSR1');
-    const { code, stderr } = await ended;
+    const { code, stderr } = await exited;
     expect([code, stderr.includes('Debugger')]).toEqual([128 + constants.signals.SIGUSR1, false]);
   });
 });
@@ -162,7 +162,7 @@ describe.concurrent('lock run', () => {
     await once(proxy.listen(0, '127.0.0.1'), 'listening');
     const variable = `HTTPS_PROXY=ada:p%40ss@127.0.0.1:${(proxy.address() as AddressInfo).port}`;
     const args = [variable, windlass, 'lock', 'run', 'proxy', '--', 'true'];
-    const { code, stderr } = await startProgram('env', args, ['locks.invalid:9090']).ended;
+    const { code, stderr } = await startProgram('env', args, ['locks.invalid:9090']).exited;
     expect([code, stderr]).toEqual([0, '']);
   });
 
@@ -174,7 +174,7 @@ describe.concurrent('lock run', () => {
     // Without a renewal by the new leader, the command would have got SIGTERM by then.
     await sleep(11_000);
     run.child.stdin.end('from stdin\n');
-    expect(await run.ended).toEqual({
+    expect(await run.exited).toEqual({
       code: 7,
       stdout: expect.stringMatching(/\nfrom stdin\n$/),
       stderr: "windlass: can't be suspended while it holds failover\n",
@@ -189,7 +189,7 @@ describe.concurrent('lock run', () => {
     const rejected = [['-n'], ['-w', '1', '-o', 'yaml']].map((options) =>
       start(['busy', ...options, ...command]),
     );
-    expect(await Promise.all(rejected.map(({ ended }) => ended))).toEqual([
+    expect(await Promise.all(rejected.map(({ exited }) => exited))).toEqual([
       { code: 3, stdout: '', stderr: `${held}\n` },
       {
         code: 3,
@@ -199,27 +199,30 @@ describe.concurrent('lock run', () => {
     ]);
     await eventually(async () => (await rival.get('busy')).lock.waiterCount === 2);
     interrupted.child.kill('SIGINT');
-    expect(await interrupted.ended).toMatchObject({ code: 'SIGINT', stdout: '' });
+    expect(await interrupted.exited).toMatchObject({ code: 'SIGINT', stdout: '' });
     await lock.release();
-    const { code, stdout, stderr } = await patient.ended;
+    const { code, stdout, stderr } = await patient.exited;
     expect([code, stderr]).toEqual([0, `${held}. Waiting\n`]);
     expect(Number(stdout)).toBeGreaterThan(lock.token);
   });
 
   it("releases the lock if the command doesn't exist", async () => {
     const stderr = "windlass: can't run no-such-program: not found\n";
-    expect(await start(['typo', '--', 'no-such-program']).ended).toMatchObject({ code: 2, stderr });
+    expect(await start(['typo', '--', 'no-such-program']).exited).toMatchObject({
+      code: 2,
+      stderr,
+    });
     await eventually(async () => (await rival.tryAcquire('typo')) !== null, { deadlineMs: 10_000 });
   });
 
   it('requests a global lock', async () => {
-    const { code, stderr } = await start(['everywhere', '--scope=global', '--', 'true']).ended;
+    const { code, stderr } = await start(['everywhere', '--scope=global', '--', 'true']).exited;
     expect([code, stderr]).toEqual([3, expect.stringMatching(/global/i)]);
   });
 
   it('reports a wrong address, although it would wait for the lock without a limit', async () => {
     const address = `127.0.0.1:${(await freePorts(1))[0]}`;
-    const { code, stderr } = await start(['nowhere', '--', 'true'], [address]).ended;
+    const { code, stderr } = await start(['nowhere', '--', 'true'], [address]).exited;
     expect([code, stderr]).toEqual([4, expect.stringContaining(address)]);
   });
 });

@@ -21,7 +21,7 @@ export function aligned(rows: readonly (readonly Cell[])[]): string[] {
 /** The keys are the headings. */
 export type Columns<Item> = Readonly<Record<string, (item: Item, nowMs: number) => Cell>>;
 
-export function tableOf<Item>(
+export function toTableLines<Item>(
   items: readonly Item[],
   columns: Columns<Item>,
   nowMs: number,

@@ -100,7 +100,7 @@ test('a rollout has a line for each revision with pods, and always one for the c
     'rev 40: 2 ready, serve',
     'unmanaged: 0 of 1 ready',
   ]);
-  expect(lines(42, 3)[0]).toBe('rev 42: no pods, 3 wanted');
+  expect(lines(42, 3)[0]).toBe('rev 42: no pods, 3 desired');
 });
 
 test('a list of any length is read with at most three requests, and skips no row', async () => {

@@ -19,7 +19,7 @@ export function Details({ tabs }: { readonly tabs: readonly Tab[] }) {
   }, [chosen, visit]);
   const open = tabs.find(({ id }) => id === chosen) ?? tabs[0];
   return (
-    // Arrow keys must not open the logs in passing, because reading them is audited.
+    // Moving over the logs tab with an arrow key must not open it, because that is audited.
     <Tabs
       ref={root}
       mt="md"

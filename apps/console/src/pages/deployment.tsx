@@ -39,14 +39,14 @@ function useDeployment(name: string) {
       bodyOf(api.GET('/api/v1/deployments/{id}/history', { params: { path, query }, signal })),
     FIRST_REVISIONS,
   );
-  return { answer: result, history };
+  return { result, history };
 }
 
 export default function DeploymentPage() {
   const name = useName();
   const { me } = useSession();
-  const { answer, history } = useDeployment(name);
-  const { deployment = null, diagnosis = null } = answer.data ?? {};
+  const { result, history } = useDeployment(name);
+  const { deployment = null, diagnosis = null } = result.data ?? {};
   const canChange =
     deployment !== null && deployment.health !== 'Deleting' && mayChange(me, deployment);
   const applied = history.data?.find(({ revision }) => revision === deployment?.revision);
@@ -69,7 +69,7 @@ export default function DeploymentPage() {
       state={deployment && <Facts of={deployment} />}
       actions={canChange && <Actions of={deployment} />}
     >
-      <Loaded result={answer}>
+      <Loaded result={result}>
         {() =>
           deployment === null && diagnosis === null ? (
             <Note>This deployment does not exist, or you do not have access to it.</Note>

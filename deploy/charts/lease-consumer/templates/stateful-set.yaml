@@ -25,7 +25,7 @@ metadata:
     windlass.dev/replicas: {{ .Values.consumer.replicaCount | quote }}
 spec:
   serviceName: {{ include "windlass.fullname" . | quote }}
-  replicas: {{ include "windlass.replicas" (dict "root" . "kind" "StatefulSet" "wanted" .Values.consumer.replicaCount) }}
+  replicas: {{ include "windlass.replicas" (dict "root" . "kind" "StatefulSet" "desired" .Values.consumer.replicaCount) }}
   # Workers can start at the same time. They divide the leases among themselves.
   podManagementPolicy: Parallel
   updateStrategy:

@@ -18,7 +18,7 @@ have no annotation with the last `replicaCount`, but an address for each node.
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- include "windlass.replicas" (dict "root" . "kind" "StatefulSet" "wanted" .Values.replicaCount "last" $last) -}}
+{{- include "windlass.replicas" (dict "root" . "kind" "StatefulSet" "desired" .Values.replicaCount "last" $last) -}}
 {{- end -}}
 
 {{/*

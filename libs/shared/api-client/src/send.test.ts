@@ -34,7 +34,7 @@ function setUp(replies: readonly [Reply, ...Reply[]], deadlineMs = 60_000) {
       },
     },
   });
-  return { send, pausesMs, tries: () => attempts };
+  return { send, pausesMs, attempts: () => attempts };
 }
 
 const get = (path = '') => new Request(`http://127.0.0.1/${path}`);
@@ -63,12 +63,12 @@ describe('send', () => {
   });
 
   it('waits longer after each failure, and gives up after ATTEMPTS_MAX', async () => {
-    const { send, pausesMs, tries } = setUp([broken]);
+    const { send, pausesMs, attempts } = setUp([broken]);
     const error = await send(get()).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(ApiUnreachable);
     expect(error).toMatchObject({ reason: 'network', tries: ATTEMPTS_MAX });
     expect(pausesMs).toEqual([100, 200, 400, 800, 1_600, 3_200, 5_000]);
-    expect(tries()).toBe(ATTEMPTS_MAX);
+    expect(attempts()).toBe(ATTEMPTS_MAX);
   });
 
   it.each([
@@ -78,9 +78,9 @@ describe('send', () => {
     ['a POST with an idempotency key after 503', post({ 'idempotency-key': 'a' }), busy('0'), 2],
     ['a POST with neither after 429', post(), busy('0', 429), 2],
   ])('retries %s', async (_, request, first, expected) => {
-    const { send, tries } = setUp([first, done]);
+    const { send, attempts } = setUp([first, done]);
     expect((await send(request)).status).toBe(200);
-    expect(tries()).toBe(expected);
+    expect(attempts()).toBe(expected);
   });
 
   it.each([
@@ -88,15 +88,15 @@ describe('send', () => {
     ['a GET after 500', get(), busy('0', 500)],
     ['a GET after 409', get(), busy('0', 409)],
   ])('does not retry %s', async (_, request, first) => {
-    const { send, tries } = setUp([first, done]);
+    const { send, attempts } = setUp([first, done]);
     expect((await send(request)).ok).toBe(false);
-    expect(tries()).toBe(1);
+    expect(attempts()).toBe(1);
   });
 
   it('does not retry a POST without a request ID after a missing response', async () => {
-    const { send, tries } = setUp([broken, done]);
+    const { send, attempts } = setUp([broken, done]);
     await expect(send(post())).rejects.toThrow(ApiUnreachable);
-    expect(tries()).toBe(1);
+    expect(attempts()).toBe(1);
   });
 
   it('adds the time of ?wait to the deadline', async () => {
@@ -107,10 +107,10 @@ describe('send', () => {
 
   it('throws the reason of the signal when the caller aborts', async () => {
     const caller = new AbortController();
-    const { send, tries } = setUp([broken]);
+    const { send, attempts } = setUp([broken]);
     caller.abort(new Error('enough'));
     const request = new Request('http://127.0.0.1/', { signal: caller.signal });
     await expect(send(request)).rejects.toThrow('enough');
-    expect(tries()).toBe(1);
+    expect(attempts()).toBe(1);
   });
 });

@@ -7,7 +7,7 @@ import {
   orNull,
   requireKube,
 } from '../../cluster/connection.ts';
-import { eventsOfAll, eventsRateLimit } from '../../cluster/events.ts';
+import { eventsRateLimit, listEventsWithPods } from '../../cluster/events.ts';
 import { logDescription, logQuery, logResponses, sendLogs } from '../../cluster/log-endpoint.ts';
 import { listPods, presentPod } from '../../cluster/pods.ts';
 import type { ApiServer } from '../../http/api-server.ts';
@@ -78,7 +78,7 @@ function databaseEventsRoute(server: ApiServer, deps: DatabaseDeps): void {
         listPods(kube, namespace, podSelector(database)),
       ]);
       const owners = resource === null ? [] : [resource];
-      const items = await eventsOfAll(kube, namespace, owners, pods);
+      const items = await listEventsWithPods(kube, namespace, owners, pods);
       return reply.send({ items: [...items], nextCursor: null });
     },
   });
