@@ -25,12 +25,12 @@ import type { EventStreams } from './events/event-streams.ts';
 import { streamEventsRoute } from './events/route.ts';
 import type { ApiServer } from './http/api-server.ts';
 import { pingRoute } from './http/ping.ts';
+import { toRelativeUrl } from './http/relative-url.ts';
 import { problemSchema } from './http/schemas/responses.ts';
 import type { LockDeps } from './locks/dependencies.ts';
 import { lockRoutes } from './locks/routes.ts';
 import { lockSchemas } from './locks/schemas.ts';
 import { openapiOptions } from './openapi/description.ts';
-import { serveStartPage } from './openapi/start-page.ts';
 import { serveSwaggerUi } from './openapi/swagger-ui.ts';
 import { overviewRoutes } from './overview/routes.ts';
 import { overviewSchemas } from './overview/schemas.ts';
@@ -76,6 +76,16 @@ const namedSchemas = new Set([
   ...overviewSchemas,
 ]);
 
+const startPage = `Windlass API
+
+Paths relative to this URL:
+Console:           console/
+Documentation:     swagger/index.html
+OpenAPI document:  openapi.json
+Runbooks:          runbooks/
+Health:            api/v1/ping
+`;
+
 export async function addApi(server: FastifyInstance, options: ApiServerOptions): Promise<void> {
   for (const schema of namedSchemas) server.addSchema(schema);
   await server.register(swagger, openapiOptions);
@@ -106,6 +116,17 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   getStreamsRoute(server, options.streams);
   meRoute(server, options.namespaces, options.overview.connectedJobs);
   overviewRoutes(server, options.overview);
+}
+
+/** GET /: redirects browsers to the console, and lists the main paths for curl. */
+function serveStartPage(server: FastifyInstance): void {
+  server.get('/', { schema: { hide: true } }, (request, reply) =>
+    reply
+      .code(302)
+      .header('location', toRelativeUrl(request, '/console/'))
+      .type('text/plain; charset=utf-8')
+      .send(startPage),
+  );
 }
 
 /** Generated once, after the last route was added. */

@@ -6,7 +6,6 @@ import { systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { type Lock, LockError } from '@windlass/lock-client';
 import { Failure } from '../failure.ts';
-import { nextSignal, termBeforeExpiryMs } from './next-signal.ts';
 import { ProcessGroup } from './process-group.ts';
 import { printNotice } from './say.ts';
 import { terminatingSignals } from './signals.ts';
@@ -30,6 +29,13 @@ const checkIntervalMs = 50;
 
 /** When the lock is lost, how long to wait for processes that survive SIGKILL. */
 const giveUpMs = 10_000;
+
+/** The group receives SIGTERM this long before the session expires. */
+const termBeforeExpiryMs = 5_000;
+/** The same for SIGKILL. Timers can be late, and a large process takes a moment to exit. */
+const killBeforeExpiryMs = 1_000;
+/** Time between the two, also for processes that the command leaves behind. */
+const graceMs = termBeforeExpiryMs - killBeforeExpiryMs;
 
 /** As in a shell. */
 export function toSignalExitCode(signal: NodeJS.Signals): number {
@@ -127,6 +133,25 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
     check();
   });
   return promise;
+}
+
+type GroupState = {
+  /** How long the lock is certainly held. 0: it is lost. */
+  readonly remainingMs: number;
+  /** The command has exited. Other processes of its group may still run. */
+  readonly hasExited: boolean;
+  /** Time since the first signal that this function chose. Null before that. */
+  readonly stoppingMs: number | null;
+};
+
+/** Decides when the command's process group must stop. */
+export function nextSignal(situation: GroupState): 'SIGTERM' | 'SIGKILL' | null {
+  const { remainingMs, hasExited, stoppingMs } = situation;
+  // If this process wakes up late, there is no time to send SIGTERM first.
+  if (remainingMs <= killBeforeExpiryMs) return 'SIGKILL';
+  // A renewal can't take back a SIGTERM, so it doesn't end the countdown.
+  if (stoppingMs !== null) return stoppingMs >= graceMs ? 'SIGKILL' : null;
+  return hasExited || remainingMs <= termBeforeExpiryMs ? 'SIGTERM' : null;
 }
 
 function toLockFailure({ key, signal }: Lock): Failure {

@@ -4,9 +4,9 @@ import { logShare } from '../pages/log-share.ts';
 import { rolloutLines } from '../pages/rollout-lines.ts';
 import { unresolvedFailures } from '../pages/unresolved-failures.ts';
 import { describeError, isRejection } from './errors.ts';
-import { keepOrder, toRows } from './keep-order.ts';
 import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
 import { mayChange } from './rights.ts';
+import { keepOrder, toRows } from './steady-rows.ts';
 import { getPagePath, getStepTarget } from './steps.ts';
 import { clockText } from './words.ts';
 

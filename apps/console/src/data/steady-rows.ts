@@ -1,6 +1,7 @@
 /** New data never moves a row while the pointer or the keyboard is in the list. */
 import { type FocusEvent, useLayoutEffect, useRef, useState } from 'react';
-import { keepOrder, type Row, toRows } from './keep-order.ts';
+
+type Row<Item> = { readonly key: string; readonly item: Item; readonly isGone: boolean };
 
 /** Spread `listProps` on the element around the rows. */
 export function useSteadyRows<Item>(items: readonly Item[], getKey: (item: Item) => string) {
@@ -19,4 +20,25 @@ export function useSteadyRows<Item>(items: readonly Item[], getKey: (item: Item)
     onBlur: (event: FocusEvent) => setHasFocus(event.currentTarget.contains(event.relatedTarget)),
   };
   return { rows, listProps };
+}
+
+/** Keeps the visible rows in their order, with current data, and appends new rows. */
+export function keepOrder<Item>(
+  shown: readonly Row<Item>[],
+  current: readonly Row<Item>[],
+): Row<Item>[] {
+  const rows = new Map(shown.map((row) => [row.key, { ...row, isGone: true }]));
+  for (const row of current) rows.set(row.key, row);
+  return [...rows.values()];
+}
+
+/** Items can have the same key, such as two problems of one resource. Each gets its own row. */
+export function toRows<Item>(items: readonly Item[], getKey: (item: Item) => string): Row<Item>[] {
+  const counts = new Map<string, number>();
+  return items.map((item) => {
+    const key = getKey(item);
+    const count = (counts.get(key) ?? 0) + 1;
+    counts.set(key, count);
+    return { key: `${count} ${key}`, item, isGone: false };
+  });
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createServerWithoutDeps } from '../generate-openapi.ts';
+import { createServerWithoutDeps } from './generate-openapi.ts';
 
 it('has a Content-Security-Policy in every response for browsers', async () => {
   const server = await createServerWithoutDeps();
