@@ -23,7 +23,7 @@ import type { Journal, RecoveryStore, TeamStore } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { createFailedLogins } from './audit/failed-logins.ts';
-import { createRejectionAudit } from './audit/refusals.ts';
+import { createRejectionAudit } from './audit/rejections.ts';
 import { createAccess } from './auth/authenticate.ts';
 import { createNamespaceAdmission } from './auth/namespaces.ts';
 import { pingCluster } from './cluster/connection.ts';

@@ -7,7 +7,7 @@ import type { Journal } from '@windlass/postgres';
 import type { FastifyInstance } from 'fastify';
 import { auditRejections } from './audit/audit-hook.ts';
 import type { FailedLogins } from './audit/failed-logins.ts';
-import type { RejectionAudit } from './audit/refusals.ts';
+import type { RejectionAudit } from './audit/rejections.ts';
 import { listAuditRoute } from './audit/route.ts';
 import { auditSchemas } from './audit/schemas.ts';
 import type { Access } from './auth/authenticate.ts';

@@ -1,7 +1,7 @@
 /** Records rejected requests in the audit trail. */
 import { getErrorCode } from '@windlass/errors';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import type { RejectionAudit } from './refusals.ts';
+import type { RejectionAudit } from './rejections.ts';
 
 export function auditRejections(server: FastifyInstance, rejections: RejectionAudit): void {
   server.addHook('onError', (request, _reply, error, done) => {

@@ -6,7 +6,7 @@ import type { ApiServer } from '../http/api-server.ts';
 import { listQuery, readPage, userFilterSchema } from '../http/page.ts';
 import { text, timestamp } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
-import { targetLengthMax } from './refusals.ts';
+import { targetLengthMax } from './rejections.ts';
 import { presentAudit } from './schemas.ts';
 
 const querySchema = listQuery({

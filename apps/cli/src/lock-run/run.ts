@@ -14,7 +14,7 @@ import { exitWithSigint } from '../interrupt.ts';
 import type { Io } from '../io.ts';
 import { type LockRunConfig, type LockRunOptions, readConfig } from './config.ts';
 import { findInheritedDescriptors, isUnderNohup } from './inherited.ts';
-import { printNotice } from './say.ts';
+import { printNotice } from './notice.ts';
 import { terminatingSignals } from './signals.ts';
 import { supervise, toSignalExitCode } from './supervise.ts';
 

@@ -6,8 +6,8 @@ import { systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { type Lock, LockError } from '@windlass/lock-client';
 import { Failure } from '../failure.ts';
+import { printNotice } from './notice.ts';
 import { ProcessGroup } from './process-group.ts';
-import { printNotice } from './say.ts';
 import { terminatingSignals } from './signals.ts';
 
 const passedSignals = [...terminatingSignals, 'SIGWINCH', 'SIGCONT'] as const;

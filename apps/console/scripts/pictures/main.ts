@@ -1,7 +1,7 @@
 /**
  * Takes screenshots of the built console for review: `npm run pictures -- [scene…]`.
  * It fails if axe finds a violation, or if a page is wider than the screen.
- * No API runs. The responses come from answers.ts.
+ * No API runs. The responses come from responses.ts.
  */
 import { join } from 'node:path';
 import { required } from '@windlass/base';
@@ -9,8 +9,8 @@ import { findChromium } from '@windlass/testkit';
 import { type Browser, chromium, type Page, type Route } from 'playwright-core';
 import type { ConsoleSettings } from '../../src/session/settings.ts';
 import { defectsIn, desktop, phone } from '../../src/testing/browser.ts';
-import { defaultResponses } from './answers.ts';
 import { NOW_MS } from './deployments.ts';
+import { defaultResponses } from './responses.ts';
 import { type Scene, scenes } from './scenes.ts';
 
 const ORIGIN = 'https://us-east.example';
@@ -37,7 +37,7 @@ function serveApiRequest(route: Route, scene: Scene): Promise<void> {
   const isChange = method !== 'GET' && !searchParams.has('dryRun');
   const key = pathname.replace('/api/v1', isChange ? `${method} ` : '');
   const response = scene.responses?.[key] ?? defaultResponses[key];
-  if (response === undefined) throw new Error(`answers.ts has no response for ${key}`);
+  if (response === undefined) throw new Error(`responses.ts has no response for ${key}`);
   if (typeof response === 'string') return route.fulfill({ body: response });
   const status =
     'status' in response && typeof response.status === 'number' ? response.status : 200;

@@ -1,4 +1,7 @@
 /** The scenes to capture: each page, tab and dialog. */
+
+import { deployments, rollback } from './deployments.ts';
+import { globalCluster, sharedLock } from './locks-and-streams.ts';
 import {
   empty,
   halted,
@@ -11,9 +14,7 @@ import {
   paused,
   problem,
   type Responses,
-} from './answers.ts';
-import { deployments, rollback } from './deployments.ts';
-import { globalCluster, sharedLock } from './locks-and-streams.ts';
+} from './responses.ts';
 
 export type Scene = {
   readonly path: string;

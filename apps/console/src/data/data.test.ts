@@ -4,11 +4,11 @@ import { logShare } from '../pages/log-share.ts';
 import { rolloutLines } from '../pages/rollout-lines.ts';
 import { unresolvedFailures } from '../pages/unresolved-failures.ts';
 import { describeError, isRejection } from './errors.ts';
+import { clockText } from './format.ts';
 import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
-import { mayChange } from './rights.ts';
+import { mayChange } from './permissions.ts';
 import { keepOrder, toRows } from './steady-rows.ts';
 import { getPagePath, getStepTarget } from './steps.ts';
-import { clockText } from './words.ts';
 
 test('held rows keep their order, get new data, and new rows follow', () => {
   const row = (key: string, item: number, isGone = false) => ({ key, item, isGone });

@@ -13,7 +13,7 @@ import {
   rangeBefore,
   readRange,
 } from './list-range.ts';
-import { createMemory } from './place.ts';
+import { createMemory } from './scroll-restoration.ts';
 
 const POLL_INTERVAL_MS = 5_000;
 /** Rejected requests are recorded in the audit trail, which a forgotten tab must not fill. */

@@ -2,7 +2,7 @@
 import { Tabs } from '@mantine/core';
 import { type ReactNode, useEffect, useRef } from 'react';
 import { useHistoryState } from 'wouter/use-browser-location';
-import { useParameter } from '../data/address.ts';
+import { useParameter } from '../data/url-params.ts';
 
 export type Subject = { readonly kind: 'deployment' | 'database'; readonly name: string };
 export type Tab = { readonly id: string; readonly label: string; readonly content: ReactNode };

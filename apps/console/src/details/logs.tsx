@@ -2,9 +2,9 @@
 import { Button, Checkbox } from '@mantine/core';
 import type { LogEvent } from '@windlass/api-client';
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
-import { useFilters } from '../data/address.ts';
 import { describeError } from '../data/errors.ts';
 import { useOnce } from '../data/poll.ts';
+import { useFilters } from '../data/url-params.ts';
 import { CheckFilter, Filters } from '../parts/filters.tsx';
 import { Loaded, Note } from '../parts/page.tsx';
 import { useSession } from '../session/session.ts';

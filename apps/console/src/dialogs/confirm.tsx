@@ -5,7 +5,7 @@ import { ApiUnreachable } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
 import { type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
 import { describeError, hasStatus } from '../data/errors.ts';
-import { capitalized } from '../data/words.ts';
+import { capitalized } from '../data/format.ts';
 import { DataTable } from '../parts/data-table.tsx';
 import { Failure } from '../parts/page.tsx';
 import { Quiet } from '../parts/text.tsx';

@@ -1,7 +1,7 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { useMemo } from 'react';
-import { useFilters } from '../data/address.ts';
 import { usePagedList } from '../data/poll.ts';
+import { useFilters } from '../data/url-params.ts';
 import { type Column, PagedTable } from '../parts/data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from '../parts/filters.tsx';
 import { Page } from '../parts/page.tsx';

@@ -1,11 +1,11 @@
 /** The page of one database: its status, operations, drift and backups. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
-import { useName } from '../data/address.ts';
+import { databaseState } from '../data/format.ts';
+import { mayChange } from '../data/permissions.ts';
 import { usePoll } from '../data/poll.ts';
-import { mayChange } from '../data/rights.ts';
+import { useName } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
-import { databaseState } from '../data/words.ts';
 import { clusterTabs } from '../details/cluster.tsx';
 import { Backups, Connection, Credentials } from '../details/database.tsx';
 import { Details, type Tab } from '../details/details.tsx';

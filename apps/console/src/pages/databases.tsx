@@ -1,5 +1,5 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { databaseState } from '../data/words.ts';
+import { databaseState } from '../data/format.ts';
 import type { Column } from '../parts/data-table.tsx';
 import { ResourceList } from '../parts/resource-list.tsx';
 import { Ago, PageLink, Quiet, State } from '../parts/text.tsx';

@@ -1,8 +1,8 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
-import { useFilters } from '../data/address.ts';
+import { mayChange } from '../data/permissions.ts';
 import { usePagedList } from '../data/poll.ts';
-import { mayChange } from '../data/rights.ts';
+import { useFilters } from '../data/url-params.ts';
 import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
 import { ACTIONS, type Column, PagedTable } from '../parts/data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from '../parts/filters.tsx';

@@ -1,9 +1,9 @@
 /** The page of one deployment. Its status and history come before the details. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { useName } from '../data/address.ts';
 import { nullIfMissing } from '../data/errors.ts';
+import { mayChange } from '../data/permissions.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
-import { mayChange } from '../data/rights.ts';
+import { useName } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
 import { clusterTabs } from '../details/cluster.tsx';
 import { Details } from '../details/details.tsx';

@@ -1,8 +1,8 @@
 /** The locks with their waiters, and the nodes with their replication progress. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
-import { useFilters } from '../data/address.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
+import { useFilters } from '../data/url-params.ts';
 import { DialogLink } from '../dialogs/openers.tsx';
 import { ACTIONS, type Column, DataTable, PagedTable } from '../parts/data-table.tsx';
 import { Problems } from '../parts/diagnosis.tsx';

@@ -2,9 +2,9 @@
 import { Title } from '@mantine/core';
 import { type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
+import { capitalized } from '../data/format.ts';
 import { useOverview } from '../data/overview.ts';
 import { getPagePath } from '../data/steps.ts';
-import { capitalized } from '../data/words.ts';
 import { type Column, DataTable } from '../parts/data-table.tsx';
 import { Problems } from '../parts/diagnosis.tsx';
 import { Loaded, Note, Page } from '../parts/page.tsx';

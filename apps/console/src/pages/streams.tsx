@@ -2,8 +2,8 @@
 import { Group, Title } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatAge, formatCount } from '@windlass/base';
-import { useFilters } from '../data/address.ts';
 import { usePoll } from '../data/poll.ts';
+import { useFilters } from '../data/url-params.ts';
 import { type Column, DataTable } from '../parts/data-table.tsx';
 import { Explanation } from '../parts/diagnosis.tsx';
 import { Loaded, Note, Page, Section } from '../parts/page.tsx';

@@ -1,8 +1,8 @@
 /** The table that all pages use. On a phone, each row becomes two lines. */
 import { Button, Table, VisuallyHidden } from '@mantine/core';
 import type { ReactNode } from 'react';
-import { useReturnToRow } from '../data/place.ts';
 import type { PagedList } from '../data/poll.ts';
+import { useReturnToRow } from '../data/scroll-restoration.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
 import { focusHeading, Loaded, Note } from './page.tsx';
 

@@ -1,7 +1,7 @@
 /** What is wrong, why, and what to do. The API writes the sentences; this only arranges them. */
 import type { Schemas } from '@windlass/api-client';
-import { useReturnToRow } from '../data/place.ts';
-import { mayChange } from '../data/rights.ts';
+import { mayChange } from '../data/permissions.ts';
+import { useReturnToRow } from '../data/scroll-restoration.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
 import { getPagePath, getStepTarget } from '../data/steps.ts';
 import { DialogLink } from '../dialogs/openers.tsx';

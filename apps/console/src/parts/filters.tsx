@@ -2,7 +2,7 @@
 import { Checkbox, Group, NativeSelect, TextInput } from '@mantine/core';
 import { useDebouncedCallback } from '@mantine/hooks';
 import { type ReactNode, useState } from 'react';
-import { useParameter } from '../data/address.ts';
+import { useParameter } from '../data/url-params.ts';
 
 /** One request per word, not per letter. */
 const TYPING_PAUSE_MS = 300;

@@ -3,7 +3,7 @@ import { formatAge } from '@windlass/base';
 import { Link, useLocation } from 'wouter';
 import { useTicking } from '../data/now.ts';
 import { useOutage } from '../data/outage.ts';
-import { seesEverything } from '../data/rights.ts';
+import { seesEverything } from '../data/permissions.ts';
 import { useSession } from '../session/session.ts';
 import { Time } from './text.tsx';
 

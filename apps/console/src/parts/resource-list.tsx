@@ -1,9 +1,10 @@
 /** The page that lists deployments or databases, with the filters that both have. */
-import { useFilters } from '../data/address.ts';
+
+import { capitalized } from '../data/format.ts';
 import type { ListPage, Position } from '../data/list-range.ts';
 import { useOverview } from '../data/overview.ts';
 import { usePagedList } from '../data/poll.ts';
-import { capitalized } from '../data/words.ts';
+import { useFilters } from '../data/url-params.ts';
 import { type Column, PagedTable } from './data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from './filters.tsx';
 import { Page } from './page.tsx';

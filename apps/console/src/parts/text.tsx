@@ -4,8 +4,8 @@ import { formatAge } from '@windlass/base';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { apiUrl } from '../data/api-url.ts';
+import { clockText, getTone } from '../data/format.ts';
 import { useTicking } from '../data/now.ts';
-import { clockText, getTone } from '../data/words.ts';
 
 function Moment({ at, children }: { readonly at: string; readonly children: ReactNode }) {
   return (

@@ -10,12 +10,12 @@ import {
   putDeployment,
   unadoptDeployment,
 } from './deployments.ts';
+import { systemDeps } from './deps.ts';
 import { type ApiEvent, type EventsOptions, streamEvents } from './events.ts';
 import { type FollowLogsOptions, followLogs, type LogEvent, type LogOwner } from './follow-logs.ts';
 import { type ListArguments, type ListItem, type ListPath, listItems } from './list.ts';
 import type { WaitOptions } from './long-poll.ts';
 import { createSend } from './send.ts';
-import { systemDeps } from './surroundings.ts';
 import {
   type WaitedRequest,
   type WaitForRequestOptions,

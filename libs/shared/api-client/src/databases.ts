@@ -1,8 +1,8 @@
 /** Creates or updates a database, and waits for its operations. */
 import { bodyOf, type Calls, type Schemas } from './calls.ts';
 import { type ChangeOptions, readOutcome, toRequestInit } from './change.ts';
+import type { Deps } from './deps.ts';
 import { longPoll, type WaitOptions } from './long-poll.ts';
-import type { Deps } from './surroundings.ts';
 
 export type ChangedDatabase = Schemas['DatabaseWithOperations'] & {
   /** False if there was nothing to change, maybe because an earlier attempt got no response. */

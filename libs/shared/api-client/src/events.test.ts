@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { systemDeps } from './deps.ts';
 import { streamEvents } from './events.ts';
 import { type ApiEvent, createApiClient, type EventsOptions } from './index.ts';
-import { systemDeps } from './surroundings.ts';
 import { activityFrame, eventStream, problem, startLocalApi } from './testing/local-api.ts';
 
 const ready = (id: string) => `retry: 1\nid: ${id}\nevent: ready\ndata: {}\n\n`;

@@ -4,6 +4,7 @@
  * missed events, it sends a `gap`.
  */
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
+import type { Deps } from './deps.ts';
 import { isTransient } from './long-poll.ts';
 import { type ApiProblem, ApiUnreachable, readProblem, UnreachableReason } from './problem.ts';
 import {
@@ -13,7 +14,6 @@ import {
   SILENCE_MS_DEFAULT,
   type SseEvent,
 } from './read-events.ts';
-import type { Deps } from './surroundings.ts';
 
 /** Longer than a rollout of the API takes. */
 const GIVE_UP_AFTER_MS_DEFAULT = 300_000;

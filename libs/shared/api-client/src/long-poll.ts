@@ -2,8 +2,9 @@
  * Waits for a request or an operation to finish. The API holds each response until the state
  * changes. After a timeout or a transient error, the client polls again until the deadline.
  */
+
+import type { Deps } from './deps.ts';
 import { ApiProblem, ApiUnreachable, UnreachableReason } from './problem.ts';
-import type { Deps } from './surroundings.ts';
 
 /** Proxies often cut off responses that take 30 or 60 seconds. */
 const ROUND_SECONDS_MAX = 20;

@@ -5,8 +5,8 @@
  * only one request per ID. After a 429, the API has done nothing, so any call can be retried.
  */
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
+import type { Deps } from './deps.ts';
 import { ApiUnreachable, parseRetryAfterMs, UnreachableReason } from './problem.ts';
-import type { Deps } from './surroundings.ts';
 
 /** With the delays, this takes 5 to 11 seconds: enough for a restart of the API. */
 export const ATTEMPTS_MAX = 8;

@@ -1,8 +1,8 @@
 /** Waits for a request to finish. Read next: long-poll.ts. */
 import { bodyOf, type Calls, type Schemas } from './calls.ts';
+import type { Deps } from './deps.ts';
 import { longPoll, type WaitOptions } from './long-poll.ts';
 import { ApiProblem } from './problem.ts';
-import type { Deps } from './surroundings.ts';
 
 export type WaitForRequestOptions = WaitOptions & {
   /**
