@@ -97,7 +97,7 @@ const closeShare = 0.7;
 export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const { settings, scope, log, metrics, journal, health } = deps;
   const rejections = createRejectionAudit({ journal, nowMs: systemClock.nowMs, log, metrics });
-  scope.onStop('refusals', rejections.stop);
+  scope.onStop('rejection-audit', rejections.stop);
   const feed = createActivityFeed({ journal, log });
   scope.onStop('activity-feed', feed.stop);
   const streams = startStreamMonitor(deps);

@@ -1,12 +1,12 @@
 /** The layout and the routes. All pages except the overview are loaded lazily. */
 import { type ComponentType, lazy, Suspense } from 'react';
 import { Route, Router, Switch, useLocation } from 'wouter';
+import { ErrorBoundary } from './components/error-boundary.tsx';
+import { Header } from './components/header.tsx';
+import { Note, Page } from './components/page.tsx';
 import { consolePath } from './data/api-url.ts';
 import { DialogHost } from './dialogs/host.tsx';
 import { OverviewPage } from './pages/overview.tsx';
-import { ErrorBoundary } from './parts/error-boundary.tsx';
-import { Header } from './parts/header.tsx';
-import { Note, Page } from './parts/page.tsx';
 
 const pages: Readonly<Record<string, ComponentType>> = {
   '/': OverviewPage,

@@ -1,10 +1,10 @@
 /** The tabs for the pods, logs and events of a deployment or database. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
+import { type Column, DataTable } from '../components/data-table.tsx';
+import { Loaded } from '../components/page.tsx';
+import { Ago, State } from '../components/text.tsx';
 import { usePoll } from '../data/poll.ts';
-import { type Column, DataTable } from '../parts/data-table.tsx';
-import { Loaded } from '../parts/page.tsx';
-import { Ago, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import type { Subject, Tab } from './details.tsx';
 import { Logs } from './logs.tsx';

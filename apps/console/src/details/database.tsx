@@ -2,10 +2,10 @@
 import { Button } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { useState } from 'react';
+import { type Column, DataTable } from '../components/data-table.tsx';
+import { Loaded, Note } from '../components/page.tsx';
+import { Ago, State } from '../components/text.tsx';
 import { useOnce, usePoll } from '../data/poll.ts';
-import { type Column, DataTable } from '../parts/data-table.tsx';
-import { Loaded, Note } from '../parts/page.tsx';
-import { Ago, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
 type Named = { readonly name: string };

@@ -2,11 +2,11 @@
 import { Button, Checkbox } from '@mantine/core';
 import type { LogEvent } from '@windlass/api-client';
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
+import { CheckFilter, Filters } from '../components/filters.tsx';
+import { Loaded, Note } from '../components/page.tsx';
 import { describeError } from '../data/errors.ts';
 import { useOnce } from '../data/poll.ts';
 import { useFilters } from '../data/url-params.ts';
-import { CheckFilter, Filters } from '../parts/filters.tsx';
-import { Loaded, Note } from '../parts/page.tsx';
 import { useSession } from '../session/session.ts';
 import type { Subject } from './details.tsx';
 

@@ -4,11 +4,11 @@ import { useMutation } from '@tanstack/react-query';
 import { ApiUnreachable } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
 import { type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
+import { DataTable } from '../components/data-table.tsx';
+import { Failure } from '../components/page.tsx';
+import { Quiet } from '../components/text.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
 import { capitalized } from '../data/format.ts';
-import { DataTable } from '../parts/data-table.tsx';
-import { Failure } from '../parts/page.tsx';
-import { Quiet } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { useDialogs } from './dialog.ts';
 

@@ -3,10 +3,10 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf } from '@windlass/api-client';
 import { isSameValue, type SizeField } from '@windlass/database-model';
 import { useState } from 'react';
+import { Loaded } from '../components/page.tsx';
+import { Ago } from '../components/text.tsx';
 import { formatValue, operationText } from '../data/format.ts';
 import { useOnce } from '../data/poll.ts';
-import { Loaded } from '../parts/page.tsx';
-import { Ago } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, type FieldChange } from './confirm.tsx';
 import {

@@ -1,7 +1,7 @@
 import { bodyOf } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
+import { Failure, Loaded } from '../components/page.tsx';
 import { useOnce } from '../data/poll.ts';
-import { Failure, Loaded } from '../parts/page.tsx';
 import { useSession } from '../session/session.ts';
 import { Confirm } from './confirm.tsx';
 import { RevisionChanges } from './deployment.tsx';

@@ -3,12 +3,12 @@ import { useQueryClient } from '@tanstack/react-query';
 import { raceDeadline } from '@windlass/base';
 import { lazy, type ReactNode, Suspense, useEffect, useRef, useState } from 'react';
 import { useLocation } from 'wouter';
+import { ErrorBoundary } from '../components/error-boundary.tsx';
+import { focusHeading } from '../components/page.tsx';
+import { Time } from '../components/text.tsx';
 import { describeError } from '../data/errors.ts';
 import { useOutage } from '../data/outage.ts';
 import { getPagePath } from '../data/steps.ts';
-import { ErrorBoundary } from '../parts/error-boundary.tsx';
-import { focusHeading } from '../parts/page.tsx';
-import { Time } from '../parts/text.tsx';
 import { type Dialog, type Dialogs, DialogsContext } from './dialog.ts';
 
 const AnyDialog = lazy(() => import('./any-dialog.tsx'));

@@ -1,11 +1,11 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { useMemo } from 'react';
+import { type Column, PagedTable } from '../components/data-table.tsx';
+import { Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
+import { Page } from '../components/page.tsx';
+import { Quiet, State, Time } from '../components/text.tsx';
 import { usePagedList } from '../data/poll.ts';
 import { useFilters } from '../data/url-params.ts';
-import { type Column, PagedTable } from '../parts/data-table.tsx';
-import { Filters, SelectFilter, TextFilter } from '../parts/filters.tsx';
-import { Page } from '../parts/page.tsx';
-import { Quiet, State, Time } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
 const HOUR_MS = 3_600_000;

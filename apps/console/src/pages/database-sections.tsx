@@ -1,13 +1,13 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatAge } from '@windlass/base';
 import { describeSchedule } from '@windlass/database-model';
+import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
+import { Note, Section } from '../components/page.tsx';
+import { Age, Ago, PageLink, Quiet, RunbookLink, State, Time } from '../components/text.tsx';
 import { describeError } from '../data/errors.ts';
 import { formatValue, operationText } from '../data/format.ts';
 import { type PagedList, usePagedList, usePoll } from '../data/poll.ts';
 import { DialogLink } from '../dialogs/openers.tsx';
-import { ACTIONS, type Column, DataTable, PagedTable } from '../parts/data-table.tsx';
-import { Note, Section } from '../parts/page.tsx';
-import { Age, Ago, PageLink, Quiet, RunbookLink, State, Time } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { unresolvedFailures } from './unresolved-failures.ts';
 

@@ -1,6 +1,9 @@
 /** The page of one database: its status, operations, drift and backups. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
+import { Explanation } from '../components/diagnosis.tsx';
+import { Loaded, Page, Section } from '../components/page.tsx';
+import { Quiet, State } from '../components/text.tsx';
 import { databaseState } from '../data/format.ts';
 import { mayChange } from '../data/permissions.ts';
 import { usePoll } from '../data/poll.ts';
@@ -11,9 +14,6 @@ import { Backups, Connection, Credentials } from '../details/database.tsx';
 import { Details, type Tab } from '../details/details.tsx';
 import type { DialogProps } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
-import { Explanation } from '../parts/diagnosis.tsx';
-import { Loaded, Page, Section } from '../parts/page.tsx';
-import { Quiet, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { BackupSummary, Drift, Operations, useOperations } from './database-sections.tsx';
 

@@ -1,8 +1,8 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import type { Column } from '../components/data-table.tsx';
+import { ResourceList } from '../components/resource-list.tsx';
+import { Ago, PageLink, Quiet, State } from '../components/text.tsx';
 import { databaseState } from '../data/format.ts';
-import type { Column } from '../parts/data-table.tsx';
-import { ResourceList } from '../parts/resource-list.tsx';
-import { Ago, PageLink, Quiet, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
 const healths = [

@@ -1,13 +1,13 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
+import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
+import { Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
+import { Page } from '../components/page.tsx';
+import { Ago, PageLink, Quiet } from '../components/text.tsx';
 import { mayChange } from '../data/permissions.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useFilters } from '../data/url-params.ts';
 import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
-import { ACTIONS, type Column, PagedTable } from '../parts/data-table.tsx';
-import { Filters, SelectFilter, TextFilter } from '../parts/filters.tsx';
-import { Page } from '../parts/page.tsx';
-import { Ago, PageLink, Quiet } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
 type Letter = Schemas['DeadLetter'];

@@ -1,10 +1,10 @@
 import type { Schemas } from '@windlass/api-client';
+import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
+import { Section } from '../components/page.tsx';
+import { Ago, Bar, Quiet, State, Time } from '../components/text.tsx';
 import type { PagedList } from '../data/poll.ts';
 import { usePods } from '../details/cluster.tsx';
 import { DialogLink } from '../dialogs/openers.tsx';
-import { ACTIONS, type Column, DataTable, PagedTable } from '../parts/data-table.tsx';
-import { Section } from '../parts/page.tsx';
-import { Ago, Bar, Quiet, State, Time } from '../parts/text.tsx';
 import { rolloutLines } from './rollout-lines.ts';
 
 type Deployment = Schemas['Deployment'];

@@ -1,5 +1,8 @@
 /** The page of one deployment. Its status and history come before the details. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { Explanation } from '../components/diagnosis.tsx';
+import { Loaded, Note, Page, Section } from '../components/page.tsx';
+import { Age, Image, Quiet, State } from '../components/text.tsx';
 import { nullIfMissing } from '../data/errors.ts';
 import { mayChange } from '../data/permissions.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
@@ -9,9 +12,6 @@ import { clusterTabs } from '../details/cluster.tsx';
 import { Details } from '../details/details.tsx';
 import type { DialogProps } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
-import { Explanation } from '../parts/diagnosis.tsx';
-import { Loaded, Note, Page, Section } from '../parts/page.tsx';
-import { Age, Image, Quiet, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { History, OutsideChanges, Rollout } from './deployment-sections.tsx';
 

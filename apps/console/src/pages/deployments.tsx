@@ -1,7 +1,7 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import type { Column } from '../parts/data-table.tsx';
-import { ResourceList } from '../parts/resource-list.tsx';
-import { Address, Ago, Image, PageLink, Quiet, State } from '../parts/text.tsx';
+import type { Column } from '../components/data-table.tsx';
+import { ResourceList } from '../components/resource-list.tsx';
+import { Address, Ago, Image, PageLink, Quiet, State } from '../components/text.tsx';
 import { useSession } from '../session/session.ts';
 
 const healths = [

@@ -1,14 +1,14 @@
 /** The locks with their waiters, and the nodes with their replication progress. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
+import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
+import { Problems } from '../components/diagnosis.tsx';
+import { CheckFilter, Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
+import { Loaded, Note, Page, Section } from '../components/page.tsx';
+import { Bar, State } from '../components/text.tsx';
 import { usePagedList, usePoll } from '../data/poll.ts';
 import { useFilters } from '../data/url-params.ts';
 import { DialogLink } from '../dialogs/openers.tsx';
-import { ACTIONS, type Column, DataTable, PagedTable } from '../parts/data-table.tsx';
-import { Problems } from '../parts/diagnosis.tsx';
-import { CheckFilter, Filters, SelectFilter, TextFilter } from '../parts/filters.tsx';
-import { Loaded, Note, Page, Section } from '../parts/page.tsx';
-import { Bar, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { logShare } from './log-share.ts';
 

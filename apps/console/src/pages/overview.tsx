@@ -2,13 +2,13 @@
 import { Title } from '@mantine/core';
 import { type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
+import { type Column, DataTable } from '../components/data-table.tsx';
+import { Problems } from '../components/diagnosis.tsx';
+import { Loaded, Note, Page } from '../components/page.tsx';
+import { PageLink, Quiet, Time } from '../components/text.tsx';
 import { capitalized } from '../data/format.ts';
 import { useOverview } from '../data/overview.ts';
 import { getPagePath } from '../data/steps.ts';
-import { type Column, DataTable } from '../parts/data-table.tsx';
-import { Problems } from '../parts/diagnosis.tsx';
-import { Loaded, Note, Page } from '../parts/page.tsx';
-import { PageLink, Quiet, Time } from '../parts/text.tsx';
 
 type Overview = Schemas['Overview'];
 type Part = Overview['parts'][number];

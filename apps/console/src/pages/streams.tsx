@@ -2,12 +2,12 @@
 import { Group, Title } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatAge, formatCount } from '@windlass/base';
+import { type Column, DataTable } from '../components/data-table.tsx';
+import { Explanation } from '../components/diagnosis.tsx';
+import { Loaded, Note, Page, Section } from '../components/page.tsx';
+import { Ago, PageLink, Quiet, State } from '../components/text.tsx';
 import { usePoll } from '../data/poll.ts';
 import { useFilters } from '../data/url-params.ts';
-import { type Column, DataTable } from '../parts/data-table.tsx';
-import { Explanation } from '../parts/diagnosis.tsx';
-import { Loaded, Note, Page, Section } from '../parts/page.tsx';
-import { Ago, PageLink, Quiet, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
 type Application = Schemas['StreamApplication'];
