@@ -15,7 +15,7 @@ describe('permissions', () => {
     readFileSync(join(repositoryDir, 'deploy/kubernetes/kubedb-dbaas.yaml'), 'utf8'),
   );
   /** Secrets, pods and volumes are in the core group, which has no name. */
-  const sanitize = /^\* ((get|list|watch) \S+ \S+|list namespaces )$/;
+  const harmless = /^\* ((get|list|watch) \S+ \S+|list namespaces )$/;
 
   it('to change something or read Secrets are limited to the namespace `default`', async () => {
     const databases = ['rbac.databases=true'];
@@ -28,8 +28,10 @@ describe('permissions', () => {
       await render('reconciler'),
     ];
     for (const manifests of installations) {
-      const elsewhere = listPermissions(manifests).filter((right) => !right.startsWith('default '));
-      expect(elsewhere.filter((right) => !sanitize.test(right))).toEqual([]);
+      const elsewhere = listPermissions(manifests).filter(
+        (permission) => !permission.startsWith('default '),
+      );
+      expect(elsewhere.filter((permission) => !harmless.test(permission))).toEqual([]);
     }
   });
 
@@ -47,8 +49,8 @@ describe('permissions', () => {
   });
 
   it('of the API only allow it to read if dry runs are off', async () => {
-    const rights = listPermissions(await render('api', { set: ['rbac.dryRun=false'] }));
-    expect(rights.filter((right) => !/ (get|list) /.test(right))).toEqual([]);
+    const permissions = listPermissions(await render('api', { set: ['rbac.dryRun=false'] }));
+    expect(permissions.filter((permission) => !/ (get|list) /.test(permission))).toEqual([]);
   });
 
   it("aren't given to the account `default`, which other pods use", async () => {
@@ -62,12 +64,12 @@ describe('permissions', () => {
     'of %s follow rbac.namespaces: several, all or none',
     async (chart) => {
       const listScopes = async (namespaces: string) => {
-        const rights = listPermissions(
+        const permissions = listPermissions(
           await render(chart, { setJson: [`rbac.namespaces=${namespaces}`] }),
         );
-        return rights
-          .filter((right) => right.endsWith(' create deployments apps'))
-          .map((right) => right.split(' ')[0]);
+        return permissions
+          .filter((permission) => permission.endsWith(' create deployments apps'))
+          .map((permission) => permission.split(' ')[0]);
       };
       expect(await listScopes('["default","shop"]')).toEqual(['default', 'shop']);
       expect(await listScopes('["*","shop"]')).toEqual(['*']);
@@ -79,7 +81,7 @@ describe('permissions', () => {
 
 /** Such as `default patch services `, sorted and without duplicates. `*`: in all namespaces. */
 function listPermissions(manifests: readonly Manifest[]): readonly string[] {
-  const rights = manifests.flatMap(({ roleRef, metadata: { namespace = '*' } }) => {
+  const permissions = manifests.flatMap(({ roleRef, metadata: { namespace = '*' } }) => {
     const role = manifests.find(
       ({ kind, metadata }) => kind === roleRef?.kind && metadata.name === roleRef.name,
     );
@@ -89,7 +91,7 @@ function listPermissions(manifests: readonly Manifest[]): readonly string[] {
       ),
     );
   });
-  return [...new Set(rights)].sort();
+  return [...new Set(permissions)].sort();
 }
 
 describe.each(['api', 'single-pod'] as const)('users of the chart %s', (chart) => {

@@ -56,7 +56,7 @@ let database: TestPostgres;
 let nats: TestNats;
 let cluster: TestKubernetes;
 let kubectl: Kubectl;
-let rights: readonly Manifest[] = [];
+let permissions: readonly Manifest[] = [];
 const apps = new Map<AppName, App>();
 
 beforeAll(async () => {
@@ -73,8 +73,8 @@ beforeAll(async () => {
       render(name, { namespace: cluster.namespace, set: buildValues(name, ports[index] ?? 0) }),
     ),
   );
-  rights = rendered.flat().filter(({ kind }) => /Role|^ServiceAccount$/.test(kind));
-  await kubectl(['create', '-f', '-'], { items: rights });
+  permissions = rendered.flat().filter(({ kind }) => /Role|^ServiceAccount$/.test(kind));
+  await kubectl(['create', '-f', '-'], { items: permissions });
   for (const [index, name] of appCharts.entries()) {
     apps.set(name, await start(name, rendered[index] ?? [], ports[index] ?? 0));
   }
@@ -82,7 +82,7 @@ beforeAll(async () => {
 afterAll(async () => {
   for (const { container } of apps.values()) container.terminate();
   await Promise.all([...apps.values()].map(({ container }) => container.exited));
-  await kubectl(['delete', '--ignore-not-found', '-f', '-'], { items: rights });
+  await kubectl(['delete', '--ignore-not-found', '-f', '-'], { items: permissions });
   await Promise.all([database.drop(), nats.drop(), cluster.drop()]);
   folder.remove();
 });
@@ -226,9 +226,9 @@ describe('a release', { timeout: 300_000 }, () => {
     const desired = { identifier: 'web', image: 'nginx:1.27', replicas: 1, service };
     const dryRun = await call('POST', '/deployments/requests/create?dryRun=server', desired);
     expect(dryRun).toMatchObject({ status: 200, body: { valid: true, problems: [] } });
-    const made = await call('POST', '/deployments/requests/create', desired);
-    expect(made.status).toBe(202);
-    await untilSuccess(made.body['id']);
+    const created = await call('POST', '/deployments/requests/create', desired);
+    expect(created.status).toBe(202);
+    await untilSuccess(created.body['id']);
     await eventually(
       async () =>
         expect((await call('GET', '/deployments/web')).body).toMatchObject({ health: 'Healthy' }),
@@ -242,13 +242,13 @@ describe('a release', { timeout: 300_000 }, () => {
     // KWOK's pods have no logs of their own. This only checks that the cluster allowed the request.
     const log = await call('GET', '/deployments/web/logs');
     expect(JSON.stringify(log.body)).not.toContain('forbidden');
-    const path = `/deployments/requests/${String(made.body['id'])}`;
+    const path = `/deployments/requests/${String(created.body['id'])}`;
     const change = { image: 'nginx:1.28', service: null };
     const shown = await call('PATCH', `${path}?dryRun=server`, change);
     expect(shown.body).toMatchObject({ valid: true, problems: [] });
     const changed = await call('PATCH', path, change);
     expect(changed.status).toBe(202);
-    await untilSuccess(made.body['id']);
+    await untilSuccess(created.body['id']);
     await expect(kubectl(['get', 'service/web', '-n', cluster.namespace])).rejects.toThrow(
       'not found',
     );

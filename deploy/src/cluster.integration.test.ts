@@ -16,7 +16,7 @@ import {
   testKubernetes,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { listDeniedRequests, of, type Question } from './testing/access-reviews.ts';
+import { type AccessRequest, listDeniedRequests, of } from './testing/access-reviews.ts';
 import {
   appCharts,
   type ChartName,
@@ -154,7 +154,7 @@ it('NATS starts with the configuration of its manifest, and passes its probes', 
   }
 });
 
-const needed: Readonly<Record<(typeof appCharts)[number], readonly Question[]>> = {
+const needed: Readonly<Record<(typeof appCharts)[number], readonly AccessRequest[]>> = {
   api: [
     ...of('deployments.apps', 'get', 'create', 'patch', 'delete'),
     ...of('services', 'get', 'create', 'patch'),
@@ -183,7 +183,7 @@ const needed: Readonly<Record<(typeof appCharts)[number], readonly Question[]>> 
 };
 
 const everyVerb = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete'] as const;
-const forbidden: readonly Question[] = [
+const forbidden: readonly AccessRequest[] = [
   ...of('secrets', ...everyVerb),
   ...of('configmaps', ...everyVerb),
   ...of('serviceaccounts/token', 'create'),
@@ -239,9 +239,9 @@ async function bind(
   chart: (typeof appCharts)[number],
   manifests: readonly Manifest[],
 ): Promise<void> {
-  const rights = manifests.filter(({ kind }) => /Role|^ServiceAccount$/.test(kind));
+  const permissions = manifests.filter(({ kind }) => /Role|^ServiceAccount$/.test(kind));
   onTestFinished(async () => {
-    await kubectl(['delete', '--ignore-not-found', '-f', '-'], { items: rights });
+    await kubectl(['delete', '--ignore-not-found', '-f', '-'], { items: permissions });
     // The next test uses the same account, so wait until the API server no longer grants these
     // permissions.
     for (const where of [cluster.namespace, elsewhere]) {
@@ -250,23 +250,23 @@ async function bind(
       );
     }
   });
-  await kubectl(['create', '-f', '-'], { items: rights });
+  await kubectl(['create', '-f', '-'], { items: permissions });
 }
 
 /** The API server applies a new role after a short delay. */
 async function granted(
   chart: string,
   namespace: string,
-  questions: readonly Question[],
+  requests: readonly AccessRequest[],
 ): Promise<void> {
-  await eventually(async () => expect(await listDenied(chart, namespace, questions)).toEqual([]));
+  await eventually(async () => expect(await listDenied(chart, namespace, requests)).toEqual([]));
 }
 
 function listDenied(
   chart: string,
   namespace: string,
-  questions: readonly Question[],
-): Promise<readonly Question[]> {
+  requests: readonly AccessRequest[],
+): Promise<readonly AccessRequest[]> {
   const account = `${cluster.namespace}:windlass-${chart}`;
-  return listDeniedRequests(account, { kubectl, namespace, questions });
+  return listDeniedRequests(account, { kubectl, namespace, requests });
 }

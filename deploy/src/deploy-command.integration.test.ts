@@ -27,8 +27,8 @@ it('deploys, restarts and deletes only its own objects', async () => {
 
   const deployed = await make('deploy', `NAMESPACE=${namespace}`, `KUBECONFIG=${kubeconfigPath}`);
   expect(deployed).toContain(`-n ${namespace} port-forward service/kubedb-dbaas 8000`);
-  const rights = () => kubectl(['get', 'rolebindings', '-n', 'default', '-o', 'name']);
-  expect(await rights()).toContain(`kubedb-dbaas.${namespace}`);
+  const permissions = () => kubectl(['get', 'rolebindings', '-n', 'default', '-o', 'name']);
+  expect(await permissions()).toContain(`kubedb-dbaas.${namespace}`);
   const workloads = ['get', 'deployments,statefulsets', '-n', namespace];
   expect(await kubectl([...workloads, '-o', 'jsonpath={.items[*].metadata.name}'])).toBe(
     'dynamodb kinesis kubedb-dbaas kds-consumer nats postgres',
@@ -64,7 +64,7 @@ it('deploys, restarts and deletes only its own objects', async () => {
   ]);
   const roles = await kubectl(['get', 'clusterroles,clusterrolebindings', '-o', 'name']);
   expect(roles).not.toContain(`.${namespace}`);
-  expect(await rights()).not.toContain(namespace);
+  expect(await permissions()).not.toContain(namespace);
   await make('clean', 'DATA=delete');
   expect(await kubectl(['get', 'pvc', '-n', namespace, '-o', 'name'])).toBe('');
 }, 450_000);

@@ -17,7 +17,7 @@ import {
   testNats,
 } from '@windlass/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { listDeniedRequests, of, type Question } from './testing/access-reviews.ts';
+import { type AccessRequest, listDeniedRequests, of } from './testing/access-reviews.ts';
 import { chartDir, helmNames, render, repositoryDir, tryRender } from './testing/charts.ts';
 import { startContainer } from './testing/container.ts';
 import { buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
@@ -162,8 +162,8 @@ describe('a release', () => {
       const readyReplicas = () => kubectl([...ready, '-o', 'jsonpath={.status.readyReplicas}']);
       await upgrade();
       await eventually(async () => expect(await readyReplicas()).toBe('3'));
-      const listDenied = (where: string, questions: readonly Question[]) =>
-        listDeniedRequests(`${namespace}:${name}`, { kubectl, namespace: where, questions });
+      const listDenied = (where: string, requests: readonly AccessRequest[]) =>
+        listDeniedRequests(`${namespace}:${name}`, { kubectl, namespace: where, requests });
       const reads = ['get', 'list', 'watch'];
       const needed = of('statefulsets.apps', ...reads);
       const others = [

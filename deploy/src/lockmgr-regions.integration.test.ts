@@ -27,7 +27,7 @@ vi.setConfig({ testTimeout: 240_000 });
 
 const regions = ['us-east', 'us-west'] as const;
 const members = ['lockmgr-0', 'lockmgr-1', 'lockmgr-2'];
-const patiently = { deadlineMs: 90_000 };
+const waitOptions = { deadlineMs: 90_000 };
 
 type Node = {
   readonly region: string;
@@ -120,7 +120,7 @@ it('form one cluster in each region, and pass the probes of the chart', async ()
       const live = await fetch(`${url}${livenessProbe?.httpGet?.path}`);
       return live.status === 200 && (await isReady(node));
     };
-    const outcome = await eventually(responds, patiently).catch(() => false);
+    const outcome = await eventually(responds, waitOptions).catch(() => false);
     expect({ outcome, log: container.output() }).toMatchObject({ outcome: true });
   }
   const infos = await Promise.all(
@@ -143,7 +143,7 @@ it('share GLOBAL locks as soon as they have a token', async () => {
   for (const { container } of nodes) container.terminate();
   await Promise.all(nodes.map(({ container }) => container.exited));
   for (const node of nodes) node.container = node.start({ REGION_TOKEN: 'a-token-of-the-regions' });
-  const held = await eventually(() => east?.acquire('invoice'), patiently);
+  const held = await eventually(() => east?.acquire('invoice'), waitOptions);
   expect(await west?.tryAcquire('invoice')).toBeNull();
   await held?.release();
   expect(await west?.tryAcquire('invoice')).not.toBeNull();
@@ -154,7 +154,7 @@ it('have the metrics and labels that the alerts and the dashboard use', async ()
   const urls = nodes.map(({ url }) => url);
   await eventually(
     async () => expect(await missingMetrics(['locks'], urls)).toEqual([]),
-    patiently,
+    waitOptions,
   );
 });
 
@@ -172,9 +172,9 @@ it('are upgraded while clients hold and use locks', async () => {
       const text = (await Promise.all(texts)).join('');
       expect(text).toMatch(/^windlass_lockmgr_members_silent\S* 1$/m);
       expect(text).toMatch(/^windlass_lockmgr_has_leader\S* 1$/m);
-    }, patiently);
+    }, waitOptions);
     node.container = node.start({ LOG_LEVEL: 'debug' });
-    await eventually(() => isReady(node), patiently);
+    await eventually(() => isReady(node), waitOptions);
     await users.waitForProgress();
   }
   await users.stop();

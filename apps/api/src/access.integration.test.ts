@@ -168,7 +168,7 @@ describe('users cannot read or change resources outside their scope', () => {
   it('in a shared namespace, filters, keys and streams show nothing of other users', async () => {
     const headers = { 'x-request-id': 'secret-key' };
     const body = { identifier: 'owners-web', image: 'nginx:1.27' };
-    const made = (await api.call('owner', 'POST', create, { body, headers })).body;
+    const created = (await api.call('owner', 'POST', create, { body, headers })).body;
     const filtered = await api.call('nosy', 'GET', `${requests}?identifier=owners-web`);
     expect(filtered.body.items).toEqual([]);
     // Another user can use the same idempotency key.
@@ -177,29 +177,31 @@ describe('users cannot read or change resources outside their scope', () => {
       headers,
     });
     expect(reused.status).toBe(202);
-    expect(reused.body.id).not.toBe(made.id);
-    const stream = await api.call('nosy', 'GET', `/api/v1/events?request=${made.id}`);
+    expect(reused.body.id).not.toBe(created.id);
+    const stream = await api.call('nosy', 'GET', `/api/v1/events?request=${created.id}`);
     expect(stream.status).toBe(404);
-    const asAdmin = await api.call('root', 'GET', `${requests}/${made.id}`);
+    const asAdmin = await api.call('root', 'GET', `${requests}/${created.id}`);
     expect(asAdmin.status).toBe(200);
   });
 });
 
 describe('the dead letters', () => {
   it('are listed with the reason and the attempts, replayed, and dropped', async () => {
-    const user = 'undertaker';
+    const user = 'replayer';
     const createFailedRequest = async (identifier: string) => {
-      const made = await api.call(user, 'POST', create, { body: { identifier, image: 'nginx:1' } });
+      const created = await api.call(user, 'POST', create, {
+        body: { identifier, image: 'nginx:1' },
+      });
       await finishOldestRevision(api, identifier, { kind: 'failure', deadLetter: true });
-      return made.body;
+      return created.body;
     };
-    const made = await createFailedRequest('dead-one');
+    const created = await createFailedRequest('dead-one');
     const list = (await api.call(user, 'GET', '/api/v1/dead-letters')).body.items;
     expect(list).toHaveLength(1);
     expect(list[0]).toMatchObject({
       userId: user,
       identifier: 'dead-one',
-      requestId: made.id,
+      requestId: created.id,
       revision: 1,
       reason: 'it did not work, often',
       attempts: 5,
@@ -210,12 +212,12 @@ describe('the dead letters', () => {
     const replayed = await api.call(user, 'POST', `${path}/replay`);
     expect(replayed.status).toBe(202);
     expect(replayed.body).toMatchObject({
-      id: made.id,
+      id: created.id,
       status: 'CREATED',
       revision: 2,
       deadLettered: false,
     });
-    expect(replayed.location).toBe(`${requests}/${made.id}`);
+    expect(replayed.location).toBe(`${requests}/${created.id}`);
     expect((await api.call(user, 'POST', `${path}/replay`)).status).toBe(409);
     expect((await api.call(user, 'GET', path)).body).toMatchObject({
       replayedRevision: 2,
@@ -314,10 +316,10 @@ describe('the audit trail', () => {
     await sleep(1_000);
     const user = 'audited';
     const body = { identifier: 'audited-web', image: 'nginx:1.27' };
-    const made = (await api.call(user, 'POST', create, { body })).body;
+    const created = (await api.call(user, 'POST', create, { body })).body;
     await api.call(user, 'POST', `${deployments}/audited-web/scale`, { body: { replicas: 2 } });
     await api.call(user, 'POST', create, { body });
-    await api.call(user, 'PATCH', `${requests}/${made.id}`, {
+    await api.call(user, 'PATCH', `${requests}/${created.id}`, {
       body: { securityContext: { privileged: true } },
     });
     await api.call(user, 'GET', `${requests}/no-such-request`);
@@ -333,7 +335,7 @@ describe('the audit trail', () => {
     ]);
     expect(recorded).toEqual([
       ['request.read', 'no-such-request', 'not-found'],
-      ['request.update', made.id, 'policy-violation'],
+      ['request.update', created.id, 'policy-violation'],
       ['request.create', 'audited-web', 'identifier-taken'],
       ['request.scale', 'audited-web', 'accepted'],
       ['request.create', 'audited-web', 'accepted'],

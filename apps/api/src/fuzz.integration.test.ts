@@ -52,11 +52,11 @@ async function makeKnown(seed: number): Promise<Known> {
   const requests: string[] = [];
   const identifiers = Array.from({ length: 12 }, (_, index) => `fuzz-${seed}-${index}`);
   for (const identifier of identifiers) {
-    const made = await api.call('fuzzer', 'POST', '/api/v1/deployments/requests/create', {
+    const created = await api.call('fuzzer', 'POST', '/api/v1/deployments/requests/create', {
       body: { identifier, image: 'nginx:1.27' },
     });
-    requests.push(made.body.id, made.body.requestId);
-    await showDeployment(api, made.body);
+    requests.push(created.body.id, created.body.requestId);
+    await showDeployment(api, created.body);
   }
   await finishOldestRevision(api, `fuzz-${seed}-0`, { kind: 'failure', deadLetter: true });
   const letters = await api.call('fuzzer', 'GET', '/api/v1/dead-letters');
@@ -84,7 +84,8 @@ it.each([1, 2, 3])(
         calls += 1;
         statuses.set(response.status, (statuses.get(response.status) ?? 0) + 1);
         if (response.text.includes(noCluster)) continue;
-        if (!isProper(response)) throw new Error(`${shown}\n${response.status} ${response.text}`);
+        if (!isAcceptable(response))
+          throw new Error(`${shown}\n${response.status} ${response.text}`);
       }
     }
     expect(calls).toBe(operations.length * callsMax);
@@ -122,7 +123,7 @@ it('responds to invalid HTTP, and keeps running', async () => {
 });
 
 /** True for a success, or for a 4xx with a problem document of the same status. */
-function isProper({ status, contentType, text }: Sent): boolean {
+function isAcceptable({ status, contentType, text }: Sent): boolean {
   if (status < 400) return true;
   if (status >= 500 || !contentType.startsWith('application/problem+json')) return false;
   const problem: { readonly status?: unknown } = JSON.parse(text);

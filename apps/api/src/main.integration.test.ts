@@ -109,8 +109,8 @@ describe('the process', { timeout }, () => {
       NATS_SUBJECT_PREFIX: nats.prefix,
       LOG_LEVEL: 'warn',
     };
-    const promised = new Set<string>();
-    const tried = new Set<string>();
+    const accepted = new Set<string>();
+    const attempted = new Set<string>();
     let serial = 0;
     for (let round = 0; round < 2; round += 1) {
       const server = startProcess({ ...env, LOG_LEVEL: 'info' });
@@ -119,31 +119,31 @@ describe('the process', { timeout }, () => {
       const clients = Array.from({ length: 8 }, async () => {
         while (!killed) {
           const identifier = `kill-${(serial += 1)}`;
-          tried.add(identifier);
+          attempted.add(identifier);
           try {
             const response = await post(url, identifier);
-            if (response.status === 202) promised.add(identifier);
+            if (response.status === 202) accepted.add(identifier);
           } catch {
             // The process is gone, so this request wasn't accepted.
             killed = true;
           }
         }
       });
-      const before = promised.size;
-      await eventually(() => promised.size > before + 20 + round * 13);
+      const before = accepted.size;
+      await eventually(() => accepted.size > before + 20 + round * 13);
       server.kill('SIGKILL');
       await server.exited;
       await Promise.all(clients);
     }
     // The next process finds all accepted requests, and a retry returns the same request.
     const api = await startTestApi({ databaseUrl: database.url, nats });
-    expect(promised.size).toBeGreaterThan(40);
-    for (const identifier of tried) {
+    expect(accepted.size).toBeGreaterThan(40);
+    for (const identifier of attempted) {
       const again = await api.call('alice', 'POST', create, {
         body: { identifier, image: 'nginx:1.27' },
         headers: { 'x-request-id': identifier },
       });
-      expect(again.status).toBe(promised.has(identifier) ? 200 : again.status);
+      expect(again.status).toBe(accepted.has(identifier) ? 200 : again.status);
       expect([200, 202]).toContain(again.status);
     }
     await eventually(async () => (await api.journal.outboxLag()).unsent === 0);

@@ -31,7 +31,7 @@ import { listSuggestions } from './testing/suggestions.ts';
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 240_000 });
 
 const root = new URL('../../..', import.meta.url).pathname;
-const patiently = { deadlineMs: 120_000 };
+const waitOptions = { deadlineMs: 120_000 };
 const folder = temporaryFolder();
 const lostInstallation = randomUUID();
 const startServers = () =>
@@ -139,7 +139,7 @@ beforeAll(async () => {
   await eventually(async () => {
     url = /api_listening url=(\S+)\s/.exec(log)?.[1] ?? '';
     if (!(await run('ada', 'whoami')).includes(doomed)) throw new Error(`no teams yet: ${log}`);
-  }, patiently);
+  }, waitOptions);
 });
 
 afterAll(async () => {
@@ -192,7 +192,7 @@ function why(user: string, name: string, expected: RegExp): Promise<string> {
     const output = await run(user, `why ${name}`);
     expect(output).toMatch(expected);
     return output;
-  }, patiently);
+  }, waitOptions);
 }
 
 /** A viewer follows the advice first, because the owner's advice ends the problem. */
@@ -236,7 +236,7 @@ describe.concurrent('advice about deployments', () => {
         `UPDATE deployments SET health_since = now() - interval '5 min' WHERE identifier = '${name}'`,
       );
       expect(await run('ada', `why ${name}`)).toContain('--previous');
-    }, patiently);
+    }, waitOptions);
     await followWhy(name, /--previous.*windlass rollback/s);
     const spec = await run('ada', `export ${name} -o json`);
     expect(JSON.parse(spec).items).toMatchObject([{ image: 'a:1', replicas }]);
@@ -324,7 +324,7 @@ describe.concurrent('advice about databases', () => {
       await sql(`UPDATE databases SET spec = spec || '{"backupSchedule": "0 3 * * *"}', backups_read_at = now(),
                    backup_schedule_since = now() - interval '5 days' WHERE name = 'lost'`);
       expect(await run('ada', 'why lost')).toContain('windlass db backup');
-    }, patiently);
+    }, waitOptions);
     await followWhy('lost', /no good backup/);
   });
 
@@ -403,7 +403,7 @@ describe.concurrent('other advice', () => {
         expect(await run('viewer', 'status')).toMatch(
           /longest contended: db\/migration \(holder #/,
         );
-      }, patiently);
+      }, waitOptions);
       expect(await run('ada', 'why db/migration')).not.toContain('holder');
     } finally {
       await Promise.all(clients.map((client) => client.close()));

@@ -28,13 +28,13 @@ import {
 } from './testing/failures.ts';
 import { startProvider } from './testing/provider.ts';
 import { startProxy } from './testing/proxy.ts';
-import { patience, type Stack, startStack } from './testing/stack.ts';
+import { type Stack, startStack, waitOptions } from './testing/stack.ts';
 
 const executablePath = findChromium() ?? '';
-const patiently = { timeout: patience.deadlineMs, interval: 200 };
-const hands = [
-  { hand: 'pointer', press: byPointer, viewport: phone },
-  { hand: 'keyboard', press: byKeyboard, viewport: desktop },
+const pollOptions = { timeout: waitOptions.deadlineMs, interval: 200 };
+const inputs = [
+  { input: 'pointer', press: byPointer, viewport: phone },
+  { input: 'keyboard', press: byKeyboard, viewport: desktop },
 ];
 const lists = ['', 'deployments', 'databases', 'dead-letters', 'locks', 'streams', 'audit'];
 
@@ -72,12 +72,12 @@ describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 },
     const launching = chromium.launch({ executablePath, args: ['--disable-gpu'] });
     [stack, browser] = await Promise.all([startStack(), launching]);
     failures = Promise.all([
-      ...hands.map(({ hand }) => crash(stack, `checkout-${hand}`)),
-      ...hands.map(({ hand }) => failOperation(stack, `orders-${hand}`)),
+      ...inputs.map(({ input }) => crash(stack, `checkout-${input}`)),
+      ...inputs.map(({ input }) => failOperation(stack, `orders-${input}`)),
       deadLetters(
         stack,
         'cart',
-        hands.map(({ hand }) => `cart-${hand}`),
+        inputs.map(({ input }) => `cart-${input}`),
       ),
     ]);
     // The tests that wait for them report an error.
@@ -94,7 +94,7 @@ describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 },
   describe('with failures', () => {
     beforeAll(() => failures, 300_000);
     accessibility();
-    describe.each(hands)('by $hand', (each) => {
+    describe.each(inputs)('by $input', (each) => {
       journeys(each);
     });
     conflicts();
@@ -252,12 +252,12 @@ function accessibility(): void {
   });
 }
 
-function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
+function journeys({ input, press, viewport }: (typeof inputs)[number]): void {
   const confirm = (page: Page, verb: string) => press(button(page.getByRole('dialog'), verb));
 
   it('leads from a crash to its log and to a healthy rollback in four steps', async () => {
     const page = await open('', 'admin', viewport);
-    const row = problem(page, `checkout-${hand}`);
+    const row = problem(page, `checkout-${input}`);
     await sees(row, /degraded.*(?:CrashLoopBackOff|exited).*1\.9\.2 -> 1\.9\.3/s);
     await press(link(row, 'log before the crash'));
     // The simulated cluster returns a fixed line.
@@ -267,7 +267,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     await sees(page.getByRole('dialog'), /1\.9\.3 -> \S+1\.9\.2.*would accept/s);
     await confirm(page, 'Roll back');
     await seesSoon(page.getByRole('main'), /^checkout-\w+\s+healthy for/i);
-    expect(await fetchState(stack, `checkout-${hand}`)).toBe('healthy');
+    expect(await fetchState(stack, `checkout-${input}`)).toBe('healthy');
     // Closing the log once broke the page.
     await page.getByRole('tab', { name: 'Pods' }).click();
     await sees(page.getByRole('table', { name: 'Pods' }), /ready/);
@@ -275,31 +275,31 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
 
   it('retries a failed operation', async () => {
     const page = await open('', 'admin', viewport);
-    const row = problem(page, `orders-${hand}`);
+    const row = problem(page, `orders-${input}`);
     await sees(row, /restart.*failed/s);
     await press(button(row, 'retry the restart'));
     await confirm(page, 'Retry');
     await sees(page, /History.*failed.*restart accepted/s);
     expect(await button(page, 'Retry…').count()).toBe(0);
-    await expect.poll(() => fetchState(stack, `orders-${hand}`), patiently).toBe('healthy');
+    await expect.poll(() => fetchState(stack, `orders-${input}`), pollOptions).toBe('healthy');
   });
 
   it('replays a dead letter', async () => {
     const page = await open('', 'admin', viewport);
     await press(link(problem(page, 'dead letters'), 'dead letters'));
-    await press(button(page, `Replay… cart-${hand}`));
+    await press(button(page, `Replay… cart-${input}`));
     await sees(page.getByRole('dialog'), /failed after 4 attempts.*webhook/s);
     await confirm(page, 'Replay');
-    await expect.poll(() => fetchState(stack, `cart-${hand}`), patiently).toBe('healthy');
+    await expect.poll(() => fetchState(stack, `cart-${input}`), pollOptions).toBe('healthy');
   });
 
   it('force-releases a lock, so that the next one gets it', async () => {
-    const lock = await stuckLock(stack, `invoice-${hand}`);
+    const lock = await stuckLock(stack, `invoice-${input}`);
     onTestFinished(async () => void (await lock.close()));
     const page = await open('', 'admin', viewport);
     await press(link(page, 'Locks'));
-    await sees(page, new RegExp(`invoice-${hand}.*billing-7.*<-\\sbilling-2`, 's'));
-    await press(button(page, `Force-release… invoice-${hand}`));
+    await sees(page, new RegExp(`invoice-${input}.*billing-7.*<-\\sbilling-2`, 's'));
+    await press(button(page, `Force-release… invoice-${input}`));
     await sees(page.getByRole('dialog'), /does not stop the holder/);
     await press(page.getByLabel('Reason'));
     await page.keyboard.type('it hangs');

@@ -2,9 +2,9 @@
 import type { Kubectl } from './kubectl.ts';
 
 /** The resource has the same format as in `kubectl auth can-i`: `deployments.apps`, `pods/log`. */
-export type Question = readonly [verb: string, resource: string];
+export type AccessRequest = readonly [verb: string, resource: string];
 
-export function of(resource: string, ...verbs: readonly string[]): readonly Question[] {
+export function of(resource: string, ...verbs: readonly string[]): readonly AccessRequest[] {
   return verbs.map((verb) => [verb, resource] as const);
 }
 
@@ -14,26 +14,26 @@ export async function listDeniedRequests(
   {
     kubectl,
     namespace,
-    questions,
+    requests,
   }: {
     readonly kubectl: Kubectl;
     readonly namespace: string;
-    readonly questions: readonly Question[];
+    readonly requests: readonly AccessRequest[];
   },
-): Promise<readonly Question[]> {
-  if (questions.length === 0) return [];
+): Promise<readonly AccessRequest[]> {
+  if (requests.length === 0) return [];
   const user = `system:serviceaccount:${account}`;
-  const reviews = questions.map(([verb, target]) => {
+  const reviews = requests.map(([verb, target]) => {
     const [path = '', subresource = ''] = target.split('/');
     const [resource, ...group] = path.split('.');
     const resourceAttributes = { namespace, verb, group: group.join('.'), resource, subresource };
     const spec = { user, groups: ['system:serviceaccounts'], resourceAttributes };
     return { apiVersion: 'authorization.k8s.io/v1', kind: 'SubjectAccessReview', spec };
   });
-  const form = 'jsonpath={.status.allowed}{"\\n"}';
-  const responses = await kubectl(['create', '-o', form, '-f', '-'], { items: reviews });
-  const allowed = responses.trimEnd().split('\n');
-  if (allowed.length !== questions.length)
-    throw new Error(`expected one result per review: ${responses}`);
-  return questions.filter((_, index) => allowed[index] !== 'true');
+  const format = 'jsonpath={.status.allowed}{"\\n"}';
+  const output = await kubectl(['create', '-o', format, '-f', '-'], { items: reviews });
+  const allowed = output.trimEnd().split('\n');
+  if (allowed.length !== requests.length)
+    throw new Error(`expected one result per review: ${output}`);
+  return requests.filter((_, index) => allowed[index] !== 'true');
 }

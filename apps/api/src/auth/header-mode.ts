@@ -57,7 +57,7 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
       });
     }
     const roles =
-      trust === 'neighbour' || !readsRoles ? [] : parseListHeader(request, rolesHeader).names;
+      trust === 'local' || !readsRoles ? [] : parseListHeader(request, rolesHeader).names;
     const { groupsHeader } = options;
     return {
       userId: parsed.value,
@@ -82,7 +82,7 @@ export function createAnyNameCheck(
   return (request) => {
     const trust = classifyPeer(request.socket.remoteAddress ?? '', undefined);
     if (trust === 'none' || claimedUser(request) !== '') return false;
-    return ([trust, 'neighbour'] as const).every(
+    return ([trust, 'local'] as const).every(
       (each) => findUntrustedOrigin(each, request.headers, isAllowedHost) === null,
     );
   };
@@ -112,7 +112,7 @@ function findUntrustedOrigin(
   if (trust === 'address' && !isAllowedHost(host)) {
     return `Requests from TRUSTED_PROXIES need a host from ALLOWED_HOSTS, not "${host}".`;
   }
-  if (trust !== 'neighbour') return null;
+  if (trust !== 'local') return null;
   if (!isLocalHost(host)) {
     return `Without TRUSTED_PROXIES, the API accepts requests to localhost only, not to "${host}".`;
   }

@@ -30,10 +30,10 @@ describe('peers', () => {
     expect(both('10.0.0.1', undefined)).toBe('address');
   });
 
-  it('on loopback are neighbours if nothing is configured', () => {
+  it('on loopback are local if nothing is configured', () => {
     const classifyPeer = createPeerClassifier({ ...noProxies, loopbackOnly: true });
     for (const peer of ['127.0.0.1', '::1', '::ffff:127.0.0.1']) {
-      expect({ peer, trust: classifyPeer(peer, undefined) }).toEqual({ peer, trust: 'neighbour' });
+      expect({ peer, trust: classifyPeer(peer, undefined) }).toEqual({ peer, trust: 'local' });
     }
     expect(classifyPeer('192.0.2.1', undefined)).toBe('none');
   });

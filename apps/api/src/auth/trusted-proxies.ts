@@ -22,15 +22,15 @@ export type TrustRules = {
 /**
  * How the peer is trusted. All but `none` may set the user, and only proxies may also set roles:
  * `secret`: a proxy that sent the shared secret. `address`: a proxy in the configured ranges.
- * `neighbour`: any process on this machine.
+ * `local`: any process on this machine.
  */
-export type Trust = 'secret' | 'address' | 'neighbour' | 'none';
+export type Trust = 'secret' | 'address' | 'local' | 'none';
 
 type ClassifyPeer = (peerAddress: string, presentedSecret: string | undefined) => Trust;
 
 export function createPeerClassifier(rules: TrustRules): ClassifyPeer {
   const ranges = rules.proxies.map(parseRange);
-  const trustsNeighbours = ranges.length === 0 && rules.sharedSecret === null && rules.loopbackOnly;
+  const trustsLocal = ranges.length === 0 && rules.sharedSecret === null && rules.loopbackOnly;
   return (peerAddress, presentedSecret) => {
     const secret = rules.sharedSecret;
     // Digests have the same length, so the comparison takes constant time.
@@ -38,7 +38,7 @@ export function createPeerClassifier(rules: TrustRules): ClassifyPeer {
       return 'secret';
     }
     if (isInside(peerAddress, ranges)) return 'address';
-    return trustsNeighbours && isLoopback(peerAddress) ? 'neighbour' : 'none';
+    return trustsLocal && isLoopback(peerAddress) ? 'local' : 'none';
   };
 }
 

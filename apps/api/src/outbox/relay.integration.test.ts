@@ -100,11 +100,11 @@ describe('the relay', () => {
     const [nats, database] = [await testNats(), await testPostgres()];
     const options = { nats, databaseUrl: database.url };
     const apis = await Promise.all([1, 2, 3].map(() => startTestApi(options)));
-    const made = await Promise.all(apis.map((api, index) => accepted(api, `many-${index}`, 40)));
+    const created = await Promise.all(apis.map((api, index) => accepted(api, `many-${index}`, 40)));
     await eventually(async () => {
       const wakes = await relayed(nats.url, nats.prefix);
       const names = wakes.map(({ identifier }) => identifier);
-      expect(names.toSorted()).toEqual(made.flat().toSorted());
+      expect(names.toSorted()).toEqual(created.flat().toSorted());
       expect(new Set(wakes.map(({ id }) => id)).size).toBe(names.length);
     });
     for (const api of apis) await api.stop();
@@ -147,12 +147,12 @@ describe('the relay', () => {
     const nats = { url: own.current().url, prefix: 'later' };
     await own.current().process.kill();
     const api = await startTestApi({ nats });
-    const made = await accepted(api, 'early', 5);
+    const created = await accepted(api, 'early', 5);
     await own.restart();
     await eventually(
       async () => {
         const names = (await relayed(nats.url, nats.prefix)).map(({ identifier }) => identifier);
-        expect(names.toSorted()).toEqual([...made].toSorted());
+        expect(names.toSorted()).toEqual([...created].toSorted());
       },
       { deadlineMs: 30_000 },
     );

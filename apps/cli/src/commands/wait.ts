@@ -40,13 +40,13 @@ export async function waitWithProgress<Result>(
   const forget = session.io.onInterrupt(
     `Stopped waiting. ${describeBackgroundChange(session, owner)}`,
   );
-  const over = new AbortController();
+  const done = new AbortController();
   const report = async () => {
     for (let last = ''; ; ) {
-      await pause(PROGRESS_INTERVAL_MS, over.signal);
-      if (over.signal.aborted) return;
+      await pause(PROGRESS_INTERVAL_MS, done.signal);
+      if (done.signal.aborted) return;
       // `end` reports the errors that matter.
-      const text = await progress(over.signal).catch((error: unknown) =>
+      const text = await progress(done.signal).catch((error: unknown) =>
         error instanceof ApiUnreachable ? 'The API is unreachable. Retrying…' : '',
       );
       if (text !== '' && text !== last) session.out.note(`  ${text}`);
@@ -60,7 +60,7 @@ export async function waitWithProgress<Result>(
     session.out.note(describeBackgroundChange(session, owner));
     throw error;
   } finally {
-    over.abort();
+    done.abort();
     forget();
     await reporting;
   }

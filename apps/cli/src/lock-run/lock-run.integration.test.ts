@@ -22,7 +22,7 @@ vi.setConfig({ maxConcurrency: 20 });
 const windlass = resolve(import.meta.dirname, '../../../../tools/bin/windlass');
 
 /** A command and its child, which both survive SIGTERM. Prints their process IDs. */
-const stubborn = `trap '' TERM; sleep 100 & trap 'echo TERM' TERM; echo $$ $!; until wait; do :; done`;
+const ignoresSigterm = `trap '' TERM; sleep 100 & trap 'echo TERM' TERM; echo $$ $!; until wait; do :; done`;
 
 const cleanUps: (() => void)[] = [];
 let single: LockmgrCluster;
@@ -64,11 +64,11 @@ async function startScript(args: readonly string[], script: string, addresses?: 
   const run = start([...args, '--', 'sh', '-c', script], addresses);
   await eventually(() => expect(run.output).toMatchObject({ stdout: expect.stringMatching(/\n/) }));
   const pids = run.output.stdout.split('\n')[0]?.replaceAll(' ', ',') ?? '';
-  const living = () => {
+  const alive = () => {
     const states = spawnSync('ps', ['-o', 'stat=', '-p', pids], { encoding: 'utf8' }).stdout;
     return states.match(/^\s*[^Z\s]/gm)?.length ?? 0;
   };
-  return { ...run, living };
+  return { ...run, alive };
 }
 
 describe.concurrent('the command is dead before another client acquires the lock', () => {
@@ -76,10 +76,10 @@ describe.concurrent('the command is dead before another client acquires the lock
     const network = createDistance(0);
     cleanUps.push(network.close);
     const port = await network.to(Number(single.addresses[0]?.split(':')[1]), 'link');
-    const run = await startScript(['cut', '--ttl', '10s'], stubborn, [`127.0.0.1:${port}`]);
+    const run = await startScript(['cut', '--ttl', '10s'], ignoresSigterm, [`127.0.0.1:${port}`]);
     network.cut(['link']);
     await rival.acquire('cut');
-    expect(run.living()).toBe(0);
+    expect(run.alive()).toBe(0);
     const { code, stdout, stderr } = await run.exited;
     expect([code, stdout]).toEqual([4, expect.stringContaining('TERM')]);
     expect(stderr).toContain("the session can't be renewed. Stopping the command");
@@ -88,31 +88,31 @@ describe.concurrent('the command is dead before another client acquires the lock
   it('after SIGTERM, with a child that ignores it', async () => {
     const script = `trap '' TERM; sleep 100 & trap - TERM; echo $$ $!; wait`;
     const run = await startScript(['term'], script);
-    expect(run.living()).toBe(2);
+    expect(run.alive()).toBe(2);
     run.child.kill('SIGTERM');
     await rival.acquire('term');
-    expect(run.living()).toBe(0);
+    expect(run.alive()).toBe(0);
     expect(await run.exited).toMatchObject({ code: 143, stderr: '' });
   });
 });
 
 describe.concurrent('the command is killed without a SIGTERM', () => {
   it('if the lock is force-released', async () => {
-    const run = await startScript(['forced', '-o', 'json'], stubborn);
+    const run = await startScript(['forced', '-o', 'json'], ignoresSigterm);
     await rival.forceRelease('forced', { reason: 'a test' });
     const { code, stdout, stderr } = await run.exited;
     // Neither TERM nor the error: stdout belongs to the command.
-    expect([code, run.living(), stdout]).toEqual([3, 0, expect.stringMatching(/^\d+ \d+\n$/)]);
+    expect([code, run.alive(), stdout]).toEqual([3, 0, expect.stringMatching(/^\d+ \d+\n$/)]);
     expect(stderr).toBe('windlass: forced was force-released. Stopping the command\n');
   });
 
   it('if windlass wakes up after its session has expired', async () => {
-    const run = await startScript(['late', '--ttl', '10s'], stubborn);
+    const run = await startScript(['late', '--ttl', '10s'], ignoresSigterm);
     run.child.kill('SIGSTOP');
     await rival.acquire('late');
     run.child.kill('SIGCONT');
     const { code, stdout } = await run.exited;
-    expect([code, run.living(), stdout.includes('TERM')]).toEqual([4, 0, false]);
+    expect([code, run.alive(), stdout.includes('TERM')]).toEqual([4, 0, false]);
   });
 });
 
@@ -207,7 +207,7 @@ describe.concurrent('lock run', () => {
   });
 
   it("releases the lock if the command doesn't exist", async () => {
-    const stderr = "windlass: can't run no-such-program: not found\n";
+    const stderr = 'windlass: cannot run no-such-program: not found\n';
     expect(await start(['typo', '--', 'no-such-program']).exited).toMatchObject({
       code: 2,
       stderr,

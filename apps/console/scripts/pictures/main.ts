@@ -46,7 +46,7 @@ function serveApiRequest(route: Route, scene: Scene): Promise<void> {
 
 const isData = ({ pathname }: URL) => /^\/api\/v1\/(?!me$)/.test(pathname);
 
-async function stage(page: Page, scene: Scene): Promise<void> {
+async function setUpScene(page: Page, scene: Scene): Promise<void> {
   const { path, outage, steps = [], shows } = scene;
   const fail = () => page.route(isData, (route) => route.fulfill({ status: 504, body: '' }));
   await page.clock.setFixedTime(NOW_MS);
@@ -75,9 +75,9 @@ async function stage(page: Page, scene: Scene): Promise<void> {
 }
 
 /** Returns the defects of the scene, each with the name of its picture. */
-async function photograph(browser: Browser, name: string, scene: Scene): Promise<string[]> {
+async function captureScene(browser: Browser, name: string, scene: Scene): Promise<string[]> {
   const page = await browser.newPage({ timezoneId: 'UTC', viewport: desktop });
-  await stage(page, scene);
+  await setUpScene(page, scene);
   await page.evaluate(() => document.fonts.ready);
   await page.mouse.move(0, 0);
   const hasDialog = await page.getByRole('dialog').isVisible();
@@ -106,7 +106,7 @@ const browser = await chromium.launch({
 try {
   for (const name of selected) {
     const scene = required(scenes[name], `a scene named ${name} in scenes.ts`);
-    for (const defect of await photograph(browser, name, scene)) {
+    for (const defect of await captureScene(browser, name, scene)) {
       console.error(defect);
       process.exitCode = 1;
     }

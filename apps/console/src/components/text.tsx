@@ -7,7 +7,7 @@ import { apiUrl } from '../data/api-url.ts';
 import { clockText, getTone } from '../data/format.ts';
 import { useTicking } from '../data/now.ts';
 
-function Moment({ at, children }: { readonly at: string; readonly children: ReactNode }) {
+function TimeElement({ at, children }: { readonly at: string; readonly children: ReactNode }) {
   return (
     <time dateTime={at} title={`${at.slice(0, 19).replace('T', ' ')} UTC`}>
       {children}
@@ -28,13 +28,13 @@ export function Time({
   const text = useTicking((nowMs) =>
     clockText(new Date(at), dated ? null : new Date(nowMs), seconds),
   );
-  return <Moment at={at}>{text}</Moment>;
+  return <TimeElement at={at}>{text}</TimeElement>;
 }
 
 /** Such as `14 min`. */
 export function Age({ at, suffix = '' }: { readonly at: string; readonly suffix?: string }) {
   const text = useTicking((nowMs) => formatAge(nowMs - Date.parse(at)));
-  return <Moment at={at}>{text + suffix}</Moment>;
+  return <TimeElement at={at}>{text + suffix}</TimeElement>;
 }
 
 export function Ago({ at }: { readonly at: string | null }) {

@@ -34,7 +34,7 @@ export default function DatabasePage() {
   return (
     <Page
       title={name}
-      state={database && <Facts of={database} />}
+      state={database && <Summary of={database} />}
       actions={canChange && <Actions of={database} />}
     >
       <Loaded result={result}>
@@ -74,7 +74,7 @@ function createTabs(name: string, canChange: boolean): Tab[] {
   ];
 }
 
-function Facts({ of: it }: { readonly of: Database }) {
+function Summary({ of: it }: { readonly of: Database }) {
   const { version, replicas, storage } = it.spec;
   const facts = [
     `${it.engine} ${version ?? ''}`.trim(),

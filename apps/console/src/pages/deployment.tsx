@@ -66,7 +66,7 @@ export default function DeploymentPage() {
   return (
     <Page
       title={name}
-      state={deployment && <Facts of={deployment} />}
+      state={deployment && <Summary of={deployment} />}
       actions={canChange && <Actions of={deployment} />}
     >
       <Loaded result={result}>
@@ -96,7 +96,7 @@ export default function DeploymentPage() {
   );
 }
 
-function Facts({ of: it }: { readonly of: Deployment }) {
+function Summary({ of: it }: { readonly of: Deployment }) {
   return (
     <>
       <span>

@@ -13,12 +13,12 @@ export type RolloutLine = {
 
 /** A line for the current revision, and for each other one that has pods. Newest first. */
 export function rolloutLines(desired: Desired, pods: readonly Pod[]): RolloutLine[] {
-  const living = pods.filter(({ deletedAt }) => deletedAt === null);
-  const revisions = new Set([desired.revision, ...living.map(({ revision }) => revision)]);
+  const active = pods.filter(({ deletedAt }) => deletedAt === null);
+  const revisions = new Set([desired.revision, ...active.map(({ revision }) => revision)]);
   return [...revisions]
     .toSorted((a, b) => (b ?? 0) - (a ?? 0))
     .map((revision) => {
-      const own = living.filter((pod) => pod.revision === revision);
+      const own = active.filter((pod) => pod.revision === revision);
       const ready = own.filter((pod) => pod.ready).length;
       const isCurrent = revision === desired.revision;
       return {

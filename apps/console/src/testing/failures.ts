@@ -6,7 +6,7 @@ import { WorkerPhase, WorkerStatusSchema } from '@windlass/proto/stream/v1/statu
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
 import { expect } from 'vitest';
-import { patience, type Stack } from './stack.ts';
+import { type Stack, waitOptions } from './stack.ts';
 
 /** The state that the API reports for a deployment or database, such as `healthy`. */
 export async function fetchState({ client }: Stack, name: string) {
@@ -15,7 +15,7 @@ export async function fetchState({ client }: Stack, name: string) {
 }
 
 export function untilState(stack: Stack, name: string, state: string): Promise<void> {
-  return eventually(async () => expect(await fetchState(stack, name)).toBe(state), patience);
+  return eventually(async () => expect(await fetchState(stack, name)).toBe(state), waitOptions);
 }
 
 /** Revision 1 works, and revision 2 crashes. It takes 30 s until that counts as degraded. */
@@ -86,16 +86,16 @@ export async function deadLetters(
   const probe = () => kubectl(`create deployment ${prefix} --image=a --dry-run=server`);
   await kubectl('create -f -', webhook);
   try {
-    await eventually(() => expect(probe()).rejects.toThrow('webhook'), patience);
+    await eventually(() => expect(probe()).rejects.toThrow('webhook'), waitOptions);
     for (const name of names) await client.putDeployment(name, { image: 'shop/cart:2.0' });
     await eventually(async () => {
       const { items } = await bodyOf(client.GET('/api/v1/dead-letters'));
       expect(items).toHaveLength(names.length);
-    }, patience);
+    }, waitOptions);
   } finally {
     await kubectl('delete -f -', webhook);
   }
-  await eventually(probe, patience);
+  await eventually(probe, waitOptions);
 }
 
 /** `billing-7` holds the lock forever. `granted` resolves when the waiting `billing-2` gets it. */

@@ -23,7 +23,7 @@ import {
 const root = resolve(import.meta.dirname, '../../../..');
 const adminToken = 'the-admin-token-of-this-lock-manager';
 /** A process starts in seconds, and takes far longer on a busy machine. */
-export const patience = { deadlineMs: 120_000 };
+export const waitOptions = { deadlineMs: 120_000 };
 
 type Env = Readonly<Record<string, string>>;
 export type Stack = Awaited<ReturnType<typeof startStack>>;
@@ -122,7 +122,7 @@ function createApp(name: string, port: number, env: Env): App {
         () => false,
       );
       if (!isReady) throw new Error(`${name} isn't ready: ${log}`);
-    }, patience);
+    }, waitOptions);
   };
   return { url, start, kill: () => kill() };
 }

@@ -8,14 +8,14 @@ const ready = (id: string) => `retry: 1\nid: ${id}\nevent: ready\ndata: {}\n\n`;
 const gap = 'event: gap\ndata: {"lastEventId":"1"}\n\n';
 
 /** Shortens the delays between connections to a hundredth. */
-const hasty = {
+const fastDeps = {
   ...systemDeps,
   pause: (durationMs: number, signal: AbortSignal) => systemDeps.pause(durationMs / 100, signal),
 };
 
 async function follow(baseUrl: string, count: number, options: EventsOptions = {}) {
   const headers = async () => ({ 'x-user-id': 'ada' });
-  const source = { baseUrl, deps: hasty, deadlineMs: 10_000, headers };
+  const source = { baseUrl, deps: fastDeps, deadlineMs: 10_000, headers };
   const seen: ApiEvent[] = [];
   for await (const event of streamEvents(source, options)) {
     seen.push(event);
@@ -80,9 +80,9 @@ describe('events', () => {
 
   it('end even if fetch no longer follows the signal, as after a garbage collection', async () => {
     await using api = await startLocalApi(eventStream([ready('1')]));
-    const deaf = { signal: new AbortController().signal };
-    const fetch = (request: Request) => systemDeps.fetch(new Request(request, deaf));
-    const deps = { ...hasty, fetch };
+    const ignoresSignal = { signal: new AbortController().signal };
+    const fetch = (request: Request) => systemDeps.fetch(new Request(request, ignoresSignal));
+    const deps = { ...fastDeps, fetch };
     const source = {
       baseUrl: api.baseUrl,
       deps,
@@ -102,7 +102,7 @@ describe('events', () => {
       if (calls === 1) throw new Error('no token');
       return {};
     };
-    const source = { baseUrl: api.baseUrl, deps: hasty, deadlineMs: 10_000, headers };
+    const source = { baseUrl: api.baseUrl, deps: fastDeps, deadlineMs: 10_000, headers };
     const first = await streamEvents(source).next();
     expect(first.value).toMatchObject({ kind: 'ready' });
   });

@@ -114,8 +114,8 @@ async function connect(
   signal: AbortSignal,
 ): Promise<Connection> {
   const { fetch, clock } = source.deps;
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), source.deadlineMs);
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), source.deadlineMs);
   try {
     const request = new Request(eventsUrl(source.baseUrl, options), {
       headers: {
@@ -124,7 +124,7 @@ async function connect(
         ...(lastEventId === null ? {} : { 'last-event-id': lastEventId }),
       },
       redirect: 'manual',
-      signal: AbortSignal.any([late.signal, signal]),
+      signal: AbortSignal.any([timeout.signal, signal]),
     });
     const response = await fetch(request);
     const contentType = response.headers.get('content-type') ?? '';

@@ -60,16 +60,16 @@ export async function* followLogs(
 /** Null if the caller has aborted. The deadline only applies to the start of the response. */
 async function open(source: EventSource, url: URL, signal: AbortSignal): Promise<Response | null> {
   const headers = { ...(await source.headers()), accept: EVENT_STREAM };
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), source.deadlineMs);
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), source.deadlineMs);
   try {
-    const either = AbortSignal.any([late.signal, signal]);
+    const either = AbortSignal.any([timeout.signal, signal]);
     return await source.deps.fetch(
       new Request(url, { headers, redirect: 'manual', signal: either }),
     );
   } catch (error) {
     if (signal.aborted) return null;
-    const reason = late.signal.aborted ? UnreachableReason.Deadline : UnreachableReason.Network;
+    const reason = timeout.signal.aborted ? UnreachableReason.Deadline : UnreachableReason.Network;
     throw new ApiUnreachable(reason, 1, error);
   } finally {
     clearTimeout(timer);

@@ -35,12 +35,12 @@ export async function longPoll<State>(
   options: WaitOptions,
   target: Target<State>,
 ): Promise<State> {
-  const over = new AbortController();
+  const expired = new AbortController();
   const { deadlineMs = WAIT_DEADLINE_MS_DEFAULT } = options;
-  const timer = setTimeout(() => over.abort(), deadlineMs + LAST_POLL_GRACE_MS);
+  const timer = setTimeout(() => expired.abort(), deadlineMs + LAST_POLL_GRACE_MS);
   try {
-    const endMs = deps.clock.monotonicMs() + deadlineMs;
-    return await pollUntil(deps, target, { ...options, endMs, over: over.signal });
+    const deadlineAtMs = deps.clock.monotonicMs() + deadlineMs;
+    return await pollUntil(deps, target, { ...options, deadlineAtMs, expired: expired.signal });
   } finally {
     clearTimeout(timer);
   }
@@ -49,20 +49,20 @@ export async function longPoll<State>(
 async function pollUntil<State>(
   { clock, pause }: Deps,
   { read, isOpen }: Target<State>,
-  wait: WaitOptions & { readonly endMs: number; readonly over: AbortSignal },
+  wait: WaitOptions & { readonly deadlineAtMs: number; readonly expired: AbortSignal },
 ): Promise<State> {
-  const { endMs, over } = wait;
-  const signal = wait.signal === undefined ? over : AbortSignal.any([wait.signal, over]);
+  const { deadlineAtMs, expired } = wait;
+  const signal = wait.signal === undefined ? expired : AbortSignal.any([wait.signal, expired]);
   let seen: State | null = null;
   for (;;) {
-    const leftSeconds = Math.ceil((endMs - clock.monotonicMs()) / 1_000);
+    const leftSeconds = Math.ceil((deadlineAtMs - clock.monotonicMs()) / 1_000);
     const timeoutSeconds = Math.min(Math.max(leftSeconds, 1), ROUND_SECONDS_MAX);
-    const poll = await pollOnce(read(timeoutSeconds, signal), over);
+    const poll = await pollOnce(read(timeoutSeconds, signal), expired);
     if (poll.kind === 'seen') {
       seen = poll.state;
       if (!isOpen(seen)) return seen;
     }
-    if (clock.monotonicMs() + ROUND_PAUSE_MS >= endMs) {
+    if (clock.monotonicMs() + ROUND_PAUSE_MS >= deadlineAtMs) {
       if (seen !== null) return seen;
       if (poll.kind === 'failed') throw poll.error;
     }
@@ -77,12 +77,12 @@ type PollResult<State> =
 
 async function pollOnce<State>(
   reading: Promise<State>,
-  over: AbortSignal,
+  expired: AbortSignal,
 ): Promise<PollResult<State>> {
   try {
     return { kind: 'seen', state: await reading };
   } catch (error) {
-    if (over.aborted) {
+    if (expired.aborted) {
       return { kind: 'failed', error: new ApiUnreachable(UnreachableReason.Deadline, 1, error) };
     }
     if (isTransient(error)) return { kind: 'failed', error };

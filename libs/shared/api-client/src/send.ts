@@ -42,8 +42,8 @@ export function createSend(options: SendOptions): Send {
     const timer = setTimeout(() => deadline.abort(), deadlineMs);
     try {
       return await sendUntil(options, request, {
-        endMs: clock.monotonicMs() + deadlineMs,
-        over: deadline.signal,
+        deadlineAtMs: clock.monotonicMs() + deadlineMs,
+        expired: deadline.signal,
       });
     } finally {
       clearTimeout(timer);
@@ -54,17 +54,17 @@ export function createSend(options: SendOptions): Send {
 async function sendUntil(
   options: SendOptions,
   request: Request,
-  deadline: { readonly endMs: number; readonly over: AbortSignal },
+  deadline: { readonly deadlineAtMs: number; readonly expired: AbortSignal },
 ): Promise<Response> {
   const { deps } = options;
   const { clock, random } = deps;
-  const signal = AbortSignal.any([request.signal, deadline.over]);
+  const signal = AbortSignal.any([request.signal, deadline.expired]);
   const body = request.body === null ? null : await request.text();
   let lastResponse: Response | null = null;
   for (let attempts = 1; ; attempts += 1) {
     const outcome = await sendOnce(options, request, body, signal);
     request.signal.throwIfAborted();
-    if (outcome.kind === 'no-response' && deadline.over.aborted) {
+    if (outcome.kind === 'no-response' && deadline.expired.aborted) {
       // An earlier error names the cause. Only for reads: the last attempt of a change may have
       // worked.
       if (lastResponse !== null && request.method === 'GET') return lastResponse;
@@ -73,7 +73,7 @@ async function sendUntil(
     lastResponse = outcome.kind === 'response' ? outcome.response : null;
     const delayMs =
       delayBeforeNextMs(outcome, clock.nowMs()) ?? backoffDelayMs(attempts, backoff, random);
-    const inTime = clock.monotonicMs() + delayMs < deadline.endMs;
+    const inTime = clock.monotonicMs() + delayMs < deadline.deadlineAtMs;
     if (attempts < ATTEMPTS_MAX && inTime && mayRetry(request, outcome)) {
       await deps.pause(delayMs, signal);
       request.signal.throwIfAborted();
