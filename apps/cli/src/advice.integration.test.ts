@@ -218,7 +218,7 @@ describe.concurrent('advice about deployments', () => {
     const moved = await run('ada', `deploy web --image a:1 -n ${doomed}`);
     expect(moved).toMatch(/--namespace can't be changed.*another name/);
     const adopted = await run('ada', `adopt ${shop}/other --as web`);
-    expect(adopted).toContain('use --as');
+    expect(adopted).toContain('Use --as');
     expect(moved + adopted).not.toContain('delete');
     const taken = await run('ada', `adopt ${shop}/web --as second`);
     expect(taken).toContain('needs an admin');

@@ -29,6 +29,6 @@ it.each([
 
 it('names an invalid variable, but not its password', () => {
   expect(() => findProxy(new URL(api), { HTTPS_PROXY: 'ftp://ada:secret@proxy' })).toThrow(
-    /^HTTPS_PROXY must be an address such as http:\/\/proxy.example.com:3128.$/,
+    /^HTTPS_PROXY must be a URL such as http:\/\/proxy.example.com:3128.$/,
   );
 });

@@ -89,7 +89,7 @@ const remove = (name: string) => windlass.succeed('delete', name, '--yes', '--no
 describe.concurrent('a deployment', () => {
   it("is listed by status long before its deadline if it doesn't get ready", async () => {
     const output = await deploy('unready', { ...nginx, readinessProbe: missingPage }, 4, '5s');
-    expect(output).toContain("isn't done after");
+    expect(output).toContain('Timed out after');
     await expectProblem('unready', /NotReady.*statuscode: 404/);
   });
 

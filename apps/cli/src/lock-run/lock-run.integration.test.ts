@@ -82,7 +82,7 @@ describe.concurrent('the command is dead before another client acquires the lock
     expect(run.alive()).toBe(0);
     const { code, stdout, stderr } = await run.exited;
     expect([code, stdout]).toEqual([4, expect.stringContaining('TERM')]);
-    expect(stderr).toContain("the session can't be renewed. Stopping the command");
+    expect(stderr).toContain('the session could not be renewed. Stopping the command');
   });
 
   it('after SIGTERM, with a child that ignores it', async () => {
@@ -177,7 +177,7 @@ describe.concurrent('lock run', () => {
     expect(await run.exited).toEqual({
       code: 7,
       stdout: expect.stringMatching(/\nfrom stdin\n$/),
-      stderr: "windlass: can't be suspended while it holds failover\n",
+      stderr: 'windlass: cannot suspend while holding failover\n',
     });
   });
 
@@ -194,7 +194,7 @@ describe.concurrent('lock run', () => {
       {
         code: 3,
         stdout: expect.stringMatching(/^error:\n {2}code: lock-held\n/),
-        stderr: expect.stringContaining('busy is still held'),
+        stderr: expect.stringContaining('timed out waiting for busy'),
       },
     ]);
     await eventually(async () => (await rival.get('busy')).lock.waiterCount === 2);

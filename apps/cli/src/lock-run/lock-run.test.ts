@@ -47,7 +47,7 @@ it('rejects --context local together with LOCKS_ADDRESS', () => {
 it.each(['lockmgr', 'http://lockmgr:9090'])('rejects the address %s', (address) => {
   expect(readConfig({ ttl: 30_000 }, { LOCKS_ADDRESS: address })).toEqual({
     ok: false,
-    error: [`LOCKS_ADDRESS: must be host:port, is ${address}`],
+    error: [`LOCKS_ADDRESS: must be host:port, got ${address}`],
   });
 });
 
