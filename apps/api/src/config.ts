@@ -370,13 +370,9 @@ function headerModeProblems(given: {
 }): readonly SettingProblem[] {
   const isGuarded = given.trustedProxies.length > 0 || given.proxySharedSecret !== null;
   if (given.authMode !== 'header' || isGuarded || isLoopback(given.httpHost)) return [];
-  return [
-    {
-      env: 'HTTP_HOST',
-      message:
-        'must be a loopback address in header mode, unless TRUSTED_PROXIES or PROXY_SHARED_SECRET is set',
-    },
-  ];
+  const message =
+    'must be a loopback address in header mode, unless TRUSTED_PROXIES or PROXY_SHARED_SECRET is set';
+  return [{ env: 'HTTP_HOST', message }];
 }
 
 function addressProblems(given: {

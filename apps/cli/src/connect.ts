@@ -65,10 +65,7 @@ export async function requireConfirmation(call: { request: Request; response: Re
 /** The error of fetch for an invalid header would show the token. */
 function asHeader(value: string, what: string): string {
   if (/^[!-~]+$/.test(value)) return value;
-  throw new Failure(
-    'usage',
-    `${what} must contain only printable ASCII characters, and no spaces.`,
-  );
+  throw new Failure('usage', `${what} must be printable ASCII without spaces.`);
 }
 
 /** A 401 after a successful request means that the token expired: renews it, and retries once. */

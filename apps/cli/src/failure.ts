@@ -84,10 +84,7 @@ export function toFailure(error: unknown, advice: Advice | null): Failure {
     ];
     return new Failure('unexpected-answer', text, { notes });
   }
-  return new Failure(
-    'internal',
-    `Internal error (please report this bug): ${getRootMessage(error)}`,
-  );
+  return new Failure('internal', `Internal error, please report it: ${getRootMessage(error)}`);
 }
 
 function problemToFailure(problem: ApiProblem, advice: Advice): Failure {

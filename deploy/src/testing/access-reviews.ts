@@ -11,16 +11,9 @@ export function of(resource: string, ...verbs: readonly string[]): readonly Acce
 /** Returns the requests that are denied. @param account `<namespace>:<name>` */
 export async function listDeniedRequests(
   account: string,
-  {
-    kubectl,
-    namespace,
-    requests,
-  }: {
-    readonly kubectl: Kubectl;
-    readonly namespace: string;
-    readonly requests: readonly AccessRequest[];
-  },
+  options: { kubectl: Kubectl; namespace: string; requests: readonly AccessRequest[] },
 ): Promise<readonly AccessRequest[]> {
+  const { kubectl, namespace, requests } = options;
   if (requests.length === 0) return [];
   const user = `system:serviceaccount:${account}`;
   const reviews = requests.map(([verb, target]) => {
@@ -33,7 +26,6 @@ export async function listDeniedRequests(
   const format = 'jsonpath={.status.allowed}{"\\n"}';
   const output = await kubectl(['create', '-o', format, '-f', '-'], { items: reviews });
   const allowed = output.trimEnd().split('\n');
-  if (allowed.length !== requests.length)
-    throw new Error(`expected one result per review: ${output}`);
+  if (allowed.length !== requests.length) throw new Error(`unexpected output: ${output}`);
   return requests.filter((_, index) => allowed[index] !== 'true');
 }

@@ -1,4 +1,5 @@
 /** Records rejected requests in the audit trail. */
+import { isObject } from '@windlass/base';
 import { getErrorCode } from '@windlass/errors';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { RejectionAudit } from './rejections.ts';
@@ -20,18 +21,10 @@ export function auditRejections(server: FastifyInstance, rejections: RejectionAu
 }
 
 /** The target of the change: from the path, the identifier of a creation, or the key of a lock. */
-function getAuditTarget(request: FastifyRequest): string {
-  const fromPath = getStringProperty(request.params, 'id');
-  return (
-    fromPath ??
-    getStringProperty(request.body, 'identifier') ??
-    getStringProperty(request.body, 'key') ??
-    ''
-  );
+function getAuditTarget({ params, body }: FastifyRequest): string {
+  return getString(params, 'id') ?? getString(body, 'identifier') ?? getString(body, 'key') ?? '';
 }
 
-function getStringProperty(value: unknown, name: string): string | null {
-  if (value === null || typeof value !== 'object') return null;
-  const member: unknown = Object.entries(value).find(([key]) => key === name)?.[1];
-  return typeof member === 'string' ? member : null;
+function getString(value: unknown, name: string): string | null {
+  return isObject(value) && typeof value[name] === 'string' ? value[name] : null;
 }

@@ -1,10 +1,10 @@
 /** Selects the authentication mode from the settings. */
 import { required } from '@windlass/base';
 import type { FastifyRequest } from 'fastify';
+import type { ApiSettings } from '../config.ts';
 import type { Authenticate } from '../http/caller.ts';
 import { claimedUser, createAnyNameCheck, createHeaderMode } from './header-mode.ts';
 import { claimedTokenUser, createJwtMode } from './jwt-mode.ts';
-import type { RoleSettings } from './roles.ts';
 import { isLoopback } from './trusted-proxies.ts';
 
 export type Access = {
@@ -17,27 +17,7 @@ export type Access = {
   readonly challenge: string | null;
 };
 
-/** config.ts describes them. */
-type AuthSettings = RoleSettings & {
-  readonly authMode: 'header' | 'jwt';
-  readonly httpHost: string;
-  readonly trustedProxies: readonly string[];
-  readonly proxySharedSecret: string | null;
-  readonly allowedHosts: readonly string[];
-  readonly groupsHeader: string | null;
-  readonly jwtIssuer: string | null;
-  readonly jwtAudience: string | null;
-  readonly jwtJwksUrl: string | null;
-  readonly jwtAlgorithms: readonly string[];
-  readonly jwtClockToleranceMs: number;
-  readonly jwtUserClaim: string;
-  readonly jwtRolesClaim: string;
-  readonly jwtGroupsClaim: string;
-  readonly jwtIdTokensAllowed: boolean;
-  readonly jwtEmailVerifiedRequired: boolean;
-};
-
-export function createAccess(settings: AuthSettings, nowMs: () => number): Access {
+export function createAccess(settings: ApiSettings, nowMs: () => number): Access {
   const { adminUsers, adminRole, viewerUsers, viewerRole } = settings;
   const roles = { adminUsers, adminRole, viewerUsers, viewerRole };
   switch (settings.authMode) {

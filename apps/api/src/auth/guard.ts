@@ -2,12 +2,7 @@
 import { WindlassError } from '@windlass/errors';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { FailedLogins } from '../audit/failed-logins.ts';
-import {
-  type Authenticate,
-  type CallerTeams,
-  getClientAddress,
-  type Identity,
-} from '../http/caller.ts';
+import { type CallerTeams, getClientAddress, type Identity } from '../http/caller.ts';
 import type { TeamDirectory } from '../teams/directory.ts';
 import type { Access } from './authenticate.ts';
 import { isOpenToViewers } from './roles.ts';
@@ -50,19 +45,19 @@ export function guardRoutes(
       done(error instanceof Error ? error : new Error('authentication failed', { cause: error }));
     };
     if (isFromAnotherSite(request)) {
-      reject(
-        new WindlassError(
-          'forbidden',
-          'Cross-site requests are not allowed. If this is not one, configure the proxy to forward the Host header.',
-        ),
-      );
-      return;
+      const message =
+        'Cross-site requests are not allowed. If this is not one, configure the proxy to forward the Host header.';
+      return reject(new WindlassError('forbidden', message));
     }
     // Header mode is synchronous. A promise would add a turn of the event loop to every request.
-    const caller = attempt(authenticate, request);
-    if (caller.kind === 'failed') reject(caller.error);
-    else if (caller.value instanceof Promise) caller.value.then(accept, reject);
-    else accept(caller.value);
+    let identity: Identity | Promise<Identity>;
+    try {
+      identity = authenticate(request);
+    } catch (error) {
+      return reject(error);
+    }
+    if (identity instanceof Promise) identity.then(accept, reject);
+    else accept(identity);
   });
 }
 
@@ -91,18 +86,6 @@ function isFromAnotherSite({ method, headers, host }: FastifyRequest): boolean {
   const site = headers['sec-fetch-site'];
   if (site !== undefined) return site === 'cross-site' || site === 'same-site';
   return headers.origin !== undefined && URL.parse(headers.origin)?.host !== host;
-}
-
-type Attempt =
-  | { readonly kind: 'begun'; readonly value: Identity | Promise<Identity> }
-  | { readonly kind: 'failed'; readonly error: unknown };
-
-function attempt(authenticate: Authenticate, request: FastifyRequest): Attempt {
-  try {
-    return { kind: 'begun', value: authenticate(request) };
-  } catch (error) {
-    return { kind: 'failed', error };
-  }
 }
 
 function addChallenge(reply: FastifyReply, error: unknown, challenge: string | null): void {

@@ -34,10 +34,8 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
   const isAllowedHost = createHostCheck(options.allowedHosts);
   const readsRoles = options.adminRole !== null || options.viewerRole !== null;
   return (request: FastifyRequest): Identity => {
-    const trust = classifyPeer(
-      request.socket.remoteAddress ?? '',
-      getHeader(request, proxySecretHeader),
-    );
+    const secret = getHeader(request, proxySecretHeader);
+    const trust = classifyPeer(request.socket.remoteAddress ?? '', secret);
     const userId = claimedUser(request);
     if (userId === '') {
       throw new WindlassError('unauthenticated', 'No user ID was provided (X-User-ID header).');

@@ -150,14 +150,8 @@ function toAuthError(error: unknown): WindlassError {
     const detail = `The token is not valid: ${error.message}.`;
     return new WindlassError('unauthenticated', detail, { cause: error });
   }
-  return new WindlassError(
-    'unavailable',
-    "The identity provider's signing keys could not be fetched.",
-    {
-      cause: error,
-      retryAfterMs: jwksCooldownMs,
-    },
-  );
+  const detail = "The identity provider's signing keys could not be fetched.";
+  return new WindlassError('unavailable', detail, { cause: error, retryAfterMs: jwksCooldownMs });
 }
 
 function bearerToken(header: string | undefined): string | null {

@@ -44,9 +44,7 @@ export function clusterFailure(error: unknown): unknown {
   const kind = classifyKubeError(error);
   switch (kind) {
     case 'not-found':
-      return new WindlassError('not-found', 'The object was not found in the cluster.', {
-        cause: error,
-      });
+      return new WindlassError('not-found', 'The object is not in the cluster.', { cause: error });
     case 'final':
     case 'already-exists':
       return new WindlassError('conflict', `The cluster rejected the request: ${error.message}`, {

@@ -33,9 +33,7 @@ export function logQuery(tailLinesDefault: number) {
           default: tailLinesDefault,
         }),
       ),
-      sinceSeconds: Type.Optional(
-        integer('Only lines newer than this many seconds.', 1, 31_536_000),
-      ),
+      sinceSeconds: Type.Optional(integer('Maximum age of the lines, in seconds.', 1, 31_536_000)),
       previous: flag('Returns the log of the container before its last restart.'),
       timestamps: flag('Adds a timestamp to each line.'),
       follow: flag('Streams new lines as server-sent events, for at most an hour.'),
@@ -54,9 +52,7 @@ export const logResponses = {
     headers: {
       'X-Pod': responseHeader('The pods that were read, separated by commas.'),
       'X-Container': responseHeader('The container that was read in each of them.'),
-      'X-Pod-Count': responseHeader(
-        'The total number of pods, including those that were not read.',
-      ),
+      'X-Pod-Count': responseHeader('The total number of pods, whether read or not.'),
     },
     content: {
       'text/plain': { schema: { type: 'string' } },

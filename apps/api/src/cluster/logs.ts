@@ -90,11 +90,7 @@ function toLogOptions({ namespace, options }: LogRead, { pod, container, previou
 }
 
 /** A carriage return also ends a line. Otherwise, a log could fake events, or lines of other pods. */
-function splitLines(
-  { prefixWithPod }: LogRead,
-  { pod }: LogTarget,
-  text: string,
-): readonly string[] {
+function splitLines({ prefixWithPod }: LogRead, { pod }: LogTarget, text: string): string[] {
   const lines = text.replace(/\r$/, '').split(/\r\n|\r|\n/);
   return prefixWithPod ? lines.map((line) => `${pod} ${line}`) : lines;
 }

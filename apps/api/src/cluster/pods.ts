@@ -50,16 +50,8 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
     image: (containers.find(({ name }) => name === container) ?? containers[0])?.image ?? '',
     node: pod.spec?.nodeName ?? null,
     podIp: pod.status?.podIP ?? null,
-    reason:
-      pod.status?.reason ??
-      (failing === undefined ? null : getReason(failing)) ??
-      unscheduled?.reason ??
-      null,
-    message:
-      pod.status?.message ??
-      (failing === undefined ? null : getMessage(failing)) ??
-      unscheduled?.message ??
-      null,
+    reason: pod.status?.reason ?? getReason(failing) ?? unscheduled?.reason ?? null,
+    message: pod.status?.message ?? getMessage(failing) ?? unscheduled?.message ?? null,
     containers: statuses.map((status) => ({
       name: status.name,
       ready: status.ready,
@@ -117,10 +109,10 @@ function stateName(status: ContainerStatus): string {
   return status.state?.terminated === undefined ? 'unknown' : 'terminated';
 }
 
-function getReason(status: ContainerStatus): string | null {
-  return status.state?.waiting?.reason ?? status.state?.terminated?.reason ?? null;
+function getReason(status: ContainerStatus | undefined): string | null {
+  return status?.state?.waiting?.reason ?? status?.state?.terminated?.reason ?? null;
 }
 
-function getMessage(status: ContainerStatus): string | null {
-  return status.state?.waiting?.message ?? status.state?.terminated?.message ?? null;
+function getMessage(status: ContainerStatus | undefined): string | null {
+  return status?.state?.waiting?.message ?? status?.state?.terminated?.message ?? null;
 }

@@ -53,10 +53,7 @@ const clusterEventSchema = Type.Object(
     firstSeenAt: nullableTimestamp('When it first happened.'),
     lastSeenAt: nullableTimestamp('When it last happened.'),
   },
-  {
-    $id: 'ClusterEvent',
-    description: 'A Kubernetes event of a deployment, a database or one of their objects.',
-  },
+  { $id: 'ClusterEvent', description: 'A Kubernetes event related to a deployment or database.' },
 );
 export type ClusterEvent = Static<typeof clusterEventSchema>;
 

@@ -84,13 +84,9 @@ export function streamEventsRoute(
             }),
       };
       const stream = await streams.open(caller, filter, getLastEventId(request.headers, query));
-      return (
-        reply
-          .type('text/event-stream; charset=utf-8')
-          // Otherwise, buffering proxies would delay the events.
-          .header('x-accel-buffering', 'no')
-          .send(stream)
-      );
+      // Otherwise, buffering proxies would delay the events.
+      reply.header('x-accel-buffering', 'no');
+      return reply.type('text/event-stream; charset=utf-8').send(stream);
     },
   });
 }

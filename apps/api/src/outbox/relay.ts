@@ -6,7 +6,13 @@
  * them. It is also safe if a process crashes: a row that was published but not marked is published
  * again with the same ID, and the stream removes the duplicate. Extra wake-ups do no harm.
  */
-import { type BackoffPolicy, backoffDelayMs, systemRandom, unreachable } from '@windlass/base';
+import {
+  type BackoffPolicy,
+  backoffDelayMs,
+  pause,
+  systemRandom,
+  unreachable,
+} from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 import { type Bus, encodeMessage, publish, subjects } from '@windlass/nats';
 import { type Journal, type OutboxRow, SubjectKind } from '@windlass/postgres';
@@ -68,7 +74,7 @@ export function createOutboxRelay(options: {
         // Don't start without a connection. The open transaction would lock rows and delay the
         // activity feed for nothing.
         if (!isConnected(bus)) {
-          await sleep(nextDelayMs(), signal, false);
+          await pause(nextDelayMs(), signal);
           continue;
         }
         if (retryAtMs !== null && performance.now() >= retryAtMs) {
@@ -82,13 +88,13 @@ export function createOutboxRelay(options: {
           skipUntilId = lastId;
         }
         if (locked === rowsPerBatchMax) {
-          if (sent === 0) await sleep(backoffPolicy.initialMs, signal, false);
+          if (sent === 0) await pause(backoffPolicy.initialMs, signal);
         } else if (skipUntilId === undefined) {
           failures = 0;
-          await sleep(pollMs, signal, true);
+          await waitForWake(pollMs, signal);
         } else {
           retryAtMs ??= performance.now() + nextDelayMs();
-          await sleep(Math.max(0, retryAtMs - performance.now()), signal, true);
+          await waitForWake(Math.max(0, retryAtMs - performance.now()), signal);
         }
       }
     },
@@ -134,9 +140,9 @@ export function createOutboxRelay(options: {
     }
   }
 
-  /** Waits for the delay, the abort signal or, with `wakes`, a wake-up since the last round. */
-  async function sleep(delayMs: number, signal: AbortSignal, wakes: boolean): Promise<void> {
-    if (signal.aborted || (wakes && notified)) return;
+  /** Like `pause`, but also returns after a wake-up since the start of the round. */
+  async function waitForWake(delayMs: number, signal: AbortSignal): Promise<void> {
+    if (signal.aborted || notified) return;
     await new Promise<void>((resolve) => {
       const done = () => {
         clearTimeout(timer);
@@ -146,7 +152,7 @@ export function createOutboxRelay(options: {
       };
       const timer = setTimeout(done, delayMs);
       signal.addEventListener('abort', done);
-      if (wakes) wakeUp = done;
+      wakeUp = done;
     });
   }
 }

@@ -62,15 +62,8 @@ export function getCallerTeams(
 ): CallerTeams {
   let membership = latest();
   const snapshot = (): CallerTeams => {
-    const { all, find, findTeam, listNamespaces, getOwnNamespaces } = membership;
-    return {
-      own: getOwnNamespaces(identity),
-      all,
-      find,
-      findTeam,
-      listNamespaces,
-      latest: refreshed,
-    };
+    const { getOwnNamespaces, ...shared } = membership;
+    return { ...shared, own: getOwnNamespaces(identity), latest: refreshed };
   };
   const refreshed = (): CallerTeams => {
     if (latest() !== membership) {

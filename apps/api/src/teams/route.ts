@@ -18,12 +18,10 @@ const namespaceSchema = Type.Object({
 
 export const meSchema = Type.Object(
   {
-    userId: Type.String({
-      description: 'Your user ID, as it must appear in `windlass.dev/users`.',
-    }),
+    userId: Type.String({ description: 'Your user ID, as used in `windlass.dev/users`.' }),
     role: oneOf('Your role.', ['user', 'viewer', 'admin']),
     groups: Type.Array(Type.String(), {
-      description: 'Your groups, as they must appear in `windlass.dev/groups`.',
+      description: 'Your groups, as used in `windlass.dev/groups`.',
     }),
     groupsOmitted: Type.Boolean({
       description: 'True if you are in too many groups. The omitted groups grant no access.',

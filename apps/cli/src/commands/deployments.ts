@@ -29,11 +29,7 @@ function toChange(response: ChangeResponse): Change {
   return { request: response, changed: true };
 }
 
-async function report(
-  session: Session,
-  response: ChangeResponse,
-  options: WaitOptions,
-): Promise<void> {
+async function report(session: Session, response: ChangeResponse, options: WaitOptions) {
   session.out.print(await finish(session, toChange(response), options));
 }
 

@@ -13,7 +13,7 @@ export type WaitOptions = { readonly wait: boolean; readonly timeout: number };
 /** Short waits print no progress at all. */
 const PROGRESS_INTERVAL_MS = 2_000;
 
-function describeBackgroundChange({ endpoint }: Session, { kind, name }: Owner): string {
+function backgroundHint({ endpoint }: Session, { kind, name }: Owner): string {
   return `The change continues in the background. To check on it, run: ${commandLine(endpoint, 'why', `${kind}/${name}`)}`;
 }
 
@@ -27,7 +27,7 @@ export function readAdvice({ api, endpoint }: Session, { kind, name }: Owner): P
 
 export function timedOut(session: Session, owner: Owner, { timeout }: WaitOptions): Failure {
   const text = `Timed out after ${formatAge(timeout)} waiting for ${owner.kind} ${owner.name}.`;
-  return new Failure('timeout', text, { notes: [describeBackgroundChange(session, owner)] });
+  return new Failure('timeout', text, { notes: [backgroundHint(session, owner)] });
 }
 
 /** Waits for `waitForResult`, and prints each new text of `progress` in the meantime. */
@@ -37,9 +37,7 @@ export async function waitWithProgress<Result>(
   waitForResult: () => Promise<Result>,
   progress: (signal: AbortSignal) => Promise<string>,
 ): Promise<Result> {
-  const forget = session.io.onInterrupt(
-    `Stopped waiting. ${describeBackgroundChange(session, owner)}`,
-  );
+  const forget = session.io.onInterrupt(`Stopped waiting. ${backgroundHint(session, owner)}`);
   const done = new AbortController();
   const report = async () => {
     for (let last = ''; ; ) {
@@ -57,7 +55,7 @@ export async function waitWithProgress<Result>(
   try {
     return await waitForResult();
   } catch (error) {
-    session.out.note(describeBackgroundChange(session, owner));
+    session.out.note(backgroundHint(session, owner));
     throw error;
   } finally {
     done.abort();
@@ -71,6 +69,5 @@ export async function confirm({ io, endpoint }: Session, action: string, yes: bo
   if (io.prompt === null)
     throw new Failure('usage', `Not running interactively: add --yes to ${action}.`);
   const answer = await io.prompt(`${endpoint.context ?? endpoint.url}: ${action}? [y/N] `);
-  if (!/^y(es)?$/i.test(answer.trim()))
-    throw new Failure('cancelled', 'Cancelled. Nothing was changed.');
+  if (!/^y(es)?$/i.test(answer.trim())) throw new Failure('cancelled', 'Nothing was changed.');
 }

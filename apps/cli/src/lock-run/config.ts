@@ -48,9 +48,7 @@ export function readConfig(
   const given = (env['LOCKS_ADDRESS'] ?? '').split(/[\s,]+/).filter((each) => each !== '');
   // If it were ignored, the user would hold a lock in another region than they think.
   if (context !== undefined && (context !== 'local' || given.length > 0)) {
-    problems.push(
-      '--context: does not apply to locks. Use LOCKS_ADDRESS to select the lock manager',
-    );
+    problems.push('--context: does not apply to locks. Set LOCKS_ADDRESS instead');
   }
   for (const address of given.filter((each) => !/.:\d{1,5}$/.test(each) || /^https?:/.test(each))) {
     problems.push(`LOCKS_ADDRESS: must be host:port, got ${address}`);

@@ -34,7 +34,7 @@ it('reports all problems at once', () => {
     ok: false,
     error: [
       '--ttl: must be at least 10s, got 9s',
-      '--context: does not apply to locks. Use LOCKS_ADDRESS to select the lock manager',
+      '--context: does not apply to locks. Set LOCKS_ADDRESS instead',
       'LOCKS_ADDRESS: set it to the host:port of the lock manager',
     ],
   });

@@ -112,9 +112,7 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
     }
     if (commandCode !== null && !group.isAlive()) finish(lockFailureCode ?? commandCode);
     else if (remainingMs === 0 && (stoppingMs ?? 0) > giveUpMs) {
-      printNotice(
-        `process group ${child.pid} is still running after SIGKILL, and ${lock.key} was lost`,
-      );
+      printNotice(`process group ${child.pid} survived SIGKILL, and ${lock.key} was lost`);
       child.unref();
       finish(ExitCode.Failure);
     }
@@ -145,8 +143,8 @@ type GroupState = {
 };
 
 /** Decides when the command's process group must stop. */
-export function nextSignal(situation: GroupState): 'SIGTERM' | 'SIGKILL' | null {
-  const { remainingMs, hasExited, stoppingMs } = situation;
+export function nextSignal(state: GroupState): 'SIGTERM' | 'SIGKILL' | null {
+  const { remainingMs, hasExited, stoppingMs } = state;
   // If this process wakes up late, there is no time to send SIGTERM first.
   if (remainingMs <= killBeforeExpiryMs) return 'SIGKILL';
   // A renewal can't take back a SIGTERM, so it doesn't end the countdown.

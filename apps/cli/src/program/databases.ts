@@ -15,12 +15,10 @@ const fields = {
   memory: () => new Option('--memory <amount>', 'memory per replica, such as 2Gi'),
   storage: () => new Option('--storage <amount>', 'size of each volume, such as 20Gi'),
   config: () =>
-    new Option(
-      '--config <name=value>',
-      'engine parameter (repeatable); "none" clears all',
-    ).argParser(parseParameter),
-  backupSchedule: () =>
-    new Option('--backup-schedule <cron>', 'cron schedule in UTC; "none" disables it'),
+    new Option('--config <name=value>', 'engine parameter; repeatable, or "none"').argParser(
+      parseParameter,
+    ),
+  backupSchedule: () => new Option('--backup-schedule <cron>', 'cron schedule in UTC, or "none"'),
 };
 
 type Type = Schemas['StartOperation']['type'];
@@ -36,11 +34,7 @@ const operations: Readonly<Record<Type, Operation>> = {
   reconfigure: ['Replace all engine parameters', '--config max_connections=200', 'config'],
   'rotate-credentials': ['Set a new password\nAfterwards, restart the deployments that use it.'],
   backup: ['Create a backup now'],
-  'schedule-backups': [
-    'Set the backup schedule',
-    "--backup-schedule '0 3 * * *'",
-    'backupSchedule',
-  ],
+  'schedule-backups': ['Schedule backups', "--backup-schedule '0 3 * * *'", 'backupSchedule'],
   halt: ['Stop the pods and keep the data'],
   resume: ['Start a halted database'],
   recreate: ['Recreate a deleted Kubernetes resource from the remaining data'],
@@ -77,16 +71,16 @@ export function addDatabases(program: Command, run: Run): void {
       command.addOption(fields[field]().makeOptionMandatory(takes.length === 1));
     }
     command.action((name: string, options: Options<Omit<Schemas['StartOperation'], 'type'>>) =>
-      run(load, (commands, session) =>
-        commands.operate(session, name, { ...toRequestBody(options), type }, options),
+      run(load, (cmd, session) =>
+        cmd.operate(session, name, { ...toRequestBody(options), type }, options),
       ),
     );
   }
   define(db, 'protect <name>', 'Enable deletion protection', 'db protect orders').action(
-    (name: string) => run(load, (commands, session) => commands.protect(session, name, true)),
+    (name: string) => run(load, (cmd, session) => cmd.protect(session, name, true)),
   );
   define(db, 'unprotect <name>', 'Disable deletion protection', 'db unprotect orders').action(
-    (name: string) => run(load, (commands, session) => commands.protect(session, name, false)),
+    (name: string) => run(load, (cmd, session) => cmd.protect(session, name, false)),
   );
   defineChange(
     db,
@@ -97,7 +91,7 @@ export function addDatabases(program: Command, run: Run): void {
     .option('--delete-data', 'also delete the data permanently')
     .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
     .action((name: string, options: DeleteOptions) =>
-      run(load, (commands, session) => commands.remove(session, name, options)),
+      run(load, (cmd, session) => cmd.remove(session, name, options)),
     );
   for (const [verb, help] of [
     ['retry', 'Retry a failed operation'],
@@ -110,7 +104,7 @@ export function addDatabases(program: Command, run: Run): void {
       `${help}\nUse \`get operations NAME\` to find the ID.`,
       example,
     ).action((id: string, options: WaitOptions) =>
-      run(load, (commands, session) => commands[verb](session, id, options)),
+      run(load, (cmd, session) => cmd[verb](session, id, options)),
     );
   }
 }
@@ -126,8 +120,8 @@ function addCreateCommands(db: Command, run: Run): void {
     .requiredOption('--engine <engine>', 'postgres, mysql or redis')
     .option('-n, --namespace <name>', 'namespace to create it in')
     .action((name: string, options: Options<Fields>) =>
-      run(load, (commands, session) =>
-        commands.create(session, { ...toRequestBody(options), name }, options),
+      run(load, (cmd, session) =>
+        cmd.create(session, { ...toRequestBody(options), name }, options),
       ),
     );
   const restore = defineChange(
@@ -136,8 +130,8 @@ function addCreateCommands(db: Command, run: Run): void {
     'Create a new database from a backup\nThe original database is not changed. Use `get backups NAME` to list its backups.',
     'db restore orders orders-x7k2p-0123456789ab orders-copy',
   ).action((from: string, backup: string, name: string, options: Options<Fields>) =>
-    run(load, (commands, session) =>
-      commands.restore(session, from, backup, { ...toRequestBody(options), name }, options),
+    run(load, (cmd, session) =>
+      cmd.restore(session, from, backup, { ...toRequestBody(options), name }, options),
     ),
   );
   for (const command of [create, restore]) {

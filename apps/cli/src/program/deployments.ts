@@ -24,7 +24,7 @@ export function addDeployCommands(program: Command, run: Run): void {
     .option('--create', "create the deployment if it doesn't exist, without prompting")
     .option('-n, --namespace <name>', 'namespace to create it in')
     .action((name: string, options: DeployOptions) =>
-      run(load, (commands, session) => commands.deploy(session, name, options)),
+      run(load, (cmd, session) => cmd.deploy(session, name, options)),
     );
   defineChange(
     program,
@@ -48,25 +48,21 @@ export function addDeployCommands(program: Command, run: Run): void {
   )
     .requiredOption('-f, --file <file...>', 'files or directories; use - for stdin')
     .option('--dry-run', DRY_RUN)
-    .action((options: ApplyOptions) =>
-      run(files, (commands, session) => commands.apply(session, options)),
-    );
+    .action((options: ApplyOptions) => run(files, (cmd, session) => cmd.apply(session, options)));
   define(
     program,
     'export <name...>',
     'Print deployments and databases as YAML for `apply`',
     'export orders checkout > shop.yaml',
     'export checkout | windlass apply -f - --context eu',
-  ).action((names: string[]) =>
-    run(files, (commands, session) => commands.exportAll(session, names)),
-  );
+  ).action((names: string[]) => run(files, (cmd, session) => cmd.exportAll(session, names)));
 }
 
 export function addOperations(program: Command, run: Run): void {
   const addSimple = (operation: 'restart' | 'pause' | 'resume' | 'unadopt', help: string) =>
     defineChange(program, `${operation} <name>`, help, `${operation} checkout`).action(
       (name: string, options: WaitOptions) =>
-        run(load, (commands, session) => commands.operate(session, operation, name, options)),
+        run(load, (cmd, session) => cmd.operate(session, operation, name, options)),
     );
   defineChange(
     program,
@@ -77,20 +73,20 @@ export function addOperations(program: Command, run: Run): void {
   )
     .argument('[revision]', '', parseCount)
     .action((name: string, revision: number | undefined, options: WaitOptions) =>
-      run(load, (commands, session) => commands.rollback(session, name, revision, options)),
+      run(load, (cmd, session) => cmd.rollback(session, name, revision, options)),
     );
   addSimple('restart', 'Replace all pods');
   defineChange(program, 'scale <name>', 'Set the number of pods', 'scale checkout 3')
     .argument('<replicas>', '', parseCount)
     .action((name: string, replicas: number, options: WaitOptions) =>
-      run(load, (commands, session) => commands.scale(session, name, replicas, options)),
+      run(load, (cmd, session) => cmd.scale(session, name, replicas, options)),
     );
   addSimple('pause', 'Pause the rollout');
   addSimple('resume', 'Resume a paused rollout');
   defineChange(program, 'delete <name>', 'Delete a deployment', 'delete checkout')
     .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
     .action((name: string, options: DeleteOptions) =>
-      run(load, (commands, session) => commands.remove(session, name, options)),
+      run(load, (cmd, session) => cmd.remove(session, name, options)),
     );
   defineChange(
     program,
@@ -102,15 +98,11 @@ export function addOperations(program: Command, run: Run): void {
     .option('--as <name>', 'name to use in Windlass, if different')
     .option('-c, --container <name>', 'main container, if there are several')
     .addOption(
-      new Option('--from <tool>', 'tool that managed it before').choices([
-        'helm',
-        'argocd',
-        'flux',
-      ]),
+      new Option('--from <tool>', 'previous managing tool').choices(['helm', 'argocd', 'flux']),
     )
     .option('--dry-run', DRY_RUN)
     .action((name: string, options: AdoptOptions) =>
-      run(load, (commands, session) => commands.adopt(session, name, options)),
+      run(load, (cmd, session) => cmd.adopt(session, name, options)),
     );
   addSimple('unadopt', 'Stop managing a deployment, and leave it running');
   define(
@@ -122,7 +114,7 @@ export function addOperations(program: Command, run: Run): void {
     .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
     .option('--dry-run', DRY_RUN)
     .action((installation: string, options: TakeoverOptions) =>
-      run(takeover, (commands, session) => commands.takeover(session, installation, options)),
+      run(takeover, (cmd, session) => cmd.takeover(session, installation, options)),
     );
 }
 
@@ -133,12 +125,12 @@ export function addDeadLetters(program: Command, run: Run): void {
     'Retry the failed changes in dead letters',
     'replay $(windlass get dead-letters --replayable -o name)',
   ).action((ids: string[], options: WaitOptions) =>
-    run(load, (commands, session) => commands.replay(session, ids, options)),
+    run(load, (cmd, session) => cmd.replay(session, ids, options)),
   );
   define(
     program,
     'drop <id...>',
     'Discard dead letters',
     'drop 01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e',
-  ).action((ids: string[]) => run(load, (commands, session) => commands.drop(session, ids)));
+  ).action((ids: string[]) => run(load, (cmd, session) => cmd.drop(session, ids)));
 }

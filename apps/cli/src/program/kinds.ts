@@ -71,11 +71,7 @@ function toBigrams(word: string): string[] {
 }
 
 /** Validates the arguments and filters for this kind. Returns the error message, or null. */
-export function findUsageError(
-  kind: KindName,
-  args: number,
-  used: readonly string[],
-): string | null {
+export function findUsageError(kind: KindName, args: number, used: string[]): string | null {
   const { takes, filters = [] } = kinds[kind];
   const words = takes.split(' ').filter(Boolean);
   const needed = words.filter((word) => !word.startsWith('[')).length;

@@ -68,14 +68,10 @@ function addLocks(program: Command, run: Run, stdout: Io['stdout']): void {
     "lock release invoice-42 --token 8841 --reason 'billing-7 hangs'",
   )
     .requiredOption('--reason <text>', 'reason to record in the audit trail')
-    .option(
-      '--token <token>',
-      'fencing token of the holder, shown after # in `get locks`',
-      parseCount,
-    )
+    .option('--token <token>', 'fencing token, shown after # in `get locks`', parseCount)
     .addOption(scopeOption())
     .action((key: string, options: ReleaseOptions) =>
-      run(locks, (commands, session) => commands.release(session, key, options)),
+      run(locks, (cmd, session) => cmd.release(session, key, options)),
     );
 }
 

@@ -21,7 +21,7 @@ export function addReadCommands(program: Command, run: Run): void {
   )
     .option('-w, --watch', WATCH)
     .action((options: { watch?: true }) =>
-      run(status, (commands, session) => commands.status(session, options)),
+      run(status, (cmd, session) => cmd.status(session, options)),
     );
   define(
     program,
@@ -29,7 +29,7 @@ export function addReadCommands(program: Command, run: Run): void {
     'Explain the state of a resource, and suggest next steps\nThe name can be a deployment, a database, a stream application, a lock key, or any name from `status`.',
     'why checkout',
     'why database/orders',
-  ).action((name: string) => run(status, (commands, session) => commands.why(session, name)));
+  ).action((name: string) => run(status, (cmd, session) => cmd.why(session, name)));
   addGet(program, run);
   define(
     program,
@@ -47,10 +47,10 @@ export function addReadCommands(program: Command, run: Run): void {
     .option('--since <duration>', 'only print lines newer than this, such as 10m', parseDuration)
     .option('--timestamps', 'include timestamps')
     .action((name: string, options: LogsOptions) =>
-      run(logs, (commands, session) => commands.logs(session, name, options)),
+      run(logs, (cmd, session) => cmd.logs(session, name, options)),
     );
   define(program, 'whoami', 'Show the API, your user and your teams', 'whoami').action(() =>
-    run(status, (commands, session) => commands.whoami(session)),
+    run(status, (cmd, session) => cmd.whoami(session)),
   );
 }
 
@@ -96,11 +96,11 @@ function addGet(program: Command, run: Run): void {
         );
         const misuse =
           name === ''
-            ? 'the name must not be empty'
+            ? 'the name is empty'
             : findUsageError(kind, command.args.length - 1, filters);
         if (misuse !== null) command.error(`error: ${misuse}`);
-        return run(get, (commands, session) =>
-          commands.get(session, kind, { ...all, name: name ?? '', revision }),
+        return run(get, (cmd, session) =>
+          cmd.get(session, kind, { ...all, name: name ?? '', revision }),
         );
       },
     );

@@ -15,16 +15,13 @@ function TimeElement({ at, children }: { readonly at: string; readonly children:
   );
 }
 
-export function Time({
-  at,
-  seconds,
-  dated,
-}: {
+export function Time(props: {
   readonly at: string;
   readonly seconds?: boolean;
   /** With the date even today, so that a column of several days lines up. */
   readonly dated?: boolean;
 }) {
+  const { at, seconds, dated } = props;
   const text = useTicking((nowMs) =>
     clockText(new Date(at), dated ? null : new Date(nowMs), seconds),
   );

@@ -26,11 +26,7 @@ type Form = {
 };
 
 const forms: Readonly<Record<DialogProps<'database'>['action'], Form>> = {
-  restart: {
-    verb: 'Restart',
-    fields: [],
-    note: 'Restarting the pods closes all open connections.',
-  },
+  restart: { verb: 'Restart', fields: [], note: 'All open connections will be closed.' },
   resume: { verb: 'Resume', fields: [], note: 'The pods will be started again.' },
   backup: { verb: 'Back up', fields: [], note: 'The database keeps running.' },
   scale: { verb: 'Scale', fields: ['replicas'] },

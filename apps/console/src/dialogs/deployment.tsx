@@ -111,9 +111,7 @@ export function DeploymentDialog(change: Change) {
               <Ago at={body.changedAt} />.
             </div>
             {body.paused && (action === 'rollback' || action === 'restart') && (
-              <div data-tone="warning">
-                The deployment is paused. No pods are replaced until you resume it.
-              </div>
+              <div data-tone="warning">Paused: no pods are replaced until you resume.</div>
             )}
             <Loaded once result={dryRun}>
               {(result) =>
@@ -127,11 +125,8 @@ export function DeploymentDialog(change: Change) {
   );
 }
 
-function Consequences({
-  of: { valid, problems, changes, diff },
-}: {
-  readonly of: Schemas['DryRun'];
-}) {
+function Consequences(props: { readonly of: Schemas['DryRun'] }) {
+  const { valid, problems, changes, diff } = props.of;
   // The spec can be the same while the cluster differs, as after an edit with kubectl.
   const inCluster = diff.map(({ object, path, before, after }) => ({
     field: `${object} ${path}`,
@@ -155,13 +150,8 @@ function Consequences({
 }
 
 /** Shows what a revision has changed. */
-export function RevisionChanges({
-  name,
-  revision,
-}: {
-  readonly name: string;
-  readonly revision: number;
-}) {
+export function RevisionChanges(props: { readonly name: string; readonly revision: number }) {
+  const { name, revision } = props;
   const { api } = useSession();
   const result = useOnce(['revision', name, revision], async (signal) => {
     const options = { path: { id: name }, signal };

@@ -27,12 +27,7 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
     cell: ({ outcome }) =>
       outcome === 'accepted' ? <Quiet>{outcome}</Quiet> : <State of="warning">{outcome}</State>,
   },
-  {
-    title: 'IP address',
-    widthRem: 8,
-    phone: 'hidden',
-    cell: (it) => <code>{it.remoteAddress}</code>,
-  },
+  { title: 'IP', widthRem: 8, phone: 'hidden', cell: (it) => <code>{it.remoteAddress}</code> },
 ];
 
 export default function AuditPage() {

@@ -68,7 +68,7 @@ export default function DeadLettersPage() {
     return bodyOf(api.GET('/api/v1/dead-letters', { params: { query }, signal }));
   });
   const shown = list.data ?? [];
-  // A list shows fewer rows than the API replays in one call.
+  // A list shows fewer rows than the API replays in one request.
   const letters = shown.filter((it) => it.replayable && mayChange(me, it));
   const which =
     letters.length === shown.length

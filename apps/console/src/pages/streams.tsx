@@ -195,13 +195,8 @@ function Workers({ of: application }: { readonly of: Application }) {
   );
 }
 
-function Shards({
-  of: shards,
-  max,
-}: {
-  readonly of: readonly Shard[];
-  readonly max: number | null;
-}) {
+function Shards(props: { readonly of: readonly Shard[]; readonly max: number | null }) {
+  const { of: shards, max } = props;
   const hasMaximum = max !== null && shards.length <= max;
   return (
     <div

@@ -2,7 +2,7 @@
 import { newUuid } from '@windlass/base';
 import createClient, { type Client, type Middleware } from 'openapi-fetch';
 import type { components, paths } from './gen/openapi.ts';
-import { ApiProblem, parseObject, readProblem, UNEXPECTED_ANSWER } from './problem.ts';
+import { parseObject, readProblem, unexpectedResponse } from './problem.ts';
 import { keyHeaders, type Send } from './send.ts';
 
 export type Schemas = components['schemas'];
@@ -61,12 +61,5 @@ export type FetchResult<Body> =
 export async function bodyOf<Body>(call: Promise<FetchResult<Body>>): Promise<Body> {
   const { data, response } = await call;
   if (data !== undefined) return data;
-  throw new ApiProblem({
-    status: response.status,
-    code: UNEXPECTED_ANSWER,
-    title: response.statusText,
-    detail: 'The response has no body.',
-    errors: [],
-    retryAfterMs: null,
-  });
+  throw unexpectedResponse(response, 'The response has no body.');
 }

@@ -1,6 +1,6 @@
 /** What the functions that change something have in common: the request ID, and the response. */
 import { bodyOf, type FetchResult } from './calls.ts';
-import { ApiProblem, UNEXPECTED_ANSWER } from './problem.ts';
+import { unexpectedResponse } from './problem.ts';
 
 export type ChangeOptions = {
   /**
@@ -29,14 +29,7 @@ export async function readOutcome<Body extends object>(
   const body = await bodyOf(call);
   const { response } = await call;
   if (isApplied(body)) return { body, accepted: response.status === ACCEPTED };
-  throw new ApiProblem({
-    status: response.status,
-    code: UNEXPECTED_ANSWER,
-    title: 'Unexpected response',
-    detail: 'The API returned a dry run that was not requested.',
-    errors: [],
-    retryAfterMs: null,
-  });
+  throw unexpectedResponse(response, 'The API returned a dry run that was not requested.');
 }
 
 function isApplied<Body extends object>(body: Body | DryRun): body is Exclude<Body, DryRun> {

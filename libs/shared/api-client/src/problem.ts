@@ -75,14 +75,8 @@ export async function readProblem(response: Response, nowMs: number): Promise<Ap
   const body = parseObject(text);
   const code = body === null ? undefined : Reflect.get(body, 'code');
   if (body === null || typeof code !== 'string') {
-    return new ApiProblem({
-      status: response.status,
-      code: UNEXPECTED_ANSWER,
-      title: response.statusText,
-      detail: describeRedirect(response) ?? text.slice(0, FOREIGN_DETAIL_CHARS_MAX),
-      errors: [],
-      retryAfterMs,
-    });
+    const detail = describeRedirect(response) ?? text.slice(0, FOREIGN_DETAIL_CHARS_MAX);
+    return unexpectedResponse(response, detail, retryAfterMs);
   }
   const errors: unknown = Reflect.get(body, 'errors');
   return new ApiProblem({
@@ -91,6 +85,21 @@ export async function readProblem(response: Response, nowMs: number): Promise<Ap
     title: String(Reflect.get(body, 'title')),
     detail: String(Reflect.get(body, 'detail') ?? text.slice(0, FOREIGN_DETAIL_CHARS_MAX)),
     errors: Array.isArray(errors) ? errors : [],
+    retryAfterMs,
+  });
+}
+
+export function unexpectedResponse(
+  { status, statusText: title }: Response,
+  detail: string,
+  retryAfterMs: number | null = null,
+): ApiProblem {
+  return new ApiProblem({
+    status,
+    code: UNEXPECTED_ANSWER,
+    title,
+    detail,
+    errors: [],
     retryAfterMs,
   });
 }
