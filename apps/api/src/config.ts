@@ -375,9 +375,7 @@ function headerModeProblems(given: {
   return [{ env: 'HTTP_HOST', message }];
 }
 
-function addressProblems(given: {
-  readonly trustedProxies: readonly string[];
-}): readonly SettingProblem[] {
+function addressProblems(given: { readonly trustedProxies: readonly string[] }): SettingProblem[] {
   return given.trustedProxies.flatMap((range) => {
     const message = !isAddressRange(range)
       ? `must contain address ranges such as 10.0.0.0/8, not ${JSON.stringify(range)}`

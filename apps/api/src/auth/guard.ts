@@ -1,6 +1,6 @@
 /** Sets the caller on every request before the body is read. */
 import { WindlassError } from '@windlass/errors';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { FailedLogins } from '../audit/failed-logins.ts';
 import { type CallerTeams, getClientAddress, type Identity } from '../http/caller.ts';
 import type { TeamDirectory } from '../teams/directory.ts';
@@ -33,7 +33,8 @@ export function guardRoutes(
       else enter(found);
     };
     const reject = (error: unknown) => {
-      addChallenge(reply, error, challenge);
+      const isUnauthenticated = error instanceof WindlassError && error.code === 'unauthenticated';
+      if (isUnauthenticated && challenge !== null) reply.header('www-authenticate', challenge);
       // An outage of the provider or of PostgreSQL is not a failed login.
       if (error instanceof WindlassError && error.status < 500) {
         failedLogins.record({
@@ -86,9 +87,4 @@ function isFromAnotherSite({ method, headers, host }: FastifyRequest): boolean {
   const site = headers['sec-fetch-site'];
   if (site !== undefined) return site === 'cross-site' || site === 'same-site';
   return headers.origin !== undefined && URL.parse(headers.origin)?.host !== host;
-}
-
-function addChallenge(reply: FastifyReply, error: unknown, challenge: string | null): void {
-  const isUnauthenticated = error instanceof WindlassError && error.code === 'unauthenticated';
-  if (isUnauthenticated && challenge !== null) reply.header('www-authenticate', challenge);
 }

@@ -5,7 +5,7 @@
  * Messages from NATS and commits of this process only wake the reader. The changes themselves are
  * always read from PostgreSQL, at least once a second. It doesn't read if there are no listeners.
  */
-import { backoffDelayMs, pause, systemRandom } from '@windlass/base';
+import { backoffDelayMs, pause, raceDeadline, systemRandom } from '@windlass/base';
 import type { ActivityRecord, Journal } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 
@@ -131,26 +131,13 @@ export function createActivityFeed(options: {
 
 /** Wakes a waiting loop. If nothing waits, the next wait returns immediately. */
 function createWakeSignal() {
-  let notified = false;
-  let wakeUp: (() => void) | null = null;
+  let woken = Promise.withResolvers<void>();
   return {
-    notify: () => {
-      notified = true;
-      wakeUp?.();
-    },
-    /** Resolves when `ring` is called, or after the timeout; null: no timeout. */
+    notify: () => woken.resolve(),
+    /** Resolves when `notify` is called, or after the timeout; null: no timeout. */
     wait: async (timeoutMs: number | null): Promise<void> => {
-      if (!notified) {
-        await new Promise<void>((resolve) => {
-          const timer = timeoutMs === null ? null : setTimeout(resolve, timeoutMs);
-          wakeUp = () => {
-            if (timer !== null) clearTimeout(timer);
-            resolve();
-          };
-        });
-        wakeUp = null;
-      }
-      notified = false;
+      await (timeoutMs === null ? woken.promise : raceDeadline(woken.promise, timeoutMs, () => {}));
+      woken = Promise.withResolvers();
     },
   };
 }

@@ -69,19 +69,15 @@ export function streamEventsRoute(
     },
     handler: async (request, reply) => {
       const { caller, query } = request;
+      const { deployment, database } = query;
+      const followed =
+        query.request === undefined
+          ? null
+          : await requireRequest(requests, toScope(caller), { request: query.request });
       const filter: ActivityFilter = {
-        ...(query.deployment === undefined
-          ? {}
-          : { kind: SubjectKind.Deployment, identifier: query.deployment }),
-        ...(query.database === undefined
-          ? {}
-          : { kind: SubjectKind.Database, identifier: query.database }),
-        ...(query.request === undefined
-          ? {}
-          : {
-              request: (await requireRequest(requests, toScope(caller), { request: query.request }))
-                .id,
-            }),
+        ...(deployment !== undefined && { kind: SubjectKind.Deployment, identifier: deployment }),
+        ...(database !== undefined && { kind: SubjectKind.Database, identifier: database }),
+        ...(followed && { request: followed.id }),
       };
       const stream = await streams.open(caller, filter, getLastEventId(request.headers, query));
       // Otherwise, buffering proxies would delay the events.

@@ -10,6 +10,7 @@ import {
   type BackoffPolicy,
   backoffDelayMs,
   pause,
+  raceDeadline,
   systemRandom,
   unreachable,
 } from '@windlass/base';
@@ -52,15 +53,15 @@ export function createOutboxRelay(options: {
     ['outcome'],
   );
   let quietUntilMs = 0;
-  let notified = false;
-  let wakeUp: (() => void) | null = null;
+  /** Resolves if there was a wake-up since the start of the round. */
+  let woken = Promise.withResolvers<void>();
+  const wake = () => woken.resolve();
+  const waitForWake = (delayMs: number) => raceDeadline(woken.promise, delayMs, () => {});
 
   return {
-    wake: () => {
-      notified = true;
-      wakeUp?.();
-    },
+    wake,
     run: async (signal) => {
+      signal.addEventListener('abort', wake, { once: true });
       let failures = 0;
       /** Rows up to this one were attempted, and some have failed. Newer rows don't wait for them. */
       let skipUntilId: string | undefined;
@@ -70,7 +71,7 @@ export function createOutboxRelay(options: {
         return backoffDelayMs(failures, backoffPolicy, systemRandom);
       };
       while (!signal.aborted) {
-        notified = false;
+        woken = Promise.withResolvers();
         // Don't start without a connection. The open transaction would lock rows and delay the
         // activity feed for nothing.
         if (!isConnected(bus)) {
@@ -91,10 +92,10 @@ export function createOutboxRelay(options: {
           if (sent === 0) await pause(backoffPolicy.initialMs, signal);
         } else if (skipUntilId === undefined) {
           failures = 0;
-          await waitForWake(pollMs, signal);
+          await waitForWake(pollMs);
         } else {
           retryAtMs ??= performance.now() + nextDelayMs();
-          await waitForWake(Math.max(0, retryAtMs - performance.now()), signal);
+          await waitForWake(retryAtMs - performance.now());
         }
       }
     },
@@ -117,12 +118,12 @@ export function createOutboxRelay(options: {
   async function publishRow(row: OutboxRow): Promise<boolean> {
     const { id, traceparent } = row;
     try {
-      const wake = toWakeMessage(row, subjectPrefix);
+      const message = toWakeMessage(row, subjectPrefix);
       const result = await publish(bus, {
         id,
         traceparent,
         deadlineMs: publishDeadlineMs,
-        ...wake,
+        ...message,
       });
       if (!result.ok) {
         log.debug('outbox_publish_failed', {
@@ -138,22 +139,6 @@ export function createOutboxRelay(options: {
       }
       return false;
     }
-  }
-
-  /** Like `pause`, but also returns after a wake-up since the start of the round. */
-  async function waitForWake(delayMs: number, signal: AbortSignal): Promise<void> {
-    if (signal.aborted || notified) return;
-    await new Promise<void>((resolve) => {
-      const done = () => {
-        clearTimeout(timer);
-        signal.removeEventListener('abort', done);
-        wakeUp = null;
-        resolve();
-      };
-      const timer = setTimeout(done, delayMs);
-      signal.addEventListener('abort', done);
-      wakeUp = done;
-    });
   }
 }
 

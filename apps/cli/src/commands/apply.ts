@@ -194,10 +194,9 @@ export async function exportAll(session: Session, texts: readonly string[]): Pro
   const documents = new Map<string, object>();
   for (const text of texts) {
     const { kind, name } = splitName(text);
-    const database =
-      (kind ?? 'database') === 'database' ? await fetchDatabase(session, name) : null;
-    const request =
-      (kind ?? 'deployment') === 'deployment' ? await fetchRequest(session, name) : null;
+    const matches = (each: string) => kind === null || kind === each;
+    const database = matches('database') ? await fetchDatabase(session, name) : null;
+    const request = matches('deployment') ? await fetchRequest(session, name) : null;
     // Applying a deleted database would bring it back.
     const exists = database !== null && database.status !== 'deleted';
     if (!exists && request === null) throw notFound(kind ?? 'deployment or database', name);

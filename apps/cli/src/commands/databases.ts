@@ -120,9 +120,8 @@ export async function retry(session: Session, id: string, options: WaitOptions) 
 
 export async function cancel(session: Session, id: string, options: WaitOptions) {
   const { api } = session;
-  const cancelling = await bodyOf(
-    api.POST('/api/v1/operations/{id}/cancel', { ...withId(id), body: {} }),
-  );
+  const call = api.POST('/api/v1/operations/{id}/cancel', { ...withId(id), body: {} });
+  const cancelling = await bodyOf(call);
   if (!options.wait) return print(session, cancelling);
   const owner = { kind: 'database', name: cancelling.database } as const;
   const waitUntilFinished = () => api.waitForOperation(id, { deadlineMs: options.timeout });

@@ -10,6 +10,8 @@ import { useSession } from '../session/session.ts';
 
 type Named = { readonly name: string };
 
+const byId = (id: string, signal: AbortSignal) => ({ params: { path: { id } }, signal });
+
 function Values(props: { readonly label: string; readonly of: Record<string, string | null> }) {
   return (
     <DataTable
@@ -28,9 +30,7 @@ function Values(props: { readonly label: string; readonly of: Record<string, str
 export function Connection({ name }: Named) {
   const { api } = useSession();
   const result = usePoll(['database', name, 'connection'], (signal) =>
-    bodyOf(
-      api.GET('/api/v1/databases/{id}/connection', { params: { path: { id: name } }, signal }),
-    ),
+    bodyOf(api.GET('/api/v1/databases/{id}/connection', byId(name, signal))),
   );
   return (
     <Loaded result={result}>
@@ -65,9 +65,7 @@ export function Credentials({ name }: Named) {
 function ShownCredentials({ name }: Named) {
   const { api } = useSession();
   const result = useOnce(['database', name, 'credentials'], (signal) =>
-    bodyOf(
-      api.GET('/api/v1/databases/{id}/credentials', { params: { path: { id: name } }, signal }),
-    ),
+    bodyOf(api.GET('/api/v1/databases/{id}/credentials', byId(name, signal))),
   );
   return (
     <Loaded once result={result}>
@@ -86,7 +84,7 @@ const backupColumns: readonly Column<Schemas['BackupList']['items'][number]>[] =
 export function Backups({ name }: Named) {
   const { api } = useSession();
   const result = usePoll(['database', name, 'backups'], (signal) =>
-    bodyOf(api.GET('/api/v1/databases/{id}/backups', { params: { path: { id: name } }, signal })),
+    bodyOf(api.GET('/api/v1/databases/{id}/backups', byId(name, signal))),
   );
   return (
     <Loaded result={result}>
