@@ -1,7 +1,7 @@
 /**
  * Tests a release as in a cluster, but without Docker and a kubelet. It uses the build steps of the
  * images, the variables, files and probes of the rendered pods, and the permissions of their
- * service accounts. Then it deploys something through all apps.
+ * service accounts. Then it runs a deployment through all apps.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -56,7 +56,7 @@ let database: TestPostgres;
 let nats: TestNats;
 let cluster: TestKubernetes;
 let kubectl: Kubectl;
-let rights: readonly Manifest[] = [];
+let permissions: readonly Manifest[] = [];
 const apps = new Map<AppName, App>();
 
 beforeAll(async () => {
@@ -73,16 +73,16 @@ beforeAll(async () => {
       render(name, { namespace: cluster.namespace, set: buildValues(name, ports[index] ?? 0) }),
     ),
   );
-  rights = rendered.flat().filter(({ kind }) => /Role|^ServiceAccount$/.test(kind));
-  await kubectl(['create', '-f', '-'], { items: rights });
+  permissions = rendered.flat().filter(({ kind }) => /Role|^ServiceAccount$/.test(kind));
+  await kubectl(['create', '-f', '-'], { items: permissions });
   for (const [index, name] of appCharts.entries()) {
     apps.set(name, await start(name, rendered[index] ?? [], ports[index] ?? 0));
   }
 }, bundlesDeadlineMs);
 afterAll(async () => {
   for (const { container } of apps.values()) container.terminate();
-  await Promise.all([...apps.values()].map(({ container }) => container.ended));
-  await kubectl(['delete', '--ignore-not-found', '-f', '-'], { items: rights });
+  await Promise.all([...apps.values()].map(({ container }) => container.exited));
+  await kubectl(['delete', '--ignore-not-found', '-f', '-'], { items: permissions });
   await Promise.all([database.drop(), nats.drop(), cluster.drop()]);
   folder.remove();
 });
@@ -185,8 +185,8 @@ async function call(method: string, path: string, body?: object) {
   });
   const text = await response.text();
   const isJson = response.headers.get('content-type')?.includes('json') === true;
-  const answer: Readonly<Record<string, unknown>> = isJson ? JSON.parse(text) : {};
-  return { status: response.status, body: answer };
+  const parsed: Readonly<Record<string, unknown>> = isJson ? JSON.parse(text) : {};
+  return { status: response.status, body: parsed };
 }
 
 async function operate(method: string, path: string, body?: object): Promise<void> {
@@ -206,7 +206,7 @@ async function untilSuccess(id: unknown): Promise<void> {
 }
 
 describe('a release', { timeout: 300_000 }, () => {
-  it.each(appCharts)('%s answers the probes of its chart', async (name) => {
+  it.each(appCharts)('%s passes the probes of its chart', async (name) => {
     const { url, probes, container } = getApp(name);
     for (const path of [...probes, '/metrics']) {
       const responds = async () => (await fetch(`${url}${path}`)).status === 200;
@@ -226,9 +226,9 @@ describe('a release', { timeout: 300_000 }, () => {
     const desired = { identifier: 'web', image: 'nginx:1.27', replicas: 1, service };
     const dryRun = await call('POST', '/deployments/requests/create?dryRun=server', desired);
     expect(dryRun).toMatchObject({ status: 200, body: { valid: true, problems: [] } });
-    const made = await call('POST', '/deployments/requests/create', desired);
-    expect(made.status).toBe(202);
-    await untilSuccess(made.body['id']);
+    const created = await call('POST', '/deployments/requests/create', desired);
+    expect(created.status).toBe(202);
+    await untilSuccess(created.body['id']);
     await eventually(
       async () =>
         expect((await call('GET', '/deployments/web')).body).toMatchObject({ health: 'Healthy' }),
@@ -242,13 +242,13 @@ describe('a release', { timeout: 300_000 }, () => {
     // KWOK's pods have no logs of their own. This only checks that the cluster allowed the request.
     const log = await call('GET', '/deployments/web/logs');
     expect(JSON.stringify(log.body)).not.toContain('forbidden');
-    const path = `/deployments/requests/${String(made.body['id'])}`;
+    const path = `/deployments/requests/${String(created.body['id'])}`;
     const change = { image: 'nginx:1.28', service: null };
     const shown = await call('PATCH', `${path}?dryRun=server`, change);
     expect(shown.body).toMatchObject({ valid: true, problems: [] });
     const changed = await call('PATCH', path, change);
     expect(changed.status).toBe(202);
-    await untilSuccess(made.body['id']);
+    await untilSuccess(created.body['id']);
     await expect(kubectl(['get', 'service/web', '-n', cluster.namespace])).rejects.toThrow(
       'not found',
     );
@@ -309,7 +309,7 @@ describe('a release', { timeout: 300_000 }, () => {
     for (const { name, container } of apps.values()) {
       const lines = container.output().split('\n');
       const denied = lines.filter((line) => line.includes('forbidden'));
-      expect({ name, refused: denied }).toEqual({ name, refused: [] });
+      expect({ name, denied }).toEqual({ name, denied: [] });
     }
   });
 
@@ -317,7 +317,7 @@ describe('a release', { timeout: 300_000 }, () => {
     const { container, graceSeconds } = getApp(name);
     const startedMs = performance.now();
     container.terminate();
-    expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });
+    expect({ code: await container.exited, log: container.output() }).toMatchObject({ code: 0 });
     expect(performance.now() - startedMs).toBeLessThan(graceSeconds * 1_000);
   });
 });

@@ -16,7 +16,7 @@ import {
   testKubernetes,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { listDeniedRequests, of, type Question } from './testing/access-reviews.ts';
+import { type AccessRequest, listDeniedRequests, of } from './testing/access-reviews.ts';
 import {
   appCharts,
   type ChartName,
@@ -116,7 +116,7 @@ describe('the API server', () => {
   });
 });
 
-it('NATS starts with the configuration of its manifest, and answers its probes', async () => {
+it('NATS starts with the configuration of its manifest, and passes its probes', async () => {
   const manifests = parseManifests(readFileSync(join(manifestsDir, 'nats/nats.yaml'), 'utf8'));
   const folder = temporaryFolder();
   onTestFinished(folder.remove);
@@ -137,7 +137,7 @@ it('NATS starts with the configuration of its manifest, and answers its probes',
     env: { POD_NAME: 'nats-0' },
     stdio: 'ignore',
   });
-  const ended = once(server, 'exit');
+  const exited = once(server, 'exit');
   try {
     const { startupProbe, livenessProbe, readinessProbe } = getContainer(
       only(manifests, 'StatefulSet'),
@@ -150,11 +150,11 @@ it('NATS starts with the configuration of its manifest, and answers its probes',
     expect(varz).toMatchObject({ server_name: 'nats-0' });
   } finally {
     server.kill('SIGTERM');
-    await ended;
+    await exited;
   }
 });
 
-const needed: Readonly<Record<(typeof appCharts)[number], readonly Question[]>> = {
+const needed: Readonly<Record<(typeof appCharts)[number], readonly AccessRequest[]>> = {
   api: [
     ...of('deployments.apps', 'get', 'create', 'patch', 'delete'),
     ...of('services', 'get', 'create', 'patch'),
@@ -183,7 +183,7 @@ const needed: Readonly<Record<(typeof appCharts)[number], readonly Question[]>> 
 };
 
 const everyVerb = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete'] as const;
-const forbidden: readonly Question[] = [
+const forbidden: readonly AccessRequest[] = [
   ...of('secrets', ...everyVerb),
   ...of('configmaps', ...everyVerb),
   ...of('serviceaccounts/token', 'create'),
@@ -197,7 +197,7 @@ const forbidden: readonly Question[] = [
 
 const elsewhere = 'kube-system';
 
-describe('the rights', { timeout: 180_000 }, () => {
+describe('the permissions', { timeout: 180_000 }, () => {
   it.each(appCharts)('of %s are exactly those that it needs', async (chart) => {
     const { namespace } = cluster;
     const set = chart === 'api' || chart === 'worker' ? ['rbac.namespaces={*}'] : [];
@@ -239,9 +239,9 @@ async function bind(
   chart: (typeof appCharts)[number],
   manifests: readonly Manifest[],
 ): Promise<void> {
-  const rights = manifests.filter(({ kind }) => /Role|^ServiceAccount$/.test(kind));
+  const permissions = manifests.filter(({ kind }) => /Role|^ServiceAccount$/.test(kind));
   onTestFinished(async () => {
-    await kubectl(['delete', '--ignore-not-found', '-f', '-'], { items: rights });
+    await kubectl(['delete', '--ignore-not-found', '-f', '-'], { items: permissions });
     // The next test uses the same account, so wait until the API server no longer grants these
     // permissions.
     for (const where of [cluster.namespace, elsewhere]) {
@@ -250,23 +250,23 @@ async function bind(
       );
     }
   });
-  await kubectl(['create', '-f', '-'], { items: rights });
+  await kubectl(['create', '-f', '-'], { items: permissions });
 }
 
 /** The API server applies a new role after a short delay. */
 async function granted(
   chart: string,
   namespace: string,
-  questions: readonly Question[],
+  requests: readonly AccessRequest[],
 ): Promise<void> {
-  await eventually(async () => expect(await listDenied(chart, namespace, questions)).toEqual([]));
+  await eventually(async () => expect(await listDenied(chart, namespace, requests)).toEqual([]));
 }
 
 function listDenied(
   chart: string,
   namespace: string,
-  questions: readonly Question[],
-): Promise<readonly Question[]> {
+  requests: readonly AccessRequest[],
+): Promise<readonly AccessRequest[]> {
   const account = `${cluster.namespace}:windlass-${chart}`;
-  return listDeniedRequests(account, { kubectl, namespace, questions });
+  return listDeniedRequests(account, { kubectl, namespace, requests });
 }

@@ -17,7 +17,7 @@ import {
   testNats,
 } from '@windlass/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { listDeniedRequests, of, type Question } from './testing/access-reviews.ts';
+import { type AccessRequest, listDeniedRequests, of } from './testing/access-reviews.ts';
 import { chartDir, helmNames, render, repositoryDir, tryRender } from './testing/charts.ts';
 import { startContainer } from './testing/container.ts';
 import { buildWithoutDocker, readDockerfile } from './testing/dockerfile.ts';
@@ -54,7 +54,7 @@ describe.each(helmNames)('with %s the chart', (helm) => {
     expect(annotations).toHaveProperty(['eks.amazonaws.com/role-arn']);
   });
 
-  it('starts all pods at once, with their names and their StatefulSet', async () => {
+  it('starts all pods in parallel, with their names and their StatefulSet', async () => {
     const set = only(
       await render(chart, { helm, set: ['consumer.replicaCount=5'] }),
       'StatefulSet',
@@ -133,7 +133,7 @@ describe('the chart', () => {
     ['aws.credentials.secret=aws', '/aws/credentials'],
     ['autoscaling.enabled=true', "'autoscaling'"],
     ['rbac.namespaces={shop}', "'namespaces'"],
-  ])('refuses %s', async (value, named) => {
+  ])('rejects %s', async (value, named) => {
     const { exitCode, stderr } = await tryRender(chart, { set: [value] });
     expect(exitCode).not.toBe(0);
     expect(stderr).toContain(named);
@@ -162,8 +162,8 @@ describe('a release', () => {
       const readyReplicas = () => kubectl([...ready, '-o', 'jsonpath={.status.readyReplicas}']);
       await upgrade();
       await eventually(async () => expect(await readyReplicas()).toBe('3'));
-      const listDenied = (where: string, questions: readonly Question[]) =>
-        listDeniedRequests(`${namespace}:${name}`, { kubectl, namespace: where, questions });
+      const listDenied = (where: string, requests: readonly AccessRequest[]) =>
+        listDeniedRequests(`${namespace}:${name}`, { kubectl, namespace: where, requests });
       const reads = ['get', 'list', 'watch'];
       const needed = of('statefulsets.apps', ...reads);
       const others = [
@@ -192,7 +192,7 @@ describe('a release', () => {
 });
 
 describe('the image', () => {
-  it('runs like the rendered pod: answers its probes, has the metrics of the alerts, and stops within its grace period', {
+  it('runs like the rendered pod: passes its probes, has the metrics of the alerts, and stops within its grace period', {
     timeout: 300_000,
   }, async () => {
     const folder = temporaryFolder();
@@ -247,7 +247,7 @@ describe('the image', () => {
     });
     const startedMs = performance.now();
     container.terminate();
-    expect({ code: await container.ended, log: container.output() }).toMatchObject({ code: 0 });
+    expect({ code: await container.exited, log: container.output() }).toMatchObject({ code: 0 });
     const { terminationGracePeriodSeconds = 0 } = getPodSpec(set);
     expect(performance.now() - startedMs).toBeLessThan(terminationGracePeriodSeconds * 1_000);
   });

@@ -52,7 +52,7 @@ describe('one request per (user, request id)', () => {
   });
 
   it('with 50 concurrent users and one identifier: one gets it', async () => {
-    const body = { identifier: 'wanted', image: 'nginx:1.27' };
+    const body = { identifier: 'contested', image: 'nginx:1.27' };
     const responses = await Promise.all(
       Array.from({ length: 50 }, (_, index) => api.call(`user-${index}`, 'POST', create, { body })),
     );
@@ -61,7 +61,7 @@ describe('one request per (user, request id)', () => {
   });
 });
 
-describe('nobody reads or changes what is out of the scope', () => {
+describe('users cannot read or change resources outside their scope', () => {
   const shop = { namespace: 'shop', team: 'shop', users: ['owner', 'member', 'both'] };
   const blog = { namespace: 'blog', team: 'blog', users: ['blogger', 'both'] };
   const fake = { namespace: 'fake', team: 'shop', users: ['impostor'] };
@@ -99,7 +99,7 @@ describe('nobody reads or changes what is out of the scope', () => {
       if (route.endsWith('adopt') && namespace === 'default') continue;
       // And only they can unadopt what Windlass has created.
       if (route.endsWith('unadopt') && response.status === 403 && user !== 'root') continue;
-      // 404: no revision to roll back to. 409: an earlier call has changed it. 503: no cluster.
+      // 404: no revision to roll back to. 409: an earlier request has changed it. 503: no cluster.
       const statuses = route.startsWith('PUT ') ? [202] : [200, 202, 204, 404, 409, 503];
       expect(response).toMatchObject({ route, status: expect.toBeOneOf(statuses) });
       if (response.status !== 404) continue;
@@ -161,14 +161,14 @@ describe('nobody reads or changes what is out of the scope', () => {
     for (const route of withId.filter((each) => !isRead(each) && !mayCreate(each))) {
       await expectMissing('viewer', route, resources);
       const { text } = await probe('viewer', route);
-      expect(text).toContain('viewers need to be its owner or in its team');
+      expect(text).toContain('you have read-only access');
     }
   });
 
   it('in a shared namespace, filters, keys and streams show nothing of other users', async () => {
     const headers = { 'x-request-id': 'secret-key' };
     const body = { identifier: 'owners-web', image: 'nginx:1.27' };
-    const made = (await api.call('owner', 'POST', create, { body, headers })).body;
+    const created = (await api.call('owner', 'POST', create, { body, headers })).body;
     const filtered = await api.call('nosy', 'GET', `${requests}?identifier=owners-web`);
     expect(filtered.body.items).toEqual([]);
     // Another user can use the same idempotency key.
@@ -177,29 +177,31 @@ describe('nobody reads or changes what is out of the scope', () => {
       headers,
     });
     expect(reused.status).toBe(202);
-    expect(reused.body.id).not.toBe(made.id);
-    const stream = await api.call('nosy', 'GET', `/api/v1/events?request=${made.id}`);
+    expect(reused.body.id).not.toBe(created.id);
+    const stream = await api.call('nosy', 'GET', `/api/v1/events?request=${created.id}`);
     expect(stream.status).toBe(404);
-    const asAdmin = await api.call('root', 'GET', `${requests}/${made.id}`);
+    const asAdmin = await api.call('root', 'GET', `${requests}/${created.id}`);
     expect(asAdmin.status).toBe(200);
   });
 });
 
 describe('the dead letters', () => {
   it('are listed with the reason and the attempts, replayed, and dropped', async () => {
-    const user = 'undertaker';
+    const user = 'replayer';
     const createFailedRequest = async (identifier: string) => {
-      const made = await api.call(user, 'POST', create, { body: { identifier, image: 'nginx:1' } });
+      const created = await api.call(user, 'POST', create, {
+        body: { identifier, image: 'nginx:1' },
+      });
       await finishOldestRevision(api, identifier, { kind: 'failure', deadLetter: true });
-      return made.body;
+      return created.body;
     };
-    const made = await createFailedRequest('dead-one');
+    const created = await createFailedRequest('dead-one');
     const list = (await api.call(user, 'GET', '/api/v1/dead-letters')).body.items;
     expect(list).toHaveLength(1);
     expect(list[0]).toMatchObject({
       userId: user,
       identifier: 'dead-one',
-      requestId: made.id,
+      requestId: created.id,
       revision: 1,
       reason: 'it did not work, often',
       attempts: 5,
@@ -210,12 +212,12 @@ describe('the dead letters', () => {
     const replayed = await api.call(user, 'POST', `${path}/replay`);
     expect(replayed.status).toBe(202);
     expect(replayed.body).toMatchObject({
-      id: made.id,
+      id: created.id,
       status: 'CREATED',
       revision: 2,
       deadLettered: false,
     });
-    expect(replayed.location).toBe(`${requests}/${made.id}`);
+    expect(replayed.location).toBe(`${requests}/${created.id}`);
     expect((await api.call(user, 'POST', `${path}/replay`)).status).toBe(409);
     expect((await api.call(user, 'GET', path)).body).toMatchObject({
       replayedRevision: 2,
@@ -266,7 +268,7 @@ describe('the dead letters', () => {
     expect((await api.call(user, 'GET', dropPath)).body.droppedAt).not.toBeNull();
   });
 
-  it('say whether they can be replayed, are filtered, and are replayed by ID', async () => {
+  it('report whether they can be replayed, are filtered, and are replayed by ID', async () => {
     const user = 'chooser';
     const path = '/api/v1/dead-letters';
     for (const identifier of ['outdated', 'spared', 'chosen']) {
@@ -309,15 +311,15 @@ describe('the audit trail', () => {
     }
   });
 
-  it('has accepted and refused calls, with user and address', async () => {
-    // Earlier tests have used up the limit per second for refusals in the audit trail.
+  it('has accepted and rejected requests, with user and address', async () => {
+    // Earlier tests have used up the limit per second for rejections in the audit trail.
     await sleep(1_000);
     const user = 'audited';
     const body = { identifier: 'audited-web', image: 'nginx:1.27' };
-    const made = (await api.call(user, 'POST', create, { body })).body;
+    const created = (await api.call(user, 'POST', create, { body })).body;
     await api.call(user, 'POST', `${deployments}/audited-web/scale`, { body: { replicas: 2 } });
     await api.call(user, 'POST', create, { body });
-    await api.call(user, 'PATCH', `${requests}/${made.id}`, {
+    await api.call(user, 'PATCH', `${requests}/${created.id}`, {
       body: { securityContext: { privileged: true } },
     });
     await api.call(user, 'GET', `${requests}/no-such-request`);
@@ -333,7 +335,7 @@ describe('the audit trail', () => {
     ]);
     expect(recorded).toEqual([
       ['request.read', 'no-such-request', 'not-found'],
-      ['request.update', made.id, 'policy-violation'],
+      ['request.update', created.id, 'policy-violation'],
       ['request.create', 'audited-web', 'identifier-taken'],
       ['request.scale', 'audited-web', 'accepted'],
       ['request.create', 'audited-web', 'accepted'],
@@ -361,7 +363,7 @@ function isList(route: string): boolean {
   return route.startsWith('GET ') && !route.includes('{id}') && !withoutRows.includes(route);
 }
 
-/** Names are unique among all users, so these routes have to say that a name is taken. */
+/** Names are unique among all users, so these routes have to reveal that a name is taken. */
 function mayCreate(route: string): boolean {
   return /^PUT |^POST .*\/(create|databases|adopt)$/.test(route);
 }
@@ -400,7 +402,7 @@ async function pastEvents(user: string, { name }: Resources) {
   }
 }
 
-/** Without the ID, so that answers can be compared. */
+/** Without the ID, so that responses can be compared. */
 async function probeRoute(user: string, route: string, resources: Resources, id: string) {
   const { status, body } = await callRoute(api, user, route, { ...resources, id });
   return { route, status, text: JSON.stringify(body).replaceAll(id, '{id}') };
@@ -433,14 +435,8 @@ async function expectTaken(user: string, route: string, resources: Resources): P
   for (const more of [{}, { key: name }, { namespace: 'default' }]) {
     const { status, body } = await callRoute(api, user, route, { ...resources, id: name, ...more });
     const ids = Object.values(names).flatMap((each) => each.filter((id) => id !== name));
-    const recorded = [...ids, 'already exists'].filter((text) =>
-      JSON.stringify(body).includes(text),
-    );
+    const leaked = [...ids, 'already exists'].filter((text) => JSON.stringify(body).includes(text));
     const rejected = expect.toBeOneOf([409, 422]);
-    expect({ route, status, onRetention: recorded }).toEqual({
-      route,
-      status: rejected,
-      onRetention: [],
-    });
+    expect({ route, status, leaked }).toEqual({ route, status: rejected, leaked: [] });
   }
 }

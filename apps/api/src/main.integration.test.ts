@@ -1,4 +1,4 @@
-/** The process itself: startup, refusing to start, shutdown, and the state after a kill. */
+/** The process itself: startup, invalid settings, shutdown, and the state after a kill. */
 import { spawn } from 'node:child_process';
 import { eventually, plainEnv, testNats, testPostgres } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
@@ -9,7 +9,7 @@ const create = '/api/v1/deployments/requests/create';
 
 type Process = {
   readonly output: () => string;
-  readonly ended: Promise<{ readonly code: number | null; readonly signal: string | null }>;
+  readonly exited: Promise<{ readonly code: number | null; readonly signal: string | null }>;
   readonly kill: (signal: 'SIGTERM' | 'SIGKILL') => void;
   /** Resolves with the address once it listens. */
   readonly url: () => Promise<string>;
@@ -26,12 +26,12 @@ function startProcess(env: Readonly<Record<string, string>>): Process {
       output += chunk.toString();
     });
   }
-  const ended = new Promise<{ code: number | null; signal: string | null }>((resolve) => {
+  const exited = new Promise<{ code: number | null; signal: string | null }>((resolve) => {
     child.once('exit', (code, signal) => resolve({ code, signal }));
   });
   return {
     output: () => output,
-    ended,
+    exited,
     kill: (signal) => void child.kill(signal),
     url: () =>
       eventually(
@@ -67,7 +67,7 @@ describe('the process', { timeout }, () => {
       DATABASE_URL: 'postgres://nobody@127.0.0.1:1/none',
       HTTP_HOST: '0.0.0.0',
     });
-    expect(await rejected.ended).toEqual({ code: 1, signal: null });
+    expect(await rejected.exited).toEqual({ code: 1, signal: null });
     expect(rejected.output()).toContain('HTTP_HOST must be a loopback address');
   });
 
@@ -82,7 +82,7 @@ describe('the process', { timeout }, () => {
     expect((await post(url, 'web')).status).toBe(202);
     expect((await fetch(`${url}/api/v1/ping`)).status).toBe(200);
     server.kill('SIGTERM');
-    expect(await server.ended).toEqual({ code: 0, signal: null });
+    expect(await server.exited).toEqual({ code: 0, signal: null });
     await nats.drop();
     await database.drop();
   });
@@ -97,7 +97,7 @@ describe('the process', { timeout }, () => {
     });
     await server.url();
     server.kill('SIGTERM');
-    expect(await server.ended).toEqual({ code: 0, signal: null });
+    expect(await server.exited).toEqual({ code: 0, signal: null });
     await database.drop();
   });
 
@@ -109,8 +109,8 @@ describe('the process', { timeout }, () => {
       NATS_SUBJECT_PREFIX: nats.prefix,
       LOG_LEVEL: 'warn',
     };
-    const promised = new Set<string>();
-    const tried = new Set<string>();
+    const accepted = new Set<string>();
+    const attempted = new Set<string>();
     let serial = 0;
     for (let round = 0; round < 2; round += 1) {
       const server = startProcess({ ...env, LOG_LEVEL: 'info' });
@@ -119,31 +119,31 @@ describe('the process', { timeout }, () => {
       const clients = Array.from({ length: 8 }, async () => {
         while (!killed) {
           const identifier = `kill-${(serial += 1)}`;
-          tried.add(identifier);
+          attempted.add(identifier);
           try {
             const response = await post(url, identifier);
-            if (response.status === 202) promised.add(identifier);
+            if (response.status === 202) accepted.add(identifier);
           } catch {
             // The process is gone, so this request wasn't accepted.
             killed = true;
           }
         }
       });
-      const before = promised.size;
-      await eventually(() => promised.size > before + 20 + round * 13);
+      const before = accepted.size;
+      await eventually(() => accepted.size > before + 20 + round * 13);
       server.kill('SIGKILL');
-      await server.ended;
+      await server.exited;
       await Promise.all(clients);
     }
     // The next process finds all accepted requests, and a retry returns the same request.
     const api = await startTestApi({ databaseUrl: database.url, nats });
-    expect(promised.size).toBeGreaterThan(40);
-    for (const identifier of tried) {
+    expect(accepted.size).toBeGreaterThan(40);
+    for (const identifier of attempted) {
       const again = await api.call('alice', 'POST', create, {
         body: { identifier, image: 'nginx:1.27' },
         headers: { 'x-request-id': identifier },
       });
-      expect(again.status).toBe(promised.has(identifier) ? 200 : again.status);
+      expect(again.status).toBe(accepted.has(identifier) ? 200 : again.status);
       expect([200, 202]).toContain(again.status);
     }
     await eventually(async () => (await api.journal.outboxLag()).unsent === 0);

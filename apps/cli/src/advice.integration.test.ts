@@ -31,7 +31,7 @@ import { listSuggestions } from './testing/suggestions.ts';
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 240_000 });
 
 const root = new URL('../../..', import.meta.url).pathname;
-const patiently = { deadlineMs: 120_000 };
+const waitOptions = { deadlineMs: 120_000 };
 const folder = temporaryFolder();
 const lostInstallation = randomUUID();
 const startServers = () =>
@@ -139,7 +139,7 @@ beforeAll(async () => {
   await eventually(async () => {
     url = /api_listening url=(\S+)\s/.exec(log)?.[1] ?? '';
     if (!(await run('ada', 'whoami')).includes(doomed)) throw new Error(`no teams yet: ${log}`);
-  }, patiently);
+  }, waitOptions);
 });
 
 afterAll(async () => {
@@ -167,7 +167,7 @@ async function run(user: string, line: string, stdin?: string): Promise<string> 
 
 async function succeed(user: string, line: string, stdin?: string): Promise<void> {
   const { code, stderr } = await start(user, line, stdin);
-  if (code !== 0) throw new Error(`"${line}" as ${user} ended with ${code}: ${stderr}`);
+  if (code !== 0) throw new Error(`"${line}" as ${user} exited with ${code}: ${stderr}`);
 }
 
 /** Runs the commands in this output in order, and opens its runbooks. Returns the commands. */
@@ -175,7 +175,7 @@ async function follow(user: string, output: string, only = /./): Promise<string[
   const found = output.matchAll(/`windlass ([^`]+)`|(?:^ +|: )windlass (.+)$/gm);
   const commands = [...new Set([...found].map(([, quoted, step]) => quoted ?? step ?? ''))];
   for (const command of commands.filter((each) => only.test(each))) {
-    // On a terminal, the first ones ask. The cases make the others slow on purpose.
+    // Deletions prompt for confirmation. The tests make rollbacks and cancellations slow.
     const yes = /^(db delete|delete|takeover) /.test(command) ? ' --yes' : '';
     const noWait = /^(rollback|db cancel) /.test(command) ? ' --no-wait' : '';
     await succeed(user, command + yes + noWait);
@@ -192,7 +192,7 @@ function why(user: string, name: string, expected: RegExp): Promise<string> {
     const output = await run(user, `why ${name}`);
     expect(output).toMatch(expected);
     return output;
-  }, patiently);
+  }, waitOptions);
 }
 
 /** A viewer follows the advice first, because the owner's advice ends the problem. */
@@ -218,7 +218,7 @@ describe.concurrent('advice about deployments', () => {
     const moved = await run('ada', `deploy web --image a:1 -n ${doomed}`);
     expect(moved).toMatch(/--namespace can't be changed.*another name/);
     const adopted = await run('ada', `adopt ${shop}/other --as web`);
-    expect(adopted).toContain('use --as');
+    expect(adopted).toContain('Use --as');
     expect(moved + adopted).not.toContain('delete');
     const taken = await run('ada', `adopt ${shop}/web --as second`);
     expect(taken).toContain('needs an admin');
@@ -236,7 +236,7 @@ describe.concurrent('advice about deployments', () => {
         `UPDATE deployments SET health_since = now() - interval '5 min' WHERE identifier = '${name}'`,
       );
       expect(await run('ada', `why ${name}`)).toContain('--previous');
-    }, patiently);
+    }, waitOptions);
     await followWhy(name, /--previous.*windlass rollback/s);
     const spec = await run('ada', `export ${name} -o json`);
     expect(JSON.parse(spec).items).toMatchObject([{ image: 'a:1', replicas }]);
@@ -288,7 +288,7 @@ describe.concurrent('advice about deployments', () => {
     await deploy('logged');
     for (const [line, expected] of [
       ['logs logged --tail 99999', '--tail must be at most'],
-      ['logs logged --pod a --all-pods', '--all-pods must not be set together with --pod'],
+      ['logs logged --pod a --all-pods', '--all-pods cannot be combined with a pod name'],
       ['scale logged 99999', '<replicas> must be at most'],
       ['restart Not_Valid', '<name> must'],
       [
@@ -324,7 +324,7 @@ describe.concurrent('advice about databases', () => {
       await sql(`UPDATE databases SET spec = spec || '{"backupSchedule": "0 3 * * *"}', backups_read_at = now(),
                    backup_schedule_since = now() - interval '5 days' WHERE name = 'lost'`);
       expect(await run('ada', 'why lost')).toContain('windlass db backup');
-    }, patiently);
+    }, waitOptions);
     await followWhy('lost', /no good backup/);
   });
 
@@ -403,7 +403,7 @@ describe.concurrent('other advice', () => {
         expect(await run('viewer', 'status')).toMatch(
           /longest contended: db\/migration \(holder #/,
         );
-      }, patiently);
+      }, waitOptions);
       expect(await run('ada', 'why db/migration')).not.toContain('holder');
     } finally {
       await Promise.all(clients.map((client) => client.close()));

@@ -41,13 +41,13 @@ describe('the program', () => {
   it.each([
     ['stauts', 'Did you mean status?'],
     ['get deploymnets', 'Did you mean deployments?'],
-    ['get pods', 'use: windlass get pods NAME'],
-    ['get databases --waited', '--waited is no filter for databases'],
+    ['get pods', 'usage: windlass get pods NAME'],
+    ['get databases --waited', '--waited is not supported for databases'],
     ['scale web many', 'Use a whole number.'],
     ['restart web --timeout 5', 'such as 90s'],
     ['logs web --tail 0', 'Use at least 1.'],
     ['status', 'No API is configured'],
-  ])('refuses "%s"', async (line, text) => {
+  ])('rejects "%s"', async (line, text) => {
     const { code, stdout, stderr } = await runWindlass(`${line} -o json`, {});
     expect([code, JSON.parse(stdout).error.code]).toEqual([2, 'usage']);
     expect(stderr).toContain(text);
@@ -56,10 +56,10 @@ describe('the program', () => {
   it.each([
     ['lock run k --wait soon -- true', 'such as 90s'],
     ['lock run k --ttl 90 -- true', 'such as 90s'],
-    // Without the separator, -w would be taken away from grep.
+    // Without the separator, grep's -w would be parsed as ours.
     ['lock run k grep -w 5m log', 'put -- before the command'],
     ['lock run k --bad -- kubectl -o json', 'unknown option'],
-  ])('refuses "%s", and leaves stdout alone', async (line, text) => {
+  ])('rejects "%s", and leaves stdout alone', async (line, text) => {
     const stderr = expect.stringContaining(text);
     expect(await runWindlass(line, {})).toEqual({ code: 2, stdout: '', stderr });
   });
@@ -137,7 +137,7 @@ describe('the target', () => {
   });
 });
 
-it('renews each expired token once, also if several calls are refused', async () => {
+it('renews each expired token once, even if several requests get a 401', async () => {
   let valid = 1;
   let issued = 1;
   const fetch = async ({ headers }: Request) => {
@@ -157,9 +157,12 @@ it('renews each expired token once, also if several calls are refused', async ()
 it.each([
   ['database: a\n---\nimage: x', 'a.yaml, document 2: the first field must be'],
   ['deployment: a\nimage: x\nimage: y', 'a.yaml, document 1: Map keys must be unique at line 3'],
-  ['database: a\n---\ndatabase: a', 'document 2: database a is also in a.yaml, document 1'],
+  [
+    'database: a\n---\ndatabase: a',
+    'document 2: database a is already defined in a.yaml, document 1',
+  ],
   ['# nothing', 'no documents'],
-])('refuses the file %j', (text, message) => {
+])('rejects the file %j', (text, message) => {
   expect(() => orderDocuments(parseDocuments('a.yaml', text))).toThrow(message);
 });
 

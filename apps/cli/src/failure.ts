@@ -1,8 +1,8 @@
-/** Why a command has failed, in words for people and with a code for programs. */
+/** The error of a failed command: a message for people, and a code for programs. */
 import { ApiProblem, ApiUnreachable, type ProblemField } from '@windlass/api-client';
 import { type ErrorEntry, ExitCode, errorRegistry } from '@windlass/errors';
 
-/** The codes that aren't those of the API. */
+/** The CLI's own error codes. All others come from the API. */
 const ownCodes: Readonly<Record<string, ExitCode>> = {
   usage: ExitCode.Usage,
   'change-failed': ExitCode.Failure,
@@ -35,7 +35,7 @@ export class Failure extends Error {
     return ownCodes[this.code] ?? ExitCode[entries[this.code]?.exitCode ?? 'Failure'];
   }
 
-  /** The same failure, with where it happened, such as a file. */
+  /** Prefixes the message with a location, such as a file name. */
   at(location: string): Failure {
     return new Failure(this.code, `${location}: ${this.message}`, this);
   }
@@ -45,7 +45,7 @@ export function isProblem(error: unknown, code: string): error is ApiProblem {
   return error instanceof ApiProblem && error.code === code;
 }
 
-/** Null if the API says that it doesn't exist. */
+/** Null if the API returns `not-found`. */
 export async function orNull<Value>(call: Promise<Value>): Promise<Value | null> {
   try {
     return await call;
@@ -62,35 +62,36 @@ export function getRootMessage(error: unknown): string {
   return error.cause instanceof Error ? getRootMessage(error.cause) : error.message;
 }
 
-/** Where the API is, and what to check if it isn't there or doesn't accept the user. */
+/** The API's URL, and hints for connection errors (`address`) and for 401s (`login`). */
 export type Advice = { readonly url: string; readonly address: string; readonly login: string };
 
 export function toFailure(error: unknown, advice: Advice | null): Failure {
   if (error instanceof Failure) return error;
   if (advice !== null && error instanceof ApiUnreachable) {
     const isSlow = error.cause instanceof Error && error.cause.name === 'AbortError';
-    const what = isSlow ? "doesn't answer in time" : `can't be reached: ${getRootMessage(error)}`;
-    const notes = [advice.address];
-    return new Failure('unreachable', `The API at ${advice.url} ${what}.`, { notes });
+    const text = isSlow
+      ? `Timed out waiting for the API at ${advice.url}.`
+      : `Unable to connect to the API at ${advice.url}: ${getRootMessage(error)}.`;
+    return new Failure('unreachable', text, { notes: [advice.address] });
   }
   if (advice !== null && error instanceof ApiProblem) return problemToFailure(error, advice);
   // The bodies of responses aren't validated, so a missing field only shows when it is used.
   if (advice !== null && error instanceof TypeError) {
-    const text = `windlass can't use the response of ${advice.url}: ${getRootMessage(error)}`;
+    const text = `Unexpected response from ${advice.url}: ${getRootMessage(error)}`;
     const notes = [
       advice.address,
-      'If that is the Windlass API, and of this version, report this error.',
+      'If the URL is correct and the API has the same version, please report this bug.',
     ];
     return new Failure('unexpected-answer', text, { notes });
   }
-  return new Failure('internal', `A bug in windlass: ${getRootMessage(error)}`);
+  return new Failure('internal', `Internal error, please report it: ${getRootMessage(error)}`);
 }
 
 function problemToFailure(problem: ApiProblem, advice: Advice): Failure {
   const { status, code, detail, errors } = problem;
   const login = status === 401 ? [advice.login] : [];
   if (code !== 'unexpected-answer') return new Failure(code, detail, { errors, notes: login });
-  const text = `${advice.url} answered with HTTP ${status}, but not as the Windlass API does.`;
+  const text = `The response from ${advice.url} (HTTP ${status}) did not come from the Windlass API.`;
   if (status === 401 || status === 403) {
     return new Failure('unauthenticated', text, { notes: [advice.login] });
   }

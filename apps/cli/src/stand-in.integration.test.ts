@@ -1,4 +1,4 @@
-/** What the real API doesn't do on demand: each error, races, outages, and tokens that expire. */
+/** Uses a stub API for cases that are hard to trigger: errors, races, outages, expired tokens. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -23,17 +23,17 @@ afterAll(() => {
   folder.remove();
 });
 
-/** Answers each ping, and the other calls in the order of `responses`. The last one is repeated. */
+/** Responds to pings with `ping`, and to other requests in order. The last response is repeated. */
 async function standIn(responses: readonly StubResponse[], ping: StubResponse = [200, {}]) {
   const calls: IncomingMessage[] = [];
   const server = createServer((call, response) => {
-    const answer =
+    const stub =
       call.url === '/api/v1/ping'
         ? ping
         : responses[Math.min(calls.push(call), responses.length) - 1];
-    if (answer === 'cut') call.socket.destroy();
-    if (typeof answer !== 'object') return;
-    response.writeHead(answer[0], { 'retry-after': '0' }).end(JSON.stringify(answer[1]));
+    if (stub === 'cut') call.socket.destroy();
+    if (typeof stub !== 'object') return;
+    response.writeHead(stub[0], { 'retry-after': '0' }).end(JSON.stringify(stub[1]));
   });
   servers.push(server);
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -59,13 +59,13 @@ it('reports each error of the API with its exit code', async () => {
 it('names the deployment, and not its request, if a viewer tries to deploy', async () => {
   const api = await standIn([
     [200, { items: [request] }],
-    [404, { code: 'not-found', detail: 'There is no request r. Or you may only read it.' }],
+    [404, { code: 'not-found', detail: 'There is no request r.' }],
   ]);
-  const stderr = 'error: There is no deployment web. Or you may only read it.\n';
+  const stderr = 'error: Deployment "web" not found, or you have read-only access.\n';
   expect(await api.run('deploy web --image a:2')).toEqual({ code: 3, stdout: '', stderr });
 });
 
-it('names the address of an API that is gone, silent, or behind a broken proxy', async () => {
+it('names the address of an API that is down, unresponsive, or behind a broken proxy', async () => {
   const pings: StubResponse[] = ['cut', 'never', [502, 'Bad Gateway']];
   await Promise.all(
     pings.map(async (ping) => {
@@ -78,7 +78,7 @@ it('names the address of an API that is gone, silent, or behind a broken proxy',
   );
 });
 
-it('only patches the image if somebody else creates the deployment first', async () => {
+it('only patches the image if the deployment is created concurrently', async () => {
   const api = await standIn([
     [200, { items: [] }],
     [412, { code: 'version-mismatch' }],
@@ -98,10 +98,10 @@ it('makes a change once and waits for it, while the API restarts', async () => {
 });
 
 it.each([
-  [{ waited: { outcome: 'timeout' } }, 4, 'The change goes on'],
-  [{ revision: 3, waited: { outcome: 'superseded' } }, 3, 'replaced by revision 3'],
+  [{ waited: { outcome: 'timeout' } }, 4, 'The change continues'],
+  [{ revision: 3, waited: { outcome: 'superseded' } }, 3, 'superseded by revision 3'],
   [{ revision: 3, waited: { outcome: 'suspended' } }, 3, 'is paused'],
-  [{ revision: 3, waited: { outcome: 'unverified' } }, 3, '0 pods: not verified'],
+  [{ revision: 3, waited: { outcome: 'unverified' } }, 3, 'not verified (0 pods)'],
 ])('does not report success after %j', async (last, code, text) => {
   const api = await standIn([
     [202, request],
@@ -111,7 +111,7 @@ it.each([
   expect(result).toMatchObject({ code, stdout: '', stderr: expect.stringContaining(text) });
 });
 
-it("takes no other revision for its own from an older API, which can't compare them", async () => {
+it("detects a superseded revision with an older API, which can't compare revisions", async () => {
   const api = await standIn([
     [202, request],
     [400, { code: 'validation-failed' }],
@@ -142,7 +142,7 @@ it('replays and drops dead letters', async () => {
   expect((await api.run('drop b c -o name')).stdout).toBe('b\nc\n');
 });
 
-it('does not take the list of engines for a database', async () => {
+it('does not mistake the list of engines for a database', async () => {
   const api = await standIn([[200, { items: [] }]]);
   expect(await api.run('get databases engines')).toMatchObject({ code: 2 });
 });
@@ -151,7 +151,7 @@ it('only shows the message of a dead letter that has one', async () => {
   const letter = { id: 'a', createdAt: '2026-01-01T00:00:00Z', reason: 'timeout' };
   const api = await standIn(['', 'e30='].map((payload) => [200, { ...letter, payload }]));
   expect((await api.run('get dead-letter a')).stdout).not.toContain('base64');
-  expect((await api.run('get dead-letter a')).stdout).toContain('in base64: e30=');
+  expect((await api.run('get dead-letter a')).stdout).toContain('(base64): e30=');
 });
 
 it('runs the tokenCommand once, and again when the token expires in a watch', async () => {
@@ -168,7 +168,7 @@ it('runs the tokenCommand once, and again when the token expires in a watch', as
   const tokens = api.calls.map(({ headers }) => headers.authorization);
   expect(tokens).toEqual(['Bearer x', 'Bearer x', 'Bearer xx']);
   const io = { env: plainEnv(), stderr: () => undefined };
-  await expect(runTokenCommand('exec sleep 60', io, 10)).rejects.toThrow("didn't end within");
+  await expect(runTokenCommand('exec sleep 60', io, 10)).rejects.toThrow('timed out after');
 });
 
 function start(args: readonly string[], env: object) {
@@ -177,19 +177,19 @@ function start(args: readonly string[], env: object) {
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     seen.stderr += text;
   });
-  return { child, seen, ended: once(child, 'close') };
+  return { child, seen, exited: once(child, 'close') };
 }
 
-it('ignores SIGUSR1, and says after Ctrl+C that the change goes on', async () => {
+it('ignores SIGUSR1, and reports after Ctrl+C that the change continues', async () => {
   const api = await standIn([[202, request], 'never']);
-  const { child, seen, ended } = start(['restart', 'web'], api.env);
+  const { child, seen, exited } = start(['restart', 'web'], api.env);
   await eventually(() => expect(seen.stderr).toContain('Waiting'));
   child.kill('SIGUSR1');
   child.kill('SIGINT');
   // After an exit code, even 130, a shell would run the next command of its script.
-  expect(await ended).toEqual([null, 'SIGINT']);
+  expect(await exited).toEqual([null, 'SIGINT']);
   expect(seen.stderr).not.toContain('Debugger');
-  expect(seen.stderr).toContain('The change goes on. To check it: windlass why deployment/web');
+  expect(seen.stderr).toContain('To check on it, run: windlass why deployment/web');
 });
 
 it('works for a user without a home folder', async () => {
@@ -197,12 +197,12 @@ it('works for a user without a home folder', async () => {
   const withoutHome = `data:text/javascript,import os from 'node:os'; import m from 'node:module';
     os.homedir = () => { throw new Error('ENOENT') }; m.syncBuiltinESMExports();`;
   const NODE_OPTIONS = `--import ${encodeURI(withoutHome)}`;
-  const { seen, ended } = start(['drop', 'a'], { WINDLASS_URL: api.url, HOME: '', NODE_OPTIONS });
-  expect([await ended, seen.stderr]).toEqual([[0, null], '']);
+  const { seen, exited } = start(['drop', 'a'], { WINDLASS_URL: api.url, HOME: '', NODE_OPTIONS });
+  expect([await exited, seen.stderr]).toEqual([[0, null], '']);
 });
 
-it('ends quietly if nobody reads its output', async () => {
-  const { child, seen, ended } = start(['--help'], {});
+it('exits quietly if stdout is closed', async () => {
+  const { child, seen, exited } = start(['--help'], {});
   child.stdout.destroy();
-  expect([await ended, seen.stderr]).toEqual([[141, null], '']);
+  expect([await exited, seen.stderr]).toEqual([[141, null], '']);
 });

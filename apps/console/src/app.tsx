@@ -1,12 +1,12 @@
-/** The frame and the routes. Only the overview is in the first download. */
+/** The layout and the routes. All pages except the overview are loaded lazily. */
 import { type ComponentType, lazy, Suspense } from 'react';
 import { Route, Router, Switch, useLocation } from 'wouter';
+import { ErrorBoundary } from './components/error-boundary.tsx';
+import { Header } from './components/header.tsx';
+import { Note, Page } from './components/page.tsx';
 import { consolePath } from './data/api-url.ts';
 import { DialogHost } from './dialogs/host.tsx';
 import { OverviewPage } from './pages/overview.tsx';
-import { ErrorBoundary } from './parts/error-boundary.tsx';
-import { Header } from './parts/header.tsx';
-import { Note, Page } from './parts/page.tsx';
 
 const pages: Readonly<Record<string, ComponentType>> = {
   '/': OverviewPage,
@@ -40,7 +40,7 @@ function Routes() {
   return (
     <ErrorBoundary key={path}>
       <Suspense fallback={<Note>Loading…</Note>}>
-        {/* No name has a percent sign. It is left over from an invalid encoding. */}
+        {/* Names never contain a percent sign, so this is an invalid encoding. */}
         <Switch location={path.includes('%') ? '/invalid' : path}>
           {Object.entries(pages).map(([pattern, Content]) => (
             <Route key={pattern} path={pattern}>
@@ -49,7 +49,7 @@ function Routes() {
           ))}
           <Route>
             <Page title="Page not found">
-              <Note>No page has this address. Choose one from the menu.</Note>
+              <Note>This page does not exist. Choose one from the menu.</Note>
             </Page>
           </Route>
         </Switch>

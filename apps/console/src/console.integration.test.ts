@@ -28,13 +28,13 @@ import {
 } from './testing/failures.ts';
 import { startProvider } from './testing/provider.ts';
 import { startProxy } from './testing/proxy.ts';
-import { patience, type Stack, startStack } from './testing/stack.ts';
+import { type Stack, startStack, waitOptions } from './testing/stack.ts';
 
 const executablePath = findChromium() ?? '';
-const patiently = { timeout: patience.deadlineMs, interval: 200 };
-const hands = [
-  { hand: 'pointer', press: byPointer, viewport: phone },
-  { hand: 'keyboard', press: byKeyboard, viewport: desktop },
+const pollOptions = { timeout: waitOptions.deadlineMs, interval: 200 };
+const inputs = [
+  { input: 'pointer', press: byPointer, viewport: phone },
+  { input: 'keyboard', press: byKeyboard, viewport: desktop },
 ];
 const lists = ['', 'deployments', 'databases', 'dead-letters', 'locks', 'streams', 'audit'];
 
@@ -72,12 +72,12 @@ describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 },
     const launching = chromium.launch({ executablePath, args: ['--disable-gpu'] });
     [stack, browser] = await Promise.all([startStack(), launching]);
     failures = Promise.all([
-      ...hands.map(({ hand }) => crash(stack, `checkout-${hand}`)),
-      ...hands.map(({ hand }) => failOperation(stack, `orders-${hand}`)),
+      ...inputs.map(({ input }) => crash(stack, `checkout-${input}`)),
+      ...inputs.map(({ input }) => failOperation(stack, `orders-${input}`)),
       deadLetters(
         stack,
         'cart',
-        hands.map(({ hand }) => `cart-${hand}`),
+        inputs.map(({ input }) => `cart-${input}`),
       ),
     ]);
     // The tests that wait for them report an error.
@@ -94,7 +94,7 @@ describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 },
   describe('with failures', () => {
     beforeAll(() => failures, 300_000);
     accessibility();
-    describe.each(hands)('by $hand', (each) => {
+    describe.each(inputs)('by $input', (each) => {
       journeys(each);
     });
     conflicts();
@@ -103,7 +103,7 @@ describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 },
 });
 
 function firstVisit(): void {
-  it('opens at /, asks for a name, and loads at most 250 KB', async () => {
+  it('opens at /, prompts for a name, and loads at most 250 KB', async () => {
     const page = await open('audit', null);
     await button(page, 'Sign in').waitFor();
     expect(await findDefects(page)).toEqual([]);
@@ -145,7 +145,7 @@ function firstVisit(): void {
     await sees(page, /Page not found/);
   });
 
-  it('needs no sign-in behind a proxy, and says when its session ends', async () => {
+  it('needs no sign-in behind a proxy, and reports when its session expires', async () => {
     const page = await open('audit', null);
     await page.setExtraHTTPHeaders({ 'x-user-id': 'ada' });
     await page.reload();
@@ -158,7 +158,7 @@ function firstVisit(): void {
     await page.unrouteAll();
     await button(page, 'Sign in again').click();
     await page.getByRole('heading', { name: 'Databases' }).waitFor();
-    await sees(page, /^(?!.*session has ended)/s);
+    await sees(page, /^(?!.*session has expired)/s);
   });
 }
 
@@ -206,7 +206,7 @@ function signInWithProvider(): void {
     await other.close();
   });
 
-  it('stops after a refusal, and after an answer that it did not ask for', async () => {
+  it('stops after a denied sign-in, and after an unsolicited callback', async () => {
     const page = await open(`${apiUrl}/console/locks`, null);
     await link(page, 'Cancel').click();
     await sees(page, /Sign-in failed.*access_denied/s);
@@ -214,7 +214,7 @@ function signInWithProvider(): void {
     await button(page, 'Sign in again').click();
     await link(page, 'Log in').waitFor();
     await page.goto(`${apiUrl}/console/?code=stolen&state=guessed`);
-    await sees(page, /does not belong to a sign-in/);
+    await sees(page, /was not started in this tab/);
   });
 
   it('keeps the prefix in redirects, the runbooks and Swagger UI', async () => {
@@ -235,7 +235,7 @@ function signInWithProvider(): void {
 }
 
 function accessibility(): void {
-  it('has nothing that axe finds, light or dark, wide or narrow', async () => {
+  it('has no axe violations, light or dark, wide or narrow', async () => {
     const [lock, shard] = await Promise.all([stuckLock(stack, 'shown'), laggingShard(stack)]);
     onTestFinished(async () => void (await Promise.all([lock.close(), shard.close()])));
     await untilState(stack, 'kds-consumer', 'behind');
@@ -252,22 +252,22 @@ function accessibility(): void {
   });
 }
 
-function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
+function journeys({ input, press, viewport }: (typeof inputs)[number]): void {
   const confirm = (page: Page, verb: string) => press(button(page.getByRole('dialog'), verb));
 
   it('leads from a crash to its log and to a healthy rollback in four steps', async () => {
     const page = await open('', 'admin', viewport);
-    const row = problem(page, `checkout-${hand}`);
+    const row = problem(page, `checkout-${input}`);
     await sees(row, /degraded.*(?:CrashLoopBackOff|exited).*1\.9\.2 -> 1\.9\.3/s);
     await press(link(row, 'log before the crash'));
-    // The simulated cluster answers with a line of its own.
+    // The simulated cluster returns a fixed line.
     await sees(page.getByRole('region', { name: 'Log' }), /KWOK/);
-    await seesSoon(page, /rev 2: 0 of 1 ready.*rev 1: 1 ready, serves/s);
+    await seesSoon(page, /rev 2: 0 of 1 ready.*rev 1: 1 ready, serving/s);
     await press(button(page, 'roll back to 1'));
     await sees(page.getByRole('dialog'), /1\.9\.3 -> \S+1\.9\.2.*would accept/s);
     await confirm(page, 'Roll back');
     await seesSoon(page.getByRole('main'), /^checkout-\w+\s+healthy for/i);
-    expect(await fetchState(stack, `checkout-${hand}`)).toBe('healthy');
+    expect(await fetchState(stack, `checkout-${input}`)).toBe('healthy');
     // Closing the log once broke the page.
     await page.getByRole('tab', { name: 'Pods' }).click();
     await sees(page.getByRole('table', { name: 'Pods' }), /ready/);
@@ -275,32 +275,32 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
 
   it('retries a failed operation', async () => {
     const page = await open('', 'admin', viewport);
-    const row = problem(page, `orders-${hand}`);
+    const row = problem(page, `orders-${input}`);
     await sees(row, /restart.*failed/s);
     await press(button(row, 'retry the restart'));
     await confirm(page, 'Retry');
-    await sees(page, /Before.*failed.*restart accepted/s);
+    await sees(page, /History.*failed.*restart accepted/s);
     expect(await button(page, 'Retry…').count()).toBe(0);
-    await expect.poll(() => fetchState(stack, `orders-${hand}`), patiently).toBe('healthy');
+    await expect.poll(() => fetchState(stack, `orders-${input}`), pollOptions).toBe('healthy');
   });
 
   it('replays a dead letter', async () => {
     const page = await open('', 'admin', viewport);
     await press(link(problem(page, 'dead letters'), 'dead letters'));
-    await press(button(page, `Replay… cart-${hand}`));
-    await sees(page.getByRole('dialog'), /failed after 4 tries.*webhook/s);
+    await press(button(page, `Replay… cart-${input}`));
+    await sees(page.getByRole('dialog'), /failed after 4 attempts.*webhook/s);
     await confirm(page, 'Replay');
-    await expect.poll(() => fetchState(stack, `cart-${hand}`), patiently).toBe('healthy');
+    await expect.poll(() => fetchState(stack, `cart-${input}`), pollOptions).toBe('healthy');
   });
 
   it('force-releases a lock, so that the next one gets it', async () => {
-    const lock = await stuckLock(stack, `invoice-${hand}`);
+    const lock = await stuckLock(stack, `invoice-${input}`);
     onTestFinished(async () => void (await lock.close()));
     const page = await open('', 'admin', viewport);
     await press(link(page, 'Locks'));
-    await sees(page, new RegExp(`invoice-${hand}.*billing-7.*<-\\sbilling-2`, 's'));
-    await press(button(page, `Force-release… invoice-${hand}`));
-    await sees(page.getByRole('dialog'), /holder isn't stopped/);
+    await sees(page, new RegExp(`invoice-${input}.*billing-7.*<-\\sbilling-2`, 's'));
+    await press(button(page, `Force-release… invoice-${input}`));
+    await sees(page.getByRole('dialog'), /does not stop the holder/);
     await press(page.getByLabel('Reason'));
     await page.keyboard.type('it hangs');
     await confirm(page, 'Force-release');
@@ -322,7 +322,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
 }
 
 function conflicts(): void {
-  it('does not undo a change that somebody made while the dialog was open', async () => {
+  it('does not undo a change that was made while the dialog was open', async () => {
     await stack.client.putDeployment('shared', { image: 'shop/shared:1' });
     await untilState(stack, 'shared', 'healthy');
     const page = await open('deployments/shared');
@@ -338,11 +338,11 @@ function conflicts(): void {
 }
 
 function outages(): void {
-  it('says so when NATS, the lock manager, PostgreSQL and the API die, and recovers', async () => {
+  it('reports outages of NATS, the lock manager, PostgreSQL and the API, and recovers', async () => {
     const { nats, lockmgr, postgres, api } = stack;
     const page = await open('');
     const working =
-      /^(?!.*(?:unavailable|no answer|doesn't answer| old\b)).*1 of 1 node.*outbox empty/s;
+      /^(?!.*(?:unavailable|no answer|unreachable| old\b)).*1 of 1 node.*outbox empty/s;
     await seesSoon(page, working);
     await Promise.all([nats.current().process.kill(), lockmgr.nodes[0]?.kill()]);
     await seesSoon(
@@ -358,9 +358,9 @@ function outages(): void {
     await late.close();
 
     await api.kill();
-    // From here on, the pages must notice everything by themselves.
+    // From here on, the pages must update without any interaction.
     await Promise.all([
-      sees(page, /\d s old.*PostgreSQL.*The API doesn't answer/s),
+      sees(page, /\d s old.*PostgreSQL.*The API is unreachable/s),
       nats.restart(),
       postgres.restart(),
       lockmgr.nodes[0]?.start(),

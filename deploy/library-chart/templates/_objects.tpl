@@ -91,7 +91,7 @@ app.kubernetes.io/name: {{ include "windlass.name" . | trunc 58 | trimSuffix "-"
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
-{{/* For `helm test`: checks that the release answers and is ready. */}}
+{{/* For `helm test`: checks that the release responds and is ready. */}}
 {{- define "windlass.test" -}}
 {{- $port := default .Values.service.port .Values.service.actuatorPort -}}
 {{- /* A headless Service doesn't translate ports. */ -}}
@@ -123,11 +123,11 @@ spec:
       command: [node, --eval]
       args:
         - |
-          const answer = await fetch(process.argv[1], { signal: AbortSignal.timeout(10_000) });
-          console.log(answer.status, await answer.text());
-          process.exitCode = answer.ok ? 0 : 1;
+          const response = await fetch(process.argv[1], { signal: AbortSignal.timeout(10_000) });
+          console.log(response.status, await response.text());
+          process.exitCode = response.ok ? 0 : 1;
         - http://{{ include "windlass.fullname" . }}.{{ include "windlass.namespace" . }}:{{ $port }}/ready
-      {{- /* A quota refuses pods without them. The program needs 62 MiB, and 0.3 s of CPU time. */}}
+      {{- /* A ResourceQuota rejects pods without them. The program needs 62 MiB, and 0.3 s of CPU time. */}}
       resources:
         requests: {cpu: 50m, memory: 64Mi}
         limits: {cpu: 500m, memory: 128Mi}
@@ -157,7 +157,7 @@ spec:
     - host: {{ . | quote }}
       http:
         paths:
-          {{- /* What users need. Metrics and health checks are only for the cluster. */}}
+          {{- /* Only the paths that users need. Metrics and health checks are only for the cluster. */}}
           {{- range $path, $type := dict "/" "Exact" "/api" "Prefix" "/console" "Prefix" "/openapi.json" "Exact" "/runbooks" "Prefix" "/swagger" "Prefix" }}
           - path: {{ $path }}
             pathType: {{ $type }}
@@ -271,7 +271,7 @@ spec:
 
 {{- define "windlass.subject" -}}
 {{- if eq (include "windlass.serviceAccountName" .) "default" -}}
-{{- fail "serviceAccount.name: name an account for Windlass alone. With `default`, all pods of the namespace would get its permissions" -}}
+{{- fail "serviceAccount.name: use a dedicated service account for Windlass. With `default`, all pods of the namespace would get its permissions" -}}
 {{- end -}}
 subjects:
   - kind: ServiceAccount

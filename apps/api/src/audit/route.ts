@@ -6,7 +6,7 @@ import type { ApiServer } from '../http/api-server.ts';
 import { listQuery, readPage, userFilterSchema } from '../http/page.ts';
 import { text, timestamp } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
-import { targetLengthMax } from './refusals.ts';
+import { targetLengthMax } from './rejections.ts';
 import { presentAudit } from './schemas.ts';
 
 const querySchema = listQuery({
@@ -14,7 +14,7 @@ const querySchema = listQuery({
     Type.Unsafe<string>({
       ...userFilterSchema,
       description:
-        'Only what this user did. Only admins, viewers and members of teams can select other users.',
+        'Only entries of this user. Only admins, viewers and members of teams can select other users.',
     }),
   ),
   target: Type.Optional(
@@ -31,7 +31,7 @@ export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAu
       operationId: 'listAudit',
       summary: 'Read the audit trail',
       description:
-        'Your changes and refused calls, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.',
+        'Your changes and rejected requests, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.',
       tags: ['audit'],
       querystring: querySchema,
       response: {
@@ -54,7 +54,7 @@ export function listAuditRoute(server: ApiServer, journal: Pick<Journal, 'listAu
   });
 }
 
-/** The schema also allows what JavaScript can't read, such as leap seconds. */
+/** The schema also allows times that JavaScript can't parse, such as leap seconds. */
 function parseSince(since: string): Date {
   const time = new Date(since);
   if (!Number.isNaN(time.getTime())) return time;

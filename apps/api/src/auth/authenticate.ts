@@ -1,43 +1,23 @@
 /** Selects the authentication mode from the settings. */
 import { required } from '@windlass/base';
 import type { FastifyRequest } from 'fastify';
+import type { ApiSettings } from '../config.ts';
 import type { Authenticate } from '../http/caller.ts';
 import { claimedUser, createAnyNameCheck, createHeaderMode } from './header-mode.ts';
 import { claimedTokenUser, createJwtMode } from './jwt-mode.ts';
-import type { RoleSettings } from './roles.ts';
 import { isLoopback } from './trusted-proxies.ts';
 
 export type Access = {
   readonly authenticate: Authenticate;
   /** The user ID in the request, for the log. It isn't checked, and empty if there is none. */
   readonly claimedUser: (request: FastifyRequest) => string;
-  /** Whether the console may simply ask the sender of this request for a name. */
+  /** Whether this client may sign in to the console by just entering a name. */
   readonly acceptsAnyName: (request: FastifyRequest) => boolean;
   /** WWW-Authenticate header of a 401; null: none. */
   readonly challenge: string | null;
 };
 
-/** config.ts describes them. */
-type AuthSettings = RoleSettings & {
-  readonly authMode: 'header' | 'jwt';
-  readonly httpHost: string;
-  readonly trustedProxies: readonly string[];
-  readonly proxySharedSecret: string | null;
-  readonly allowedHosts: readonly string[];
-  readonly groupsHeader: string | null;
-  readonly jwtIssuer: string | null;
-  readonly jwtAudience: string | null;
-  readonly jwtJwksUrl: string | null;
-  readonly jwtAlgorithms: readonly string[];
-  readonly jwtClockToleranceMs: number;
-  readonly jwtUserClaim: string;
-  readonly jwtRolesClaim: string;
-  readonly jwtGroupsClaim: string;
-  readonly jwtIdTokensAllowed: boolean;
-  readonly jwtEmailVerifiedRequired: boolean;
-};
-
-export function createAccess(settings: AuthSettings, nowMs: () => number): Access {
+export function createAccess(settings: ApiSettings, nowMs: () => number): Access {
   const { adminUsers, adminRole, viewerUsers, viewerRole } = settings;
   const roles = { adminUsers, adminRole, viewerUsers, viewerRole };
   switch (settings.authMode) {

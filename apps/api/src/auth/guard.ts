@@ -1,13 +1,8 @@
 /** Sets the caller on every request before the body is read. */
 import { WindlassError } from '@windlass/errors';
-import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { FailedLogins } from '../audit/failed-logins.ts';
-import {
-  type Authenticate,
-  type CallerTeams,
-  getClientAddress,
-  type Identity,
-} from '../http/caller.ts';
+import { type CallerTeams, getClientAddress, type Identity } from '../http/caller.ts';
 import type { TeamDirectory } from '../teams/directory.ts';
 import type { Access } from './authenticate.ts';
 import { isOpenToViewers } from './roles.ts';
@@ -20,7 +15,7 @@ export function guardRoutes(
 ): void {
   const viewersAsUsers = explainToViewers(server);
   server.addHook('onRequest', (request, reply, done) => {
-    // A cache, such as that of a proxy, could otherwise give an answer to another user.
+    // A cache, such as that of a proxy, could otherwise serve a response to another user.
     reply.header('cache-control', 'no-store');
     const accept = (identity: Identity) => {
       const role = identity.role === 'viewer' && !isOpenToViewers(request) ? 'user' : identity.role;
@@ -29,7 +24,7 @@ export function guardRoutes(
         request.caller = { ...identity, role, teams: found };
         done();
       };
-      // Teams decide nothing about what admins and viewers read.
+      // What admins and viewers can read doesn't depend on teams.
       const found =
         role !== 'user' && request.routeOptions.config.worksWithoutPostgres === true
           ? teams.getLastKnownTeams(identity)
@@ -38,8 +33,9 @@ export function guardRoutes(
       else enter(found);
     };
     const reject = (error: unknown) => {
-      addChallenge(reply, error, challenge);
-      // Not if the provider or PostgreSQL can't be reached.
+      const isUnauthenticated = error instanceof WindlassError && error.code === 'unauthenticated';
+      if (isUnauthenticated && challenge !== null) reply.header('www-authenticate', challenge);
+      // An outage of the provider or of PostgreSQL is not a failed login.
       if (error instanceof WindlassError && error.status < 500) {
         failedLogins.record({
           remoteAddress: getClientAddress(request),
@@ -50,29 +46,29 @@ export function guardRoutes(
       done(error instanceof Error ? error : new Error('authentication failed', { cause: error }));
     };
     if (isFromAnotherSite(request)) {
-      reject(
-        new WindlassError(
-          'forbidden',
-          'This request came from a page on another site. If it did not, let the proxy pass on the Host header.',
-        ),
-      );
-      return;
+      const message =
+        'Cross-site requests are not allowed. If this is not one, configure the proxy to forward the Host header.';
+      return reject(new WindlassError('forbidden', message));
     }
     // Header mode is synchronous. A promise would add a turn of the event loop to every request.
-    const caller = attempt(authenticate, request);
-    if (caller.kind === 'failed') reject(caller.error);
-    else if (caller.value instanceof Promise) caller.value.then(accept, reject);
-    else accept(caller.value);
+    let identity: Identity | Promise<Identity>;
+    try {
+      identity = authenticate(request);
+    } catch (error) {
+      return reject(error);
+    }
+    if (identity instanceof Promise) identity.then(accept, reject);
+    else accept(identity);
   });
 }
 
-/** Otherwise, a viewer would be told that something doesn't exist, right after reading it. */
+/** Adds a hint to the 404 that a viewer gets for changing a resource that they can read. */
 function explainToViewers(server: FastifyInstance): WeakSet<FastifyRequest> {
   const requests = new WeakSet<FastifyRequest>();
   server.setErrorHandler((error, request) => {
     const isMissing = error instanceof WindlassError && error.code === 'not-found';
     if (!isMissing || !requests.has(request)) throw error;
-    const rule = 'Or you may only read it: viewers need to be its owner or in its team for this.';
+    const rule = 'If it exists, you have read-only access: you must own it or be in its team.';
     throw new WindlassError('not-found', `${error.detail} ${rule}`);
   });
   return requests;
@@ -91,21 +87,4 @@ function isFromAnotherSite({ method, headers, host }: FastifyRequest): boolean {
   const site = headers['sec-fetch-site'];
   if (site !== undefined) return site === 'cross-site' || site === 'same-site';
   return headers.origin !== undefined && URL.parse(headers.origin)?.host !== host;
-}
-
-type Attempt =
-  | { readonly kind: 'begun'; readonly value: Identity | Promise<Identity> }
-  | { readonly kind: 'failed'; readonly error: unknown };
-
-function attempt(authenticate: Authenticate, request: FastifyRequest): Attempt {
-  try {
-    return { kind: 'begun', value: authenticate(request) };
-  } catch (error) {
-    return { kind: 'failed', error };
-  }
-}
-
-function addChallenge(reply: FastifyReply, error: unknown, challenge: string | null): void {
-  const isUnauthenticated = error instanceof WindlassError && error.code === 'unauthenticated';
-  if (isUnauthenticated && challenge !== null) reply.header('www-authenticate', challenge);
 }

@@ -34,30 +34,28 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
   const isAllowedHost = createHostCheck(options.allowedHosts);
   const readsRoles = options.adminRole !== null || options.viewerRole !== null;
   return (request: FastifyRequest): Identity => {
-    const trust = classifyPeer(
-      request.socket.remoteAddress ?? '',
-      getHeader(request, proxySecretHeader),
-    );
+    const secret = getHeader(request, proxySecretHeader);
+    const trust = classifyPeer(request.socket.remoteAddress ?? '', secret);
     const userId = claimedUser(request);
     if (userId === '') {
-      throw new WindlassError('unauthenticated', 'The header X-User-ID is missing or empty.');
+      throw new WindlassError('unauthenticated', 'No user ID was provided (X-User-ID header).');
     }
     if (trust === 'none') {
       throw new WindlassError(
         'unauthenticated',
-        'X-User-ID is only accepted from a trusted proxy, and this request did not come from one.',
+        'The user ID was not accepted, because the request did not come from a trusted proxy.',
       );
     }
     const problem = findUntrustedOrigin(trust, request.headers, isAllowedHost);
     if (problem !== null) throw new WindlassError('forbidden', problem);
     const parsed = parseUserId(userId);
     if (!parsed.ok) {
-      throw new WindlassError('validation-failed', 'X-User-ID is not a valid user ID.', {
+      throw new WindlassError('validation-failed', 'The user ID is not valid.', {
         fields: [{ field: 'header.x-user-id', message: parsed.error }],
       });
     }
     const roles =
-      trust === 'neighbour' || !readsRoles ? [] : parseListHeader(request, rolesHeader).names;
+      trust === 'local' || !readsRoles ? [] : parseListHeader(request, rolesHeader).names;
     const { groupsHeader } = options;
     return {
       userId: parsed.value,
@@ -70,8 +68,9 @@ export function createHeaderMode(options: HeaderModeOptions): Authenticate {
 }
 
 /**
- * Whether the sender of this request could name any user: it is trusted, and no proxy is between.
- * That is so on the local stack, and with `kubectl port-forward` if loopback is trusted.
+ * Whether the sender of this request could claim to be any user: it is trusted, and there is no
+ * proxy in between. This is the case on the local stack, and with `kubectl port-forward` if
+ * loopback is trusted.
  */
 export function createAnyNameCheck(
   options: TrustRules & Pick<HeaderModeOptions, 'allowedHosts'>,
@@ -81,7 +80,7 @@ export function createAnyNameCheck(
   return (request) => {
     const trust = classifyPeer(request.socket.remoteAddress ?? '', undefined);
     if (trust === 'none' || claimedUser(request) !== '') return false;
-    return ([trust, 'neighbour'] as const).every(
+    return ([trust, 'local'] as const).every(
       (each) => findUntrustedOrigin(each, request.headers, isAllowedHost) === null,
     );
   };
@@ -98,8 +97,8 @@ const isLocalHost = createHostCheck(['localhost']);
 const forwardingHeaders = ['forwarded', 'via', 'x-forwarded-for', 'x-forwarded-host', 'x-real-ip'];
 
 /**
- * Why somebody else may have sent the request through this trusted peer: a web page, with DNS
- * rebinding, or a client of a proxy that isn't configured. Null if nothing says so.
+ * Detects a request that a trusted peer relays for an untrusted client: a web page that uses DNS
+ * rebinding, or a client of an unconfigured proxy. Returns the error message, or null.
  */
 function findUntrustedOrigin(
   trust: Trust,
@@ -111,7 +110,7 @@ function findUntrustedOrigin(
   if (trust === 'address' && !isAllowedHost(host)) {
     return `Requests from TRUSTED_PROXIES need a host from ALLOWED_HOSTS, not "${host}".`;
   }
-  if (trust !== 'neighbour') return null;
+  if (trust !== 'local') return null;
   if (!isLocalHost(host)) {
     return `Without TRUSTED_PROXIES, the API accepts requests to localhost only, not to "${host}".`;
   }

@@ -9,13 +9,13 @@ import type { ClusterEvent } from './schemas.ts';
  * scan. Pods of one replica set usually have the same problem, so a few are enough.
  */
 const podsMax = 10;
-/** For each user. One call can need 18 calls to Kubernetes, and all users share its sockets. */
+/** Per user. One request can cause 18 requests to Kubernetes, and all users share its sockets. */
 export const eventsRateLimit = { max: 10, timeWindow: 1_000 } as const;
 /** Events per object. Kubernetes combines repeated events into one. */
 const eventsPerObjectMax = 100;
 
 /** Events of these objects and of some pods, pods that aren't ready first. Sorted newest first. */
-export async function eventsOfAll(
+export async function listEventsWithPods(
   kube: KubeClient,
   namespace: string,
   owners: readonly KubeObject[],

@@ -20,7 +20,7 @@ export type LogRead = {
   /** At least one. */
   readonly targets: readonly LogTarget[];
   readonly options: Pick<LogOptions, 'tailLines' | 'sinceSeconds' | 'timestamps'>;
-  /** Whether each line begins with its pod. */
+  /** Whether each line is prefixed with the pod name. */
   readonly prefixWithPod: boolean;
 };
 
@@ -90,11 +90,7 @@ function toLogOptions({ namespace, options }: LogRead, { pod, container, previou
 }
 
 /** A carriage return also ends a line. Otherwise, a log could fake events, or lines of other pods. */
-function splitLines(
-  { prefixWithPod }: LogRead,
-  { pod }: LogTarget,
-  text: string,
-): readonly string[] {
+function splitLines({ prefixWithPod }: LogRead, { pod }: LogTarget, text: string): string[] {
   const lines = text.replace(/\r$/, '').split(/\r\n|\r|\n/);
   return prefixWithPod ? lines.map((line) => `${pod} ${line}`) : lines;
 }

@@ -1,8 +1,8 @@
-/** Why and since when the health is unknown: nobody has read the cluster for too long. */
+/** The health fields for a resource whose state hasn't been read from the cluster for too long. */
 export function notRead(unreadSince: Date, lastHealth: string) {
   return {
     healthReason: 'NotRead',
     healthSince: unreadSince.toISOString(),
-    healthMessage: `The cluster has not been read since ${unreadSince.toISOString()}. The last known health is ${lastHealth}.`,
+    healthMessage: `The cluster has not been read since ${unreadSince.toISOString()}. The last known health was ${lastHealth}.`,
   };
 }

@@ -1,4 +1,4 @@
-/** The settings of the console, and what the page is told about them. */
+/** The settings of the console, and the subset that is sent to the browser. */
 import { type SettingProblem, setting } from '@windlass/config';
 import { isLoopback } from '../auth/trusted-proxies.ts';
 
@@ -18,7 +18,7 @@ export const consoleSettings = {
     pattern: /^[!#-[\]-~]+(?: [!#-[\]-~]+)*$/,
     form: 'scopes, separated by spaces',
     description:
-      'Scopes that the console asks for. They must result in an access token for JWT_AUDIENCE. Some providers need `offline_access` for a refresh token.',
+      'Scopes that the console requests. They must result in an access token for JWT_AUDIENCE. Some providers need `offline_access` for a refresh token.',
   }),
   consoleRegions: setting.list({
     env: 'CONSOLE_REGIONS',
@@ -26,7 +26,7 @@ export const consoleSettings = {
     itemPattern: /^[A-Za-z0-9][\w.-]{0,62}=https?:\/\/\S+$/,
     itemForm: 'names with addresses, such as `us-west=https://windlass.us-west.example.com`',
     description:
-      'The console links to the consoles of these regions. The entry with its own address is its name, so all regions can have the same list.',
+      'Regions whose consoles are linked in the header. A console recognizes its own entry by the URL, so all regions can use the same list.',
   }),
 };
 
@@ -38,7 +38,7 @@ type SignInSettings = {
 
 type Region = { readonly name: string; readonly url: string };
 
-/** Anybody can read these. apps/console/src/session/settings.ts does. */
+/** Served without authentication, and read by apps/console/src/session/settings.ts. */
 export type ConsoleOptions = {
   readonly provider: {
     readonly issuer: string;

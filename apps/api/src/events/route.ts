@@ -52,7 +52,7 @@ export function streamEventsRoute(
       operationId: 'streamEvents',
       summary: 'Follow changes',
       description:
-        'Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. After a `gap`, events are missing: read the current state again. To resume a stream, send Last-Event-ID.',
+        'Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. A `gap` event means that events were lost: read the current state again. To resume a stream, send Last-Event-ID.',
       tags: ['events'],
       querystring: querySchema,
       headers: headersSchema,
@@ -69,28 +69,20 @@ export function streamEventsRoute(
     },
     handler: async (request, reply) => {
       const { caller, query } = request;
+      const { deployment, database } = query;
+      const followed =
+        query.request === undefined
+          ? null
+          : await requireRequest(requests, toScope(caller), { request: query.request });
       const filter: ActivityFilter = {
-        ...(query.deployment === undefined
-          ? {}
-          : { kind: SubjectKind.Deployment, identifier: query.deployment }),
-        ...(query.database === undefined
-          ? {}
-          : { kind: SubjectKind.Database, identifier: query.database }),
-        ...(query.request === undefined
-          ? {}
-          : {
-              request: (await requireRequest(requests, toScope(caller), { request: query.request }))
-                .id,
-            }),
+        ...(deployment !== undefined && { kind: SubjectKind.Deployment, identifier: deployment }),
+        ...(database !== undefined && { kind: SubjectKind.Database, identifier: database }),
+        ...(followed && { request: followed.id }),
       };
       const stream = await streams.open(caller, filter, getLastEventId(request.headers, query));
-      return (
-        reply
-          .type('text/event-stream; charset=utf-8')
-          // Otherwise, buffering proxies would delay the events.
-          .header('x-accel-buffering', 'no')
-          .send(stream)
-      );
+      // Otherwise, buffering proxies would delay the events.
+      reply.header('x-accel-buffering', 'no');
+      return reply.type('text/event-stream; charset=utf-8').send(stream);
     },
   });
 }

@@ -2,11 +2,18 @@
  * Sends the outbox to JetStream. Each change commits a row together with the request, and the row
  * becomes a wake-up for the worker.
  *
- * Several processes can do this at once, because rows are locked, and other processes skip them. It
- * is also safe if a process crashes: a row that was published but not marked is published again
- * with the same ID, and the stream removes the duplicate. Extra wake-ups do no harm.
+ * Several processes can do this concurrently, because rows are locked, and other processes skip
+ * them. It is also safe if a process crashes: a row that was published but not marked is published
+ * again with the same ID, and the stream removes the duplicate. Extra wake-ups do no harm.
  */
-import { type BackoffPolicy, backoffDelayMs, systemRandom, unreachable } from '@windlass/base';
+import {
+  type BackoffPolicy,
+  backoffDelayMs,
+  pause,
+  raceDeadline,
+  systemRandom,
+  unreachable,
+} from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 import { type Bus, encodeMessage, publish, subjects } from '@windlass/nats';
 import { type Journal, type OutboxRow, SubjectKind } from '@windlass/postgres';
@@ -46,15 +53,15 @@ export function createOutboxRelay(options: {
     ['outcome'],
   );
   let quietUntilMs = 0;
-  let notified = false;
-  let wakeUp: (() => void) | null = null;
+  /** Resolves if there was a wake-up since the start of the round. */
+  let woken = Promise.withResolvers<void>();
+  const wake = () => woken.resolve();
+  const waitForWake = (delayMs: number) => raceDeadline(woken.promise, delayMs, () => {});
 
   return {
-    wake: () => {
-      notified = true;
-      wakeUp?.();
-    },
+    wake,
     run: async (signal) => {
+      signal.addEventListener('abort', wake, { once: true });
       let failures = 0;
       /** Rows up to this one were attempted, and some have failed. Newer rows don't wait for them. */
       let skipUntilId: string | undefined;
@@ -64,11 +71,11 @@ export function createOutboxRelay(options: {
         return backoffDelayMs(failures, backoffPolicy, systemRandom);
       };
       while (!signal.aborted) {
-        notified = false;
+        woken = Promise.withResolvers();
         // Don't start without a connection. The open transaction would lock rows and delay the
         // activity feed for nothing.
         if (!isConnected(bus)) {
-          await sleep(nextDelayMs(), signal, false);
+          await pause(nextDelayMs(), signal);
           continue;
         }
         if (retryAtMs !== null && performance.now() >= retryAtMs) {
@@ -82,13 +89,13 @@ export function createOutboxRelay(options: {
           skipUntilId = lastId;
         }
         if (locked === rowsPerBatchMax) {
-          if (sent === 0) await sleep(backoffPolicy.initialMs, signal, false);
+          if (sent === 0) await pause(backoffPolicy.initialMs, signal);
         } else if (skipUntilId === undefined) {
           failures = 0;
-          await sleep(pollMs, signal, true);
+          await waitForWake(pollMs);
         } else {
           retryAtMs ??= performance.now() + nextDelayMs();
-          await sleep(Math.max(0, retryAtMs - performance.now()), signal, true);
+          await waitForWake(retryAtMs - performance.now());
         }
       }
     },
@@ -107,16 +114,16 @@ export function createOutboxRelay(options: {
     return { locked, sent, lastId };
   }
 
-  /** Never rejects. A row that can't become a message is kept: a newer version may know it. */
+  /** Never rejects. A row that can't become a message is kept: a newer version may handle it. */
   async function publishRow(row: OutboxRow): Promise<boolean> {
     const { id, traceparent } = row;
     try {
-      const wake = toWakeMessage(row, subjectPrefix);
+      const message = toWakeMessage(row, subjectPrefix);
       const result = await publish(bus, {
         id,
         traceparent,
         deadlineMs: publishDeadlineMs,
-        ...wake,
+        ...message,
       });
       if (!result.ok) {
         log.debug('outbox_publish_failed', {
@@ -132,22 +139,6 @@ export function createOutboxRelay(options: {
       }
       return false;
     }
-  }
-
-  /** Waits for the delay, the abort signal or, with `wakes`, a wake-up since the last round. */
-  async function sleep(delayMs: number, signal: AbortSignal, wakes: boolean): Promise<void> {
-    if (signal.aborted || (wakes && notified)) return;
-    await new Promise<void>((resolve) => {
-      const done = () => {
-        clearTimeout(timer);
-        signal.removeEventListener('abort', done);
-        wakeUp = null;
-        resolve();
-      };
-      const timer = setTimeout(done, delayMs);
-      signal.addEventListener('abort', done);
-      if (wakes) wakeUp = done;
-    });
   }
 }
 

@@ -12,9 +12,9 @@ afterEach(() => void vi.useRealTimers());
 
 /** @param first the members of `shop`; null: PostgreSQL is not reachable */
 function start(first: readonly string[] | null) {
-  const table = { users: first, answered: Promise.resolve() };
+  const table = { users: first, responded: Promise.resolve() };
   const listNamespaces = async () => {
-    await table.answered;
+    await table.responded;
     if (table.users === null) throw new Error('no PostgreSQL');
     return [teamNamespace({ namespace: 'shop', team: 'shop', users: table.users })];
   };
@@ -25,7 +25,7 @@ function start(first: readonly string[] | null) {
   return { table, directory };
 }
 
-it("isn't ready and serves nobody until it has read the teams", async () => {
+it("isn't ready and fails requests until it has read the teams", async () => {
   const { table, directory } = start(null);
   await expect(directory.ping()).rejects.toThrow('no PostgreSQL');
   await expect(directory.getTeams(ada)).rejects.toThrow('no PostgreSQL');
@@ -33,7 +33,7 @@ it("isn't ready and serves nobody until it has read the teams", async () => {
   await expect(directory.getTeams(ada)).resolves.toMatchObject({ own: ['shop'] });
 });
 
-it('answers from memory, and has a change after two seconds', async () => {
+it('serves from memory, and picks up a change within two seconds', async () => {
   const { table, directory } = start(['ada']);
   await directory.ping();
   table.users = [];
@@ -54,7 +54,7 @@ it("doesn't use the teams from before an outage", async () => {
 it('names PostgreSQL after five seconds if it hangs', async () => {
   const { table, directory } = start(['ada']);
   const { promise, resolve } = Promise.withResolvers<void>();
-  table.answered = promise;
+  table.responded = promise;
   await vi.advanceTimersByTimeAsync(teamsAgeMsMax + 1);
   const failure = Promise.resolve(directory.getTeams(ada)).catch((error: unknown) => error);
   await vi.advanceTimersByTimeAsync(5_000);

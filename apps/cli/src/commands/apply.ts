@@ -36,7 +36,7 @@ export async function apply(session: Session, options: ApplyOptions): Promise<vo
   const files = (await Promise.all(options.file.map(listFiles))).flat();
   for (const file of files) {
     const text = await readText(session, file).catch((error: unknown) => {
-      throw new Failure('usage', `Can't read ${file}: ${getRootMessage(error)}`);
+      throw new Failure('usage', `Cannot read ${file}: ${getRootMessage(error)}`);
     });
     const source = file === '-' ? 'stdin' : file;
     const found = parseDocuments(source, text);
@@ -49,7 +49,7 @@ export async function apply(session: Session, options: ApplyOptions): Promise<vo
   await session.out.printEach(applyEach(session, documents, options));
 }
 
-/** As for kubectl, a folder stands for its YAML and JSON files. */
+/** As in kubectl, a directory expands to its YAML and JSON files. */
 async function listFiles(path: string): Promise<readonly string[]> {
   const names = path === '-' ? null : await readdir(path).catch(() => null);
   if (names === null) return [path];
@@ -103,7 +103,8 @@ async function* applyEach(session: Session, documents: Document[], options: Appl
         const wait = options.wait || hasDeployments;
         yield await putDatabase(session, document, { ...options, wait });
         if (wait && (await waitUntilSettled(session, name, options)) === 'halted') {
-          if (hasDeployments) throw new Failure('conflict', 'It is halted. Resume it first.');
+          if (hasDeployments)
+            throw new Failure('conflict', 'The database is halted. Resume it first.');
           session.out.note(`warning: database ${name} is halted.`);
         }
       } else {
@@ -116,7 +117,7 @@ async function* applyEach(session: Session, documents: Document[], options: Appl
   }
 }
 
-// The API checks the fields, and names each wrong one.
+// The API checks the fields, and reports each invalid one.
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion
 const deploymentBody = (body: object) => body as Schemas['PutDeploymentRequest'];
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion
@@ -132,7 +133,7 @@ async function putDatabase(session: Session, { name, body }: Document, options: 
   return { data: { ...put, operations }, names: [`database/${name}`], lines };
 }
 
-/** A database can be unchanged and still not ready. A degraded one serves. */
+/** An unchanged database may still not be ready. A degraded one counts as ready. */
 async function waitUntilSettled(session: Session, name: string, options: WaitOptions) {
   const deadlineAtMs = performance.now() + options.timeout;
   for (let reported = ''; performance.now() < deadlineAtMs; await sleep(READY_INTERVAL_MS)) {
@@ -142,7 +143,7 @@ async function waitUntilSettled(session: Session, name: string, options: WaitOpt
     });
     const health = database?.healthStatus ?? 'unknown';
     if (health === 'healthy' || health === 'degraded' || health === 'halted') return health;
-    if (health !== reported) session.out.note(`Waiting for database ${name}, which is ${health}…`);
+    if (health !== reported) session.out.note(`Waiting for database ${name} (${health})…`);
     reported = health;
   }
   throw timedOut(session, { kind: 'database', name }, options);
@@ -188,22 +189,21 @@ async function dryRunDeployment(
   return dryRunView(name, isNew ? 'created' : 'updated', dryRun);
 }
 
-/** A name alone means both the database and the deployment, if both exist. */
+/** A name without a kind exports both the database and the deployment, if both exist. */
 export async function exportAll(session: Session, texts: readonly string[]): Promise<void> {
   const documents = new Map<string, object>();
   for (const text of texts) {
     const { kind, name } = splitName(text);
-    const database =
-      (kind ?? 'database') === 'database' ? await fetchDatabase(session, name) : null;
-    const request =
-      (kind ?? 'deployment') === 'deployment' ? await fetchRequest(session, name) : null;
+    const matches = (each: string) => kind === null || kind === each;
+    const database = matches('database') ? await fetchDatabase(session, name) : null;
+    const request = matches('deployment') ? await fetchRequest(session, name) : null;
     // Applying a deleted database would bring it back.
     const exists = database !== null && database.status !== 'deleted';
     if (!exists && request === null) throw notFound(kind ?? 'deployment or database', name);
     if (exists) documents.set(`database/${name}`, databaseDocument(database));
     if (request?.status === 'FAILURE') {
       session.out.note(
-        `warning: The last change of ${name} has failed, so this spec may not be what runs.`,
+        `warning: The last change to ${name} failed, so this spec may differ from what is running.`,
       );
     }
     if (request !== null) documents.set(`deployment/${name}`, deploymentDocument(request));

@@ -1,4 +1,4 @@
-/** `db`: starts an operation, and waits for its end. */
+/** `db`: starts an operation, and waits for it to finish. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -9,7 +9,7 @@ type Operation = Schemas['DatabaseOperation'];
 
 export type DeleteOptions = WaitOptions & { readonly yes?: true; readonly deleteData?: true };
 
-/** @throws Failure unless the operation is done, or nobody waits for it */
+/** @throws Failure if the operation fails or times out. Returns immediately with --no-wait. */
 export async function finishOperation(
   session: Session,
   operation: Operation,
@@ -33,7 +33,7 @@ export async function finishOperation(
   );
   if (last.status === 'done') return last;
   if (last.endedAt === null) throw timedOut(session, owner, options);
-  const text = `The ${type} of database ${name} ended as ${last.status}: ${last.reason}`;
+  const text = `Operation ${type} on database ${name} did not succeed (${last.status}): ${last.reason}`;
   if (last.status === 'superseded') throw new Failure('superseded', text);
   throw new Failure('change-failed', text, { notes: await readAdvice(session, owner) });
 }
@@ -84,7 +84,7 @@ export async function remove(session: Session, text: string, options: DeleteOpti
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
   const dependents = await fetchDependents(session, id);
   if (dependents.length > 0) {
-    session.out.note(`warning: these deployments use database ${id}: ${dependents.join(', ')}`);
+    session.out.note(`warning: These deployments use database ${id}: ${dependents.join(', ')}`);
   }
   await confirm(session, `delete database ${id} ${what}`, options.yes);
   const params = { path: { id }, query: { data: options.deleteData ? 'delete' : 'keep' } } as const;
@@ -92,7 +92,7 @@ export async function remove(session: Session, text: string, options: DeleteOpti
   await report(session, await bodyOf(call), options);
 }
 
-/** The deployments whose `env` names the database. Its Secret is only of use in its namespace. */
+/** The deployments whose `env` refers to the database. They must be in its namespace. */
 async function fetchDependents({ api }: Session, name: string): Promise<string[]> {
   const { namespace } = await bodyOf(api.GET('/api/v1/databases/{id}', withId(name)));
   const found: string[] = [];
@@ -109,7 +109,7 @@ export async function protect({ api, out }: Session, text: string, deletionProte
   const name = parseName('database', text);
   const init = { ...withId(name), body: { deletionProtection } };
   const data = await bodyOf(api.PATCH('/api/v1/databases/{id}', init));
-  const line = `database ${name} ${deletionProtection ? "can't" : 'can'} be deleted`;
+  const line = `database ${name} ${deletionProtection ? 'protected' : 'unprotected'}`;
   out.print({ data, names: [`database/${name}`], lines: [line] });
 }
 
@@ -120,14 +120,13 @@ export async function retry(session: Session, id: string, options: WaitOptions) 
 
 export async function cancel(session: Session, id: string, options: WaitOptions) {
   const { api } = session;
-  const cancelling = await bodyOf(
-    api.POST('/api/v1/operations/{id}/cancel', { ...withId(id), body: {} }),
-  );
+  const call = api.POST('/api/v1/operations/{id}/cancel', { ...withId(id), body: {} });
+  const cancelling = await bodyOf(call);
   if (!options.wait) return print(session, cancelling);
   const owner = { kind: 'database', name: cancelling.database } as const;
   const waitUntilFinished = () => api.waitForOperation(id, { deadlineMs: options.timeout });
   const last = await waitWithProgress(session, owner, waitUntilFinished, async () => '');
   if (last.endedAt === null) throw timedOut(session, owner, options);
   if (last.status === 'cancelled') return print(session, last);
-  throw new Failure('conflict', `Too late to cancel: the ${last.type} ended as ${last.status}.`);
+  throw new Failure('conflict', `The ${last.type} has already finished (${last.status}).`);
 }

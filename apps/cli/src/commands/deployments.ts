@@ -29,11 +29,7 @@ function toChange(response: ChangeResponse): Change {
   return { request: response, changed: true };
 }
 
-async function report(
-  session: Session,
-  response: ChangeResponse,
-  options: WaitOptions,
-): Promise<void> {
+async function report(session: Session, response: ChangeResponse, options: WaitOptions) {
   session.out.print(await finish(session, toChange(response), options));
 }
 
@@ -41,7 +37,7 @@ export async function deploy(session: Session, text: string, options: DeployOpti
   const name = parseName('deployment', text);
   const body = { image: options.image, ...defined({ namespace: options.namespace }) };
   const change = await setImage(session, name, body, options).catch((error: unknown) => {
-    // Somebody else has just created or changed it.
+    // The deployment was created or changed concurrently.
     if (isProblem(error, 'version-mismatch')) return setImage(session, name, body, options);
     throw error;
   });
@@ -58,11 +54,11 @@ async function setImage(
   const request = await fetchRequest(session, name);
   if (request === null) {
     if (!create && session.io.prompt === null) {
-      const text = `There is no deployment "${name}" that you can see. To create it, add --create.`;
+      const text = `Deployment "${name}" not found. To create it, add --create.`;
       throw new Failure('not-found', text);
     }
     await confirm(session, `create deployment ${name}`, create);
-    // Without the header, this PUT would remove all other fields of a deployment that exists by now.
+    // Without the header, this PUT would overwrite a deployment that was created in the meantime.
     const params = { path: { id: name }, header: { 'If-None-Match': '*' } };
     return toChange(await bodyOf(api.PUT('/api/v1/deployments/{id}', { params, body })));
   }
@@ -74,9 +70,8 @@ async function setImage(
   if (isSame && !(await needsRepair(session, request))) return { request, changed: false };
   const response = await patchImage(session, request, body).catch((error: unknown) => {
     if (!isProblem(error, 'not-found')) throw error;
-    // Viewers get this. They have named a deployment, and don't know the ID of its request.
-    const detail = error.detail.replace(`request ${request.id}`, `deployment ${name}`);
-    throw new Failure(error.code, detail);
+    // Viewers get this error. It names the ID of the request, which they don't know.
+    throw new Failure(error.code, `Deployment "${name}" not found, or you have read-only access.`);
   });
   return toChange(response);
 }
@@ -87,7 +82,7 @@ async function patchImage({ api, out }: Session, known: Request, body: { readonl
   if (!known.spec.initContainers?.some(({ image }) => image === known.spec.image)) {
     return bodyOf(api.PATCH(path, { ...withId(known.id), body }));
   }
-  // A patch replaces the whole list, so nobody may change it in between.
+  // A patch replaces the whole list, so it must not change between the read and the write.
   const read = api.GET(path, withId(known.id));
   const { spec } = await bodyOf(read);
   const header = { 'If-Match': (await read).response.headers.get('etag') ?? '*' };
@@ -104,11 +99,11 @@ async function patchImage({ api, out }: Session, known: Request, body: { readonl
     moved.map(({ name }) => name),
   );
   const response = await bodyOf(api.PATCH(path, { params, body: patch }));
-  for (const { name } of moved) out.note(`The init container ${name} also gets ${body.image}.`);
+  for (const { name } of moved) out.note(`Also updating init container ${name} to ${body.image}.`);
   return response;
 }
 
-/** @throws Failure if the new list of init containers would undo edits with kubectl */
+/** @throws Failure if the new list of init containers would undo changes made with kubectl */
 async function rejectLostEdits(
   api: Session['api'],
   { id, identifier }: Request,
@@ -126,12 +121,12 @@ async function rejectLostEdits(
     .map(({ path }) => path)
     .filter((path) => path.startsWith(list) && !expected.includes(path));
   if (lost.length === 0) return;
-  const text = `A new image for the init containers of ${identifier} would undo edits with kubectl.`;
-  const advice = 'Put the edits that you need and the new image into its file, and apply that.';
+  const text = `Updating the init containers of ${identifier} would undo changes made with kubectl.`;
+  const advice = 'Add these changes and the new image to its YAML file, then run `windlass apply`.';
   throw new Failure('conflict', text, { notes: [...lost, advice] });
 }
 
-/** Another image alone isn't enough: an admission webhook may rewrite each one. */
+/** A different live image alone isn't drift: an admission webhook may rewrite every image. */
 async function needsRepair({ api }: Session, { id, identifier, status, spec }: Request) {
   if (status !== 'SUCCESS') return false;
   // After an edit in the cluster, only a new revision can be verified.
@@ -180,7 +175,7 @@ export async function rollback(
   const response = await bodyOf(session.api.POST('/api/v1/deployments/{id}/rollback', init));
   if ('spec' in response && canonicalJson(response.spec) === canonicalJson(before?.spec ?? null)) {
     session.out.note(
-      'warning: The spec stays the same, so this only undoes edits with kubectl. To go further back, name an earlier revision.',
+      'warning: The spec is unchanged, so this only undoes changes made with kubectl. To roll back further, specify an earlier revision.',
     );
   }
   await report(session, response, options);
@@ -204,7 +199,7 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
   const response = await bodyOf(call).catch((error: unknown) => {
     if (!isProblem(error, 'identifier-taken')) throw error;
-    throw new Failure(error.code, error.detail, { notes: ['To choose its name, use --as.'] });
+    throw new Failure(error.code, error.detail, { notes: ['Use --as to choose another name.'] });
   });
   const [, warning] =
     /299 - "([^"]*)"/.exec((await call).response.headers.get('warning') ?? '') ?? [];
@@ -213,11 +208,11 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   else await report(session, response, options);
 }
 
-/** @throws Failure if the API would refuse the change */
+/** @throws Failure if the API would reject the change */
 export function assertValid({ problems }: Pick<Schemas['DryRun'], 'problems'>): void {
   if (problems[0] === undefined) return;
   const errors = problems.map(({ field, message }) => ({ field: field ?? '', message }));
-  throw new Failure(problems[0].code, 'The change would be refused.', { errors });
+  throw new Failure(problems[0].code, 'The change would be rejected.', { errors });
 }
 
 export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']): View {
@@ -240,7 +235,7 @@ export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']
 export function replay(session: Session, ids: readonly string[], options: WaitOptions) {
   return session.out.printEach(
     (async function* () {
-      // All are started first, so that one failed rollout doesn't hold back the others.
+      // Start all replays first, so that one failed rollout doesn't block the rest.
       const requests: Request[] = [];
       for (const id of ids) {
         const init = { ...withId(id), body: {} };

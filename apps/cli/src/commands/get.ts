@@ -6,7 +6,7 @@ import type { KindName } from '../program/kinds.ts';
 import type { Session } from '../session.ts';
 import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
-import { aligned, changeLines, type Line, tableOf } from '../text/lines.ts';
+import { aligned, changeLines, type Line, toTableLines } from '../text/lines.ts';
 import { findLock } from './locks.ts';
 import { defined, notFound, parseName, resolveOwner, withId } from './names.ts';
 import { watch } from './watch.ts';
@@ -33,7 +33,7 @@ type Reader = (session: Session, query: Query) => Promise<View>;
 
 /** The API's largest page. */
 const PAGE = { limit: 200 };
-/** Histories have no end, so only the newest entries are shown by default. */
+/** Histories are unbounded, so only the newest entries are shown by default. */
 const HISTORY_LIMIT = 50;
 const LIST_LIMIT = 10_000;
 
@@ -52,7 +52,7 @@ async function list<Item>(
   let note: string | null = null;
   for await (const item of source) {
     if (items.length === limit) {
-      note = `These are the first ${limit}. To see more, raise --limit.`;
+      note = `Showing the first ${limit} results. Use --limit to see more.`;
       break;
     }
     items.push(item);
@@ -60,18 +60,18 @@ async function list<Item>(
   return {
     data: { items },
     names: items.map(name),
-    lines: tableOf(items, columns, Date.now(), tone),
-    note: items.length === 0 ? 'None found.' : note,
+    lines: toTableLines(items, columns, Date.now(), tone),
+    note: items.length === 0 ? 'No resources found.' : note,
   };
 }
 
 function one<Item>(table: tables.Table<Item>, item: Item, more: readonly Line[] = []): View {
-  const row = tableOf([item], table.columns, Date.now(), table.tone);
+  const row = toTableLines([item], table.columns, Date.now(), table.tone);
   const lines = more.length === 0 ? row : [...row, '', ...more];
   return { data: item, names: [table.name(item)], lines };
 }
 
-/** The API's words for health, which `--health` takes in any case, separated by commas. */
+/** Parses `--health`: a comma-separated, case-insensitive list. */
 function parseHealths<Health extends string>(all: readonly Health[], text: string | undefined) {
   return text?.split(',').map((word) => {
     const health = all.find((each) => each.toLowerCase() === word.toLowerCase());
@@ -156,7 +156,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
     const data = await bodyOf(api.GET('/api/v1/databases/{id}/connection', database(name)));
     const { host, port, external } = data;
     const lines = aligned([
-      ['in the cluster', `${host}:${port}`],
+      ['internal', `${host}:${port}`],
       ['external', external && `${external.host}:${external.port}`],
       ['database', data.database],
       ['secret', data.secret.name],
@@ -172,7 +172,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
   'dead-letters': async ({ api }, { name, replayable, search, limit }) => {
     if (name !== '') {
       const letter = await bodyOf(api.GET('/api/v1/dead-letters/{id}', withId(name)));
-      const message = letter.payload === '' ? [] : [`message, in base64: ${letter.payload}`];
+      const message = letter.payload === '' ? [] : [`message (base64): ${letter.payload}`];
       return one(tables.deadLetters, letter, message);
     }
     const query = defined({ ...PAGE, replayable, reason: search });
@@ -213,7 +213,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
 function deploymentDetails({ url, outsideChanges }: Schemas['Deployment']): string[] {
   return [
     ...(url === null ? [] : [url]),
-    ...outsideChanges.map(({ manager, fields }) => `${manager} has changed ${fields.join(', ')}`),
+    ...outsideChanges.map(({ manager, fields }) => `${manager} changed ${fields.join(', ')}`),
   ];
 }
 
@@ -222,10 +222,10 @@ function streamDetails({ endpoint }: Session, application: Schemas['StreamApplic
   const unread = application.unread.map(({ name }) => name).join(', ');
   return [
     diagnosisLines({ ...application.diagnosis, next: [] }, endpoint),
-    tableOf(application.workers, tables.workers, nowMs),
-    unread === '' ? [] : [`Nobody reads ${unread}`],
-    tableOf(application.behind, tables.behind, nowMs),
-    tableOf(application.moves, tables.moves, nowMs),
+    toTableLines(application.workers, tables.workers, nowMs),
+    unread === '' ? [] : [`Unassigned shards: ${unread}`],
+    toTableLines(application.behind, tables.behind, nowMs),
+    toTableLines(application.moves, tables.moves, nowMs),
   ]
     .flatMap((section) => (section.length === 0 ? [] : ['', ...section]))
     .slice(1);

@@ -1,4 +1,4 @@
-/** Finds what a name means. `checkout` can also be written as `deployment/checkout`. */
+/** Resolves names to resources. `checkout` can also be written as `deployment/checkout`. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -11,7 +11,7 @@ export function splitName(text: string): { readonly kind: string | null; readonl
   const [, kind, name = text] =
     /^(deployment|deploy|database|db|stream)s?\/(.*)$/s.exec(text) ?? [];
   // In a URL, these would lead to another path.
-  if (/^\.{0,2}$/.test(name)) throw new Failure('usage', `"${text}" is not a name.`);
+  if (/^\.{0,2}$/.test(name)) throw new Failure('usage', `"${text}" is not a valid name.`);
   return { kind: kind === undefined ? null : (shortKinds[kind] ?? kind), name };
 }
 
@@ -21,25 +21,25 @@ const reservedNames = { deployment: 'requests', database: 'engines', stream: nul
 export function parseName(expectedKind: Owner['kind'] | 'stream', text: string): string {
   const { kind, name } = splitName(text);
   if (name === reservedNames[expectedKind]) {
-    throw new Failure('usage', `No ${expectedKind} can have the name "${name}".`);
+    throw new Failure('usage', `The name "${name}" is reserved.`);
   }
   if (kind === null || kind === expectedKind) return name;
   const notes = kind === 'database' ? ['For databases, see `windlass db --help`.'] : [];
-  throw new Failure('usage', `This command needs a ${expectedKind}, not a ${kind}.`, { notes });
+  throw new Failure('usage', `This command expects a ${expectedKind}, not a ${kind}.`, { notes });
 }
 
 /**
- * For /overview and /why. Unlike the console, a command only asks once. So it waits until the API
- * can tell a busy machine from an outage, which takes 5 s.
+ * For /overview and /why. A command doesn't poll like the console, so it waits the 5 s that the API
+ * needs to distinguish a busy machine from an outage.
  */
 export const preferWait = { header: { Prefer: 'wait=6' } };
 
-/** The parameters of a call whose path has this name or ID. */
+/** The parameters of a request whose path has this name or ID. */
 export function withId(id: string) {
   return { params: { path: { id } } };
 }
 
-/** Null if there is no such deployment. Unlike /deployments, this also has one that isn't applied yet. */
+/** Null if there is no such deployment. Unlike /deployments, also finds one not yet applied. */
 export async function fetchRequest(
   { api }: Session,
   identifier: string,
@@ -54,7 +54,7 @@ export function fetchDatabase({ api }: Session, name: string): Promise<Schemas['
   return orNull(bodyOf(api.GET('/api/v1/databases/{id}', withId(name))));
 }
 
-/** A name alone means the deployment, or else the database. */
+/** A name without a kind is looked up as a deployment first, then as a database. */
 export async function resolveOwner(session: Session, text: string): Promise<Owner> {
   const { kind, name } = splitName(text);
   if (kind === 'database') return { kind, name };
@@ -65,10 +65,10 @@ export async function resolveOwner(session: Session, text: string): Promise<Owne
 }
 
 export function notFound(what: string, name: string): Failure {
-  return new Failure('not-found', `There is no ${what} "${name}" that you can see.`);
+  return new Failure('not-found', `No ${what} named "${name}" was found.`);
 }
 
-/** Leaves out the fields that are undefined, as the types of the API's calls demand. */
+/** Omits undefined fields, which the API client's types don't allow. */
 export function defined<Fields extends object>(
   fields: Fields,
 ): { [Key in keyof Fields]?: Exclude<Fields[Key], undefined> };

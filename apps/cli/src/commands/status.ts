@@ -8,7 +8,7 @@ import { aligned } from '../text/lines.ts';
 import { notFound, preferWait, splitName } from './names.ts';
 import { watch } from './watch.ts';
 
-/** One word, for shells. The API reads `lock-manager` as `lock manager`. */
+/** Without spaces, for use in a shell. The API reads `lock-manager` as `lock manager`. */
 function fullName({ kind, name }: Schemas['Diagnosis']): string {
   return `${kind}/${name.replaceAll(' ', '-')}`;
 }
@@ -41,7 +41,7 @@ export async function why({ api, out, endpoint }: Session, text: string): Promis
   }
   if (all instanceof Error) throw all;
   const { items } = all;
-  if (items.length === 0 && all.note === null) throw notFound(kind ?? 'thing named', name);
+  if (items.length === 0 && all.note === null) throw notFound(kind ?? 'resource', name);
   out.print({
     data: all,
     names: items.map(fullName),

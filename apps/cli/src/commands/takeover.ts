@@ -18,7 +18,7 @@ export async function takeover(session: Session, installation: string, options: 
   const { items } = await bodyOf(session.api.GET('/api/v1/unknown-objects'));
   const objects = items.filter((each) => each.installation === installation);
   if (objects.length === 0) {
-    const detail = `The installation ${installation} has no Deployment without a record. \`windlass status\` shows the IDs.`;
+    const detail = `No Deployments of installation ${installation} are left to take over. Run \`windlass status\` to see the installation IDs.`;
     throw new Failure('not-found', detail);
   }
   const count = formatCount(objects.length, 'deployment');
@@ -38,12 +38,12 @@ export async function takeover(session: Session, installation: string, options: 
     })(),
   );
   if (errors.length > 0) {
-    const detail = `${errors.length} of ${count} can't be taken over. Fix the causes, and run this again.`;
+    const detail = `${errors.length} of ${count} could not be taken over. Fix these errors, then run the command again.`;
     throw new Failure('conflict', detail, { errors });
   }
 }
 
-/** Returns why it has failed, or null. Doesn't wait for the health: no pod changes. */
+/** Returns the error message, or null. Doesn't wait for a rollout, because no pod changes. */
 async function adopt(
   { api }: Session,
   { identifier, namespace, name }: Unknown,
@@ -59,9 +59,9 @@ async function adopt(
     const response = await bodyOf(api.POST('/api/v1/deployments/{id}/adopt', init));
     if ('valid' in response) return response.problems[0]?.message ?? null;
     if (response.status === 'SUCCESS') return null;
-    return response.error?.message ?? "It is accepted, but isn't applied yet.";
+    return response.error?.message ?? 'The adoption was accepted, but has not been applied yet.';
   } catch (error) {
-    // These would be the same for all the others.
+    // These errors would repeat for every remaining Deployment.
     if (!(error instanceof ApiProblem) || [401, 403, 429, 503].includes(error.status)) throw error;
     return [error.detail, ...error.errors.map(({ field, message }) => `${field} ${message}.`)].join(
       ' ',

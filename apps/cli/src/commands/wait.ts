@@ -13,11 +13,11 @@ export type WaitOptions = { readonly wait: boolean; readonly timeout: number };
 /** Short waits print no progress at all. */
 const PROGRESS_INTERVAL_MS = 2_000;
 
-function describeBackgroundChange({ endpoint }: Session, { kind, name }: Owner): string {
-  return `The change goes on. To check it: ${commandLine(endpoint, 'why', `${kind}/${name}`)}`;
+function backgroundHint({ endpoint }: Session, { kind, name }: Owner): string {
+  return `The change continues in the background. To check on it, run: ${commandLine(endpoint, 'why', `${kind}/${name}`)}`;
 }
 
-/** The causes and next steps after a failed change. Empty if they can't be read: the failure is the news. */
+/** The causes and next steps after a failed change. Empty if they can't be fetched. */
 export function readAdvice({ api, endpoint }: Session, { kind, name }: Owner): Promise<string[]> {
   return bodyOf(api.GET('/api/v1/why/{name}', { params: { ...preferWait, path: { name } } })).then(
     ({ items }) => items.flatMap((each) => (each.kind === kind ? explanation(each, endpoint) : [])),
@@ -26,8 +26,8 @@ export function readAdvice({ api, endpoint }: Session, { kind, name }: Owner): P
 }
 
 export function timedOut(session: Session, owner: Owner, { timeout }: WaitOptions): Failure {
-  const text = `The change of ${owner.kind} ${owner.name} isn't done after ${formatAge(timeout)}.`;
-  return new Failure('timeout', text, { notes: [describeBackgroundChange(session, owner)] });
+  const text = `Timed out after ${formatAge(timeout)} waiting for ${owner.kind} ${owner.name}.`;
+  return new Failure('timeout', text, { notes: [backgroundHint(session, owner)] });
 }
 
 /** Waits for `waitForResult`, and prints each new text of `progress` in the meantime. */
@@ -37,17 +37,15 @@ export async function waitWithProgress<Result>(
   waitForResult: () => Promise<Result>,
   progress: (signal: AbortSignal) => Promise<string>,
 ): Promise<Result> {
-  const forget = session.io.onInterrupt(
-    `Stopped waiting. ${describeBackgroundChange(session, owner)}`,
-  );
-  const over = new AbortController();
+  const forget = session.io.onInterrupt(`Stopped waiting. ${backgroundHint(session, owner)}`);
+  const done = new AbortController();
   const report = async () => {
     for (let last = ''; ; ) {
-      await pause(PROGRESS_INTERVAL_MS, over.signal);
-      if (over.signal.aborted) return;
+      await pause(PROGRESS_INTERVAL_MS, done.signal);
+      if (done.signal.aborted) return;
       // `end` reports the errors that matter.
-      const text = await progress(over.signal).catch((error: unknown) =>
-        error instanceof ApiUnreachable ? "the API doesn't answer; still trying" : '',
+      const text = await progress(done.signal).catch((error: unknown) =>
+        error instanceof ApiUnreachable ? 'The API is unreachable. Retrying…' : '',
       );
       if (text !== '' && text !== last) session.out.note(`  ${text}`);
       last = text;
@@ -57,10 +55,10 @@ export async function waitWithProgress<Result>(
   try {
     return await waitForResult();
   } catch (error) {
-    session.out.note(describeBackgroundChange(session, owner));
+    session.out.note(backgroundHint(session, owner));
     throw error;
   } finally {
-    over.abort();
+    done.abort();
     forget();
     await reporting;
   }
@@ -68,7 +66,8 @@ export async function waitWithProgress<Result>(
 
 export async function confirm({ io, endpoint }: Session, action: string, yes: boolean | undefined) {
   if (yes) return;
-  if (io.prompt === null) throw new Failure('usage', `Without a terminal, add --yes to ${action}.`);
+  if (io.prompt === null)
+    throw new Failure('usage', `Not running interactively: add --yes to ${action}.`);
   const answer = await io.prompt(`${endpoint.context ?? endpoint.url}: ${action}? [y/N] `);
   if (!/^y(es)?$/i.test(answer.trim())) throw new Failure('cancelled', 'Nothing was changed.');
 }

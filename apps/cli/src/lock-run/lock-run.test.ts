@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { readConfig, stackAddresses } from './config.ts';
-import { nextSignal } from './next-signal.ts';
+import { nextSignal } from './supervise.ts';
 
 it.each([
   [5_001, false, null, null],
   [5_000, false, null, 'SIGTERM'],
   [1_001, false, 3_999, null],
   [1_000, false, 100, 'SIGKILL'],
-  // Woke up late, or the lock was taken away.
+  // Woke up late, or the lock was force-released.
   [900, false, null, 'SIGKILL'],
   [0, false, null, 'SIGKILL'],
   // Renewed after the SIGTERM.
@@ -33,21 +33,21 @@ it('reports all problems at once', () => {
   expect(readConfig({ ttl: 9_000, context: 'eu' }, {})).toEqual({
     ok: false,
     error: [
-      '--ttl: must be at least 10s, is 9s',
-      '--context: only chooses an API. LOCKS_ADDRESS chooses the lock manager',
+      '--ttl: must be at least 10s, got 9s',
+      '--context: does not apply to locks. Set LOCKS_ADDRESS instead',
       'LOCKS_ADDRESS: set it to the host:port of the lock manager',
     ],
   });
 });
 
-it("doesn't take a lock at LOCKS_ADDRESS for somebody who asks for the local stack", () => {
+it('rejects --context local together with LOCKS_ADDRESS', () => {
   expect(readConfig({ ttl: 30_000, context: 'local' }, { LOCKS_ADDRESS: 'a:1' }).ok).toBe(false);
 });
 
-it.each(['lockmgr', 'http://lockmgr:9090'])('refuses the address %s', (address) => {
+it.each(['lockmgr', 'http://lockmgr:9090'])('rejects the address %s', (address) => {
   expect(readConfig({ ttl: 30_000 }, { LOCKS_ADDRESS: address })).toEqual({
     ok: false,
-    error: [`LOCKS_ADDRESS: must be host:port, is ${address}`],
+    error: [`LOCKS_ADDRESS: must be host:port, got ${address}`],
   });
 });
 

@@ -1,4 +1,4 @@
-/** Takes the lock, runs the command, and releases the lock. Read next: supervise.ts. */
+/** Acquires the lock, runs the command, and releases the lock. Read next: supervise.ts. */
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
 import { formatDuration } from '@windlass/base';
@@ -14,7 +14,7 @@ import { exitWithSigint } from '../interrupt.ts';
 import type { Io } from '../io.ts';
 import { type LockRunConfig, type LockRunOptions, readConfig } from './config.ts';
 import { findInheritedDescriptors, isUnderNohup } from './inherited.ts';
-import { printNotice } from './say.ts';
+import { printNotice } from './notice.ts';
 import { terminatingSignals } from './signals.ts';
 import { supervise, toSignalExitCode } from './supervise.ts';
 
@@ -62,8 +62,9 @@ async function runWithLock(
   if (!read.ok) throw new Failure('usage', read.error.join('; '));
   const config = read.value;
   // The other commands may be talking to a real region.
-  if (config.isLocal) printNotice("LOCKS_ADDRESS isn't set, so this is a lock of the local stack");
-  // If a signal ended this process while it waits, its session could still get the lock.
+  if (config.isLocal)
+    printNotice('LOCKS_ADDRESS is not set. Using the lock manager of the local stack');
+  // If a signal killed this process while it waits, its session could still get the lock.
   const interrupt = new AbortController();
   let interruptCode: number | null = null;
   const ignored = [
@@ -97,21 +98,21 @@ function connect(
   { addresses, ca, proxy, scope, ttlMs }: LockRunConfig,
   [program = '']: readonly string[],
 ) {
-  // Everybody can read the name, and arguments can contain secrets.
+  // All clients can read the name, and arguments can contain secrets.
   const name = basename(program).slice(0, programNameLengthMax);
   const clientName = `${name} on ${hostname()} (windlass, pid ${process.pid})`;
   const route = { ...(ca !== null && { tls: { ca } }), ...(proxy && { proxy: proxy.href }) };
   return createLockClient({ addresses, scope, ttlMs, clientName, callDeadlineMs, ...route });
 }
 
-/** @throws LockError, with the code Held if others have the lock for too long */
+/** @throws LockError, with the code Held if another client holds the lock for too long */
 async function acquire(
   client: LockClient,
   key: string,
   waitMs: number,
   signal: AbortSignal,
 ): Promise<Lock> {
-  // Unlike a wait without a limit, this fails if no lock manager answers.
+  // Unlike a wait without a limit, this fails if no lock manager responds.
   const free = await client.tryAcquire(key, { signal });
   if (free !== null) return free;
   const held = `${key} is held by ${await describeHolder(client, key)}`;
@@ -122,9 +123,9 @@ async function acquire(
   try {
     return await client.acquire(key, { waitMs, signal });
   } catch (error) {
-    // With a cause, the lock manager didn't answer.
+    // With a cause, the lock manager didn't respond.
     const isHeld = error instanceof LockError && error.code === 'WaitTimeout' && !error.cause;
-    throw isHeld ? new LockError('Held', `${key} is still held. Giving up`) : error;
+    throw isHeld ? new LockError('Held', `timed out waiting for ${key}`) : error;
   }
 }
 
@@ -133,7 +134,7 @@ async function describeHolder(client: LockClient, key: string): Promise<string> 
   const [first] = holders;
   // It was released a moment ago.
   if (first === undefined) return 'another client';
-  const name = first.clientName || 'a client without a name';
+  const name = first.clientName || 'an unnamed client';
   const others = holderCount > 1 ? `, and by ${holderCount - 1} more` : '';
   return `${name} with token ${first.token}${others}`;
 }

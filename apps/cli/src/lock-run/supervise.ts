@@ -6,9 +6,8 @@ import { systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { type Lock, LockError } from '@windlass/lock-client';
 import { Failure } from '../failure.ts';
-import { nextSignal, termBeforeExpiryMs } from './next-signal.ts';
+import { printNotice } from './notice.ts';
 import { ProcessGroup } from './process-group.ts';
-import { printNotice } from './say.ts';
 import { terminatingSignals } from './signals.ts';
 
 const passedSignals = [...terminatingSignals, 'SIGWINCH', 'SIGCONT'] as const;
@@ -18,18 +17,25 @@ type Inherited = {
   readonly env: NodeJS.ProcessEnv;
   /** Above stderr. They keep their numbers. */
   readonly descriptors: readonly number[];
-  /** Signals that aren't passed on. */
+  /** Signals that aren't forwarded. */
   readonly ignored: readonly string[];
 };
 
 /**
- * One long timer wouldn't count the time while the machine is suspended, and no event tells us when
- * a group is empty. This is short compared to the second between SIGKILL and the session's end.
+ * One long timer wouldn't count the time while the machine is suspended, and there is no event for
+ * an empty group. This is short compared to the second between SIGKILL and the session's expiry.
  */
 const checkIntervalMs = 50;
 
-/** When the lock is lost, how long to wait for processes that SIGKILL doesn't end. */
+/** When the lock is lost, how long to wait for processes that survive SIGKILL. */
 const giveUpMs = 10_000;
+
+/** The group receives SIGTERM this long before the session expires. */
+const termBeforeExpiryMs = 5_000;
+/** The same for SIGKILL. Timers can be late, and a large process takes a moment to exit. */
+const killBeforeExpiryMs = 1_000;
+/** Time between the two, also for processes that the command leaves behind. */
+const graceMs = termBeforeExpiryMs - killBeforeExpiryMs;
 
 /** As in a shell. */
 export function toSignalExitCode(signal: NodeJS.Signals): number {
@@ -37,7 +43,7 @@ export function toSignalExitCode(signal: NodeJS.Signals): number {
 }
 
 /**
- * Returns the exit code when the whole group has ended. The caller then releases the lock.
+ * Returns the exit code when the whole group has exited. The caller then releases the lock.
  * @throws Failure if the command isn't started
  */
 export async function supervise(
@@ -54,10 +60,10 @@ export async function supervise(
   for (const signal of passedSignals.filter((each) => !ignored.includes(each))) {
     process.on(signal, () => group?.signal(signal));
   }
-  process.on('SIGTSTP', () => printNotice(`can't be suspended while it holds ${lock.key}`));
+  process.on('SIGTSTP', () => printNotice(`cannot suspend while holding ${lock.key}`));
   // These also suspend a process. A whole pipeline gets them if a part of it uses the terminal.
   for (const signal of ['SIGTTIN', 'SIGTTOU']) process.on(signal, () => undefined);
-  // After a bug in this program, nobody would watch the command.
+  // If this process crashes, the command must not keep running unsupervised.
   process.on('exit', () => group?.signal('SIGKILL'));
 
   let child: ChildProcess;
@@ -72,13 +78,13 @@ export async function supervise(
     });
     if (child.pid === undefined) throw (await once(child, 'error'))[0];
   } catch (error) {
-    throw new Failure('usage', `can't run ${program}: ${describeSpawnError(error)}`);
+    throw new Failure('usage', `cannot run ${program}: ${describeSpawnError(error)}`);
   }
   group = new ProcessGroup(child.pid);
   return watch(lock, child, group);
 }
 
-/** Events only wake it up. What to do always follows from the clock, so it is safe to be late. */
+/** Events only trigger a check. Each decision is based on the clock, so a late check is safe. */
 function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<number> {
   const { promise, resolve } = Promise.withResolvers<number>();
   let commandCode: number | null = null;
@@ -95,18 +101,18 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
       group.signal(signal);
       stoppingSinceMs ??= nowMs;
     }
-    // A command that has ended by itself only counts if it certainly had the lock until then.
+    // The command's own exit code only counts if the lock was certainly held until it exited.
     const isLockAtRisk = hasExited ? remainingMs === 0 && stoppingMs === null : signal !== null;
     if (isLockAtRisk && lockFailureCode === null) {
       const { message, exitCode } = toLockFailure(lock);
       printNotice(
-        `${message}. ${hasExited ? 'The command may have run without it' : 'Stopping the command'}`,
+        `${message}. ${hasExited ? 'The command may have run without the lock' : 'Stopping the command'}`,
       );
       lockFailureCode = exitCode;
     }
     if (commandCode !== null && !group.isAlive()) finish(lockFailureCode ?? commandCode);
     else if (remainingMs === 0 && (stoppingMs ?? 0) > giveUpMs) {
-      printNotice(`process group ${child.pid} still runs after SIGKILL, and ${lock.key} is lost`);
+      printNotice(`process group ${child.pid} survived SIGKILL, and ${lock.key} was lost`);
       child.unref();
       finish(ExitCode.Failure);
     }
@@ -127,13 +133,32 @@ function watch(lock: Lock, child: ChildProcess, group: ProcessGroup): Promise<nu
   return promise;
 }
 
+type GroupState = {
+  /** How long the lock is certainly held. 0: it is lost. */
+  readonly remainingMs: number;
+  /** The command has exited. Other processes of its group may still run. */
+  readonly hasExited: boolean;
+  /** Time since the first signal that this function chose. Null before that. */
+  readonly stoppingMs: number | null;
+};
+
+/** Decides when the command's process group must stop. */
+export function nextSignal(state: GroupState): 'SIGTERM' | 'SIGKILL' | null {
+  const { remainingMs, hasExited, stoppingMs } = state;
+  // If this process wakes up late, there is no time to send SIGTERM first.
+  if (remainingMs <= killBeforeExpiryMs) return 'SIGKILL';
+  // A renewal can't take back a SIGTERM, so it doesn't end the countdown.
+  if (stoppingMs !== null) return stoppingMs >= graceMs ? 'SIGKILL' : null;
+  return hasExited || remainingMs <= termBeforeExpiryMs ? 'SIGTERM' : null;
+}
+
 function toLockFailure({ key, signal }: Lock): Failure {
   const reason: unknown = signal.reason;
   if (reason instanceof LockError && reason.code === 'ForceReleased') {
     return new Failure('conflict', `${key} was force-released`);
   }
-  const why = reason instanceof Error ? reason.message : "the session can't be renewed";
-  const state = signal.aborted ? 'is lost' : 'is about to be lost';
+  const why = reason instanceof Error ? reason.message : 'the session could not be renewed';
+  const state = signal.aborted ? 'was lost' : 'is about to be lost';
   return new Failure('unavailable', `${key} ${state}: ${why}`);
 }
 

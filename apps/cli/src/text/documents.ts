@@ -38,18 +38,19 @@ function toDocument(value: unknown, location: string): Document {
     throw new Failure('usage', `${location}: the first field must be ${expected}${found}.`);
   }
   if (typeof name !== 'string' || name === '') {
-    throw new Failure('usage', `${location}: ${kind} must be a name, as a string.`);
+    throw new Failure('usage', `${location}: ${kind} must be a non-empty string.`);
   }
   return { kind, name, body: Object.fromEntries(rest), location };
 }
 
-/** Databases first. Two documents for one thing would undo each other in every run. */
+/** Databases first. Rejects duplicates, which would overwrite each other in every run. */
 export function orderDocuments(documents: readonly Document[]): Document[] {
   if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
   const locations = new Map<string, string>();
   for (const { kind, name, location } of documents) {
     const first = locations.get(`${kind}/${name}`);
-    if (first) throw new Failure('usage', `${location}: ${kind} ${name} is also in ${first}.`);
+    if (first)
+      throw new Failure('usage', `${location}: ${kind} ${name} is already defined in ${first}.`);
     locations.set(`${kind}/${name}`, location);
   }
   return ['database', 'deployment'].flatMap((each) =>
@@ -79,7 +80,7 @@ export function mapDatabaseVariables(
   return changed;
 }
 
-/** Without what operations set, and without the hosts and Secrets of this region's databases. */
+/** Omits the fields that operations set, and the hosts and Secrets of this region's databases. */
 export function deploymentDocument(
   request: Pick<Schemas['DeploymentRequest'], 'identifier' | 'namespace' | 'spec'>,
 ): object {

@@ -5,7 +5,7 @@ export type Tone = 'critical' | 'warning' | 'heading';
 export type Line = string | { readonly text: string; readonly tone: Tone };
 export type Cell = string | number | null | undefined;
 
-/** Removes what could move the cursor or reorder the text: much of it comes from other people. */
+/** Strips characters that could move the cursor or reorder the text, which is often untrusted. */
 export function plain(text: string): string {
   return text.replaceAll(/[\t\r\n]+/g, ' ').replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, '');
 }
@@ -21,7 +21,7 @@ export function aligned(rows: readonly (readonly Cell[])[]): string[] {
 /** The keys are the headings. */
 export type Columns<Item> = Readonly<Record<string, (item: Item, nowMs: number) => Cell>>;
 
-export function tableOf<Item>(
+export function toTableLines<Item>(
   items: readonly Item[],
   columns: Columns<Item>,
   nowMs: number,

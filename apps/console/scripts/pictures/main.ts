@@ -1,7 +1,7 @@
 /**
- * Takes pictures of the built console, to judge its looks: `npm run pictures -- [scene…]`.
- * It fails if axe finds something in a picture, or if a page is wider than the screen.
- * No API runs. Chromium's calls are answered from answers.ts.
+ * Takes screenshots of the built console for review: `npm run pictures -- [scene…]`.
+ * It fails if axe finds a violation, or if a page is wider than the screen.
+ * No API runs. The responses come from responses.ts.
  */
 import { join } from 'node:path';
 import { required } from '@windlass/base';
@@ -9,8 +9,8 @@ import { findChromium } from '@windlass/testkit';
 import { type Browser, chromium, type Page, type Route } from 'playwright-core';
 import type { ConsoleSettings } from '../../src/session/settings.ts';
 import { defectsIn, desktop, phone } from '../../src/testing/browser.ts';
-import { defaultResponses } from './answers.ts';
 import { NOW_MS } from './deployments.ts';
+import { defaultResponses } from './responses.ts';
 import { type Scene, scenes } from './scenes.ts';
 
 const ORIGIN = 'https://us-east.example';
@@ -37,7 +37,7 @@ function serveApiRequest(route: Route, scene: Scene): Promise<void> {
   const isChange = method !== 'GET' && !searchParams.has('dryRun');
   const key = pathname.replace('/api/v1', isChange ? `${method} ` : '');
   const response = scene.responses?.[key] ?? defaultResponses[key];
-  if (response === undefined) throw new Error(`answers.ts has no answer for ${key}`);
+  if (response === undefined) throw new Error(`responses.ts has no response for ${key}`);
   if (typeof response === 'string') return route.fulfill({ body: response });
   const status =
     'status' in response && typeof response.status === 'number' ? response.status : 200;
@@ -46,7 +46,7 @@ function serveApiRequest(route: Route, scene: Scene): Promise<void> {
 
 const isData = ({ pathname }: URL) => /^\/api\/v1\/(?!me$)/.test(pathname);
 
-async function stage(page: Page, scene: Scene): Promise<void> {
+async function setUpScene(page: Page, scene: Scene): Promise<void> {
   const { path, outage, steps = [], shows } = scene;
   const fail = () => page.route(isData, (route) => route.fulfill({ status: 504, body: '' }));
   await page.clock.setFixedTime(NOW_MS);
@@ -75,9 +75,9 @@ async function stage(page: Page, scene: Scene): Promise<void> {
 }
 
 /** Returns the defects of the scene, each with the name of its picture. */
-async function photograph(browser: Browser, name: string, scene: Scene): Promise<string[]> {
+async function captureScene(browser: Browser, name: string, scene: Scene): Promise<string[]> {
   const page = await browser.newPage({ timezoneId: 'UTC', viewport: desktop });
-  await stage(page, scene);
+  await setUpScene(page, scene);
   await page.evaluate(() => document.fonts.ready);
   await page.mouse.move(0, 0);
   const hasDialog = await page.getByRole('dialog').isVisible();
@@ -106,7 +106,7 @@ const browser = await chromium.launch({
 try {
   for (const name of selected) {
     const scene = required(scenes[name], `a scene named ${name} in scenes.ts`);
-    for (const defect of await photograph(browser, name, scene)) {
+    for (const defect of await captureScene(browser, name, scene)) {
       console.error(defect);
       process.exitCode = 1;
     }

@@ -4,13 +4,13 @@ import { logShare } from '../pages/log-share.ts';
 import { rolloutLines } from '../pages/rollout-lines.ts';
 import { unresolvedFailures } from '../pages/unresolved-failures.ts';
 import { describeError, isRejection } from './errors.ts';
-import { keepOrder, toRows } from './keep-order.ts';
+import { clockText } from './format.ts';
 import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
-import { mayChange } from './rights.ts';
+import { mayChange } from './permissions.ts';
+import { keepOrder, toRows } from './steady-rows.ts';
 import { getPagePath, getStepTarget } from './steps.ts';
-import { clockText } from './words.ts';
 
-test('held rows keep their places, get new data, and new rows follow', () => {
+test('held rows keep their order, get new data, and new rows follow', () => {
   const row = (key: string, item: number, isGone = false) => ({ key, item, isGone });
   expect(keepOrder([row('a', 1), row('b', 1)], [row('c', 2), row('b', 2)])).toEqual([
     row('a', 1, true),
@@ -38,7 +38,7 @@ test.each([
   expect(mayChange({ role: 'viewer', userId: 'ada', teams: ['shop'] }, owner)).toBe(expected);
 });
 
-test('a step leads to the place of its kind', () => {
+test('a step leads to the page of its kind', () => {
   const orders = { kind: 'database', name: 'orders' } as const;
   expect(getStepTarget(orders, { action: 'logs', label: '', previous: true })).toEqual({
     kind: 'page',
@@ -73,7 +73,7 @@ test("a proxy's 404 is an outage, and its page isn't shown", () => {
     retryAfterMs: null,
   });
   expect(isRejection(error)).toBe(false);
-  expect(describeError(error)).toBe("The API doesn't answer (HTTP 404).");
+  expect(describeError(error)).toBe('The API is unreachable (HTTP 404).');
 });
 
 test('only times of other days have a date', () => {
@@ -83,7 +83,7 @@ test('only times of other days have a date', () => {
   expect(clockText(time, new Date(2026, 11, 27))).toBe('2026-12-26 03:07');
 });
 
-test('the bar of a lock node shows a real lag, and is only empty without an answer', () => {
+test('the bar of a lock node shows a real lag, and is only empty for an unreachable node', () => {
   const share = (entriesBehind: number | null) => logShare({ entriesBehind }, [{ entriesBehind }]);
   expect([0, 5_000, null].map(share)).toEqual([1, 0.75, 0]);
   expect(share(9_000_000)).toBeCloseTo(0.2);
@@ -98,12 +98,12 @@ test('a rollout has a line for each revision with pods, and always one for the c
   expect(lines(41, 1)).toEqual([
     'rev 41: 0 of 1 ready',
     'rev 40: 2 ready, serve',
-    'not from Windlass: 0 of 1 ready',
+    'unmanaged: 0 of 1 ready',
   ]);
-  expect(lines(42, 3)[0]).toBe('rev 42: no pods, 3 wanted');
+  expect(lines(42, 3)[0]).toBe('rev 42: no pods, 3 desired');
 });
 
-test('a list of any length is read with at most three calls, and skips no row', async () => {
+test('a list of any length is read with at most three requests, and skips no row', async () => {
   const rows = Array.from({ length: 450 }, (_, index) => index);
   const read = ({ limit, cursor = '0' }: Position) => {
     const end = Number(cursor) + limit;

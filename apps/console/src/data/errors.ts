@@ -4,16 +4,16 @@ export function hasStatus(error: unknown, ...statuses: readonly number[]): error
   return error instanceof ApiProblem && statuses.includes(error.status);
 }
 
-/** The API works, and says no. Waiting doesn't help, and the last answer is no longer true. */
+/** The API rejected the request: retrying won't help, and cached data is no longer valid. */
 export function isRejection(error: unknown): boolean {
   return hasStatus(error, 400, 403, 404) && error.code !== UNEXPECTED_ANSWER;
 }
 
 export function describeError(error: Error): string {
-  if (error instanceof ApiUnreachable) return "The API doesn't answer.";
+  if (error instanceof ApiUnreachable) return 'The API is unreachable.';
   if (!(error instanceof ApiProblem)) return error.message;
   // The text is then a proxy's error page.
-  if (error.code === UNEXPECTED_ANSWER) return `The API doesn't answer (HTTP ${error.status}).`;
+  if (error.code === UNEXPECTED_ANSWER) return `The API is unreachable (HTTP ${error.status}).`;
   const fields = error.errors.map(({ field, message }) => `${field} ${message}.`);
   return [error.detail.replace(/\w$/, '$&.'), ...fields].join(' ');
 }

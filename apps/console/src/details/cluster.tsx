@@ -1,10 +1,10 @@
-/** What deployments and databases have in the cluster. */
+/** The tabs for the pods, logs and events of a deployment or database. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
+import { type Column, DataTable } from '../components/data-table.tsx';
+import { Loaded } from '../components/page.tsx';
+import { Ago, State } from '../components/text.tsx';
 import { usePoll } from '../data/poll.ts';
-import { type Column, DataTable } from '../parts/data-table.tsx';
-import { Loaded } from '../parts/page.tsx';
-import { Ago, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import type { Subject, Tab } from './details.tsx';
 import { Logs } from './logs.tsx';
@@ -29,10 +29,10 @@ const podColumns: readonly Column<Schemas['Pod']>[] = [
   { title: 'Revision', widthRem: 6, phone: 'hidden', cell: (it) => it.revision },
   { title: 'Restarts', widthRem: 6, phone: 'hidden', cell: (it) => it.restarts },
   { title: 'Created', widthRem: 9, phone: 'hidden', cell: (it) => <Ago at={it.createdAt} /> },
-  { title: 'Why', cell: (it) => it.message },
+  { title: 'Message', cell: (it) => it.message },
 ];
 
-/** All parts of a page that use it share one call. */
+/** All components that use this hook share one request. */
 export function usePods({ kind, name }: Subject) {
   const { api } = useSession();
   return usePoll([kind, name, 'pods'], (signal) =>
@@ -51,7 +51,7 @@ function Pods({ kind, name }: Subject) {
           items={items}
           columns={columns}
           getKey={(it) => it.name}
-          empty="It has no pods."
+          empty="No pods found."
         />
       )}
     </Loaded>
@@ -59,7 +59,7 @@ function Pods({ kind, name }: Subject) {
 }
 
 const eventColumns: readonly Column<Schemas['ClusterEvent']>[] = [
-  { title: 'Seen', widthRem: 8, phone: 'state', cell: (it) => <Ago at={it.lastSeenAt} /> },
+  { title: 'Last seen', widthRem: 8, phone: 'state', cell: (it) => <Ago at={it.lastSeenAt} /> },
   {
     title: 'Reason',
     widthRem: 14,
@@ -91,7 +91,7 @@ function Events({ kind, name }: Subject) {
           items={items}
           columns={eventColumns}
           getKey={(it) => [it.object.name, it.reason, it.firstSeenAt, it.message].join(' ')}
-          empty="There are no events. Kubernetes usually keeps them for an hour."
+          empty="No events found. Kubernetes usually keeps them for an hour."
         />
       )}
     </Loaded>

@@ -2,13 +2,15 @@
 import { Button } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { useState } from 'react';
+import { type Column, DataTable } from '../components/data-table.tsx';
+import { Loaded, Note } from '../components/page.tsx';
+import { Ago, State } from '../components/text.tsx';
 import { useOnce, usePoll } from '../data/poll.ts';
-import { type Column, DataTable } from '../parts/data-table.tsx';
-import { Loaded, Note } from '../parts/page.tsx';
-import { Ago, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
 type Named = { readonly name: string };
+
+const byId = (id: string, signal: AbortSignal) => ({ params: { path: { id } }, signal });
 
 function Values(props: { readonly label: string; readonly of: Record<string, string | null> }) {
   return (
@@ -28,9 +30,7 @@ function Values(props: { readonly label: string; readonly of: Record<string, str
 export function Connection({ name }: Named) {
   const { api } = useSession();
   const result = usePoll(['database', name, 'connection'], (signal) =>
-    bodyOf(
-      api.GET('/api/v1/databases/{id}/connection', { params: { path: { id: name } }, signal }),
-    ),
+    bodyOf(api.GET('/api/v1/databases/{id}/connection', byId(name, signal))),
   );
   return (
     <Loaded result={result}>
@@ -53,7 +53,7 @@ export function Credentials({ name }: Named) {
   const [isShown, setIsShown] = useState(false);
   return (
     <>
-      <Note>Each look is recorded in the audit trail.</Note>
+      <Note>Viewing credentials is recorded in the audit trail.</Note>
       <Button my="sm" onClick={() => setIsShown(!isShown)}>
         {isShown ? 'Hide credentials' : 'Show credentials'}
       </Button>
@@ -65,9 +65,7 @@ export function Credentials({ name }: Named) {
 function ShownCredentials({ name }: Named) {
   const { api } = useSession();
   const result = useOnce(['database', name, 'credentials'], (signal) =>
-    bodyOf(
-      api.GET('/api/v1/databases/{id}/credentials', { params: { path: { id: name } }, signal }),
-    ),
+    bodyOf(api.GET('/api/v1/databases/{id}/credentials', byId(name, signal))),
   );
   return (
     <Loaded once result={result}>
@@ -86,14 +84,14 @@ const backupColumns: readonly Column<Schemas['BackupList']['items'][number]>[] =
 export function Backups({ name }: Named) {
   const { api } = useSession();
   const result = usePoll(['database', name, 'backups'], (signal) =>
-    bodyOf(api.GET('/api/v1/databases/{id}/backups', { params: { path: { id: name } }, signal })),
+    bodyOf(api.GET('/api/v1/databases/{id}/backups', byId(name, signal))),
   );
   return (
     <Loaded result={result}>
       {({ items }) => (
         <>
           <Note>
-            A restore creates a new database, and leaves this one as it is:
+            A restore creates a new database and does not change this one:
             <br />
             <code>windlass db restore {name} BACKUP NEW_NAME</code>
           </Note>
@@ -102,7 +100,7 @@ export function Backups({ name }: Named) {
             items={items}
             columns={backupColumns}
             getKey={(it) => it.name}
-            empty="There is no backup yet."
+            empty="No backups yet."
           />
         </>
       )}

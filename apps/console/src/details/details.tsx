@@ -2,7 +2,7 @@
 import { Tabs } from '@mantine/core';
 import { type ReactNode, useEffect, useRef } from 'react';
 import { useHistoryState } from 'wouter/use-browser-location';
-import { useParameter } from '../data/address.ts';
+import { useParameter } from '../data/url-params.ts';
 
 export type Subject = { readonly kind: 'deployment' | 'database'; readonly name: string };
 export type Tab = { readonly id: string; readonly label: string; readonly content: ReactNode };
@@ -19,7 +19,7 @@ export function Details({ tabs }: { readonly tabs: readonly Tab[] }) {
   }, [chosen, visit]);
   const open = tabs.find(({ id }) => id === chosen) ?? tabs[0];
   return (
-    // An arrow key must not open the logs on its way, because that is audited.
+    // Moving over the logs tab with an arrow key must not open it, because that is audited.
     <Tabs
       ref={root}
       mt="md"

@@ -2,15 +2,15 @@
 import { Button, Checkbox } from '@mantine/core';
 import type { LogEvent } from '@windlass/api-client';
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
-import { useFilters } from '../data/address.ts';
+import { CheckFilter, Filters } from '../components/filters.tsx';
+import { Loaded, Note } from '../components/page.tsx';
 import { describeError } from '../data/errors.ts';
 import { useOnce } from '../data/poll.ts';
-import { CheckFilter, Filters } from '../parts/filters.tsx';
-import { Loaded, Note } from '../parts/page.tsx';
+import { useFilters } from '../data/url-params.ts';
 import { useSession } from '../session/session.ts';
 import type { Subject } from './details.tsx';
 
-/** A followed log forgets older lines, so that the page stays fast. */
+/** A followed log drops older lines, so that the page stays fast. */
 const FOLLOWED_LINES_MAX = 2_000;
 /** A busy pod writes more lines than the page could render one by one. */
 const RENDER_INTERVAL_MS = 200;
@@ -40,7 +40,7 @@ export function Logs(subject: Subject) {
           disabled={log.previous}
           onChange={({ target }) => setFollowChecked(target.checked)}
         />
-        <Button onClick={() => setRound(round + 1)}>Read again</Button>
+        <Button onClick={() => setRound(round + 1)}>Refresh</Button>
       </Filters>
       {follows ? (
         <FollowedLog key={`${round} ${log.allPods}`} {...log} />
@@ -64,7 +64,7 @@ function Log({ kind, name, allPods, previous, round }: LogProps & { readonly rou
       {({ text, pods }) => (
         <>
           <Note>
-            {text === '' ? 'The log is empty' : 'The last lines'}
+            {text === '' ? 'The log is empty' : 'Most recent lines'}
             {pods && `: ${pods}`}
           </Note>
           <LogText text={text} />
@@ -116,7 +116,7 @@ function LogText({ text }: { readonly text: string }) {
   useLayoutEffect(() => {
     if (isAtEnd.current) element.current?.scrollTo(0, element.current.scrollHeight);
   }, [text]);
-  // The last words of a crash must not be below the edge of the window.
+  // The last lines before a crash must be visible without scrolling.
   useEffect(() => {
     element.current?.scrollIntoView({ block: 'nearest' });
   }, []);

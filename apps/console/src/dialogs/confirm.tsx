@@ -1,14 +1,14 @@
-/** Every change asks in this way: a question, the consequences, and two buttons. */
+/** The confirmation dialog for all changes: a question, the consequences, and two buttons. */
 import { Button, Group, Modal, Stack } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import { ApiUnreachable } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
 import { type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
+import { DataTable } from '../components/data-table.tsx';
+import { Failure } from '../components/page.tsx';
+import { Quiet } from '../components/text.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
-import { capitalized } from '../data/words.ts';
-import { DataTable } from '../parts/data-table.tsx';
-import { Failure } from '../parts/page.tsx';
-import { Quiet } from '../parts/text.tsx';
+import { capitalized } from '../data/format.ts';
 import { useSession } from '../session/session.ts';
 import { useDialogs } from './dialog.ts';
 
@@ -47,16 +47,16 @@ export function Confirm(props: {
   /** Such as `restart checkout?`. It follows the name of the region. */
   readonly question: string;
   readonly verb: string;
-  /** Makes the change, and returns a sentence about it. Null until its consequences are shown. */
+  /** Makes the change, and returns a success message. Null until the preview is shown. */
   readonly change: ((requestId: string) => Promise<string>) | null;
-  /** Reads the consequences again, because somebody else was faster. */
+  /** Reloads the preview after a concurrent change. */
   readonly onOutdated?: () => void;
   readonly children: ReactNode;
 }) {
   const { question, verb, change, onOutdated, children } = props;
   const { region } = useSession();
   const { cancel, finish } = useDialogs();
-  // The same for each try, so that a try after a lost answer changes nothing twice.
+  // Shared by all attempts, so that a retry after a lost response is idempotent.
   const [requestId] = useState(newUuid);
   // `isPending` only changes with the next render, which a double click can beat.
   const isSent = useRef(false);
@@ -87,7 +87,7 @@ export function Confirm(props: {
           <Group justify="end" gap="sm" mt="sm">
             {isPending && <Quiet>Sending…</Quiet>}
             <Button onClick={close} {...off(isPending)}>
-              {verb.startsWith('Cancel') ? 'Keep it' : 'Cancel'}
+              {verb.startsWith('Cancel') ? 'Go back' : 'Cancel'}
             </Button>
             <Button type="submit" variant="filled" {...off(change === null || isPending)}>
               {verb}
@@ -101,11 +101,11 @@ export function Confirm(props: {
 
 function failureText(error: Error): string {
   if (hasStatus(error, 412)) {
-    return 'It has changed in the meantime, so nothing was done. Above is what would happen now.';
+    return 'The resource changed in the meantime, so nothing was applied. Review the updated preview above.';
   }
   const retryHint =
     error instanceof ApiUnreachable
-      ? ' The change may have been made. It is safe to try again.'
+      ? ' The change may have been applied. It is safe to try again.'
       : '';
   return describeError(error) + retryHint;
 }

@@ -3,10 +3,10 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf } from '@windlass/api-client';
 import { isSameValue, type SizeField } from '@windlass/database-model';
 import { useState } from 'react';
+import { Loaded } from '../components/page.tsx';
+import { Ago } from '../components/text.tsx';
+import { formatValue, operationText } from '../data/format.ts';
 import { useOnce } from '../data/poll.ts';
-import { formatValue, operationText } from '../data/words.ts';
-import { Loaded } from '../parts/page.tsx';
-import { Ago } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, type FieldChange } from './confirm.tsx';
 import {
@@ -26,17 +26,17 @@ type Form = {
 };
 
 const forms: Readonly<Record<DialogProps<'database'>['action'], Form>> = {
-  restart: { verb: 'Restart', fields: [], note: 'Its pods restart, which ends open connections.' },
-  resume: { verb: 'Resume', fields: [], note: 'Its pods start again.' },
+  restart: { verb: 'Restart', fields: [], note: 'All open connections will be closed.' },
+  resume: { verb: 'Resume', fields: [], note: 'The pods will be started again.' },
   backup: { verb: 'Back up', fields: [], note: 'The database keeps running.' },
   scale: { verb: 'Scale', fields: ['replicas'] },
   resize: { verb: 'Resize', fields: ['cpu', 'memory'] },
   recreate: {
     verb: 'Recreate',
     fields: [],
-    note: 'Its resource is created again, with the data that remains.',
+    note: 'The Kubernetes resource will be recreated from the remaining data.',
   },
-  grow: { verb: 'Grow', fields: ['storage'], note: "Volumes can't shrink again." },
+  grow: { verb: 'Grow', fields: ['storage'], note: 'Volumes cannot be shrunk later.' },
 };
 
 /** `2` is wrong for a volume, but may be the start of `20Gi`. */
@@ -73,7 +73,7 @@ function SizeInput(props: {
   return (
     <TextInput
       label={labels[field]}
-      description={view && `Now: ${now}${soon === now ? '' : `, soon ${soon}`}`}
+      description={view && `Current: ${now}${soon === now ? '' : `, pending: ${soon}`}`}
       error={settled === value && problem !== null && `${labels[field]} ${problem}.`}
       errorProps={{ role: 'alert' }}
       styles={{ wrapper: { maxWidth: '9rem' } }}
@@ -83,12 +83,12 @@ function SizeInput(props: {
   );
 }
 
-/** After a refusal, this says what the other person has done. */
+/** After a 412, this shows the concurrent change. */
 function NewestOperation({ of: { newest } }: { readonly of: DatabaseView }) {
   if (newest === undefined) return null;
   return (
     <div data-tone="quiet">
-      Newest operation: {operationText(newest)} by {newest.createdBy}, <Ago at={newest.createdAt} />{' '}
+      Latest operation: {operationText(newest)} by {newest.createdBy}, <Ago at={newest.createdAt} />{' '}
       ({newest.status}).
     </div>
   );
@@ -175,7 +175,7 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
     const header = { 'X-Request-ID': requestId };
     if (action === 'cancel') {
       await api.POST('/api/v1/operations/{id}/cancel', { params: { path, header }, body: {} });
-      return `${name}: asked to cancel the ${type}.`;
+      return `${name}: cancellation of the ${type} requested.`;
     }
     await sendIfUnchanged(shown, fields, {
       read: () => readView(api, name),
@@ -189,7 +189,7 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
   return (
     <Confirm
       question={`${action} the ${type} of ${name}?`}
-      verb={action === 'retry' ? 'Retry' : 'Cancel the operation'}
+      verb={action === 'retry' ? 'Retry' : 'Cancel operation'}
       change={view && change ? (requestId) => send(view, Object.keys(change), requestId) : null}
       onOutdated={seen.readAgain}
     >

@@ -3,10 +3,10 @@ import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
 import { assert } from '@windlass/base';
 import { useState } from 'react';
+import { Failure, Loaded, Note } from '../components/page.tsx';
+import { Ago } from '../components/text.tsx';
+import { formatValue } from '../data/format.ts';
 import { useOnce } from '../data/poll.ts';
-import { formatValue } from '../data/words.ts';
-import { Failure, Loaded, Note } from '../parts/page.tsx';
-import { Ago } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, Frame } from './confirm.tsx';
 import { type DialogProps, useDialogs } from './dialog.ts';
@@ -14,7 +14,7 @@ import { readBodyAndEtag, useSeen } from './seen.ts';
 
 type Change = DialogProps<'deployment'>;
 
-/** Each dry run is a call to the cluster. */
+/** Each dry run is a request to the cluster. */
 const TYPING_PAUSE_MS = 300;
 
 const verbs = {
@@ -25,11 +25,11 @@ const verbs = {
   resume: 'Resume',
 };
 
-/** Their dry run only shows a field, which doesn't say what happens. */
+/** For these actions, the dry run's diff doesn't explain the effect. */
 const notes: { readonly [Action in Change['action']]?: string } = {
-  restart: 'All its pods are replaced.',
-  pause: "Its pods keep running. Changes don't reach them until you resume it.",
-  resume: 'Changes reach its pods again, also those made during the pause.',
+  restart: 'All pods will be replaced.',
+  pause: 'The pods keep running. Changes are not rolled out until you resume.',
+  resume: 'Changes made during the pause will be rolled out.',
 };
 
 function formatQuestion({ action, name, revision }: Change): string {
@@ -37,7 +37,7 @@ function formatQuestion({ action, name, revision }: Change): string {
   return `roll ${name} back${revision === undefined ? '' : ` to revision ${revision}`}?`;
 }
 
-/** The dry run and the change are the same call. */
+/** The dry run and the change use the same endpoint. */
 function send(
   api: ApiClient,
   { action, name, revision, replicas }: Change & { readonly replicas: number },
@@ -94,7 +94,7 @@ export function DeploymentDialog(change: Change) {
       {action === 'scale' && (
         <TextInput
           label="Replicas"
-          description={seen.data && `Now: ${seen.data.body.replicas}`}
+          description={seen.data && `Current: ${seen.data.body.replicas}`}
           inputMode="numeric"
           w="10rem"
           value={typed}
@@ -111,11 +111,11 @@ export function DeploymentDialog(change: Change) {
               <Ago at={body.changedAt} />.
             </div>
             {body.paused && (action === 'rollback' || action === 'restart') && (
-              <div data-tone="warning">It is paused. No pod is replaced until you resume it.</div>
+              <div data-tone="warning">Paused: no pods are replaced until you resume.</div>
             )}
             <Loaded once result={dryRun}>
               {(result) =>
-                result ? <Consequences of={result} /> : <Note>Enter a number of pods.</Note>
+                result ? <Consequences of={result} /> : <Note>Enter the number of replicas.</Note>
               }
             </Loaded>
           </>
@@ -125,11 +125,8 @@ export function DeploymentDialog(change: Change) {
   );
 }
 
-function Consequences({
-  of: { valid, problems, changes, diff },
-}: {
-  readonly of: Schemas['DryRun'];
-}) {
+function Consequences(props: { readonly of: Schemas['DryRun'] }) {
+  const { valid, problems, changes, diff } = props.of;
   // The spec can be the same while the cluster differs, as after an edit with kubectl.
   const inCluster = diff.map(({ object, path, before, after }) => ({
     field: `${object} ${path}`,
@@ -142,10 +139,10 @@ function Consequences({
         of={changes.length > 0 ? changes : inCluster}
         empty={valid ? 'Nothing would change.' : ''}
       />
-      {valid && <div>The cluster would accept it.</div>}
+      {valid && <div>The cluster would accept this change.</div>}
       {problems.map(({ field, message }) => (
         <Failure key={`${field} ${message}`}>
-          It would be refused: {field} {message}
+          This change would be rejected: {field} {message}
         </Failure>
       ))}
     </>
@@ -153,13 +150,8 @@ function Consequences({
 }
 
 /** Shows what a revision has changed. */
-export function RevisionChanges({
-  name,
-  revision,
-}: {
-  readonly name: string;
-  readonly revision: number;
-}) {
+export function RevisionChanges(props: { readonly name: string; readonly revision: number }) {
+  const { name, revision } = props;
   const { api } = useSession();
   const result = useOnce(['revision', name, revision], async (signal) => {
     const options = { path: { id: name }, signal };
@@ -189,7 +181,7 @@ export function RevisionChanges({
 export function CompareDialog({ name, revision }: DialogProps<'compare'>) {
   const { cancel } = useDialogs();
   return (
-    <Frame title={`What revision ${revision} of ${name} changed`} onClose={cancel}>
+    <Frame title={`Changes in revision ${revision} of ${name}`} onClose={cancel}>
       <RevisionChanges name={name} revision={revision} />
       <Group justify="end" mt="md">
         <Button onClick={cancel}>Close</Button>

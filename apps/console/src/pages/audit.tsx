@@ -1,11 +1,11 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { useMemo } from 'react';
-import { useFilters } from '../data/address.ts';
+import { type Column, PagedTable } from '../components/data-table.tsx';
+import { Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
+import { Page } from '../components/page.tsx';
+import { Quiet, State, Time } from '../components/text.tsx';
 import { usePagedList } from '../data/poll.ts';
-import { type Column, PagedTable } from '../parts/data-table.tsx';
-import { Filters, SelectFilter, TextFilter } from '../parts/filters.tsx';
-import { Page } from '../parts/page.tsx';
-import { Quiet, State, Time } from '../parts/text.tsx';
+import { useFilters } from '../data/url-params.ts';
 import { useSession } from '../session/session.ts';
 
 const HOUR_MS = 3_600_000;
@@ -27,14 +27,14 @@ const columns: readonly Column<Schemas['AuditEntry']>[] = [
     cell: ({ outcome }) =>
       outcome === 'accepted' ? <Quiet>{outcome}</Quiet> : <State of="warning">{outcome}</State>,
   },
-  { title: 'From', widthRem: 8, phone: 'hidden', cell: (it) => <code>{it.remoteAddress}</code> },
+  { title: 'IP', widthRem: 8, phone: 'hidden', cell: (it) => <code>{it.remoteAddress}</code> },
 ];
 
 export default function AuditPage() {
   const { api } = useSession();
   const filters = useFilters('user', 'target', 'last');
   const { last = '', ...rest } = filters;
-  // A cursor only works with the filters of its first page, so the time must stand still.
+  // A cursor only works with the filters of its first page, so `since` must stay fixed.
   const since = useMemo(() => new Date(Date.now() - Number.parseInt(last, 10) * HOUR_MS), [last]);
   const list = usePagedList(['audit', filters, since], (position, signal) => {
     const period = Number.isNaN(since.getTime()) ? {} : { since: since.toISOString() };
@@ -46,7 +46,7 @@ export default function AuditPage() {
       <Filters>
         <SelectFilter name="last" label="Time" options={periods} />
         <TextFilter name="user" label="User" />
-        <TextFilter name="target" label="Target (whole name)" />
+        <TextFilter name="target" label="Target (exact name)" />
       </Filters>
       <PagedTable
         label="Audit"
@@ -55,8 +55,8 @@ export default function AuditPage() {
         getKey={(it) => it.id}
         empty={
           Object.keys(filters).length > 0
-            ? 'No entry matches these filters.'
-            : 'There are no entries yet. Each change appears here.'
+            ? 'No entries match these filters.'
+            : 'No entries yet. Every change is recorded here.'
         }
       />
     </Page>

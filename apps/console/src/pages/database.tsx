@@ -1,19 +1,19 @@
-/** One database: what is being done to it, what waits, and whether it could be restored. */
+/** The page of one database: its status, operations, drift and backups. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
-import { useName } from '../data/address.ts';
+import { Explanation } from '../components/diagnosis.tsx';
+import { Loaded, Page, Section } from '../components/page.tsx';
+import { Quiet, State } from '../components/text.tsx';
+import { databaseState } from '../data/format.ts';
+import { mayChange } from '../data/permissions.ts';
 import { usePoll } from '../data/poll.ts';
-import { mayChange } from '../data/rights.ts';
+import { useName } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
-import { databaseState } from '../data/words.ts';
 import { clusterTabs } from '../details/cluster.tsx';
 import { Backups, Connection, Credentials } from '../details/database.tsx';
 import { Details, type Tab } from '../details/details.tsx';
 import type { DialogProps } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
-import { Explanation } from '../parts/diagnosis.tsx';
-import { Loaded, Page, Section } from '../parts/page.tsx';
-import { Quiet, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { BackupSummary, Drift, Operations, useOperations } from './database-sections.tsx';
 
@@ -34,14 +34,14 @@ export default function DatabasePage() {
   return (
     <Page
       title={name}
-      state={database && <Facts of={database} />}
+      state={database && <Summary of={database} />}
       actions={canChange && <Actions of={database} />}
     >
       <Loaded result={result}>
         {([it, diagnosis]) => (
           <>
             {diagnosis && (
-              <Section title="Why">
+              <Section title="Status">
                 <div className="line">
                   <Explanation diagnosis={diagnosis} warns />
                 </div>
@@ -74,7 +74,7 @@ function createTabs(name: string, canChange: boolean): Tab[] {
   ];
 }
 
-function Facts({ of: it }: { readonly of: Database }) {
+function Summary({ of: it }: { readonly of: Database }) {
   const { version, replicas, storage } = it.spec;
   const facts = [
     `${it.engine} ${version ?? ''}`.trim(),

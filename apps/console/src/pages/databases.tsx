@@ -1,8 +1,8 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { databaseState } from '../data/words.ts';
-import type { Column } from '../parts/data-table.tsx';
-import { ResourceList } from '../parts/resource-list.tsx';
-import { Ago, PageLink, Quiet, State } from '../parts/text.tsx';
+import type { Column } from '../components/data-table.tsx';
+import { ResourceList } from '../components/resource-list.tsx';
+import { Ago, PageLink, Quiet, State } from '../components/text.tsx';
+import { databaseState } from '../data/format.ts';
 import { useSession } from '../session/session.ts';
 
 const healths = [
@@ -32,12 +32,12 @@ const columns: readonly Column<Schemas['Database']>[] = [
   { title: 'Replicas', widthRem: 5, phone: 'hidden', cell: (it) => it.spec.replicas },
   { title: 'Storage', widthRem: 6, phone: 'hidden', cell: (it) => it.spec.storage },
   {
-    title: 'Last good backup',
+    title: 'Last backup',
     widthRem: 10,
     phone: 'hidden',
     cell: (it) => (it.lastBackupAt === null ? <Quiet>none</Quiet> : <Ago at={it.lastBackupAt} />),
   },
-  { title: 'Why', cell: (it) => (it.healthStatus === 'healthy' ? null : it.healthMessage) },
+  { title: 'Message', cell: (it) => (it.healthStatus === 'healthy' ? null : it.healthMessage) },
 ];
 
 export default function DatabasesPage() {

@@ -1,13 +1,13 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
-import { useFilters } from '../data/address.ts';
+import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
+import { Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
+import { Page } from '../components/page.tsx';
+import { Ago, PageLink, Quiet } from '../components/text.tsx';
+import { mayChange } from '../data/permissions.ts';
 import { usePagedList } from '../data/poll.ts';
-import { mayChange } from '../data/rights.ts';
+import { useFilters } from '../data/url-params.ts';
 import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
-import { ACTIONS, type Column, PagedTable } from '../parts/data-table.tsx';
-import { Filters, SelectFilter, TextFilter } from '../parts/filters.tsx';
-import { Page } from '../parts/page.tsx';
-import { Ago, PageLink, Quiet } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 
 type Letter = Schemas['DeadLetter'];
@@ -29,9 +29,9 @@ const columns: readonly Column<Letter>[] = [
   {
     title: 'Reason',
     phone: 'line',
-    cell: (it) => `${formatCount(it.attempts, 'try', 'tries')}, ${it.reason}`,
+    cell: (it) => `${formatCount(it.attempts, 'attempt')}, ${it.reason}`,
   },
-  { title: 'Given up', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
+  { title: 'Failed', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
   { title: 'Replay', widthRem: 14, cell: (it) => <Quiet>{it.replayMessage}</Quiet> },
   { title: ACTIONS, widthRem: 10, cell: (it) => <Actions of={it} /> },
 ];
@@ -68,7 +68,7 @@ export default function DeadLettersPage() {
     return bodyOf(api.GET('/api/v1/dead-letters', { params: { query }, signal }));
   });
   const shown = list.data ?? [];
-  // A list shows fewer rows than the API replays in one call.
+  // A list shows fewer rows than the API replays in one request.
   const letters = shown.filter((it) => it.replayable && mayChange(me, it));
   const which =
     letters.length === shown.length
@@ -96,8 +96,8 @@ export default function DeadLettersPage() {
         getKey={(it) => it.id}
         empty={
           Object.keys(filters).length > 0
-            ? 'No dead letter matches these filters.'
-            : 'There are no dead letters. A change appears here if it still fails after all retries.'
+            ? 'No dead letters match these filters.'
+            : 'No dead letters. A change appears here if it still fails after all retries.'
         }
       />
     </Page>

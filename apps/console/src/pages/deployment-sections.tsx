@@ -1,10 +1,10 @@
 import type { Schemas } from '@windlass/api-client';
+import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
+import { Section } from '../components/page.tsx';
+import { Ago, Bar, Quiet, State, Time } from '../components/text.tsx';
 import type { PagedList } from '../data/poll.ts';
 import { usePods } from '../details/cluster.tsx';
 import { DialogLink } from '../dialogs/openers.tsx';
-import { ACTIONS, type Column, DataTable, PagedTable } from '../parts/data-table.tsx';
-import { Section } from '../parts/page.tsx';
-import { Ago, Bar, Quiet, State, Time } from '../parts/text.tsx';
 import { rolloutLines } from './rollout-lines.ts';
 
 type Deployment = Schemas['Deployment'];
@@ -16,7 +16,7 @@ export function Rollout(props: {
 }) {
   const { identifier: name, replicas, updatedReplicas, readyReplicas, revision } = props.of;
   const { data: pods } = usePods({ kind: 'deployment', name });
-  // The pods come from the cluster. These numbers are also known while it doesn't answer.
+  // The pods come from the cluster. These numbers are available even if it is unreachable.
   const known = {
     name: `rev ${revision}`,
     isCurrent: true,
@@ -44,7 +44,7 @@ function Timeline({ of: { health, healthSince }, applied }: Parameters<typeof Ro
   if (!applied?.endedAt) return null;
   return (
     <Quiet>
-      <Time at={applied.createdAt} /> asked, <Time at={applied.endedAt} /> applied
+      <Time at={applied.createdAt} /> requested, <Time at={applied.endedAt} /> applied
       {healthSince >= applied.createdAt && (
         <>
           , <Time at={healthSince} /> {health.toLowerCase()}
@@ -57,7 +57,7 @@ function Timeline({ of: { health, healthSince }, applied }: Parameters<typeof Ro
 export function OutsideChanges({ of: { outsideChanges } }: { readonly of: Deployment }) {
   if (outsideChanges.length === 0) return null;
   return (
-    <Section title="Outside">
+    <Section title="Drift">
       {outsideChanges.map(({ manager, fields, at }) => (
         <div key={manager} className="line prose">
           {manager} changed {fields.join(', ')} <Ago at={at} />
@@ -70,7 +70,7 @@ export function OutsideChanges({ of: { outsideChanges } }: { readonly of: Deploy
 function getOutcome({ status, revision, healthy }: Revision, deployment: Deployment | null) {
   if (status !== 'SUCCESS') return status === 'OPEN' ? 'waiting' : 'failed';
   if (revision === deployment?.revision) return 'current';
-  return healthy ? 'worked' : 'applied';
+  return healthy ? 'was healthy' : 'applied';
 }
 
 export function History(props: {

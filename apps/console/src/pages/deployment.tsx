@@ -1,17 +1,17 @@
-/** One deployment. The reason and the way back come before the details. */
+/** The page of one deployment. Its status and history come before the details. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { useName } from '../data/address.ts';
+import { Explanation } from '../components/diagnosis.tsx';
+import { Loaded, Note, Page, Section } from '../components/page.tsx';
+import { Age, Image, Quiet, State } from '../components/text.tsx';
 import { nullIfMissing } from '../data/errors.ts';
+import { mayChange } from '../data/permissions.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
-import { mayChange } from '../data/rights.ts';
+import { useName } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
 import { clusterTabs } from '../details/cluster.tsx';
 import { Details } from '../details/details.tsx';
 import type { DialogProps } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
-import { Explanation } from '../parts/diagnosis.tsx';
-import { Loaded, Note, Page, Section } from '../parts/page.tsx';
-import { Age, Image, Quiet, State } from '../parts/text.tsx';
 import { useSession } from '../session/session.ts';
 import { History, OutsideChanges, Rollout } from './deployment-sections.tsx';
 
@@ -39,14 +39,14 @@ function useDeployment(name: string) {
       bodyOf(api.GET('/api/v1/deployments/{id}/history', { params: { path, query }, signal })),
     FIRST_REVISIONS,
   );
-  return { answer: result, history };
+  return { result, history };
 }
 
 export default function DeploymentPage() {
   const name = useName();
   const { me } = useSession();
-  const { answer, history } = useDeployment(name);
-  const { deployment = null, diagnosis = null } = answer.data ?? {};
+  const { result, history } = useDeployment(name);
+  const { deployment = null, diagnosis = null } = result.data ?? {};
   const canChange =
     deployment !== null && deployment.health !== 'Deleting' && mayChange(me, deployment);
   const applied = history.data?.find(({ revision }) => revision === deployment?.revision);
@@ -66,17 +66,17 @@ export default function DeploymentPage() {
   return (
     <Page
       title={name}
-      state={deployment && <Facts of={deployment} />}
+      state={deployment && <Summary of={deployment} />}
       actions={canChange && <Actions of={deployment} />}
     >
-      <Loaded result={answer}>
+      <Loaded result={result}>
         {() =>
           deployment === null && diagnosis === null ? (
-            <Note>There is no deployment with this name, or it is not yours.</Note>
+            <Note>This deployment does not exist, or you do not have access to it.</Note>
           ) : (
             <>
               {diagnosis && (
-                <Section title="Why">
+                <Section title="Status">
                   <div className="line">
                     <Explanation diagnosis={diagnosis} warns />
                   </div>
@@ -96,7 +96,7 @@ export default function DeploymentPage() {
   );
 }
 
-function Facts({ of: it }: { readonly of: Deployment }) {
+function Summary({ of: it }: { readonly of: Deployment }) {
   return (
     <>
       <span>

@@ -13,16 +13,16 @@ export type RolloutLine = {
 
 /** A line for the current revision, and for each other one that has pods. Newest first. */
 export function rolloutLines(desired: Desired, pods: readonly Pod[]): RolloutLine[] {
-  const living = pods.filter(({ deletedAt }) => deletedAt === null);
-  const revisions = new Set([desired.revision, ...living.map(({ revision }) => revision)]);
+  const active = pods.filter(({ deletedAt }) => deletedAt === null);
+  const revisions = new Set([desired.revision, ...active.map(({ revision }) => revision)]);
   return [...revisions]
     .toSorted((a, b) => (b ?? 0) - (a ?? 0))
     .map((revision) => {
-      const own = living.filter((pod) => pod.revision === revision);
+      const own = active.filter((pod) => pod.revision === revision);
       const ready = own.filter((pod) => pod.ready).length;
       const isCurrent = revision === desired.revision;
       return {
-        name: revision === null ? 'not from Windlass' : `rev ${revision}`,
+        name: revision === null ? 'unmanaged' : `rev ${revision}`,
         isCurrent,
         text: isCurrent ? currentText(ready, own.length, desired) : olderText(ready, own.length),
         share: ready / Math.max(1, desired.replicas),
@@ -32,10 +32,10 @@ export function rolloutLines(desired: Desired, pods: readonly Pod[]): RolloutLin
 
 function currentText(ready: number, count: number, { replicas }: Desired): string {
   const text = count === 0 ? 'no pods' : `${ready} of ${count} ready`;
-  return count === replicas ? text : `${text}, ${replicas} wanted`;
+  return count === replicas ? text : `${text}, ${replicas} desired`;
 }
 
 function olderText(ready: number, count: number): string {
   const text = ready === count ? `${ready} ready` : `${ready} of ${count} ready`;
-  return ready === 0 ? text : `${text}, ${ready === 1 ? 'serves' : 'serve'}`;
+  return ready === 0 ? text : `${text}, serving traffic`;
 }

@@ -1,24 +1,24 @@
-/** A row's length is its load, a mark is a shard, and its shape is the lag. */
+/** One row per worker, with one mark per shard. The shape of a mark shows the shard's lag. */
 import { Group, Title } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatAge, formatCount } from '@windlass/base';
-import { useFilters } from '../data/address.ts';
+import { type Column, DataTable } from '../components/data-table.tsx';
+import { Explanation } from '../components/diagnosis.tsx';
+import { Loaded, Note, Page, Section } from '../components/page.tsx';
+import { Ago, PageLink, Quiet, State } from '../components/text.tsx';
 import { usePoll } from '../data/poll.ts';
-import { type Column, DataTable } from '../parts/data-table.tsx';
-import { Explanation } from '../parts/diagnosis.tsx';
-import { Loaded, Note, Page, Section } from '../parts/page.tsx';
-import { Ago, PageLink, Quiet, State } from '../parts/text.tsx';
+import { useFilters } from '../data/url-params.ts';
 import { useSession } from '../session/session.ts';
 
 type Application = Schemas['StreamApplication'];
 
 /** The row of the unread shards. */
-const UNASSIGNED = 'nobody';
+const UNASSIGNED = 'unassigned';
 
 const marks = {
   seconds: { shape: '·', text: 'seconds behind', tone: undefined },
-  minutes: { shape: '○', text: 'minutes', tone: undefined },
-  long: { shape: '●', text: 'over 30 min', tone: 'warning' },
+  minutes: { shape: '○', text: 'minutes behind', tone: undefined },
+  long: { shape: '●', text: 'over 30 min behind', tone: 'warning' },
   unread: { shape: '×', text: 'unread', tone: 'warning' },
 };
 
@@ -37,7 +37,7 @@ export default function StreamsPage() {
       {me.jobs.includes('streams') ? (
         <Streams />
       ) : (
-        <Note>Streams are not connected. They appear here once a consumer has reported.</Note>
+        <Note>Streams are not connected. They appear here once a consumer reports its status.</Note>
       )}
     </Page>
   );
@@ -52,7 +52,7 @@ function Streams() {
       {({ state, summary, applications }) => {
         const chosen = applications.filter(({ name }) => name === application);
         const shown = chosen.length > 0 ? chosen : applications;
-        // A single application says the same below.
+        // With a single application, its own summary would repeat this one.
         const isRepeated = state === 'current' && applications.length === 1;
         return (
           <>
@@ -63,7 +63,7 @@ function Streams() {
                 !isRepeated && <Quiet>{summary}</Quiet>
               )}
               {shown.length < applications.length && (
-                <PageLink to="/streams">all applications</PageLink>
+                <PageLink to="/streams">All applications</PageLink>
               )}
             </Group>
             {shown.map((each) => (
@@ -88,7 +88,7 @@ const moveColumns: readonly Column<Application['moves'][number]>[] = [
     title: 'Move',
     cell: (it) => (
       <>
-        {`${it.from ?? 'nobody'} -> ${it.to ?? 'nobody'}`} <Quiet>({it.reason})</Quiet>
+        {`${it.from ?? 'unassigned'} -> ${it.to ?? 'unassigned'}`} <Quiet>({it.reason})</Quiet>
       </>
     ),
   },
@@ -110,7 +110,7 @@ function ApplicationStatus({ of: it }: { readonly of: Application }) {
         <Quiet>{it.summary}</Quiet>
       </Group>
       {diagnosis.severity !== 'none' && (
-        <Section order={3} title="Why">
+        <Section order={3} title="Status">
           <div className="line">
             <Explanation diagnosis={diagnosis} here="streams" />
           </div>
@@ -178,10 +178,10 @@ function Workers({ of: application }: { readonly of: Application }) {
         items={toReaders(application)}
         columns={columns}
         getKey={(it) => it.name}
-        empty="No worker reports."
+        empty="No workers are reporting."
       />
       {otherWorkers.length > 0 && (
-        <Note>Also with leases, but not heard of: {otherWorkers.join(', ')}</Note>
+        <Note>Holding leases, but not reporting: {otherWorkers.join(', ')}</Note>
       )}
       <Group gap="0 1rem" fz="xs" c="dimmed" py="xs" aria-hidden>
         {Object.values(marks).map(({ shape, text, tone }) => (
@@ -189,19 +189,14 @@ function Workers({ of: application }: { readonly of: Application }) {
             <b data-tone={tone}>{shape}</b> {text}
           </span>
         ))}
-        {max !== null && <span>| the maximum</span>}
+        {max !== null && <span>| max shards per worker</span>}
       </Group>
     </Section>
   );
 }
 
-function Shards({
-  of: shards,
-  max,
-}: {
-  readonly of: readonly Shard[];
-  readonly max: number | null;
-}) {
+function Shards(props: { readonly of: readonly Shard[]; readonly max: number | null }) {
+  const { of: shards, max } = props;
   const hasMaximum = max !== null && shards.length <= max;
   return (
     <div

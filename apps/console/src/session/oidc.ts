@@ -19,12 +19,12 @@ type Attempt = { readonly state: string; readonly verifier: string; readonly pag
 const attemptKey = 'windlass.sign-in';
 const home = `${consolePath}/`;
 const redirectUri = `${location.origin}${home}`;
-/** Calls of the API wait for a renewal, so it must not hang. */
+/** API requests wait for a renewal, so it must not hang. */
 const deadlineMs = 5_000;
 
 /** Null if the browser is leaving for the login page. The messages of errors are for the user. */
 export async function logIn(provider: Provider): Promise<Login | null> {
-  if (!isSecureContext) throw new Error('Sign-in needs HTTPS. Open the console with https://.');
+  if (!isSecureContext) throw new Error('Sign-in requires HTTPS. Open the console with https://.');
   const callback = takeCallback();
   const server = await discover(provider);
   if (callback === null) {
@@ -47,7 +47,7 @@ export async function logIn(provider: Provider): Promise<Login | null> {
       return toTokens(await oauth.processRefreshTokenResponse(server, client, response));
     },
     logInAgain: async () => {
-      // Not while the user decides on a change. And only if the provider answers: otherwise, the
+      // Not while the user decides on a change. And only if the provider responds: otherwise, the
       // browser's error page would replace the last data.
       if (document.querySelector('[role=dialog]') !== null) return;
       await visitProvider(await discover(provider), provider);
@@ -63,17 +63,17 @@ export async function logIn(provider: Provider): Promise<Login | null> {
 
 type Callback = { readonly parameters: URLSearchParams; readonly attempt: Attempt };
 
-/** If the provider sent the browser here: replaces the address by that of the user's page. */
+/** If the provider sent the browser here: restores the URL of the user's page. */
 function takeCallback(): Callback | null {
   const parameters = new URLSearchParams(location.search);
   const isCallback = parameters.has('code') || parameters.has('error');
   if (location.pathname !== home || !isCallback) return null;
   const attempt: Attempt | null = JSON.parse(sessionStorage.getItem(attemptKey) ?? 'null');
   sessionStorage.removeItem(attemptKey);
-  // The page never comes from the address, and replaceState can't leave this origin.
+  // The page never comes from the URL, and replaceState can't leave this origin.
   history.replaceState(null, '', attempt?.page ?? home);
   if (attempt === null || parameters.get('state') !== attempt.state) {
-    throw new Error('This answer does not belong to a sign-in that began in this tab.');
+    throw new Error('This sign-in was not started in this tab.');
   }
   return { parameters, attempt };
 }
@@ -84,14 +84,14 @@ async function discover(provider: Provider): Promise<oauth.AuthorizationServer> 
     const response = await oauth.discoveryRequest(issuer, getRequestOptions(provider));
     return await oauth.processDiscoveryResponse(issuer, response);
   } catch (cause) {
-    const message = `The provider ${provider.issuer} doesn't answer, or doesn't allow calls from ${location.origin}.`;
+    const message = `The identity provider ${provider.issuer} is unreachable, or does not allow requests from ${location.origin}.`;
     throw new Error(message, { cause });
   }
 }
 
 async function visitProvider(server: oauth.AuthorizationServer, provider: Provider): Promise<void> {
   if (server.authorization_endpoint === undefined) {
-    throw new Error(`The provider ${provider.issuer} has no login page.`);
+    throw new Error(`The identity provider ${provider.issuer} has no authorization endpoint.`);
   }
   const attempt: Attempt = {
     state: oauth.generateRandomState(),
@@ -141,10 +141,13 @@ function explain(cause: unknown): never {
     cause instanceof oauth.AuthorizationResponseError ||
     cause instanceof oauth.ResponseBodyError
   ) {
-    throw new Error(`The provider says: ${cause.error_description ?? cause.error}`, { cause });
+    throw new Error(
+      `The identity provider returned an error: ${cause.error_description ?? cause.error}`,
+      { cause },
+    );
   }
   const reason = cause instanceof Error ? cause.message : String(cause);
-  throw new Error(`The provider gave no token: ${reason}`, { cause });
+  throw new Error(`The identity provider did not issue a token: ${reason}`, { cause });
 }
 
 function toTokens(response: oauth.TokenEndpointResponse): Tokens {

@@ -1,12 +1,12 @@
 /** What the functions that change something have in common: the request ID, and the response. */
 import { bodyOf, type FetchResult } from './calls.ts';
-import { ApiProblem, UNEXPECTED_ANSWER } from './problem.ts';
+import { unexpectedResponse } from './problem.ts';
 
 export type ChangeOptions = {
   /**
    * 1 to 200 visible ASCII characters. By default, an ID is generated. If your program can crash,
    * store the ID first. Then the same call after the restart changes nothing.
-   * If what it has created was deleted since, the call throws `conflict`.
+   * If the resource has been deleted since, the call throws `conflict`.
    */
   readonly requestId?: string;
   readonly signal?: AbortSignal;
@@ -29,14 +29,7 @@ export async function readOutcome<Body extends object>(
   const body = await bodyOf(call);
   const { response } = await call;
   if (isApplied(body)) return { body, accepted: response.status === ACCEPTED };
-  throw new ApiProblem({
-    status: response.status,
-    code: UNEXPECTED_ANSWER,
-    title: 'Unexpected response',
-    detail: 'The API returned a dry run that was not requested.',
-    errors: [],
-    retryAfterMs: null,
-  });
+  throw unexpectedResponse(response, 'The API returned a dry run that was not requested.');
 }
 
 function isApplied<Body extends object>(body: Body | DryRun): body is Exclude<Body, DryRun> {

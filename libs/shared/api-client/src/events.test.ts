@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
+import { systemDeps } from './deps.ts';
 import { streamEvents } from './events.ts';
 import { type ApiEvent, createApiClient, type EventsOptions } from './index.ts';
-import { systemDeps } from './surroundings.ts';
 import { activityFrame, eventStream, problem, startLocalApi } from './testing/local-api.ts';
 
 const ready = (id: string) => `retry: 1\nid: ${id}\nevent: ready\ndata: {}\n\n`;
 const gap = 'event: gap\ndata: {"lastEventId":"1"}\n\n';
 
 /** Shortens the delays between connections to a hundredth. */
-const hasty = {
+const fastDeps = {
   ...systemDeps,
   pause: (durationMs: number, signal: AbortSignal) => systemDeps.pause(durationMs / 100, signal),
 };
 
 async function follow(baseUrl: string, count: number, options: EventsOptions = {}) {
   const headers = async () => ({ 'x-user-id': 'ada' });
-  const source = { baseUrl, deps: hasty, deadlineMs: 10_000, headers };
+  const source = { baseUrl, deps: fastDeps, deadlineMs: 10_000, headers };
   const seen: ApiEvent[] = [];
   for await (const event of streamEvents(source, options)) {
     seen.push(event);
@@ -41,7 +41,7 @@ describe('events', () => {
     });
   });
 
-  it('continue after a silence', async () => {
+  it('reconnect after an idle timeout', async () => {
     await using api = await startLocalApi(
       eventStream([ready('1')]),
       eventStream([ready('1'), activityFrame('2')]),
@@ -58,7 +58,7 @@ describe('events', () => {
     await expect(given).rejects.toMatchObject({ code: 'unavailable' });
   });
 
-  it('throw at once if a retry is useless', async () => {
+  it('throw immediately on a permanent error', async () => {
     await using api = await startLocalApi(problem(401, 'unauthenticated'));
     await expect(follow(api.baseUrl, 1)).rejects.toMatchObject({ code: 'unauthenticated' });
     await using page = await startLocalApi((response) => response.end('<h1>hello</h1>'));
@@ -80,9 +80,9 @@ describe('events', () => {
 
   it('end even if fetch no longer follows the signal, as after a garbage collection', async () => {
     await using api = await startLocalApi(eventStream([ready('1')]));
-    const deaf = { signal: new AbortController().signal };
-    const fetch = (request: Request) => systemDeps.fetch(new Request(request, deaf));
-    const deps = { ...hasty, fetch };
+    const ignoresSignal = { signal: new AbortController().signal };
+    const fetch = (request: Request) => systemDeps.fetch(new Request(request, ignoresSignal));
+    const deps = { ...fastDeps, fetch };
     const source = {
       baseUrl: api.baseUrl,
       deps,
@@ -102,7 +102,7 @@ describe('events', () => {
       if (calls === 1) throw new Error('no token');
       return {};
     };
-    const source = { baseUrl: api.baseUrl, deps: hasty, deadlineMs: 10_000, headers };
+    const source = { baseUrl: api.baseUrl, deps: fastDeps, deadlineMs: 10_000, headers };
     const first = await streamEvents(source).next();
     expect(first.value).toMatchObject({ kind: 'ready' });
   });
@@ -139,7 +139,7 @@ describe('followed logs', () => {
     ]);
   });
 
-  it('throw if they are refused, or break off', async () => {
+  it('throw if they are rejected or disconnected', async () => {
     await expect(followed('{"code":"not-found"}', 404)).rejects.toMatchObject({
       code: 'not-found',
     });

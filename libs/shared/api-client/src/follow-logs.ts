@@ -18,9 +18,9 @@ export type FollowLogsOptions = Omit<LogQuery, 'follow'> & {
 export type LogEvent =
   /** The first event: the pods that are followed, and the number of all pods. */
   | { readonly kind: 'ready'; readonly pods: readonly string[]; readonly podCount: number }
-  /** Without a line break. With `allPods`, it begins with its pod. */
+  /** Without a line break. With `allPods`, it is prefixed with the pod name. */
   | { readonly kind: 'line'; readonly text: string }
-  /** The log of this pod has failed. The others go on. */
+  /** The log of this pod could not be read. The other logs continue. */
   | { readonly kind: 'warning'; readonly pod: string; readonly message: string }
   /** The last event. `reason` is `finished` if the logs have ended; see docs/api.md for the others. */
   | { readonly kind: 'end'; readonly reason: string; readonly message: string };
@@ -60,16 +60,16 @@ export async function* followLogs(
 /** Null if the caller has aborted. The deadline only applies to the start of the response. */
 async function open(source: EventSource, url: URL, signal: AbortSignal): Promise<Response | null> {
   const headers = { ...(await source.headers()), accept: EVENT_STREAM };
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), source.deadlineMs);
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), source.deadlineMs);
   try {
-    const either = AbortSignal.any([late.signal, signal]);
+    const either = AbortSignal.any([timeout.signal, signal]);
     return await source.deps.fetch(
       new Request(url, { headers, redirect: 'manual', signal: either }),
     );
   } catch (error) {
     if (signal.aborted) return null;
-    const reason = late.signal.aborted ? UnreachableReason.Deadline : UnreachableReason.Network;
+    const reason = timeout.signal.aborted ? UnreachableReason.Deadline : UnreachableReason.Network;
     throw new ApiUnreachable(reason, 1, error);
   } finally {
     clearTimeout(timer);

@@ -1,45 +1,46 @@
 /**
- * Waits for the end of a request or an operation. The API delays each response until there is news.
- * If there is none, or a temporary error such as a restart, the client asks again until the deadline.
+ * Waits for a request or an operation to finish. The API holds each response until the state
+ * changes. After a timeout or a transient error, the client polls again until the deadline.
  */
+
+import type { Deps } from './deps.ts';
 import { ApiProblem, ApiUnreachable, UnreachableReason } from './problem.ts';
-import type { Deps } from './surroundings.ts';
 
 /** Proxies often cut off responses that take 30 or 60 seconds. */
 const ROUND_SECONDS_MAX = 20;
-/** Time between two calls, because an API that is stopping responds at once. */
+/** Time between two polls, because an API that is shutting down responds immediately. */
 const ROUND_PAUSE_MS = 100;
 const WAIT_DEADLINE_MS_DEFAULT = 300_000;
-/** The API only waits in whole seconds. Later than this after the deadline, a call is cut. */
+/** The API only waits in whole seconds. A poll is aborted this long after the deadline. */
 const LAST_POLL_GRACE_MS = 2_000;
 
 export type WaitOptions = {
-  /** Default: five minutes. The last call may take up to two seconds longer. */
+  /** Default: five minutes. The last poll may take up to two seconds longer. */
   readonly deadlineMs?: number;
   readonly signal?: AbortSignal;
 };
 
 type Target<State> = {
-  /** One call with `?wait`. */
+  /** One request with `?wait`. */
   readonly read: (timeoutSeconds: number, signal: AbortSignal) => Promise<State>;
   readonly isOpen: (state: State) => boolean;
 };
 
 /**
  * @returns the state as last seen, which is still open if the deadline came first
- * @throws the last temporary error if nothing was seen before the deadline; any other error at once
+ * @throws the last transient error if nothing was seen before the deadline; others immediately
  */
 export async function longPoll<State>(
   deps: Deps,
   options: WaitOptions,
   target: Target<State>,
 ): Promise<State> {
-  const over = new AbortController();
+  const expired = new AbortController();
   const { deadlineMs = WAIT_DEADLINE_MS_DEFAULT } = options;
-  const timer = setTimeout(() => over.abort(), deadlineMs + LAST_POLL_GRACE_MS);
+  const timer = setTimeout(() => expired.abort(), deadlineMs + LAST_POLL_GRACE_MS);
   try {
-    const endMs = deps.clock.monotonicMs() + deadlineMs;
-    return await pollUntil(deps, target, { ...options, endMs, over: over.signal });
+    const deadlineAtMs = deps.clock.monotonicMs() + deadlineMs;
+    return await pollUntil(deps, target, { ...options, deadlineAtMs, expired: expired.signal });
   } finally {
     clearTimeout(timer);
   }
@@ -48,20 +49,20 @@ export async function longPoll<State>(
 async function pollUntil<State>(
   { clock, pause }: Deps,
   { read, isOpen }: Target<State>,
-  wait: WaitOptions & { readonly endMs: number; readonly over: AbortSignal },
+  wait: WaitOptions & { readonly deadlineAtMs: number; readonly expired: AbortSignal },
 ): Promise<State> {
-  const { endMs, over } = wait;
-  const signal = wait.signal === undefined ? over : AbortSignal.any([wait.signal, over]);
+  const { deadlineAtMs, expired } = wait;
+  const signal = wait.signal === undefined ? expired : AbortSignal.any([wait.signal, expired]);
   let seen: State | null = null;
   for (;;) {
-    const leftSeconds = Math.ceil((endMs - clock.monotonicMs()) / 1_000);
+    const leftSeconds = Math.ceil((deadlineAtMs - clock.monotonicMs()) / 1_000);
     const timeoutSeconds = Math.min(Math.max(leftSeconds, 1), ROUND_SECONDS_MAX);
-    const poll = await pollOnce(read(timeoutSeconds, signal), over);
+    const poll = await pollOnce(read(timeoutSeconds, signal), expired);
     if (poll.kind === 'seen') {
       seen = poll.state;
       if (!isOpen(seen)) return seen;
     }
-    if (clock.monotonicMs() + ROUND_PAUSE_MS >= endMs) {
+    if (clock.monotonicMs() + ROUND_PAUSE_MS >= deadlineAtMs) {
       if (seen !== null) return seen;
       if (poll.kind === 'failed') throw poll.error;
     }
@@ -76,12 +77,12 @@ type PollResult<State> =
 
 async function pollOnce<State>(
   reading: Promise<State>,
-  over: AbortSignal,
+  expired: AbortSignal,
 ): Promise<PollResult<State>> {
   try {
     return { kind: 'seen', state: await reading };
   } catch (error) {
-    if (over.aborted) {
+    if (expired.aborted) {
       return { kind: 'failed', error: new ApiUnreachable(UnreachableReason.Deadline, 1, error) };
     }
     if (isTransient(error)) return { kind: 'failed', error };
@@ -89,7 +90,7 @@ async function pollOnce<State>(
   }
 }
 
-/** A temporary error, which may be over soon. */
+/** Whether a retry may succeed. */
 export function isTransient(error: unknown): error is ApiProblem | ApiUnreachable {
   if (error instanceof ApiProblem) return [429, 502, 503, 504].includes(error.status);
   return error instanceof ApiUnreachable;

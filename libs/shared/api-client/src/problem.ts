@@ -8,7 +8,7 @@ export type ProblemField = {
   readonly limit?: number | string;
 };
 
-/** `code` if the response is no problem document: it came from a proxy, or not from the API. */
+/** `code` if the response is not a problem document: it came from a proxy, or not from the API. */
 export const UNEXPECTED_ANSWER = 'unexpected-answer';
 
 /** Enough to see where an unexpected response came from. */
@@ -27,7 +27,7 @@ export class ApiProblem extends Error {
   readonly detail: string;
   /** All invalid fields. Often empty. */
   readonly errors: readonly ProblemField[];
-  /** From Retry-After: when to try again. null if the API didn't say. */
+  /** From Retry-After: when to try again. null without this header. */
   readonly retryAfterMs: number | null;
 
   constructor(problem: {
@@ -53,16 +53,16 @@ export class ApiProblem extends Error {
 export const UnreachableReason = { Network: 'network', Deadline: 'deadline' } as const;
 export type UnreachableReason = (typeof UnreachableReason)[keyof typeof UnreachableReason];
 
-/** There was no response: all tries failed, or the deadline was over. */
+/** There was no response: all attempts failed, or the deadline passed. */
 export class ApiUnreachable extends Error {
   override readonly name = 'ApiUnreachable';
   readonly reason: UnreachableReason;
-  /** How often the call was sent. */
+  /** The number of attempts. */
   readonly tries: number;
 
   constructor(reason: UnreachableReason, tries: number, cause: unknown) {
     const because = reason === UnreachableReason.Deadline ? ' within the deadline' : '';
-    super(`the API did not answer${because}, tried ${tries} times`, { cause });
+    super(`the API did not respond${because} (attempts: ${tries})`, { cause });
     this.reason = reason;
     this.tries = tries;
   }
@@ -75,14 +75,8 @@ export async function readProblem(response: Response, nowMs: number): Promise<Ap
   const body = parseObject(text);
   const code = body === null ? undefined : Reflect.get(body, 'code');
   if (body === null || typeof code !== 'string') {
-    return new ApiProblem({
-      status: response.status,
-      code: UNEXPECTED_ANSWER,
-      title: response.statusText,
-      detail: describeRedirect(response) ?? text.slice(0, FOREIGN_DETAIL_CHARS_MAX),
-      errors: [],
-      retryAfterMs,
-    });
+    const detail = describeRedirect(response) ?? text.slice(0, FOREIGN_DETAIL_CHARS_MAX);
+    return unexpectedResponse(response, detail, retryAfterMs);
   }
   const errors: unknown = Reflect.get(body, 'errors');
   return new ApiProblem({
@@ -91,6 +85,21 @@ export async function readProblem(response: Response, nowMs: number): Promise<Ap
     title: String(Reflect.get(body, 'title')),
     detail: String(Reflect.get(body, 'detail') ?? text.slice(0, FOREIGN_DETAIL_CHARS_MAX)),
     errors: Array.isArray(errors) ? errors : [],
+    retryAfterMs,
+  });
+}
+
+export function unexpectedResponse(
+  { status, statusText: title }: Response,
+  detail: string,
+  retryAfterMs: number | null = null,
+): ApiProblem {
+  return new ApiProblem({
+    status,
+    code: UNEXPECTED_ANSWER,
+    title,
+    detail,
+    errors: [],
     retryAfterMs,
   });
 }

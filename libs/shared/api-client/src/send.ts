@@ -1,19 +1,19 @@
 /**
- * Sends a call, and retries it until its deadline, if that is safe and may help.
+ * Sends an HTTP request, and retries it until its deadline, if that is safe and may help.
  *
  * Retries are safe for calls that change nothing, and for those with a request ID: the API makes
  * only one request per ID. After a 429, the API has done nothing, so any call can be retried.
  */
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
+import type { Deps } from './deps.ts';
 import { ApiUnreachable, parseRetryAfterMs, UnreachableReason } from './problem.ts';
-import type { Deps } from './surroundings.ts';
 
 /** With the delays, this takes 5 to 11 seconds: enough for a restart of the API. */
 export const ATTEMPTS_MAX = 8;
 /** Short at first: most failures are a single broken connection. */
 const backoff: BackoffPolicy = { initialMs: 100, maxMs: 5_000 };
 
-/** How long the API delays a response for `?wait` if the call doesn't say. */
+/** How long the API delays a response for `?wait` without `timeoutSeconds`. */
 const WAIT_SECONDS_DEFAULT = 30;
 
 /** Headers that identify a retried request. */
@@ -21,17 +21,17 @@ export const keyHeaders = ['x-request-id', 'idempotency-key'] as const;
 
 export type SendOptions = {
   readonly deps: Deps;
-  /** For the whole call: all tries, the delays and the body. The time of `?wait` is added. */
+  /** For the whole call: all attempts, the delays and the body. The time of `?wait` is added. */
   readonly deadlineMs: number;
-  /** Called before each try, because the token may have changed. */
+  /** Called before each attempt, because the token may have changed. */
   readonly credentials: () => Promise<Readonly<Record<string, string>>>;
 };
 
 export type Send = (request: Request) => Promise<Response>;
 
 type Outcome =
-  | { readonly kind: 'answer'; readonly response: Response }
-  | { readonly kind: 'no-answer'; readonly cause: unknown };
+  | { readonly kind: 'response'; readonly response: Response }
+  | { readonly kind: 'no-response'; readonly cause: unknown };
 
 /** Waits for the complete body, so a call is also retried if the body breaks off. */
 export function createSend(options: SendOptions): Send {
@@ -42,8 +42,8 @@ export function createSend(options: SendOptions): Send {
     const timer = setTimeout(() => deadline.abort(), deadlineMs);
     try {
       return await sendUntil(options, request, {
-        endMs: clock.monotonicMs() + deadlineMs,
-        over: deadline.signal,
+        deadlineAtMs: clock.monotonicMs() + deadlineMs,
+        expired: deadline.signal,
       });
     } finally {
       clearTimeout(timer);
@@ -54,31 +54,32 @@ export function createSend(options: SendOptions): Send {
 async function sendUntil(
   options: SendOptions,
   request: Request,
-  deadline: { readonly endMs: number; readonly over: AbortSignal },
+  deadline: { readonly deadlineAtMs: number; readonly expired: AbortSignal },
 ): Promise<Response> {
   const { deps } = options;
   const { clock, random } = deps;
-  const signal = AbortSignal.any([request.signal, deadline.over]);
+  const signal = AbortSignal.any([request.signal, deadline.expired]);
   const body = request.body === null ? null : await request.text();
   let lastResponse: Response | null = null;
   for (let attempts = 1; ; attempts += 1) {
     const outcome = await sendOnce(options, request, body, signal);
     request.signal.throwIfAborted();
-    if (outcome.kind === 'no-answer' && deadline.over.aborted) {
-      // An earlier error names the cause. Only for reads: the last try of a change may have worked.
+    if (outcome.kind === 'no-response' && deadline.expired.aborted) {
+      // An earlier error names the cause. Only for reads: the last attempt of a change may have
+      // worked.
       if (lastResponse !== null && request.method === 'GET') return lastResponse;
       throw new ApiUnreachable(UnreachableReason.Deadline, attempts, outcome.cause);
     }
-    lastResponse = outcome.kind === 'answer' ? outcome.response : null;
+    lastResponse = outcome.kind === 'response' ? outcome.response : null;
     const delayMs =
       delayBeforeNextMs(outcome, clock.nowMs()) ?? backoffDelayMs(attempts, backoff, random);
-    const inTime = clock.monotonicMs() + delayMs < deadline.endMs;
+    const inTime = clock.monotonicMs() + delayMs < deadline.deadlineAtMs;
     if (attempts < ATTEMPTS_MAX && inTime && mayRetry(request, outcome)) {
       await deps.pause(delayMs, signal);
       request.signal.throwIfAborted();
       continue;
     }
-    if (outcome.kind === 'answer') return outcome.response;
+    if (outcome.kind === 'response') return outcome.response;
     const reason = inTime ? UnreachableReason.Network : UnreachableReason.Deadline;
     throw new ApiUnreachable(reason, attempts, outcome.cause);
   }
@@ -104,19 +105,19 @@ async function sendOnce(
       statusText,
       headers: received.headers,
     });
-    return { kind: 'answer', response };
+    return { kind: 'response', response };
   } catch (cause) {
-    return { kind: 'no-answer', cause };
+    return { kind: 'no-response', cause };
   }
 }
 
 function delayBeforeNextMs(outcome: Outcome, nowMs: number): number | null {
-  return outcome.kind === 'answer' ? parseRetryAfterMs(outcome.response.headers, nowMs) : null;
+  return outcome.kind === 'response' ? parseRetryAfterMs(outcome.response.headers, nowMs) : null;
 }
 
 function mayRetry(request: Request, outcome: Outcome): boolean {
   const safe = request.method === 'GET' || keyHeaders.some((name) => request.headers.has(name));
-  if (outcome.kind === 'no-answer') return safe;
+  if (outcome.kind === 'no-response') return safe;
   switch (outcome.response.status) {
     case 429:
       return true;

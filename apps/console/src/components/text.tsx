@@ -4,10 +4,10 @@ import { formatAge } from '@windlass/base';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { apiUrl } from '../data/api-url.ts';
+import { clockText, getTone } from '../data/format.ts';
 import { useTicking } from '../data/now.ts';
-import { clockText, getTone } from '../data/words.ts';
 
-function Moment({ at, children }: { readonly at: string; readonly children: ReactNode }) {
+function TimeElement({ at, children }: { readonly at: string; readonly children: ReactNode }) {
   return (
     <time dateTime={at} title={`${at.slice(0, 19).replace('T', ' ')} UTC`}>
       {children}
@@ -15,26 +15,23 @@ function Moment({ at, children }: { readonly at: string; readonly children: Reac
   );
 }
 
-export function Time({
-  at,
-  seconds,
-  dated,
-}: {
+export function Time(props: {
   readonly at: string;
   readonly seconds?: boolean;
   /** With the date even today, so that a column of several days lines up. */
   readonly dated?: boolean;
 }) {
+  const { at, seconds, dated } = props;
   const text = useTicking((nowMs) =>
     clockText(new Date(at), dated ? null : new Date(nowMs), seconds),
   );
-  return <Moment at={at}>{text}</Moment>;
+  return <TimeElement at={at}>{text}</TimeElement>;
 }
 
 /** Such as `14 min`. */
 export function Age({ at, suffix = '' }: { readonly at: string; readonly suffix?: string }) {
   const text = useTicking((nowMs) => formatAge(nowMs - Date.parse(at)));
-  return <Moment at={at}>{text + suffix}</Moment>;
+  return <TimeElement at={at}>{text + suffix}</TimeElement>;
 }
 
 export function Ago({ at }: { readonly at: string | null }) {
@@ -76,7 +73,7 @@ export function Image({ name }: { readonly name: string }) {
 export function PageLink(props: { readonly to: string | null; readonly children: ReactNode }) {
   if (props.to === null) return props.children;
   return (
-    // With a state, details.tsx also notices a link to the address that is already open.
+    // With a state, details.tsx also notices a link to the URL that is already open.
     <Link asChild href={props.to} state={{}}>
       <Anchor fw="inherit">{props.children}</Anchor>
     </Link>

@@ -1,8 +1,8 @@
-/** The one table. On a phone, each row becomes two lines. */
+/** The table that all pages use. On a phone, each row becomes two lines. */
 import { Button, Table, VisuallyHidden } from '@mantine/core';
 import type { ReactNode } from 'react';
-import { useReturnToRow } from '../data/place.ts';
 import type { PagedList } from '../data/poll.ts';
+import { useReturnToRow } from '../data/scroll-restoration.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
 import { focusHeading, Loaded, Note } from './page.tsx';
 
@@ -21,7 +21,7 @@ type TableProps<Item> = {
   readonly getKey: (item: Item) => string;
   /** A sentence for a table without rows. */
   readonly empty?: string;
-  /** For rows that explain themselves. */
+  /** Hides the column headings. */
   readonly headless?: boolean;
 };
 
@@ -95,7 +95,7 @@ export function PagedTable<Item>(props: TableProps<Item> & { readonly list: Page
             <DataTable
               {...table}
               items={items}
-              empty={showMore || showEarlier ? 'None in this part of the list.' : empty}
+              empty={showMore || showEarlier ? 'No results on this page.' : empty}
             />
             {showMore && (
               <Button mt="sm" onClick={isFull ? replaceRows(showMore) : showMore}>

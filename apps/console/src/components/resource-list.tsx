@@ -1,9 +1,10 @@
 /** The page that lists deployments or databases, with the filters that both have. */
-import { useFilters } from '../data/address.ts';
+
+import { capitalized } from '../data/format.ts';
 import type { ListPage, Position } from '../data/list-range.ts';
 import { useOverview } from '../data/overview.ts';
 import { usePagedList } from '../data/poll.ts';
-import { capitalized } from '../data/words.ts';
+import { useFilters } from '../data/url-params.ts';
 import { type Column, PagedTable } from './data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from './filters.tsx';
 import { Page } from './page.tsx';
@@ -24,7 +25,7 @@ function Summary({ kind }: { readonly kind: Kind }) {
   return (
     <>
       <Quiet>{part.summary}</Quiet>
-      {hasProblems && <PageLink to="/">see the problems</PageLink>}
+      {hasProblems && <PageLink to="/">View problems</PageLink>}
     </>
   );
 }
@@ -66,8 +67,8 @@ export function ResourceList<Item, Health extends string>(props: {
         getKey={getKey}
         empty={
           Object.keys(filters).length > 0
-            ? `No ${kind} matches these filters.`
-            : `There are no ${kind}s yet. Create one with “${createCommand}”.`
+            ? `No ${kind}s match these filters.`
+            : `No ${kind}s yet. Create one with “${createCommand}”.`
         }
       />
     </Page>
