@@ -53,9 +53,9 @@ it('returns the first response if the force-release of a hold is retried', async
     const request = create(ForceReleaseRequestSchema, { key, token, reason: 'test' });
     const response = locks.forceRelease(request, context, 'operator');
     calls += 1;
-    const responses = [{ call: calls, answer: { kind: 'force-released', released: 0 } }] as const;
+    const responses = [{ call: calls, response: { kind: 'force-released', released: 0 } }] as const;
     const nothing = { messages: [], persist: null, frames: [], ends: [], events: [], notices: [] };
-    runner.deliver({ ...nothing, answers: responses, nextTurnMs: null });
+    runner.deliver({ ...nothing, responses: responses, nextTurnMs: null });
     return response;
   };
   const metadata = new Uint8Array();
