@@ -55,7 +55,7 @@ it('returns the first response if the force-release of a hold is retried', async
     calls += 1;
     const responses = [{ call: calls, response: { kind: 'force-released', released: 0 } }] as const;
     const nothing = { messages: [], persist: null, frames: [], ends: [], events: [], notices: [] };
-    runner.deliver({ ...nothing, responses: responses, nextTurnMs: null });
+    runner.deliver({ ...nothing, responses, nextTurnMs: null });
     return response;
   };
   const metadata = new Uint8Array();
