@@ -40,8 +40,7 @@ import { createAdmission } from './deployments/policy.ts';
 import { createDeploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
 import { createEventStreams } from './events/event-streams.ts';
-import { createSlots } from './http/places.ts';
-import { createWaitSlots } from './http/wait-places.ts';
+import { createSlots } from './http/slots.ts';
 import { startLocks } from './locks/start.ts';
 import { startHousekeeping } from './outbox/housekeeping.ts';
 import { startMessaging } from './outbox/messaging.ts';
@@ -53,6 +52,7 @@ import {
 import { type ApiServerOptions, addApi } from './server.ts';
 import { createStreamMonitor, type StreamMonitor } from './streams/monitor.ts';
 import { startTeamDirectory, type TeamDirectory } from './teams/directory.ts';
+import { createWaitSlots } from './use-cases/wait-slots.ts';
 
 export type ApiDeps = {
   readonly settings: ApiSettings;

@@ -6,7 +6,7 @@ import {
 } from '@windlass/deployment-model';
 import type { WindlassError } from '@windlass/errors';
 import type { Caller } from '../http/caller.ts';
-import { toPolicyError, violationProblem } from '../http/refusals.ts';
+import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
 
 /** For objects without pods of ours, where only the namespace is checked. */
 export type NamespaceAdmission = (context: NamespaceContext) => WindlassError | null;

@@ -11,7 +11,7 @@ import type { Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import { heartbeatFrame } from '../events/frames.ts';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
-import { createSlots } from '../http/places.ts';
+import { createSlots } from '../http/slots.ts';
 import type { LogTarget } from './choose-logs.ts';
 import { followLog, type LogRead, logFailure } from './logs.ts';
 

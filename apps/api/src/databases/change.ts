@@ -7,8 +7,8 @@ import { toActor, toScope } from '../http/caller.ts';
 import { parseIfMatch } from '../http/entity-tag.ts';
 import { parseIdempotencyKey } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
-import { sendAccepted } from './answer.ts';
 import type { DatabaseDeps } from './dependencies.ts';
+import { sendAccepted } from './routes/respond.ts';
 import type { OperationWaitQuery } from './schemas/parameters.ts';
 
 export function acceptance(

@@ -20,12 +20,12 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { requireKube } from '../cluster/connection.ts';
 import { toScope } from '../http/caller.ts';
-import { sendAccepted } from './answer.ts';
 import { requireBackup, scheduleProblem } from './backups.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
 import { acceptance } from './change.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { requireSource } from './find.ts';
+import { sendAccepted } from './routes/respond.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 import type { OperationWaitQuery } from './schemas/parameters.ts';
 

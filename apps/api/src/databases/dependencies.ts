@@ -4,7 +4,7 @@ import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';
 import type { NamespaceAdmission } from '../auth/namespaces.ts';
 import type { LogStreams } from '../cluster/log-streams.ts';
-import type { WaitSlots } from '../http/wait-places.ts';
+import type { WaitSlots } from '../use-cases/wait-slots.ts';
 
 export type DatabaseDeps = {
   readonly databases: DatabaseStore;

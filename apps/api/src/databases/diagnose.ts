@@ -21,8 +21,8 @@ import {
   runbook,
   toDiagnosis,
 } from '../overview/diagnosis.ts';
-import { canRetry } from './plan.ts';
-import { adviseCreateAgain } from './refusals.ts';
+import { canRetry } from './check-operation.ts';
+import { adviseCreateAgain } from './errors.ts';
 
 type Context = DatabaseWithOperations & {
   readonly nowMs: number;

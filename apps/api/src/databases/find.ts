@@ -5,7 +5,7 @@ import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { toScope } from '../http/caller.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { noDatabase, noOperation } from './refusals.ts';
+import { noDatabase, noOperation } from './errors.ts';
 
 export async function requireDatabase(
   { databases }: Pick<DatabaseDeps, 'databases'>,

@@ -6,13 +6,13 @@ import { type ErrorCode, WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { toScope } from '../http/caller.ts';
 import { toDryRunProblems } from '../http/dry-run.ts';
-import { sendPut } from './answer.ts';
 import { scheduleProblem } from './backups.ts';
 import { findOffer } from './catalogue.ts';
 import { acceptance, parseIfVersion } from './change.ts';
 import { getRequestedFields, prepareCreation } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { toRejectionError } from './refusals.ts';
+import { toRejectionError } from './errors.ts';
+import { sendPut } from './routes/respond.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 import type { DatabaseDryRun, PutQuery } from './schemas/put.ts';
 

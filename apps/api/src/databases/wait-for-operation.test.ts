@@ -2,8 +2,8 @@ import type { DatabaseOperation } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { expect, it } from 'vitest';
-import { createWaitSlots } from '../http/wait-places.ts';
 import { testCaller } from '../testing/teams.ts';
+import { createWaitSlots } from '../use-cases/wait-slots.ts';
 import { waitForOperation } from './wait-for-operation.ts';
 
 it('survives a failover of PostgreSQL: an accepted operation never gets a 503', async () => {

@@ -3,8 +3,8 @@ import type { DatabaseOperation, DatabaseStore } from '@windlass/database-store'
 import { isTransient } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import { getCurrentScope } from '../http/caller.ts';
-import { accessLost } from '../http/refusals.ts';
-import type { WaitSlot } from '../http/wait-places.ts';
+import { accessLost } from '../use-cases/errors.ts';
+import type { WaitSlot } from '../use-cases/wait-slots.ts';
 import type { OperationWaitQuery } from './schemas/parameters.ts';
 
 /**

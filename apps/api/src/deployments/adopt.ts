@@ -6,18 +6,18 @@ import { WindlassError } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { type Caller, toScope } from '../http/caller.ts';
 import { payloadHash } from '../http/payload-hash.ts';
-import { respondWithRequest, sendDryRun } from './answer.ts';
 import { type Change, carryOutChange } from './change.ts';
 import { acceptCreation, tryCreation } from './create.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { toRejectedDryRun } from './dry-run.ts';
+import { identifierTaken, objectTaken, toRejectionError } from './errors.ts';
 import {
   type AdoptCall,
   type Adoption,
   readAdoption,
   readServiceRequest,
 } from './read-adoption.ts';
-import { identifierTaken, objectTaken, toRejectionError } from './refusals.ts';
+import { respondWithRequest, sendDryRun } from './routes/respond.ts';
 import type { ChangeQuery } from './schemas/parameters.ts';
 
 export async function adoptDeployment(

@@ -23,13 +23,13 @@ import { type Caller, toActor, toScope } from '../http/caller.ts';
 import { parseIfMatch } from '../http/entity-tag.ts';
 import { parseIdempotencyKey } from '../http/idempotency-key.ts';
 import { payloadHash } from '../http/payload-hash.ts';
-import { respondWithRequest, sendDryRun } from './answer.ts';
+import { invalidChange } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunChange, noChange, toRejectedDryRun } from './dry-run.ts';
+import { toRejectionError } from './errors.ts';
 import { findRequest } from './find.ts';
-import { invalidChange } from './patched-spec.ts';
 import { classifyOwners } from './policy.ts';
-import { toRejectionError } from './refusals.ts';
+import { respondWithRequest, sendDryRun } from './routes/respond.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 import type { ChangeQuery } from './schemas/parameters.ts';
 

@@ -27,7 +27,7 @@ import {
   toUserLabel,
 } from '@windlass/kube';
 import { clusterDeadlineMs, clusterFailure } from '../cluster/connection.ts';
-import type { Slots } from '../http/places.ts';
+import type { Slots } from '../http/slots.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
 export type DryRunProblem = DryRun['problems'][number];

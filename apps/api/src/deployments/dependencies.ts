@@ -5,8 +5,8 @@ import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Queryable } from '@windlass/postgres/sql';
 import type { LogStreams } from '../cluster/log-streams.ts';
-import type { Slots } from '../http/places.ts';
-import type { WaitSlots } from '../http/wait-places.ts';
+import type { Slots } from '../http/slots.ts';
+import type { WaitSlots } from '../use-cases/wait-slots.ts';
 import type { Admission } from './policy.ts';
 
 export type DeploymentDeps = {

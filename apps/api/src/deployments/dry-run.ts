@@ -14,7 +14,7 @@ import { requireKube } from '../cluster/connection.ts';
 import { toDryRunProblems } from '../http/dry-run.ts';
 import { type DryRunProblem, limitedDryRun } from './cluster-dry-run.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { addressTaken, objectTaken, quotaExceeded } from './refusals.ts';
+import { addressTaken, objectTaken, quotaExceeded } from './errors.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
 /** Tries the planned change in the cluster. */

@@ -6,7 +6,7 @@ import type {
   RequestStore,
 } from '@windlass/deployment-store';
 import type { Scope } from '@windlass/postgres';
-import { notFound } from './refusals.ts';
+import { notFound } from './errors.ts';
 
 type Store = Pick<RequestStore, 'getRequest' | 'listRequests'>;
 

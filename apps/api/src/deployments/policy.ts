@@ -11,7 +11,7 @@ import {
   type SafetyPolicy,
 } from '@windlass/deployment-model';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
-import { toPolicyError, violationProblem } from '../http/refusals.ts';
+import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
 
 export type Admission = (
   spec: DeploymentSpec,

@@ -17,11 +17,11 @@ import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { requireRole } from '../auth/roles.ts';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
-import { toPolicyError, violationProblem } from '../http/refusals.ts';
+import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
+import { type ShapeCheck, toFieldProblem } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { type ShapeCheck, toFieldProblem } from './patched-spec.ts';
-import { identifierTaken } from './refusals.ts';
+import { identifierTaken } from './errors.ts';
 import type { AdoptBody } from './schemas/adoption.ts';
 import { mergedSpecSchema } from './schemas/spec.ts';
 

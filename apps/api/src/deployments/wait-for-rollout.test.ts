@@ -3,9 +3,9 @@ import { WindlassError } from '@windlass/errors';
 import { createLog } from '@windlass/telemetry';
 import { afterAll, describe, expect, it } from 'vitest';
 import { createActivityFeed } from '../events/activity-feed.ts';
-import { createWaitSlots } from '../http/wait-places.ts';
 import { memoryFeed } from '../testing/memory-feed.ts';
 import { testCaller } from '../testing/teams.ts';
+import { createWaitSlots } from '../use-cases/wait-slots.ts';
 import { WaitFor } from './schemas/parameters.ts';
 import { waitForRollout } from './wait-for-rollout.ts';
 

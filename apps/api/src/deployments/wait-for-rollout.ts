@@ -19,8 +19,8 @@ import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/de
 import { isTransient, WindlassError } from '@windlass/errors';
 import { isInScope } from '@windlass/postgres';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
-import { accessLost } from '../http/refusals.ts';
-import type { WaitSlot } from '../http/wait-places.ts';
+import { accessLost } from '../use-cases/errors.ts';
+import type { WaitSlot } from '../use-cases/wait-slots.ts';
 import { presentHealth } from './schemas/deployment.ts';
 import { WaitFor } from './schemas/parameters.ts';
 import { type Waited, WaitOutcome } from './schemas/request.ts';

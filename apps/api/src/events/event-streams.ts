@@ -17,7 +17,7 @@ import {
 } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
-import { createSlots } from '../http/places.ts';
+import { createSlots } from '../http/slots.ts';
 import type { ActivityFeed, Membership } from './activity-feed.ts';
 import { activityFrame, gapFrame, heartbeatFrame, readyFrame } from './frames.ts';
 

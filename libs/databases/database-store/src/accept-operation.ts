@@ -25,10 +25,10 @@ import {
   type PlannedOperation,
   type QuotaExceeded,
 } from './contract.ts';
+import { findRepeated } from './idempotency-keys.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { exceededDatabaseQuota } from './quota.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
-import { findRepeated } from './repeated.ts';
 
 export function acceptOperation(
   { prisma }: Postgres,

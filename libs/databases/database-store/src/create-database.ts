@@ -24,10 +24,10 @@ import {
   type DatabaseRecord,
   DatabaseStatus,
 } from './contract.ts';
+import { findRepeated } from './idempotency-keys.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { exceededDatabaseQuota } from './quota.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
-import { findRepeated } from './repeated.ts';
 
 /** If another transaction takes the name or key in between, the next try finds its row. */
 export function createDatabase(

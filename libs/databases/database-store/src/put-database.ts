@@ -18,10 +18,10 @@ import {
   type PutDatabaseOutcome,
 } from './contract.ts';
 import { create, isOwn, reuseDatabase } from './create-database.ts';
+import { findRepeatedPut, recordPutKey } from './idempotency-keys.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { databaseById } from './read-databases.ts';
 import { wasCreated } from './records.ts';
-import { findRepeatedPut, recordPutKey } from './repeated.ts';
 
 export function putDatabase(
   { prisma }: Postgres,

@@ -8,11 +8,11 @@ import {
 import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { databasesPath } from '../answer.ts';
 import { requireBackupDriver } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireSource } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
+import { databasesPath } from './respond.ts';
 
 export const backupRoutes = [listBackupsRoute];
 

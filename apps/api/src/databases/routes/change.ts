@@ -3,17 +3,17 @@ import { WindlassError } from '@windlass/errors';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
 import { toActor, toScope } from '../../http/caller.ts';
-import { versionMismatch } from '../../http/refusals.ts';
 import { changeHeaders, noQuery } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../http/schemas/responses.ts';
-import { databasesPath } from '../answer.ts';
+import { versionMismatch } from '../../use-cases/errors.ts';
 import { acceptOperation, parseIfVersion } from '../change.ts';
+import { plannedDeletion } from '../check-operation.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
-import { plannedDeletion } from '../plan.ts';
-import { noDatabase } from '../refusals.ts';
+import { noDatabase } from '../errors.ts';
 import { changeDatabaseReference, databaseTag, presentDatabase } from '../schemas/database.ts';
 import { databaseParams, operationWaitQuery } from '../schemas/parameters.ts';
+import { databasesPath } from './respond.ts';
 
 export const changeDatabaseRoutes = [patchDatabaseRoute, deleteDatabaseRoute];
 

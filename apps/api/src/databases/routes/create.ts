@@ -2,11 +2,11 @@
 import type { ApiServer } from '../../http/api-server.ts';
 import { createHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { databasesPath } from '../answer.ts';
 import { createDatabase } from '../create.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { createDatabaseReference } from '../schemas/database.ts';
 import { operationWaitQuery } from '../schemas/parameters.ts';
+import { databasesPath } from './respond.ts';
 
 export function createDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({

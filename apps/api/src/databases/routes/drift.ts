@@ -17,11 +17,11 @@ import {
 import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { databasesPath } from '../answer.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
+import { adviseRecreate } from '../errors.ts';
 import { requireRunning } from '../find.ts';
-import { adviseRecreate } from '../refusals.ts';
 import { databaseParams } from '../schemas/parameters.ts';
+import { databasesPath } from './respond.ts';
 
 export const driftRoutes = [driftRoute];
 

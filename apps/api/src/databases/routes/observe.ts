@@ -13,10 +13,10 @@ import { listPods, presentPod } from '../../cluster/pods.ts';
 import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { databasesPath } from '../answer.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireRunning } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
+import { databasesPath } from './respond.ts';
 
 export const observeDatabaseRoutes = [databasePodsRoute, databaseEventsRoute, databaseLogsRoute];
 

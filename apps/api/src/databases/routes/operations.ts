@@ -9,13 +9,12 @@ import { listQuery, readPage } from '../../http/page.ts';
 import { changeHeaders, createHeaders, emptyBody, noQuery } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { databasesPath, operationsPath } from '../answer.ts';
 import { findOffer } from '../catalogue.ts';
 import { acceptOperation } from '../change.ts';
+import { plannedDeletion, plannedOperation } from '../check-operation.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
+import { noOperation } from '../errors.ts';
 import { requireDatabase, requireOperation } from '../find.ts';
-import { plannedDeletion, plannedOperation } from '../plan.ts';
-import { noOperation } from '../refusals.ts';
 import {
   presentOperation,
   type StartOperationBody,
@@ -23,6 +22,7 @@ import {
 } from '../schemas/operation.ts';
 import { databaseParams, operationParams, operationWaitQuery } from '../schemas/parameters.ts';
 import { waitForOperation } from '../wait-for-operation.ts';
+import { databasesPath, operationsPath } from './respond.ts';
 
 export const databaseOperationRoutes = [
   startOperationRoute,

@@ -1,10 +1,10 @@
 /** PUT /api/v1/databases/:id */
 import type { ApiServer } from '../../http/api-server.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../http/schemas/responses.ts';
-import { databasesPath } from '../answer.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { putDatabase } from '../put.ts';
 import { putDatabaseReference, putHeaders, putParams, putQuery } from '../schemas/put.ts';
+import { databasesPath } from './respond.ts';
 
 const unchangedOrDryRun = {
   description: 'No difference, or a retry. With dryRun: what would happen.',

@@ -20,12 +20,12 @@ import {
   problemResponses,
   tagHeader,
 } from '../../http/schemas/responses.ts';
-import { databasesPath } from '../answer.ts';
 import { readCatalogue } from '../catalogue.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireDatabase } from '../find.ts';
 import { databaseTag, presentDatabase } from '../schemas/database.ts';
 import { databaseParams } from '../schemas/parameters.ts';
+import { databasesPath } from './respond.ts';
 
 export const readDatabaseRoutes = [listDatabasesRoute, listEnginesRoute, getDatabaseRoute];
 

@@ -4,15 +4,15 @@ import { Operation } from '@windlass/deployment-model';
 import type { FastifyRequest } from 'fastify';
 import type { ApiServer } from '../../http/api-server.ts';
 import { changeHeaders } from '../../http/schemas/parameters.ts';
-import { requestsPath } from '../answer.ts';
+import { applyPatch } from '../apply-patch.ts';
 import { type Change, carryOutChange } from '../change.ts';
 import { fillVariables } from '../database-variables.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
-import { applyPatch } from '../patched-spec.ts';
 import { changeQuery, deploymentParams, requestParams } from '../schemas/parameters.ts';
 import { patchBodyReference } from '../schemas/request.ts';
 import { changeResponses } from '../schemas/responses.ts';
 import { mergedSpecSchema } from '../schemas/spec.ts';
+import { requestsPath } from './respond.ts';
 
 export const changeDeploymentRoutes = [
   patchRequestRoute,

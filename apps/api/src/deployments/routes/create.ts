@@ -2,12 +2,12 @@
 import type { ApiServer } from '../../http/api-server.ts';
 import { createHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { requestsPath } from '../answer.ts';
 import { createDeployment } from '../create.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { changeQuery } from '../schemas/parameters.ts';
 import { createBodyReference } from '../schemas/request.ts';
 import { acceptedHeaders, requestOrDryRun } from '../schemas/responses.ts';
+import { requestsPath } from './respond.ts';
 
 export function createRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({

@@ -9,13 +9,13 @@ import { listQuery, readPage } from '../../http/page.ts';
 import { emptyBody, noQuery } from '../../http/schemas/parameters.ts';
 import { text } from '../../http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { sendRequest } from '../answer.ts';
 import { admitChange } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { checkAdoptionNamespace, checkUnadoption } from '../read-adoption.ts';
 import { presentDeadLetter, type ReplayCounts } from '../schemas/dead-letter.ts';
 import { deadLetterParams } from '../schemas/parameters.ts';
 import { acceptedHeaders } from '../schemas/responses.ts';
+import { sendRequest } from './respond.ts';
 
 export const deadLetterRoutes = [
   listDeadLettersRoute,

@@ -8,12 +8,12 @@ import { listQuery, readPage, teamFilterSchema, userFilterSchema } from '../../h
 import { namespaceSchema, readHeaders } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { requestsPath, respondWithRequest, sendRequest } from '../answer.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { requireRequest } from '../find.ts';
 import { requestParams, waitQuery } from '../schemas/parameters.ts';
 import { identifierSchema, presentRequest } from '../schemas/request.ts';
 import { requestHeaders } from '../schemas/responses.ts';
+import { requestsPath, respondWithRequest, sendRequest } from './respond.ts';
 
 export const readRequestRoutes = [listRequestsRoute, getRequestRoute];
 

@@ -21,7 +21,7 @@ import {
 } from '@windlass/postgres/sql';
 import { claimAddress } from './addresses.ts';
 import { selectAdopter, selectCreator } from './adopted.ts';
-import { explainRejection, firstOperation } from './explain-refusal.ts';
+import { explainRejection, firstOperation } from './explain-rejection.ts';
 import { type QuotaColumns, quotaColumns, quotaWithin } from './quotas.ts';
 import type { AcceptInput, AcceptOutcome, RequestRecord } from './requests.ts';
 

@@ -9,8 +9,8 @@ import type {
   Quota,
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import { payloadMismatch, versionMismatch } from '../http/refusals.ts';
-import { immutableProblem, invalidChange } from './patched-spec.ts';
+import { payloadMismatch, versionMismatch } from '../use-cases/errors.ts';
+import { immutableProblem, invalidChange } from './apply-patch.ts';
 
 type Rejection = Exclude<AcceptOutcome | PutOutcome, { readonly request: unknown }>;
 

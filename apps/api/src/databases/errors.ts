@@ -7,7 +7,7 @@ import {
   type PutDatabaseOutcome,
 } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { payloadMismatch, versionMismatch } from '../http/refusals.ts';
+import { payloadMismatch, versionMismatch } from '../use-cases/errors.ts';
 
 type Rejection = Exclude<PutDatabaseOutcome, AcceptedPut>;
 

@@ -4,7 +4,7 @@
  */
 import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { createSlots } from './places.ts';
+import { createSlots } from '../http/slots.ts';
 
 /** The state is checked at least this often, because the feed may have missed something. */
 const pollMs = 1_000;

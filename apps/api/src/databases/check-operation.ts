@@ -19,7 +19,7 @@ import {
 } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { requireBackupDriver, scheduleProblem } from './backups.ts';
-import { adviseCreateAgain } from './refusals.ts';
+import { adviseCreateAgain } from './errors.ts';
 
 /** Deleting a deleted database only makes sense if its data is to be removed too. */
 export function plannedDeletion(removesData: boolean): OperationInput['plan'] {

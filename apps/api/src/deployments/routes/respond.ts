@@ -2,15 +2,15 @@
 import { RequestStatus } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { toActor } from '../http/caller.ts';
-import { entityTag } from '../http/entity-tag.ts';
-import { parseIdempotencyKey } from '../http/idempotency-key.ts';
-import { toRelativeUrl } from '../http/relative-url.ts';
-import type { DeploymentDeps } from './dependencies.ts';
-import type { DryRun } from './schemas/dry-run.ts';
-import type { WaitQuery } from './schemas/parameters.ts';
-import { presentRequest, type Waited } from './schemas/request.ts';
-import { waitForRollout } from './wait-for-rollout.ts';
+import { toActor } from '../../http/caller.ts';
+import { entityTag } from '../../http/entity-tag.ts';
+import { parseIdempotencyKey } from '../../http/idempotency-key.ts';
+import { toRelativeUrl } from '../../http/relative-url.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
+import type { DryRun } from '../schemas/dry-run.ts';
+import type { WaitQuery } from '../schemas/parameters.ts';
+import { presentRequest, type Waited } from '../schemas/request.ts';
+import { waitForRollout } from '../wait-for-rollout.ts';
 
 export const requestsPath = '/api/v1/deployments/requests';
 

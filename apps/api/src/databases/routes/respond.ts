@@ -6,15 +6,15 @@ import type {
 } from '@windlass/database-store';
 import { getErrorCode } from '@windlass/errors';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import { toScope } from '../http/caller.ts';
-import { toRelativeUrl } from '../http/relative-url.ts';
-import type { WaitSlot, WaitSlots } from '../http/wait-places.ts';
-import type { DatabaseDeps } from './dependencies.ts';
-import { toRejectionError } from './refusals.ts';
-import { databaseTag, presentDatabase } from './schemas/database.ts';
-import { presentOperation } from './schemas/operation.ts';
-import type { OperationWaitQuery } from './schemas/parameters.ts';
-import { nullIfUnavailable, waitForOperation, waitForOperations } from './wait-for-operation.ts';
+import { toScope } from '../../http/caller.ts';
+import { toRelativeUrl } from '../../http/relative-url.ts';
+import type { WaitSlot, WaitSlots } from '../../use-cases/wait-slots.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
+import { toRejectionError } from '../errors.ts';
+import { databaseTag, presentDatabase } from '../schemas/database.ts';
+import { presentOperation } from '../schemas/operation.ts';
+import type { OperationWaitQuery } from '../schemas/parameters.ts';
+import { nullIfUnavailable, waitForOperation, waitForOperations } from '../wait-for-operation.ts';
 
 export const databasesPath = '/api/v1/databases';
 export const operationsPath = '/api/v1/operations';
