@@ -25,6 +25,7 @@ export const missingNames: Readonly<Record<Kind, string>> = {
 };
 
 type Target = Pick<Resources, 'name' | 'namespace'>;
+type CallOptions = { readonly id?: string; readonly key?: string; readonly headers?: object };
 const image = 'nginx:1.27';
 
 /** Valid bodies, for the routes that need one. */
@@ -47,13 +48,12 @@ export function callRoute(
   api: TestApi,
   user: string,
   route: string,
-  { id = '', key, ...slot }: Target & { readonly id?: string; readonly key?: string },
+  { id = '', key, headers = {}, ...target }: Target & CallOptions,
 ) {
   const [method = '', path = ''] = route.split(' ');
-  const headers = key === undefined ? {} : { 'x-request-id': key };
   return api.call(user, method, path.replace('{id}', id), {
-    body: buildBodies(slot)[route],
-    headers,
+    body: buildBodies(target)[route],
+    headers: key === undefined ? headers : { ...headers, 'x-request-id': key },
   });
 }
 
@@ -61,11 +61,11 @@ export function callRoute(
 export async function createResources(
   api: TestApi,
   user: string,
-  slot: Target,
+  target: Target,
 ): Promise<Resources> {
-  const { name, namespace } = slot;
+  const { name, namespace } = target;
   const create = async (route: string) => {
-    const { status, body } = await callRoute(api, user, route, { ...slot, key: name });
+    const { status, body } = await callRoute(api, user, route, { ...target, key: name });
     if (status !== 202) throw new Error(`${route}: ${JSON.stringify(body)}`);
     return body;
   };

@@ -5,7 +5,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { OpenapiDocument } from '../generate-openapi.ts';
 
 const channel = 'http.server.response.finish';
-const { paths }: OpenapiDocument = JSON.parse(
+export const { paths }: OpenapiDocument = JSON.parse(
   readFileSync(new URL('../../openapi.json', import.meta.url), 'utf8'),
 );
 

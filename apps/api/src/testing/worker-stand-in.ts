@@ -48,10 +48,11 @@ export async function finishOldestRevision(
   });
 }
 
-/** Ends the oldest operation of a database as done. */
+/** Finishes the oldest operation of a database. */
 export async function finishOldestOperation(
   { databases }: { readonly databases: DatabaseStore },
   resourceName: string,
+  status: 'done' | 'failed' = 'done',
 ): Promise<void> {
   const leased = await databases.leaseDatabase(resourceName, claimDefaults.leaseMs);
   if (leased.kind !== 'leased') throw new Error(`${resourceName}: the lease is ${leased.kind}`);
@@ -59,7 +60,7 @@ export async function finishOldestOperation(
   await databases.recordAndRelease(leased.lease, {
     reading: null,
     operator: Operator.KubeDb,
-    operation: { kind: 'settled', status: 'done', reason: '' },
+    operation: { kind: 'settled', status, reason: '' },
     spec: { ...database.spec, ...operation?.change },
     status: database.status,
   });
