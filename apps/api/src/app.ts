@@ -246,12 +246,14 @@ function buildRouteDeps(
       ...shared,
       databases,
       namespaceAdmission: createNamespaceAdmission(policy),
-      quota: {
-        databasesMax: settings.quotaDatabasesMax,
-        storageBytesMax: settings.quotaDatabaseStorageMax,
+      limits: {
+        quota: {
+          databasesMax: settings.quotaDatabasesMax,
+          storageBytesMax: settings.quotaDatabaseStorageMax,
+        },
+        openOperationsMax: settings.openRevisionsMax,
+        deadlineMs: settings.operationDeadlineMs,
       },
-      openOperationsMax: settings.openRevisionsMax,
-      operationDeadlineMs: settings.operationDeadlineMs,
     },
   };
 }

@@ -1,66 +1,133 @@
-/** Accepts operations. All changes of a database that need the cluster go through here. */
-import type { OperationInput } from '@windlass/database-store';
+/** Changes an existing database: starts, retries or cancels an operation, or changes a setting. */
+import { type Offer, OperationType } from '@windlass/database-model';
+import {
+  type DatabaseOperation,
+  type DatabaseRecord,
+  type DatabaseSettings,
+  enqueueOperation,
+  findPendingDeletion,
+  findRetry,
+  lockDatabase,
+  type PlannedOperation,
+  readQueue,
+  writeSettings,
+} from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { currentTraceparent } from '@windlass/telemetry';
-import type { FastifyReply, FastifyRequest } from 'fastify';
-import { toActor, toScope } from '../http/caller.ts';
-import { parseIfMatch } from '../http/entity-tag.ts';
-import { parseIdempotencyKey } from '../http/idempotency-key.ts';
-import { payloadHash } from '../http/payload-hash.ts';
+import { type Caller, toActor, toScope } from '../http/caller.ts';
+import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
+import { findOffer } from './catalogue.ts';
+import { checkOperation, toSpecChange } from './check-operation.ts';
+import { type ChangeResult, completeOperation } from './complete.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { sendAccepted } from './routes/respond.ts';
-import type { OperationWaitQuery } from './schemas/parameters.ts';
+import { noDatabase, noOperation } from './errors.ts';
+import { requireDatabase, requireOperation } from './find.ts';
+import type { StartOperationBody } from './schemas/operation.ts';
 
-export function acceptance(
+export async function startOperation(
   deps: DatabaseDeps,
-  request: FastifyRequest,
-  action: string,
-  body: unknown,
-) {
-  return {
-    scope: toScope(request.caller),
-    actor: toActor(request.caller),
-    key: parseIdempotencyKey(request.headers),
-    payloadHash: payloadHash(action, body),
-    quota: deps.quota,
-    deadlineMs: deps.operationDeadlineMs,
-    traceparent: currentTraceparent(),
-  };
+  command: Command,
+  target: string,
+  body: StartOperationBody,
+): Promise<ChangeResult> {
+  const operation = { type: body.type, change: toSpecChange(body) };
+  const offer =
+    body.version === undefined
+      ? null
+      : await findOffer(deps.kube, await requireDatabase(deps, command.caller, target));
+  return acceptOperation(deps, command, { target, body, operation, offers: offer?.offers ?? null });
 }
 
-/** Accepts an operation on a database and sends the response. */
-export async function acceptOperation(
+export function deleteDatabase(
   deps: DatabaseDeps,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  {
-    target,
-    body,
-    query,
-    plan,
-  }: {
-    readonly target: string;
-    readonly query: OperationWaitQuery;
-    readonly body: unknown;
-    readonly plan: OperationInput['plan'];
-  },
-): Promise<FastifyReply> {
-  const outcome = await deps.databases.acceptOperation({
-    ...acceptance(deps, request, `OPERATION ${target}`, body),
-    target,
-    ifVersion: parseIfVersion(request),
-    openOperationsMax: deps.openOperationsMax,
-    plan,
+  command: Command,
+  target: string,
+  removesData: boolean,
+): Promise<ChangeResult> {
+  const operation = { type: OperationType.Delete, change: {}, removesData };
+  const body = { delete: removesData };
+  return acceptOperation(deps, command, { target, body, operation, offers: null });
+}
+
+export async function retryOperation(
+  deps: DatabaseDeps,
+  command: Command,
+  id: string,
+): Promise<ChangeResult> {
+  const operation = await requireOperation(deps, command.caller, id);
+  if (operation.endedAt === null || operation.status === 'done') {
+    const detail = `Only operations that did not succeed can be retried. This one is ${operation.status}.`;
+    throw new WindlassError('conflict', detail);
+  }
+  const { databaseId: target } = operation;
+  const body = { retry: operation.id };
+  return acceptOperation(deps, command, { target, body, operation, offers: null });
+}
+
+type OperationRequest = {
+  /** Name or ID of the database. */
+  readonly target: string;
+  /** Its hash identifies a retry. */
+  readonly body: unknown;
+  readonly operation: PlannedOperation;
+  /** The available versions. Null if they aren't needed, or the cluster is unreachable. */
+  readonly offers: readonly Offer[] | null;
+};
+
+async function acceptOperation(
+  deps: DatabaseDeps,
+  command: Command,
+  { target, body, operation, offers }: OperationRequest,
+): Promise<ChangeResult> {
+  const context = { ...toWriteContext(command, `OPERATION ${target}`, body), ...deps.limits };
+  const outcome = await deps.databases.transaction(async (tx) => {
+    const database = await lockDatabase(tx, context.scope, target);
+    if (database === null) throw noDatabase(target);
+    const retry = await findRetry(tx, context);
+    if (retry !== null) return retry;
+    checkPrecondition(command, 'database', database.version);
+    const queue = await readQueue(tx, database);
+    checkOperation(queue.projected, operation, offers);
+    return enqueueOperation(tx, context, queue, operation);
   });
-  return sendAccepted(deps, request, reply, { outcome, name: target, query });
+  return completeOperation(deps, command, target, outcome);
 }
 
-export function parseIfVersion(request: FastifyRequest): number | null {
-  const desired = parseIfMatch(request.headers['if-match']);
-  if (desired.kind === 'any') return null;
-  const [version, ...others] = desired.kind === 'versions' ? desired.versions : [];
-  if (version !== undefined && others.length === 0) return version;
-  throw new WindlassError('validation-failed', 'If-Match must be a single ETag.', {
-    fields: [{ field: 'header.if-match', message: 'must be * or one quoted tag such as "7"' }],
+export async function cancelOperation(
+  deps: DatabaseDeps,
+  caller: Caller,
+  id: string,
+): Promise<DatabaseOperation> {
+  const outcome = await deps.databases.cancelOperation(toScope(caller), id, toActor(caller));
+  if (outcome.kind === 'not-found') throw noOperation(id);
+  const { database, step, status, type } = outcome.operation;
+  if (outcome.kind === 'too-late') {
+    const detail =
+      step === 'ended'
+        ? `The operation has already finished with the status ${status}.`
+        : `The operator has already started this operation (${type}), so it can't be cancelled.`;
+    throw new WindlassError('conflict', detail);
+  }
+  deps.onCommitted(database);
+  return outcome.operation;
+}
+
+/** Settings don't affect the cluster, so they need no operation. */
+export function changeSettings(
+  deps: DatabaseDeps,
+  command: Command,
+  target: string,
+  settings: DatabaseSettings,
+): Promise<DatabaseRecord> {
+  return deps.databases.transaction(async (tx) => {
+    const database = await lockDatabase(tx, toScope(command.caller), target);
+    if (database === null) throw noDatabase(target);
+    checkPrecondition(command, 'database', database.version);
+    // Protection doesn't stop an accepted deletion, so it would give a false sense of safety.
+    const deletion = settings.deletionProtection ? await findPendingDeletion(tx, database) : null;
+    if (deletion !== null) {
+      const detail = `The database is being deleted. To keep it, run \`windlass db cancel ${deletion}\` first.`;
+      throw new WindlassError('conflict', detail);
+    }
+    return writeSettings(tx, database, toActor(command.caller), settings);
   });
 }

@@ -1,5 +1,5 @@
-/** Checks an operation against the state that the database will have when its turn comes. */
-import { fail, ok, type Result } from '@windlass/base';
+/** Checks an operation: its fields, and whether the state of the database allows it. */
+
 import {
   checkChange,
   type DatabaseSpec,
@@ -14,20 +14,71 @@ import {
   type DatabaseOperation,
   type DatabaseRecord,
   DatabaseStatus,
-  type OperationInput,
   type PlannedOperation,
 } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { requireBackupDriver, scheduleProblem } from './backups.ts';
-import { adviseCreateAgain } from './errors.ts';
+import { adviseCreateAgain, invalidChange } from './errors.ts';
+import type { StartOperationBody } from './schemas/operation.ts';
 
-/** Deleting a deleted database only makes sense if its data is to be removed too. */
-export function plannedDeletion(removesData: boolean): OperationInput['plan'] {
-  return (database) => {
-    const conflict = deletionConflict(database, removesData);
-    if (conflict !== null) return fail(new WindlassError('conflict', conflict));
-    return ok({ type: OperationType.Delete, change: {}, removesData });
-  };
+type StartedType = StartOperationBody['type'];
+
+/** The fields that each type changes. It needs at least one of them. */
+const fieldsByType: Readonly<Record<StartedType, readonly (keyof SpecChange)[]>> = {
+  scale: ['replicas'],
+  resize: ['cpu', 'memory'],
+  grow: ['storage'],
+  update: ['version'],
+  reconfigure: ['config'],
+  'schedule-backups': ['backupSchedule'],
+  backup: [],
+  restart: [],
+  'rotate-credentials': [],
+  halt: [],
+  resume: [],
+  recreate: [],
+};
+
+/** @throws WindlassError if the body lacks a field of its type, or has one of another type */
+export function toSpecChange({ type, ...given }: StartOperationBody): SpecChange {
+  const taken = fieldsByType[type];
+  const problems: FieldProblem[] = Object.keys(given)
+    .filter((field) => !taken.some((each) => each === field))
+    .map((field) => ({ field, message: `must be left out, because ${type} doesn't change it` }));
+  const [first] = taken;
+  if (first !== undefined && taken.every((field) => !(field in given))) {
+    problems.push({ field: first, message: `is required for ${type}` });
+  }
+  if (problems.length > 0) {
+    throw new WindlassError('validation-failed', 'The operation needs other fields.', {
+      fields: problems,
+    });
+  }
+  if (type === 'halt') return { halted: true };
+  if (type === 'resume') return { halted: false };
+  return given;
+}
+
+/**
+ * @param database as it will be when the operation starts
+ * @throws WindlassError if the operation isn't possible
+ */
+export function checkOperation(
+  database: DatabaseRecord,
+  { type, change, removesData = false }: PlannedOperation,
+  offers: readonly Offer[] | null,
+): void {
+  const isDeletion = type === OperationType.Delete;
+  const conflict = isDeletion
+    ? deletionConflict(database, removesData)
+    : findConflict(type, database);
+  if (conflict !== null) throw new WindlassError('conflict', conflict);
+  if (isDeletion) return;
+  if (type === OperationType.Backup || type === OperationType.ScheduleBackups) {
+    requireBackupDriver(database);
+  }
+  const problems = changeProblems(database, change, offers);
+  if (problems.length > 0) throw invalidChange(problems);
 }
 
 const beingDeletedMessage = 'The database is being deleted, with its data.';
@@ -46,28 +97,6 @@ function deletionConflict(
     `${operator} removes the volumes of a deleted database. To keep the data, run \`windlass db halt ${name}\` instead. ` +
     `To remove it permanently, run \`windlass db delete ${name} --delete-data\`.`
   );
-}
-
-/** Checks all other operations against the state that the database will have. */
-export function plannedOperation(
-  type: OperationType,
-  change: SpecChange,
-  offers: readonly Offer[] | null,
-): OperationInput['plan'] {
-  return (database): Result<PlannedOperation, unknown> => {
-    const conflict = findConflict(type, database);
-    if (conflict !== null) return fail(new WindlassError('conflict', conflict));
-    if (type === OperationType.Backup || type === OperationType.ScheduleBackups) {
-      requireBackupDriver(database);
-    }
-    const problems = changeProblems(database, change, offers);
-    if (problems.length === 0) return ok({ type, change });
-    return fail(
-      new WindlassError('validation-failed', 'This change of the database is not possible.', {
-        fields: problems,
-      }),
-    );
-  };
 }
 
 /** Whether the API would accept a retry of this operation now. */

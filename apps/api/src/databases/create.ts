@@ -16,41 +16,35 @@ import {
 } from '@windlass/database-model';
 import { type DatabaseRecord, DatabaseStatus, type NewDatabase } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
-import type { FastifyReply, FastifyRequest } from 'fastify';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { requireKube } from '../cluster/connection.ts';
-import { toScope } from '../http/caller.ts';
+import { type Caller, toScope } from '../http/caller.ts';
+import { type Command, toWriteContext } from '../use-cases/command.ts';
 import { requireBackup, scheduleProblem } from './backups.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
-import { acceptance } from './change.ts';
+import { type ChangeResult, completeOperation } from './complete.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { requireSource } from './find.ts';
-import { sendAccepted } from './routes/respond.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
-import type { OperationWaitQuery } from './schemas/parameters.ts';
 
 export async function createDatabase(
   deps: DatabaseDeps,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  query: OperationWaitQuery,
+  command: Command,
   body: CreateDatabaseBody,
-): Promise<FastifyReply> {
-  const { creation } = await prepareCreation(deps, request, body);
-  const outcome = await deps.databases.createDatabase({
-    ...acceptance(deps, request, 'CREATE DATABASE', body),
-    ...creation,
-  });
-  return sendAccepted(deps, request, reply, { outcome, name: body.name, query });
+): Promise<ChangeResult> {
+  const { creation } = await prepareCreation(deps, command.caller, body);
+  const context = { ...toWriteContext(command, 'CREATE DATABASE', body), ...deps.limits };
+  const outcome = await deps.databases.createDatabase({ ...context, ...creation });
+  return completeOperation(deps, command, body.name, outcome);
 }
 
 /** @throws WindlassError if the body is not valid, or not allowed */
 export async function prepareCreation(
   deps: DatabaseDeps,
-  request: FastifyRequest,
+  caller: Caller,
   sent: CreateDatabaseBody,
 ): Promise<{ readonly creation: NewDatabase; readonly offer: EngineOffer | null }> {
-  const source = await findSource(deps, request, sent);
+  const source = await findSource(deps, caller, sent);
   const operator = source?.database.operator ?? null;
   const offer = await findOffer(deps.kube, { engine: sent.engine, operator });
   const current = source?.database.spec.version ?? null;
@@ -61,8 +55,8 @@ export async function prepareCreation(
   const spec = buildSpec(body, offer, source);
   const namespace = body.namespace ?? source?.database.namespace ?? deps.defaultNamespace;
   requireValidSpec(body, spec, offer, source);
-  const rejection = deps.namespaceAdmission(buildNamespaceContext(request.caller, namespace));
-  if (rejection !== null && !(await hasRetainedData(deps, request, body.name, namespace))) {
+  const rejection = deps.namespaceAdmission(buildNamespaceContext(caller, namespace));
+  if (rejection !== null && !(await hasRetainedData(deps, caller, body.name, namespace))) {
     throw rejection;
   }
   await requireNoUnknownObject(deps, body.name, namespace);
@@ -94,7 +88,7 @@ async function requireNoUnknownObject({ recovery }: DatabaseDeps, name: string, 
 /** A deleted database can be created again in its namespace, even if that is no longer allowed. */
 async function hasRetainedData(
   { databases }: DatabaseDeps,
-  { caller }: FastifyRequest,
+  caller: Caller,
   name: string,
   namespace: string,
 ): Promise<boolean> {
@@ -115,11 +109,11 @@ const updatesMax = 100;
 /** The backup to restore; null without one. */
 async function findSource(
   deps: DatabaseDeps,
-  request: FastifyRequest,
+  caller: Caller,
   { restore, engine, namespace }: CreateDatabaseBody,
 ): Promise<RestoreSource | null> {
   if (restore === undefined) return null;
-  const database = await requireSource(deps, request, restore.database);
+  const database = await requireSource(deps, caller, restore.database);
   if (database.engine !== engine) {
     throw new WindlassError('validation-failed', 'The backup is from another engine.', {
       fields: [{ field: 'engine', message: `must be ${database.engine}, as in the backup` }],
@@ -132,7 +126,7 @@ async function findSource(
   }
   const backup = await requireBackup(requireKube(deps.kube), database, restore.backup);
   const updates = await deps.databases.listOperations(
-    toScope(request.caller),
+    toScope(caller),
     database.id,
     { type: OperationType.Update },
     { limit: updatesMax, after: null },

@@ -1,5 +1,5 @@
 /** Everything that the endpoints of databases use from outside. app.ts provides it. */
-import type { DatabaseStore, OperationInput } from '@windlass/database-store';
+import type { DatabaseStore, OperationContext } from '@windlass/database-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';
 import type { NamespaceAdmission } from '../auth/namespaces.ts';
@@ -18,7 +18,5 @@ export type DatabaseDeps = {
   readonly onCommitted: (name: string) => void;
   readonly namespaceAdmission: NamespaceAdmission;
   readonly defaultNamespace: string;
-  readonly quota: OperationInput['quota'];
-  readonly openOperationsMax: number;
-  readonly operationDeadlineMs: number;
+  readonly limits: Pick<OperationContext, 'quota' | 'openOperationsMax' | 'deadlineMs'>;
 };

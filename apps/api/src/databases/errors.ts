@@ -1,4 +1,4 @@
-/** Converts a refused change of a database into an error. */
+/** The errors that the use cases of databases throw. */
 import { unreachable } from '@windlass/base';
 import {
   type AcceptedPut,
@@ -6,20 +6,15 @@ import {
   DatabaseStatus,
   type PutDatabaseOutcome,
 } from '@windlass/database-store';
-import { WindlassError } from '@windlass/errors';
-import { payloadMismatch, versionMismatch } from '../use-cases/errors.ts';
+import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { payloadMismatch } from '../use-cases/errors.ts';
 
 type Rejection = Exclude<PutDatabaseOutcome, AcceptedPut>;
 
-/** The error for the client. */
-export function toRejectionError(outcome: Rejection, name: string): unknown {
+export function toError(outcome: Rejection, name: string): WindlassError {
   switch (outcome.kind) {
     case 'payload-mismatch':
       return payloadMismatch();
-    case 'not-found':
-      return noDatabase(name);
-    case 'version-mismatch':
-      return versionMismatch(outcome.version);
     case 'queue-full': {
       const detail = `${outcome.limit} operations on this database are already waiting.`;
       return new WindlassError('queue-full', detail);
@@ -49,14 +44,6 @@ export function toRejectionError(outcome: Rejection, name: string): unknown {
       const detail = `${name} was deleted after this request. To create it again, send a new X-Request-ID.`;
       return new WindlassError('conflict', detail);
     }
-    case 'absent':
-      return new WindlassError('version-mismatch', `There is no database ${name} to match.`);
-    case 'exists':
-      return new WindlassError('version-mismatch', `The database ${name} already exists.`, {
-        extra: { version: outcome.version },
-      });
-    case 'refused':
-      return outcome.error;
     default:
       return unreachable(outcome);
   }
@@ -80,6 +67,11 @@ function describeNameTaken(own: DatabaseRecord | null): string {
       : present;
   }
   return `The database ${own.name} is deleted, but its data is kept. ${adviseCreateAgain(own)} For a new database, choose another name.`;
+}
+
+export function invalidChange(fields: readonly FieldProblem[]): WindlassError {
+  const detail = 'This change of the database is not possible.';
+  return new WindlassError('validation-failed', detail, { fields });
 }
 
 export function noDatabase(name: string): WindlassError {

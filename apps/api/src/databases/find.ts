@@ -2,17 +2,16 @@
 import { type Driver, getDriver } from '@windlass/database-model';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import type { FastifyRequest } from 'fastify';
-import { toScope } from '../http/caller.ts';
+import { type Caller, toScope } from '../http/caller.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { noDatabase, noOperation } from './errors.ts';
 
 export async function requireDatabase(
   { databases }: Pick<DatabaseDeps, 'databases'>,
-  request: FastifyRequest,
+  caller: Caller,
   target: string,
 ): Promise<DatabaseRecord> {
-  const database = await databases.getDatabase(toScope(request.caller), target);
+  const database = await databases.getDatabase(toScope(caller), target);
   if (database === null) throw noDatabase(target);
   return database;
 }
@@ -20,10 +19,10 @@ export async function requireDatabase(
 /** The database that backups belong to. It may be deleted, because backups outlive it. */
 export async function requireSource(
   { databases }: Pick<DatabaseDeps, 'databases'>,
-  request: FastifyRequest,
+  caller: Caller,
   target: string,
 ): Promise<DatabaseRecord> {
-  const database = await databases.getLastDatabase(toScope(request.caller), target);
+  const database = await databases.getLastDatabase(toScope(caller), target);
   if (database === null) throw noDatabase(target);
   return database;
 }
@@ -33,10 +32,10 @@ type RunningDatabase = { readonly database: DatabaseRecord; readonly driver: Dri
 /** @throws WindlassError if there is no such database, or no operator runs it yet */
 export async function requireRunning(
   deps: DatabaseDeps,
-  request: FastifyRequest,
+  caller: Caller,
   target: string,
 ): Promise<RunningDatabase> {
-  const database = await requireDatabase(deps, request, target);
+  const database = await requireDatabase(deps, caller, target);
   if (database.operator === null) {
     throw new WindlassError('conflict', 'The cluster has no operator for this database yet.');
   }
@@ -45,10 +44,10 @@ export async function requireRunning(
 
 export async function requireOperation(
   { databases }: DatabaseDeps,
-  request: FastifyRequest,
+  caller: Caller,
   id: string,
 ): Promise<DatabaseOperation> {
-  const operation = await databases.getOperation(toScope(request.caller), id);
+  const operation = await databases.getOperation(toScope(caller), id);
   if (operation === null) throw noOperation(id);
   return operation;
 }

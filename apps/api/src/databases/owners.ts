@@ -1,16 +1,16 @@
 /** Whose database a Secret, account or Service belongs to. app.ts passes this to deployments. */
 import { possibleResourceNames } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
-import type { Queryable } from '@windlass/postgres/sql';
+import type { Transaction } from '@windlass/postgres';
 
 /** The users whose databases each object may belong to, by its name. Other objects are left out. */
 export async function readObjectOwners(
   databases: Pick<DatabaseStore, 'readResourceOwners'>,
   objectNames: readonly string[],
-  transaction?: Queryable,
+  tx?: Transaction,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const resources = new Set(objectNames.flatMap(possibleResourceNames));
-  const owners = await databases.readResourceOwners([...resources], transaction);
+  const owners = await databases.readResourceOwners([...resources], tx);
   return new Map(
     objectNames.flatMap((name) => {
       const users = possibleResourceNames(name).flatMap((resource) => owners.get(resource) ?? []);

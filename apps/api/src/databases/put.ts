@@ -1,117 +1,35 @@
 /** Creates or updates a database. `planPut` decides, and the store accepts all of it or nothing. */
-import { fail, unreachable } from '@windlass/base';
-import { type PutRejection, planPut } from '@windlass/database-model';
-import type { AcceptedPut, PutDatabaseInput } from '@windlass/database-store';
+import { type Offer, OperationType, type PutRejection, planPut } from '@windlass/database-model';
+import {
+  type AcceptedPut,
+  createByPut,
+  type DatabaseRecord,
+  DatabaseStatus,
+  findPutRetry,
+  hasBeenCreated,
+  isOwn,
+  lockDatabaseName,
+  type NewDatabase,
+  type OperationContext,
+  type PutDatabaseOutcome,
+  readQueue,
+  recordPutKey,
+  updateByPut,
+} from '@windlass/database-store';
 import { type ErrorCode, WindlassError } from '@windlass/errors';
-import type { FastifyReply, FastifyRequest } from 'fastify';
-import { toScope } from '../http/caller.ts';
+import type { Transaction } from '@windlass/postgres';
 import { toDryRunProblems } from '../http/dry-run.ts';
+import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
 import { scheduleProblem } from './backups.ts';
 import { findOffer } from './catalogue.ts';
-import { acceptance, parseIfVersion } from './change.ts';
+import { type ChangeResult, completeChange } from './complete.ts';
 import { getRequestedFields, prepareCreation } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { toRejectionError } from './errors.ts';
-import { sendPut } from './routes/respond.ts';
+import { invalidChange, toError } from './errors.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
-import type { DatabaseDryRun, PutQuery } from './schemas/put.ts';
+import type { DatabaseDryRun } from './schemas/put.ts';
 
-/** @param body with the name from the path */
-export async function putDatabase(
-  deps: DatabaseDeps,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  query: PutQuery,
-  body: CreateDatabaseBody,
-): Promise<FastifyReply> {
-  const preconditions = parsePreconditions(request);
-  const put = async (isDryRun: boolean) => {
-    const outcome = await deps.databases.putDatabase({
-      ...acceptance(deps, request, 'PUT DATABASE', body),
-      ...(await prepare(deps, request, body)),
-      ...preconditions,
-      name: body.name,
-      openOperationsMax: deps.openOperationsMax,
-      deletionProtection: body.deletionProtection ?? null,
-      isDryRun,
-    });
-    if (!('added' in outcome)) throw toRejectionError(outcome, body.name);
-    return outcome;
-  };
-  if (query.dryRun !== undefined) return reply.send(await toDryRun(put(true)));
-  return sendPut(deps, request, reply, await put(false), query);
-}
-
-/** Does the part that needs the cluster, so that no row is locked meanwhile. */
-async function prepare(
-  deps: DatabaseDeps,
-  request: FastifyRequest,
-  body: CreateDatabaseBody,
-): Promise<Pick<PutDatabaseInput, 'creation' | 'plan'>> {
-  const existing = await deps.databases.getDatabase(toScope(request.caller), body.name);
-  const { creation, offer } =
-    existing === null
-      ? await prepareCreation(deps, request, body)
-      : {
-          creation: null,
-          offer: body.version === undefined ? null : await findOffer(deps.kube, existing),
-        };
-  const schedule = scheduleProblem(body.backupSchedule);
-  if (schedule !== null) throw toError({ kind: 'invalid', problems: [schedule] });
-  const requested = {
-    engine: body.engine,
-    namespace: body.namespace ?? null,
-    backup: body.restore?.backup ?? null,
-    spec: getRequestedFields(body),
-  };
-  return {
-    creation,
-    // Also needed for a free name, because another call may take it first.
-    plan: (target) => {
-      const planned = planPut(target, requested, offer?.offers ?? null);
-      return planned.ok ? planned : fail(toError(planned.error));
-    },
-  };
-}
-
-function toError(rejection: PutRejection): WindlassError {
-  switch (rejection.kind) {
-    case 'invalid':
-      return new WindlassError(
-        'validation-failed',
-        'This change of the database is not possible.',
-        {
-          fields: rejection.problems,
-        },
-      );
-    case 'halted':
-      return new WindlassError('conflict', 'The database is halted. Resume it first.');
-    case 'no-operator':
-      return new WindlassError(
-        'conflict',
-        'The database has no operator yet. Change backupSchedule when it has been created.',
-      );
-    default:
-      return unreachable(rejection);
-  }
-}
-
-function parsePreconditions(
-  request: FastifyRequest,
-): Pick<PutDatabaseInput, 'ifExists' | 'ifVersion'> {
-  const { 'if-match': ifMatch, 'if-none-match': ifNoneMatch } = request.headers;
-  if (ifNoneMatch === undefined) {
-    return { ifExists: ifMatch === undefined ? null : true, ifVersion: parseIfVersion(request) };
-  }
-  if (ifNoneMatch.trim() === '*' && ifMatch === undefined) {
-    return { ifExists: false, ifVersion: null };
-  }
-  throw new WindlassError('validation-failed', 'If-None-Match must be *, without If-Match.', {
-    fields: [{ field: 'header.if-none-match', message: "must be *, and can't have an If-Match" }],
-  });
-}
-
-/** As for deployments, a dry run lists these refusals as problems. Others are errors as usual. */
+/** A dry run lists these errors as problems, as it does for deployments. It throws the others. */
 const listedCodes: readonly ErrorCode[] = [
   'validation-failed',
   'policy-violation',
@@ -120,13 +38,116 @@ const listedCodes: readonly ErrorCode[] = [
   'conflict',
 ];
 
-async function toDryRun(tried: Promise<AcceptedPut>): Promise<DatabaseDryRun> {
+/** @param body with the name from the path */
+export async function putDatabase(
+  deps: DatabaseDeps,
+  command: Command,
+  body: CreateDatabaseBody,
+): Promise<ChangeResult | DatabaseDryRun> {
+  if (!command.isDryRun) {
+    const { kind, database, earlier, added } = await acceptPut(deps, command, body);
+    const operations = [...earlier, ...added];
+    return completeChange(deps, command, { isAccepted: kind === 'accepted', database, operations });
+  }
   try {
-    const { added, settings } = await tried;
+    const { added, settings } = await acceptPut(deps, command, body);
     const operations = added.map(({ type, change }) => ({ type, change }));
     return { valid: true, problems: [], operations, settings };
   } catch (error) {
     if (!(error instanceof WindlassError) || !listedCodes.includes(error.code)) throw error;
     return { valid: false, problems: toDryRunProblems(error), operations: [], settings: {} };
+  }
+}
+
+/** A dry run executes the same statements and rolls them back, so it can't disagree with a real PUT. */
+async function acceptPut(
+  deps: DatabaseDeps,
+  command: Command,
+  body: CreateDatabaseBody,
+): Promise<AcceptedPut> {
+  const { name } = body;
+  const context = { ...toWriteContext(command, 'PUT DATABASE', body), ...deps.limits };
+  // Everything that needs the cluster happens first, so that no row is locked meanwhile.
+  const existing = await deps.databases.getDatabase(context.scope, name);
+  const { creation, offer } =
+    existing === null
+      ? await prepareCreation(deps, command.caller, body)
+      : {
+          creation: null,
+          offer: body.version === undefined ? null : await findOffer(deps.kube, existing),
+        };
+  const schedule = scheduleProblem(body.backupSchedule);
+  if (schedule !== null) throw invalidChange([schedule]);
+
+  const outcome = await deps.databases.transaction(
+    async (tx) => {
+      const database = await lockDatabaseName(tx, context.scope, name);
+      const retry = await findPutRetry(tx, context);
+      if (retry !== null) return retry;
+      const put =
+        database === null
+          ? await createNew(tx, command, context, creation)
+          : await updateExisting(tx, command, context, database, body, offer?.offers ?? null);
+      if ('added' in put) await recordPutKey(tx, context, put.database);
+      return put;
+    },
+    { rollBack: command.isDryRun },
+  );
+  if (!('added' in outcome)) throw toError(outcome, name);
+  return outcome;
+}
+
+/** @param creation null if the database still existed before the transaction */
+async function createNew(
+  tx: Transaction,
+  command: Command,
+  context: OperationContext,
+  creation: NewDatabase | null,
+): Promise<PutDatabaseOutcome> {
+  if (creation === null) return { kind: 'deleting' };
+  checkPrecondition(command, 'database', null);
+  return createByPut(tx, { ...context, ...creation });
+}
+
+async function updateExisting(
+  tx: Transaction,
+  command: Command,
+  context: OperationContext,
+  database: DatabaseRecord,
+  body: CreateDatabaseBody,
+  offers: readonly Offer[] | null,
+): Promise<PutDatabaseOutcome> {
+  const queue = await readQueue(tx, database);
+  const { open } = queue;
+  if (open.some(({ type }) => type === OperationType.Delete)) return { kind: 'deleting' };
+  const isDeleted = database.status === DatabaseStatus.Deleted;
+  if (isDeleted && !isOwn(database, context)) return { kind: 'name-taken', own: null };
+  checkPrecondition(command, 'database', isDeleted ? null : database.version);
+  const isMissing = database.health === 'missing';
+  const wasCreated = await hasBeenCreated(tx, database);
+  const requested = {
+    engine: body.engine,
+    namespace: body.namespace ?? null,
+    backup: body.restore?.backup ?? null,
+    spec: getRequestedFields(body),
+  };
+  const plan = planPut({ ...database, open, isDeleted, isMissing, wasCreated }, requested, offers);
+  if (!plan.ok) throw toPlanError(plan.error);
+  return updateByPut(tx, context, queue, plan.value, body.deletionProtection);
+}
+
+function toPlanError(rejection: PutRejection): WindlassError {
+  switch (rejection.kind) {
+    case 'invalid':
+      return invalidChange(rejection.problems);
+    case 'halted':
+      return new WindlassError('conflict', 'The database is halted. Resume it first.');
+    case 'no-operator':
+      return new WindlassError(
+        'conflict',
+        'The database has no operator yet. Change backupSchedule when it has been created.',
+      );
+    default:
+      return rejection satisfies never;
   }
 }

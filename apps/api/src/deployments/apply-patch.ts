@@ -1,4 +1,4 @@
-/** Applies a PATCH to a spec, and checks the result like a new spec. */
+/** Applies a PATCH to a spec, and validates the result against the schema. */
 import { fail, isObject, ok, type Result } from '@windlass/base';
 import { type DeploymentSpec, mergeSpec, type SpecChange } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
@@ -6,11 +6,11 @@ import { type FieldProblem, WindlassError } from '@windlass/errors';
 import type { PatchBody } from './schemas/request.ts';
 
 /** A compiled schema, with the same interface as in ajv. */
-export type ShapeCheck = {
+export type SpecValidator = {
   (value: unknown): boolean;
-  errors?: readonly ShapeError[] | null;
+  errors?: readonly SchemaError[] | null;
 };
-type ShapeError = {
+type SchemaError = {
   readonly instancePath: string;
   readonly message?: string;
   readonly params: Readonly<Record<string, unknown>>;
@@ -19,8 +19,7 @@ type ShapeError = {
 export function applyPatch(
   current: RequestRecord,
   patch: PatchBody,
-  validateSpec: ShapeCheck,
-  admit: (change: SpecChange) => WindlassError | null,
+  validateSpec: SpecValidator,
 ): Result<SpecChange, WindlassError> {
   const { identifier, namespace, ...changes } = patch;
   const immutable = [
@@ -33,9 +32,8 @@ export function applyPatch(
     return fail(invalidChange((validateSpec.errors ?? []).map(toFieldProblem)));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the shape was checked above
   const spec = merged as DeploymentSpec;
-  const rejection = admit({ spec, patch: changes });
-  if (rejection !== null) return fail(rejection);
-  // Host and path together. Otherwise, the failure of an earlier change could result in an address that nobody has checked.
+  // The patch names both host and path. Otherwise, if an earlier change fails, the result could be
+  // an address that was never checked.
   const address = isObject(changes['ingress']) && { ingress: { path: null, ...spec.ingress } };
   return ok({ spec, patch: { ...changes, ...address } });
 }
@@ -57,7 +55,7 @@ export function immutableProblem(field: string, present: string): FieldProblem {
 }
 
 /** After a valid patch, only missing fields are left: it removed them, or added an object without them. */
-export function toFieldProblem(error: ShapeError): FieldProblem {
+export function toFieldProblem(error: SchemaError): FieldProblem {
   const parent = error.instancePath
     .split('/')
     .slice(1)

@@ -1,22 +1,18 @@
-/** Accepts a new deployment: checks it, then saves its request with the first revision. */
+/** Creates a deployment: checks it, then saves its request with the first revision. */
 import { newUuid } from '@windlass/base';
 import { type Adopted, type DeploymentSpec, secretNames } from '@windlass/deployment-model';
 import type { AcceptOutcome } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
-import { currentTraceparent } from '@windlass/telemetry';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import type { WriteContext } from '@windlass/postgres';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
-import { type Caller, toActor, toScope } from '../http/caller.ts';
-import { parseIdempotencyKey } from '../http/idempotency-key.ts';
-import { payloadHash } from '../http/payload-hash.ts';
+import type { Caller } from '../http/caller.ts';
+import { type Command, toWriteContext } from '../use-cases/command.ts';
+import { type ChangeResult, completeChange } from './complete.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { dryRunCreate } from './dry-run.ts';
-import { identifierTaken, toRejectionError } from './errors.ts';
+import { dryRunCreation } from './dry-run.ts';
+import { identifierTaken } from './errors.ts';
 import { classifyOwners } from './policy.ts';
-import { respondWithRequest, sendDryRun } from './routes/respond.ts';
-import type { DryRun } from './schemas/dry-run.ts';
-import type { ChangeQuery } from './schemas/parameters.ts';
 import type { CreateBody } from './schemas/request.ts';
 
 const replicasDefault = 1;
@@ -24,48 +20,38 @@ const noQuota = { deploymentsMax: 0, replicasMax: 0 };
 
 export async function createDeployment(
   deps: DeploymentDeps,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  query: ChangeQuery,
+  command: Command,
   body: CreateBody,
-): Promise<FastifyReply> {
-  const { caller } = request;
-  const creation = await checkCreation(deps, caller, body);
-  if (query.dryRun !== undefined) {
-    return sendDryRun(reply, await tryCreation(deps, caller, creation));
-  }
-  const { identifier, rejection } = creation;
-  if (rejection !== null && !(await isKeyUsed(deps, request))) throw rejection;
-  return respondWithRequest(deps, request, reply, query, async () => {
-    const outcome = await acceptCreation(deps, request, creation, payloadHash('CREATE', body));
-    if (!('request' in outcome)) throw toRejectionError(outcome, { identifier });
-    if (outcome.kind === 'accepted') deps.onCommitted(identifier);
-    return { status: outcome.kind === 'accepted' ? 202 : 200, record: outcome.request };
-  });
+): Promise<ChangeResult> {
+  const creation = await checkCreation(deps, command.caller, body);
+  if (command.isDryRun) return dryRunCreation(deps, command.caller, creation);
+  const context = toWriteContext(command, 'CREATE', body);
+  if (creation.rejection !== null && !(await isKeyUsed(deps, context))) throw creation.rejection;
+  using slot = deps.waits.reserve(command);
+  const outcome = await acceptCreation(deps, context, creation);
+  return completeChange(deps, command, slot, outcome);
 }
 
 /**
- * A retry gets its request, even if the body would now be refused, for example because its database is
- * gone. The store never accepts a second request with the same key.
+ * A retry gets its request even if the body would now be rejected, for example because its database
+ * was deleted. The store never accepts a second request with the same key.
  */
 async function isKeyUsed(
   { requests }: DeploymentDeps,
-  { caller, headers }: FastifyRequest,
+  { scope, actor: { userId }, key }: WriteContext,
 ): Promise<boolean> {
-  const key = parseIdempotencyKey(headers);
   if (key === null) return false;
-  const { userId } = caller;
-  const found = await requests.getRequest({ ...toScope(caller), userId }, key);
+  const found = await requests.getRequest({ ...scope, userId }, key);
   return found?.requestId === key && found.userId === userId;
 }
 
-type Creation = {
+export type Creation = {
   readonly identifier: string;
   readonly namespace: string;
   readonly spec: DeploymentSpec;
   /** Only for an adoption. */
   readonly adopted?: Adopted;
-  /** Only for a takeover: the user who has had the deployment. Its pods already run, so no quota applies. */
+  /** Only for a takeover: the previous owner. The pods already run, so no quota applies. */
   readonly ownerId?: string;
   /** Null if the rules and the policy allow it. */
   readonly rejection: WindlassError | null;
@@ -74,11 +60,10 @@ type Creation = {
 export async function checkCreation(
   deps: DeploymentDeps,
   caller: Caller,
-  body: CreateBody,
+  { identifier, namespace = deps.defaultNamespace, ...fields }: CreateBody,
 ): Promise<Creation> {
-  const { identifier } = body;
-  const namespace = body.namespace ?? deps.defaultNamespace;
-  const { filled: spec, checkNamespace } = await fillVariables(deps, caller, specOfBody(body));
+  const withDefaults = { ...fields, replicas: fields.replicas ?? replicasDefault };
+  const { filled: spec, checkNamespace } = await fillVariables(deps, caller, withDefaults);
   const owners = await deps.readDatabaseOwners([...secretNames(spec), identifier]);
   const databaseOwners = classifyOwners(caller.userId, owners);
   const context = { ...buildNamespaceContext(caller, namespace), databaseOwners, present: [] };
@@ -90,44 +75,24 @@ export async function checkCreation(
   return { identifier, namespace, spec, rejection };
 }
 
-export function tryCreation(
-  deps: DeploymentDeps,
-  caller: Caller,
-  creation: Creation,
-): Promise<DryRun> {
-  const { userId } = caller;
-  const quota = creation.ownerId === undefined ? deps.quota : noQuota;
-  return dryRunCreate(
-    { ...deps, quota },
-    { ...creation, userId, scope: toScope(caller), requestId: newUuid() },
-  );
-}
-
-/** @param hash of the call's payload, which detects retries */
 export function acceptCreation(
   deps: DeploymentDeps,
-  { caller, headers }: FastifyRequest,
+  { scope, actor, key, payloadHash, traceparent }: WriteContext,
   { identifier, namespace, spec, adopted, ownerId }: Creation,
-  hash: string,
 ): Promise<AcceptOutcome> {
   return deps.requests.acceptRequest({
     id: newUuid(),
-    requestId: parseIdempotencyKey(headers) ?? newUuid(),
-    scope: toScope(caller),
-    actor: toActor(caller),
-    payloadHash: hash,
+    requestId: key ?? newUuid(),
+    scope,
+    actor,
+    payloadHash,
     identifier,
     namespace,
     spec,
     ...(adopted && { adopted }),
     quota: deps.quota,
-    traceparent: currentTraceparent(),
-    // The caller's key must not become one of the owner.
+    traceparent,
+    // Keys are per user, so the caller's key must not be saved for the owner.
     ...(ownerId !== undefined && { ownerId, requestId: newUuid(), quota: noQuota }),
   });
-}
-
-function specOfBody(body: CreateBody): DeploymentSpec {
-  const { identifier: _identifier, namespace: _namespace, ...spec } = body;
-  return { ...spec, replicas: spec.replicas ?? replicasDefault };
 }

@@ -9,7 +9,7 @@ import { WindlassError } from '@windlass/errors';
 import { type Caller, toScope } from '../http/caller.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
-type Filled<Body> = {
+export type Filled<Body> = {
   /** Don't hash this one: a retry must be recognised even if the database has changed. */
   readonly filled: Body;
   /** Null if all variables are filled in, and work in the deployment's namespace. */

@@ -2,8 +2,7 @@
 import type { DatabaseConnections, SafetyPolicy } from '@windlass/deployment-model';
 import type { DeadLetterStore, Quota, RequestStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
-import type { Journal, RecoveryStore, Scope } from '@windlass/postgres';
-import type { Queryable } from '@windlass/postgres/sql';
+import type { Journal, RecoveryStore, Scope, Transaction } from '@windlass/postgres';
 import type { LogStreams } from '../cluster/log-streams.ts';
 import type { Slots } from '../http/slots.ts';
 import type { WaitSlots } from '../use-cases/wait-slots.ts';
@@ -32,7 +31,7 @@ export type DeploymentDeps = {
    */
   readonly readDatabaseOwners: (
     objectNames: readonly string[],
-    transaction?: Queryable,
+    tx?: Transaction,
   ) => Promise<ReadonlyMap<string, readonly string[]>>;
   /** The other link: how to connect to those of these databases that are in the scope. No passwords. */
   readonly readDatabaseConnections: (

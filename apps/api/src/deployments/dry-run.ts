@@ -1,77 +1,77 @@
 /** Dry runs: the checks of a real change, then a dry run in the cluster. Nothing is queued. */
+import { newUuid } from '@windlass/base';
 import {
-  type Adopted,
   type DeploymentSpec,
   Operation,
   RequestStatus,
   RequestType,
   specDifferences,
 } from '@windlass/deployment-model';
-import type { ChangeOutcome, Quota } from '@windlass/deployment-store';
+import type { Quota } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
-import type { Scope } from '@windlass/postgres';
 import { requireKube } from '../cluster/connection.ts';
+import { type Caller, toScope } from '../http/caller.ts';
 import { toDryRunProblems } from '../http/dry-run.ts';
 import { type DryRunProblem, limitedDryRun } from './cluster-dry-run.ts';
+import type { Creation } from './create.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { addressTaken, objectTaken, quotaExceeded } from './errors.ts';
+import { addressTaken, type Outcome, objectTaken, quotaExceeded, toError } from './errors.ts';
 import type { DryRun } from './schemas/dry-run.ts';
 
-/** Tries the planned change in the cluster. */
-export async function dryRunChange(
-  deps: DeploymentDeps,
-  operation: Operation,
-  planned: Extract<ChangeOutcome, { readonly kind: 'planned' }>,
-  readopted?: Adopted,
-): Promise<DryRun> {
-  const { identifier, namespace, userId, id: requestId, revision } = planned.request;
+/** A dry run lists these outcomes as problems. Other rejections are still errors. */
+const listedKinds: readonly Outcome['kind'][] = ['rejected', 'quota-exceeded', 'address-taken'];
+
+/** Sends the planned change of an existing deployment to the cluster as a dry run. */
+export async function dryRunChange(deps: DeploymentDeps, outcome: Outcome): Promise<DryRun> {
+  if (!('request' in outcome)) {
+    if (listedKinds.includes(outcome.kind)) return toRejectedDryRun(toError(outcome));
+    throw toError(outcome);
+  }
+  if (outcome.kind !== 'planned') return noChange;
+  const { request, input, change, applied } = outcome;
+  const { identifier, namespace, userId, id: requestId, revision } = request;
   const [installation, seen, adopted] = await Promise.all([
     deps.installation(),
     deps.requests.getDeployment({ userId: null }, identifier),
     deps.requests.getAdopted(identifier),
   ]);
-  const shown = await limitedDryRun(requireKube(deps.kube), deps.dryRuns, {
+  const result = await limitedDryRun(requireKube(deps.kube), deps.dryRuns, {
     identity: {
       identifier,
       namespace,
       userId,
       requestId,
       installation,
-      adopted: readopted ?? adopted,
+      adopted: input.adopted ?? adopted,
       revision: revision + 1,
     },
-    ...planned.change,
-    applied: planned.applied,
+    ...change,
+    applied,
     uid: seen?.uid ?? null,
-    operation,
+    operation: input.operation,
   });
-  const changes = [...specDifferences(planned.request.spec, planned.change.spec)];
-  return { ...shown, changes, valid: shown.problems.length === 0 };
+  const changes = [...specDifferences(request.spec, change.spec)];
+  return { ...result, changes, valid: result.problems.length === 0 };
 }
 
-export async function dryRunCreate(
+export async function dryRunCreation(
   deps: DeploymentDeps,
-  input: {
-    readonly userId: string;
-    readonly scope: Scope;
-    readonly identifier: string;
-    readonly namespace: string;
-    readonly requestId: string;
-    readonly spec: DeploymentSpec;
-    readonly adopted?: Adopted;
-    readonly rejection: WindlassError | null;
-  },
+  caller: Caller,
+  { identifier, namespace, spec, ownerId, rejection, ...creation }: Creation,
 ): Promise<DryRun> {
-  const { userId, identifier, namespace, requestId, spec, adopted = null } = input;
   const kube = requireKube(deps.kube);
-  if (input.rejection !== null) return toRejectedDryRun(input.rejection);
+  if (rejection !== null) return toRejectedDryRun(rejection);
   const { requests } = deps;
-  const managing = await requests.findManaging(input.scope, namespace, adopted?.name ?? identifier);
+  const { userId } = caller;
+  const scope = toScope(caller);
+  const requestId = newUuid();
+  const adopted = creation.adopted ?? null;
+  const managing = await requests.findManaging(scope, namespace, adopted?.name ?? identifier);
   if (managing !== null && managing.identifier !== identifier)
     return toRejectedDryRun(objectTaken(managing));
   const [holders, usedAddress, used, installation] = await Promise.all([
     requests.listRequests({ userId: null }, { identifier }, { limit: 1, after: null }),
-    requests.checkAddress(input.scope, requestId, spec),
+    requests.checkAddress(scope, requestId, spec),
     requests.countUsage(userId),
     deps.installation(),
   ]);
@@ -80,7 +80,7 @@ export async function dryRunCreate(
     holder === undefined ||
     (holder.type === RequestType.Delete && holder.status === RequestStatus.Success);
   const taken = { code: 'identifier-taken', field: 'identifier', message: 'is taken' };
-  const shown = await limitedDryRun(kube, deps.dryRuns, {
+  const result = await limitedDryRun(kube, deps.dryRuns, {
     identity: { identifier, namespace, userId, requestId, installation, adopted, revision: 1 },
     spec,
     patch: null,
@@ -91,29 +91,18 @@ export async function dryRunCreate(
   const problems = [
     ...(isFree ? [] : [taken]),
     ...(usedAddress === null ? [] : toDryRunProblems(addressTaken(usedAddress))),
-    ...quotaProblems(deps.quota, used, spec),
-    ...shown.problems,
+    ...(ownerId === undefined ? listQuotaProblems(deps.quota, used, spec) : []),
+    ...result.problems,
   ];
-  return {
-    ...shown,
-    changes: [...specDifferences(null, spec)],
-    valid: problems.length === 0,
-    problems,
-  };
+  const changes = [...specDifferences(null, spec)];
+  return { ...result, changes, valid: problems.length === 0, problems };
 }
 
-/** 0 means no limit. */
-function isOver(max: number, requested: number): boolean {
-  return max > 0 && requested > max;
-}
-
-/** Converts an error into the problems of a dry run. */
 export function toRejectedDryRun(error: WindlassError): DryRun {
-  const problems = toDryRunProblems(error);
-  return { ...noChange, valid: false, problems };
+  return { ...noChange, valid: false, problems: toDryRunProblems(error) };
 }
 
-export const noChange: DryRun = {
+const noChange: DryRun = {
   valid: true,
   problems: [],
   changes: [],
@@ -123,7 +112,7 @@ export const noChange: DryRun = {
   diff: [],
 };
 
-function quotaProblems(
+function listQuotaProblems(
   { deploymentsMax, replicasMax }: Quota,
   used: { readonly deployments: number; readonly replicas: number },
   { replicas }: DeploymentSpec,
@@ -136,4 +125,9 @@ function quotaProblems(
       ? [quotaExceeded('replicasMax', replicasMax)]
       : []),
   ].flatMap(toDryRunProblems);
+}
+
+/** 0 means no limit. */
+function isOver(max: number, requested: number): boolean {
+  return max > 0 && requested > max;
 }

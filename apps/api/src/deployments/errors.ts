@@ -1,21 +1,27 @@
-/** The errors for refused requests and changes of deployments. */
-import { assert } from '@windlass/base';
+/** The errors that the use cases of deployments throw. */
 import type {
   AcceptOutcome,
   AddressTaken,
-  ChangeInput,
+  ChangeOutcome,
+  CurrentRequest,
   ObjectHolder,
-  PutOutcome,
   Quota,
+  RequestRecord,
+  RequestTarget,
 } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import { payloadMismatch, versionMismatch } from '../use-cases/errors.ts';
-import { immutableProblem, invalidChange } from './apply-patch.ts';
+import { payloadMismatch } from '../use-cases/errors.ts';
 
-type Rejection = Exclude<AcceptOutcome | PutOutcome, { readonly request: unknown }>;
+/** What the transaction of a use case returns. */
+export type Outcome =
+  | AcceptOutcome
+  | ChangeOutcome
+  /** A PUT found no difference. */
+  | { readonly kind: 'unchanged'; readonly request: RequestRecord }
+  /** The change is invalid or not allowed. It isn't thrown, because a dry run lists it. */
+  | { readonly kind: 'rejected'; readonly error: WindlassError };
 
-/** The error for an outcome of the store that has no request. */
-export function toRejectionError(outcome: Rejection, target: ChangeInput['target']): WindlassError {
+export function toError(outcome: Exclude<Outcome, { readonly request: unknown }>): WindlassError {
   switch (outcome.kind) {
     case 'payload-mismatch':
       return payloadMismatch();
@@ -25,27 +31,17 @@ export function toRejectionError(outcome: Rejection, target: ChangeInput['target
         `This request ID belongs to request ${outcome.oldRequest}, whose deployment was deleted. To create it again, send a new X-Request-ID.`,
         { extra: { request: outcome.oldRequest } },
       );
-    case 'other-namespace':
-      return invalidChange([immutableProblem('namespace', outcome.namespace)]);
     case 'identifier-taken':
       return identifierTaken(outcome.ownRequest);
     case 'object-taken':
       return objectTaken(outcome.holder);
     case 'address-taken':
       return addressTaken(outcome);
-    case 'not-found':
-      return notFound(target);
-    case 'version-mismatch':
-      return versionMismatch(outcome.version);
     case 'deleting':
       return new WindlassError(
         'deletion-in-progress',
         'The deployment is deleted or being deleted.',
       );
-    case 'revision-not-found':
-      return new WindlassError('not-found', 'There is no such revision.');
-    case 'no-earlier-version':
-      return noEarlierVersion(outcome.isAdopted);
     case 'queue-full':
       return new WindlassError(
         'queue-full',
@@ -53,22 +49,29 @@ export function toRejectionError(outcome: Rejection, target: ChangeInput['target
       );
     case 'quota-exceeded':
       return quotaExceeded(outcome.quota, outcome.limit);
-    case 'refused':
-      assert(outcome.error instanceof WindlassError, 'a plan refuses with a WindlassError');
+    case 'rejected':
       return outcome.error;
     default:
       return outcome satisfies never;
   }
 }
 
-export function notFound(target: ChangeInput['target']): WindlassError {
+export function notFound(target: RequestTarget): WindlassError {
   const what =
     'request' in target ? `request ${target.request}` : `deployment ${target.identifier}`;
   return new WindlassError('not-found', `There is no ${what}.`);
 }
 
-function noEarlierVersion(isAdopted: boolean): WindlassError {
-  const note = isAdopted ? ' Versions from before an adoption are not kept.' : '';
+export function noDeadLetter(): WindlassError {
+  return new WindlassError('not-found', 'There is no such dead letter.');
+}
+
+export function noRollbackTarget(
+  { adopted }: CurrentRequest,
+  revision: number | null,
+): WindlassError {
+  if (revision !== null) return new WindlassError('not-found', 'There is no such revision.');
+  const note = adopted === null ? '' : ' Versions from before an adoption are not kept.';
   return new WindlassError('not-found', `No earlier version has run with ready pods.${note}`);
 }
 

@@ -1,113 +1,103 @@
 /**
- * Creates a deployment, or updates it if it differs from the body. It tries the update first. What
- * an update changes is decided by `planPut` of deployment-model.
+ * Creates a deployment, or updates it if it differs from the body. `planPut` of deployment-model
+ * decides what an update changes.
  */
-import { secretNames } from '@windlass/deployment-model';
-import type { AcceptOutcome, PutInput, PutOutcome } from '@windlass/deployment-store';
-import { WindlassError } from '@windlass/errors';
-import type { FastifyReply, FastifyRequest } from 'fastify';
+import {
+  isDeleted,
+  Operation,
+  planPut,
+  RequestStatus,
+  secretNames,
+} from '@windlass/deployment-model';
+import {
+  addRevision,
+  type ChangeInput,
+  checkRequestState,
+  findPutRetry,
+  lockRequest,
+  readPutState,
+  recordPutKey,
+} from '@windlass/deployment-store';
 import { requireKube } from '../cluster/connection.ts';
-import { payloadHash } from '../http/payload-hash.ts';
-import { admitChange, buildChangeInput, dryRunOutcome, noVersion } from './change.ts';
-import { acceptCreation, checkCreation, tryCreation } from './create.ts';
-import { fillVariables } from './database-variables.ts';
+import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
+import { immutableProblem, invalidChange } from './apply-patch.ts';
+import { type ChangeResult, completeChange } from './complete.ts';
+import { acceptCreation, checkCreation } from './create.ts';
+import { type Filled, fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { identifierTaken, toRejectionError } from './errors.ts';
-import { respondWithRequest, sendDryRun } from './routes/respond.ts';
-import type { DryRun } from './schemas/dry-run.ts';
-import type { ChangeQuery } from './schemas/parameters.ts';
-import type { CreateBody, PutBody } from './schemas/request.ts';
-
-/** The same call in two forms. */
-type Put = { readonly update: PutInput; readonly creation: CreateBody };
+import { dryRunCreation } from './dry-run.ts';
+import { identifierTaken, type Outcome } from './errors.ts';
+import { admitChange } from './policy.ts';
+import type { PutBody } from './schemas/request.ts';
 
 export async function putDeployment(
   deps: DeploymentDeps,
-  request: FastifyRequest,
-  reply: FastifyReply,
-  query: ChangeQuery,
-  { identifier, body }: { readonly identifier: string; readonly body: PutBody },
-): Promise<FastifyReply> {
-  const { filled, checkNamespace } = await fillVariables(deps, request.caller, body);
-  const { namespace = null, ...spec } = filled;
-  const call = await buildChangeInput(deps, request, { identifier });
-  const update: PutInput = {
-    ...call,
-    ifVersion: mustNotExist(request) ? noVersion : call.ifVersion,
-    payloadHash: payloadHash(`PUT ${identifier}`, body),
-    spec,
-    namespace,
-    readOwners: (transaction) => deps.readDatabaseOwners(secretNames(spec), transaction),
-    admit: (current, desired, owners) =>
-      checkNamespace(current.namespace) ??
-      admitChange(deps, request.caller, current, desired, owners),
+  command: Command,
+  identifier: string,
+  body: PutBody,
+): Promise<ChangeResult> {
+  if (command.isDryRun) requireKube(deps.kube);
+  const variables = await fillVariables(deps, command.caller, body);
+  const input = {
+    ...toWriteContext(command, `PUT ${identifier}`, body),
+    operation: Operation.Update,
+    quota: deps.quota,
+    openRevisionsMax: deps.openRevisionsMax,
+    isDryRun: command.isDryRun,
   };
-  const put = { update, creation: { ...body, identifier } };
-  if (query.dryRun !== undefined) return sendDryRun(reply, await tryPut(deps, request, put));
-  return respondWithRequest(deps, request, reply, query, async () => {
-    const outcome = await updateOrCreate(deps, request, put);
-    if (!('request' in outcome)) throw toRejectionError(outcome, call.target);
-    if (outcome.kind === 'accepted') deps.onCommitted(identifier);
-    return { status: outcome.kind === 'accepted' ? 202 : 200, record: outcome.request };
-  });
+  using slot = deps.waits.reserve(command);
+  let outcome = await updateExisting(deps, command, input, identifier, variables);
+  if (outcome === null) {
+    checkPrecondition(command, 'deployment', null);
+    const creation = await checkCreation(deps, command.caller, { ...body, identifier });
+    if (command.isDryRun) return dryRunCreation(deps, command.caller, creation);
+    if (creation.rejection !== null) throw creation.rejection;
+    outcome = await acceptCreation(deps, input, creation);
+    if (outcome.kind === 'identifier-taken') {
+      // Either a concurrent request has just created it, or it is outside the caller's scope.
+      outcome = await updateExisting(deps, command, input, identifier, variables);
+      if (outcome === null) throw identifierTaken(null);
+    }
+  }
+  return completeChange(deps, command, slot, outcome);
 }
 
-async function updateOrCreate(
+/**
+ * The request is locked while it is compared with the body. So if several identical PUTs arrive
+ * together, only the first one finds a difference.
+ *
+ * @returns null if the deployment doesn't exist, or was deleted
+ */
+function updateExisting(
   deps: DeploymentDeps,
-  request: FastifyRequest,
-  { update, creation }: Put,
-): Promise<PutOutcome | AcceptOutcome> {
-  const updated = await updateExisting(deps, request, update);
-  if (updated.kind !== 'not-found') return updated;
-  rejectIfMatch(request);
-  const checked = await checkCreation(deps, request.caller, creation);
-  if (checked.rejection !== null) throw checked.rejection;
-  const created = await acceptCreation(deps, request, checked, update.payloadHash);
-  if (created.kind !== 'identifier-taken') return created;
-  // Either another call has just created it, or it is out of the caller's reach.
-  const again = await updateExisting(deps, request, update);
-  if (again.kind === 'not-found') throw identifierTaken(null);
-  return again;
-}
-
-async function tryPut(
-  deps: DeploymentDeps,
-  request: FastifyRequest,
-  { update, creation }: Put,
-): Promise<DryRun> {
-  // A dry run always needs a cluster, so check this first.
-  requireKube(deps.kube);
-  const outcome = await updateExisting(deps, request, { ...update, key: null, dryRun: true });
-  if (outcome.kind !== 'not-found')
-    return dryRunOutcome(deps, { ...update, operation: 'UPDATE' }, outcome);
-  rejectIfMatch(request);
-  return tryCreation(deps, request.caller, await checkCreation(deps, request.caller, creation));
-}
-
-async function updateExisting(
-  deps: DeploymentDeps,
-  request: FastifyRequest,
-  update: PutInput,
-): Promise<PutOutcome> {
-  const outcome = await deps.requests.putRequest(update);
-  if (outcome.kind !== 'version-mismatch' || !mustNotExist(request)) return outcome;
-  throw new WindlassError('version-mismatch', 'The deployment already exists.', {
-    extra: { version: outcome.version },
-  });
-}
-
-/** For a deployment that doesn't exist. Even `If-Match: *` only matches one that does. */
-function rejectIfMatch({ headers }: FastifyRequest): void {
-  if (headers['if-match'] === undefined) return;
-  const detail = 'The deployment does not exist. To create it, leave out If-Match.';
-  throw new WindlassError('version-mismatch', detail);
-}
-
-function mustNotExist({ headers }: FastifyRequest): boolean {
-  const header = headers['if-none-match'];
-  if (header === undefined) return false;
-  if (header.trim() === '*') return true;
-  throw new WindlassError('validation-failed', 'If-None-Match must be * in a PUT.', {
-    fields: [{ field: 'header.if-none-match', message: 'must be *' }],
+  command: Command,
+  input: ChangeInput,
+  identifier: string,
+  { filled: { namespace, ...spec }, checkNamespace }: Filled<PutBody>,
+): Promise<Outcome | null> {
+  return deps.requests.transaction(async (tx): Promise<Outcome | null> => {
+    const locked = await lockRequest(tx, input.scope, { identifier });
+    if (locked === null) return null;
+    const { record, current } = locked;
+    if (isDeleted(record))
+      return record.status === RequestStatus.Success ? null : { kind: 'deleting' };
+    const retry = await findPutRetry(tx, locked, input);
+    if (retry !== null) return retry;
+    checkPrecondition(command, 'deployment', record.version);
+    if (namespace !== undefined && namespace !== record.namespace) {
+      throw invalidChange([immutableProblem('namespace', record.namespace)]);
+    }
+    const change = planPut(spec, await readPutState(tx, locked));
+    if (change === null) {
+      await recordPutKey(tx, locked, input);
+      return { kind: 'unchanged', request: record };
+    }
+    const blocked = checkRequestState(locked, input);
+    if (blocked !== null) return blocked;
+    const error =
+      checkNamespace(record.namespace) ??
+      (await admitChange(deps, tx, command.caller, current, change, secretNames(spec)));
+    if (error !== null) return { kind: 'rejected', error };
+    return addRevision(tx, locked, input, change);
   });
 }

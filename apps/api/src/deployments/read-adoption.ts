@@ -12,20 +12,22 @@ import {
 import { type CurrentRequest, computePodHash, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
-import type { FastifyRequest } from 'fastify';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { requireRole } from '../auth/roles.ts';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
 import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
-import { type ShapeCheck, toFieldProblem } from './apply-patch.ts';
+import { type SpecValidator, toFieldProblem } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { identifierTaken } from './errors.ts';
 import type { AdoptBody } from './schemas/adoption.ts';
-import { mergedSpecSchema } from './schemas/spec.ts';
 
-export type AdoptCall = { readonly identifier: string; readonly body: AdoptBody };
+export type AdoptInput = {
+  readonly identifier: string;
+  readonly body: AdoptBody;
+  readonly validateSpec: SpecValidator;
+};
 
 export type Adoption = {
   readonly spec: DeploymentSpec;
@@ -41,11 +43,10 @@ export type Adoption = {
 /** @throws WindlassError if the Deployment doesn't exist, or the cluster isn't available */
 export async function readAdoption(
   deps: DeploymentDeps,
-  request: FastifyRequest,
-  { identifier, body }: AdoptCall,
+  caller: Caller,
+  { identifier, body, validateSpec }: AdoptInput,
 ): Promise<Result<Adoption, WindlassError>> {
   const { namespace, name = identifier, container = null, from = null } = body;
-  const { caller } = request;
   const takeover = body.installation !== undefined && {
     takeover: { installation: body.installation, identifier },
   };
@@ -80,7 +81,6 @@ export async function readAdoption(
       )
     : podsSpec;
   // Otherwise, each later change would be refused. What the pods have counts as allowed.
-  const validateSpec: ShapeCheck = request.compileValidationSchema(mergedSpecSchema, 'body');
   if (!validateSpec(podsSpec)) {
     const detail = `The ${title} has values that a spec can't have. Change them with kubectl first.`;
     return fail(invalid(detail, (validateSpec.errors ?? []).map(toFieldProblem)));
@@ -124,7 +124,7 @@ export function checkAdoptionNamespace(
 /** The ID of the request that wrote the identifier's Service. Null if this Deployment doesn't own such a Service. */
 export async function readServiceRequest(
   deps: DeploymentDeps,
-  { identifier, body }: AdoptCall,
+  { identifier, body }: AdoptInput,
   { uid }: Adopted,
 ): Promise<string | null> {
   const key = { namespace: body.namespace, name: identifier, deadlineMs: clusterDeadlineMs };

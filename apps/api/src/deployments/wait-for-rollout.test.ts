@@ -1,3 +1,4 @@
+import { required } from '@windlass/base';
 import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { createLog } from '@windlass/telemetry';
@@ -5,8 +6,8 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { createActivityFeed } from '../events/activity-feed.ts';
 import { memoryFeed } from '../testing/memory-feed.ts';
 import { testCaller } from '../testing/teams.ts';
+import type { Wait } from '../use-cases/command.ts';
 import { createWaitSlots } from '../use-cases/wait-slots.ts';
-import { WaitFor } from './schemas/parameters.ts';
 import { waitForRollout } from './wait-for-rollout.ts';
 
 const log = createLog({
@@ -41,7 +42,7 @@ afterAll(() => feed.stop());
 
 function waitOn(
   requests: Pick<RequestStore, 'getRequest' | 'getDeployment'>,
-  waitFor: WaitFor,
+  until: Wait['until'],
   expiresAtMs: number | null = null,
 ) {
   const { signal } = new AbortController();
@@ -55,15 +56,12 @@ function waitOn(
     monotonicMs,
     nowMs: Date.now,
   });
-  const wait = {
-    caller: { ...testCaller('alice'), expiresAtMs },
-    record: accepted,
-    revision: 1,
-    isOwn: true,
-    waitFor,
-    timeoutSeconds: 20,
-    signal,
-  };
+  const caller = { ...testCaller('alice'), expiresAtMs };
+  const slot = required(
+    waits.reserve({ caller, wait: { until, timeoutSeconds: 20, signal } }),
+    'a slot',
+  );
+  const wait = { caller, record: accepted, revision: 1, isOwn: true };
   const own = {
     ...accepted,
     status: 'SUCCESS',
@@ -72,18 +70,14 @@ function waitOn(
     seen: null,
   } as const;
   const getAwaited = async () => ({ ...own, healthy: false, createdBy: 'alice', endedAt: null });
-  return waitForRollout({ ...requests, getAwaited }, waits.reserve('alice'), wait);
+  return waitForRollout({ ...requests, getAwaited }, slot, wait);
 }
 
 describe('a wait', () => {
   it("ends when the caller's token expires", async () => {
     const readings: RequestRecord[] = [accepted, { ...accepted, status: 'SUCCESS' }];
     const getRequest = async () => readings.shift() ?? null;
-    const finished = await waitOn(
-      { getRequest, getDeployment: async () => null },
-      WaitFor.Applied,
-      0,
-    );
+    const finished = await waitOn({ getRequest, getDeployment: async () => null }, 'applied', 0);
     expect(finished.waited).toEqual({ outcome: 'timeout' });
   });
 
@@ -94,7 +88,7 @@ describe('a wait', () => {
       if (checks === 1) throw new WindlassError('unavailable', 'a failover');
       return { ...accepted, status: 'SUCCESS' };
     };
-    const finished = await waitOn({ getRequest, getDeployment: async () => null }, WaitFor.Applied);
+    const finished = await waitOn({ getRequest, getDeployment: async () => null }, 'applied');
     expect(finished).toMatchObject({
       record: { status: 'SUCCESS' },
       waited: { outcome: 'applied' },
@@ -107,7 +101,7 @@ describe('a wait', () => {
       revision: 2,
       type: 'DELETE',
     });
-    const finished = await waitOn({ getRequest, getDeployment: async () => null }, WaitFor.Rollout);
+    const finished = await waitOn({ getRequest, getDeployment: async () => null }, 'rollout');
     expect(finished.waited).toMatchObject({ outcome: 'superseded' });
   });
 
@@ -122,7 +116,7 @@ describe('a wait', () => {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is read
       getDeployment: async () => readings.shift() as DeploymentRecord,
     };
-    expect((await waitOn(requests, WaitFor.Rollout)).waited.outcome).toBe('degraded');
+    expect((await waitOn(requests, 'rollout')).waited.outcome).toBe('degraded');
   });
 
   it('for a deletion ends even if the identifier is reused at once', async () => {
@@ -136,7 +130,7 @@ describe('a wait', () => {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is read
       getDeployment: async () => successor as DeploymentRecord,
     };
-    const finished = await waitOn(requests, WaitFor.Rollout);
+    const finished = await waitOn(requests, 'rollout');
     expect(finished.waited).toEqual({ outcome: 'deleted' });
   });
 });

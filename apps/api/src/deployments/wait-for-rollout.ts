@@ -16,13 +16,12 @@ import {
   ShownHealth,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/deployment-store';
-import { isTransient, WindlassError } from '@windlass/errors';
+import { WindlassError } from '@windlass/errors';
 import { isInScope } from '@windlass/postgres';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
 import { accessLost } from '../use-cases/errors.ts';
-import type { WaitSlot } from '../use-cases/wait-slots.ts';
+import { nullIfUnavailable, type WaitSlot } from '../use-cases/wait-slots.ts';
 import { presentHealth } from './schemas/deployment.ts';
-import { WaitFor } from './schemas/parameters.ts';
 import { type Waited, WaitOutcome } from './schemas/request.ts';
 
 type Store = Pick<RequestStore, 'getRequest' | 'getDeployment' | 'getAwaited'>;
@@ -33,9 +32,6 @@ type RolloutWait = {
   readonly revision: number;
   /** Whether the caller has made this revision. Otherwise, an autoscaler may have scaled it long ago. */
   readonly isOwn: boolean;
-  readonly waitFor: WaitFor;
-  readonly timeoutSeconds: number;
-  readonly signal: AbortSignal;
 };
 
 type Progress = {
@@ -48,30 +44,18 @@ type Progress = {
   readonly message?: string;
 };
 
-/** Returns the request as it is after the wait, and why the wait ended. Releases the place. */
+/** Returns the request as it is after the wait, and why the wait ended. */
 export async function waitForRollout(
   requests: Store,
   slot: WaitSlot,
   wait: RolloutWait,
 ): Promise<{ readonly record: RequestRecord; readonly waited: Waited }> {
   let progress: Progress = { record: wait.record, deployment: null, outcome: null };
-  const result = await slot.wait({
-    identifier: wait.record.identifier,
-    timeoutSeconds: wait.timeoutSeconds,
-    expiresAtMs: wait.caller.expiresAtMs,
-    signal: wait.signal,
-    isDone: async () => {
-      try {
-        progress = await readProgress(requests, wait, progress.record);
-      } catch (error) {
-        // During an outage of PostgreSQL, the wait goes on. The request is already accepted, and an
-        // error would make the client send it again.
-        if (!isTransient(error)) throw error;
-        progress = { ...progress, deployment: null };
-      }
-      if (!isInScope(getCurrentScope(wait.caller), wait.record)) throw accessLost();
-      return progress.outcome !== null;
-    },
+  const result = await slot.wait(wait.record.identifier, async () => {
+    const read = await nullIfUnavailable(readProgress(requests, wait, slot.until, progress.record));
+    progress = read ?? { ...progress, deployment: null };
+    if (!isInScope(getCurrentScope(wait.caller), wait.record)) throw accessLost();
+    return progress.outcome !== null;
   });
   const { record, deployment } = progress;
   const outcome =
@@ -85,7 +69,8 @@ export async function waitForRollout(
 
 async function readProgress(
   requests: Store,
-  { caller, revision, isOwn, waitFor }: RolloutWait,
+  { caller, revision, isOwn }: RolloutWait,
+  until: WaitSlot['until'],
   known: RequestRecord,
 ): Promise<Progress> {
   const record = (await requests.getRequest(getCurrentScope(caller), known.id)) ?? known;
@@ -101,7 +86,7 @@ async function readProgress(
   }
   if (record.status === RequestStatus.Failure) return withoutHealth(WaitOutcome.Failed);
   if (record.status === RequestStatus.Created) return withoutHealth(null);
-  if (waitFor === WaitFor.Applied) return withoutHealth(WaitOutcome.Applied);
+  if (until === 'applied') return withoutHealth(WaitOutcome.Applied);
   const deployment = await requests.getDeployment({ userId: null }, record.identifier);
   const isDeletion = record.type === RequestType.Delete;
   // The identifier may have been reused, even by another request of the same user.

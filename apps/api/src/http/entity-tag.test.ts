@@ -3,19 +3,17 @@ import { entityTag, matchesNone, parseIfMatch } from './entity-tag.ts';
 
 describe('If-Match', () => {
   it.each([
-    [undefined, { kind: 'any' }],
-    ['*', { kind: 'any' }],
-    [entityTag(7), { kind: 'versions', versions: [7] }],
-    [entityTag(7, '81234'), { kind: 'versions', versions: [7] }],
-    ['"6", "7"', { kind: 'versions', versions: [6, 7] }],
+    [entityTag(7), [7]],
+    [entityTag(7, '81234'), [7]],
+    ['"6", "7"', [6, 7]],
     // Strong comparison: a weak tag never matches.
-    ['W/"7"', { kind: 'versions', versions: [] }],
-    ['"something else"', { kind: 'malformed' }],
-    ['"abc"', { kind: 'versions', versions: [] }],
-    ['7', { kind: 'malformed' }],
-    ['"7', { kind: 'malformed' }],
-    ['', { kind: 'malformed' }],
-    ['"99999999999999999999"', { kind: 'versions', versions: [] }],
+    ['W/"7"', []],
+    ['"something else"', null],
+    ['"abc"', []],
+    ['7', null],
+    ['"7', null],
+    ['', null],
+    ['"99999999999999999999"', []],
   ])('%s', (header, expected) => {
     expect(parseIfMatch(header)).toEqual(expected);
   });

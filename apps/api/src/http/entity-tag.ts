@@ -11,27 +11,21 @@
 const tagPattern = /^"(\d{1,15})(?:\.\d{1,20})?"$/;
 const tagListPattern = /^\s*(?:W\/)?"[\x21\x23-\x7e]*"(?:\s*,\s*(?:W\/)?"[\x21\x23-\x7e]*")*\s*$/;
 
-type IfMatch =
-  /** No header, or `*`: any version matches. */
-  | { readonly kind: 'any' }
-  /** One of these versions must match. Empty if no tag can be ours, so that nothing matches. */
-  | { readonly kind: 'versions'; readonly versions: readonly number[] }
-  | { readonly kind: 'malformed' };
-
 /** @param observed changes with the state in the cluster; null: the version is enough */
 export function entityTag(version: number, observed: string | number | null = null): string {
   return observed === null ? `"${version}"` : `"${version}.${observed}"`;
 }
 
-/** Parses If-Match, with the strong comparison: weak tags never match. */
-export function parseIfMatch(header: string | undefined): IfMatch {
-  if (header === undefined || header.trim() === '*') return { kind: 'any' };
-  if (!tagListPattern.test(header)) return { kind: 'malformed' };
-  const versions = splitTags(header).flatMap((tag) => {
+/**
+ * The versions in a list of tags. If-Match uses the strong comparison, so weak tags are left out,
+ * and so are tags that this API never sends. Null if the list is malformed.
+ */
+export function parseIfMatch(header: string): readonly number[] | null {
+  if (!tagListPattern.test(header)) return null;
+  return splitTags(header).flatMap((tag) => {
     const version = tagPattern.exec(tag)?.[1];
     return version === undefined ? [] : [Number(version)];
   });
-  return { kind: 'versions', versions };
 }
 
 /** True if If-None-Match contains the tag (weak comparison). The response is then 304. */

@@ -25,7 +25,11 @@ export const missingNames: Readonly<Record<Kind, string>> = {
 };
 
 type Target = Pick<Resources, 'name' | 'namespace'>;
-type CallOptions = { readonly id?: string; readonly key?: string; readonly headers?: object };
+type CallOptions = {
+  readonly id?: string;
+  readonly key?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+};
 const image = 'nginx:1.27';
 
 /** Valid bodies, for the routes that need one. */

@@ -1,47 +1,38 @@
 /**
- * What `?wait` needs for both jobs: a limit on the calls that wait at the same time, and a loop that
- * checks again after each change. The jobs decide what is waited for.
+ * `?wait` for deployments and databases: limits the number of waiting requests, and checks again
+ * after each change. The use case decides what to wait for.
  */
 import { pause } from '@windlass/base';
-import { WindlassError } from '@windlass/errors';
+import { isTransient, WindlassError } from '@windlass/errors';
 import { createSlots } from '../http/slots.ts';
+import type { Command, Wait } from './command.ts';
 
-/** The state is checked at least this often, because the feed may have missed something. */
+/** The state is checked at least this often, because the feed may have missed a change. */
 const pollMs = 1_000;
 /** Pause between checks, so that a busy rollout doesn't cause one query per pod. */
 const spacingMs = 10;
 
+type WaitCommand = Pick<Command, 'caller' | 'wait'>;
+
+/** Both methods return null if the command doesn't wait. Declare the slot with `using`. */
 export type WaitSlots = {
   /**
-   * Reserves a place for waiting. Call this before anything is queued, so that a request that can't
-   * wait is refused without side effects.
+   * Call this before saving a change, so that a request that can't wait has no side effects.
    *
-   * @throws WindlassError `rate-limited` if all places are taken, or too many by this user
+   * @throws WindlassError `rate-limited` if no slot is free for this user
    */
-  readonly reserve: (userId: string) => WaitSlot;
+  readonly reserve: (command: WaitCommand) => WaitSlot | null;
+  /** For a change that is already saved. Returns null instead of throwing. */
+  readonly tryReserve: (command: WaitCommand) => WaitSlot | null;
 };
 
-export type WaitSlot = {
-  /** Waits, then releases the place. */
-  readonly wait: (options: WaitOptions) => Promise<WaitResult>;
-  /** Releases the place without waiting. Can be called more than once. */
-  readonly release: () => void;
+export type WaitSlot = Disposable & {
+  readonly until: Wait['until'];
+  /** Calls `isDone` now, and after each change of the deployment or database with this name. */
+  readonly wait: (identifier: string, isDone: () => Promise<boolean>) => Promise<WaitResult>;
 };
 
-type WaitOptions = {
-  /** Name of the deployment or database. */
-  readonly identifier: string;
-  /** Called at once, and again after each of its changes, until it returns true. */
-  readonly isDone: () => Promise<boolean>;
-  /** From the query. It is cut to `timeoutMaxMs`. */
-  readonly timeoutSeconds: number;
-  /** Of the caller's credentials. The wait then ends like a timeout, and the next one needs new credentials. */
-  readonly expiresAtMs: number | null;
-  /** Aborts when the client disconnects. */
-  readonly signal: AbortSignal;
-};
-
-/** `interrupted`: the client has disconnected, or the process stops. */
+/** `interrupted`: the client has disconnected, or the process is stopping. */
 type WaitResult = 'done' | 'timeout' | 'interrupted';
 
 /** The part of the activity feed that waits need. An empty list: changes may have been missed. */
@@ -55,54 +46,63 @@ export function createWaitSlots(options: {
   readonly feed: Feed;
   readonly waitsMax: number;
   readonly timeoutMaxMs: number;
-  /** Aborts when the process stops. Waits then end, and the responses are sent. */
+  /** Aborts when the process stops. Waits are then interrupted, and the responses are sent. */
   readonly stopping: AbortSignal;
   readonly monotonicMs: () => number;
   readonly nowMs: () => number;
 }): WaitSlots {
-  const { feed, monotonicMs } = options;
-  /** A single user can't take all places. */
-  const slots = createSlots({
-    max: options.waitsMax,
-    perUserMax: Math.ceil(options.waitsMax / 4),
-  });
+  const { feed, monotonicMs, waitsMax } = options;
+  // A single user can't take all slots.
+  const slots = createSlots({ max: waitsMax, perUserMax: Math.ceil(waitsMax / 4) });
 
-  return { reserve };
+  return { reserve, tryReserve };
 
-  function reserve(userId: string): WaitSlot {
-    const slot = slots.take(userId);
-    if (!slot.ok) {
-      throw new WindlassError('rate-limited', 'Too many requests are already waiting.', {
-        retryAfterMs: 1_000,
-      });
-    }
-    const release = slot.value;
-    return { release, wait: (waitOptions) => wait(waitOptions).finally(release) };
+  function reserve(command: WaitCommand): WaitSlot | null {
+    const slot = tryReserve(command);
+    if (slot !== null || command.wait === null) return slot;
+    throw new WindlassError('rate-limited', 'Too many requests are already waiting.', {
+      retryAfterMs: 1_000,
+    });
   }
 
-  async function wait({
-    identifier,
-    isDone,
-    timeoutSeconds,
-    expiresAtMs,
-    signal,
-  }: WaitOptions): Promise<WaitResult> {
+  function tryReserve({ caller, wait }: WaitCommand): WaitSlot | null {
+    if (wait === null) return null;
+    const slot = slots.take(caller.userId);
+    if (!slot.ok) return null;
+    return {
+      until: wait.until,
+      wait: (identifier, isDone) => poll(wait, caller.expiresAtMs, identifier, isDone),
+      [Symbol.dispose]: slot.value,
+    };
+  }
+
+  /** The wait also times out when the caller's credentials expire. */
+  async function poll(
+    { timeoutSeconds, signal }: Wait,
+    expiresAtMs: number | null,
+    identifier: string,
+    isDone: () => Promise<boolean>,
+  ): Promise<WaitResult> {
     const validMs = (expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
     const deadlineAtMs =
       monotonicMs() + Math.min(timeoutSeconds * 1_000, options.timeoutMaxMs, validMs);
-    const changes = watchChanges(feed, identifier, [signal, options.stopping]);
-    try {
-      while (!(await isDone())) {
-        const leftMs = deadlineAtMs - monotonicMs();
-        if (changes.isAborted()) return 'interrupted';
-        if (leftMs <= 0) return 'timeout';
-        await changes.next(Math.min(leftMs, pollMs));
-      }
-      return 'done';
-    } finally {
-      changes.close();
+    using changes = watchChanges(feed, identifier, [signal, options.stopping]);
+    while (!(await isDone())) {
+      const leftMs = deadlineAtMs - monotonicMs();
+      if (changes.isAborted()) return 'interrupted';
+      if (leftMs <= 0) return 'timeout';
+      await changes.next(Math.min(leftMs, pollMs));
     }
+    return 'done';
   }
+}
+
+/** For reads after a change was accepted. An error would make the client send the change again. */
+export function nullIfUnavailable<Value>(read: Promise<Value>): Promise<Value | null> {
+  return read.catch((error: unknown) => {
+    if (isTransient(error)) return null;
+    throw error;
+  });
 }
 
 /** Waits for changes of one deployment or database. Aborting any of the signals ends the wait. */
@@ -113,9 +113,9 @@ function watchChanges(feed: Feed, identifier: string, signals: readonly AbortSig
     hasChanged = true;
     wakeUp?.();
   };
-  const leave = feed.listen((records) => {
-    const concerns = records.some((record) => record.identifier === identifier);
-    if (records.length === 0 || concerns) wake();
+  const unsubscribe = feed.listen((records) => {
+    const isAffected = records.some((record) => record.identifier === identifier);
+    if (records.length === 0 || isAffected) wake();
   });
   for (const signal of signals) signal.addEventListener('abort', wake);
   return {
@@ -134,8 +134,8 @@ function watchChanges(feed: Feed, identifier: string, signals: readonly AbortSig
       hasChanged = false;
       await pause(spacingMs);
     },
-    close: () => {
-      leave();
+    [Symbol.dispose]: () => {
+      unsubscribe();
       for (const signal of signals) signal.removeEventListener('abort', wake);
     },
   };

@@ -1,3 +1,4 @@
+import { addReplay, lockDeadLetter } from '@windlass/deployment-store';
 import { type KubeClient, KubeError } from '@windlass/kube';
 import { decodeMessage, StreamKind, streamName, subjects } from '@windlass/nats';
 import { DeadLetterSchema } from '@windlass/proto/deployment/v1';
@@ -44,12 +45,10 @@ describe('a revision without attempts left', () => {
 
     isDown = false;
     const id = items[0]?.id ?? '';
-    const replayed = await fixture.deadLetters.replayDeadLetter(
-      { userId: 'ada' },
-      id,
-      actor,
-      async () => null,
-    );
+    const replayed = await fixture.requests.transaction(async (tx) => {
+      const replay = await lockDeadLetter(tx, { userId: 'ada' }, id);
+      return replay.kind === 'replayable' ? addReplay(tx, replay, actor) : replay;
+    });
     expect(replayed.kind).toBe('replayed');
     await fixture.wakeRevision('unlucky');
     expect(await fixture.ended(request)).toMatchObject({ status: 'SUCCESS', deadLettered: false });

@@ -1,5 +1,5 @@
 /** Helpers that request databases and operations like the API does, and wait for their end. */
-import { newUuid, ok } from '@windlass/base';
+import { newUuid, required } from '@windlass/base';
 import {
   type DatabaseSpec,
   defaultSpec,
@@ -7,7 +7,13 @@ import {
   type SpecChange,
   toResourceName,
 } from '@windlass/database-model';
-import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
+import {
+  type DatabaseOperation,
+  type DatabaseRecord,
+  enqueueOperation,
+  lockDatabase,
+  readQueue,
+} from '@windlass/database-store';
 import { encodeMessage, publish, subjects } from '@windlass/nats';
 import type { Scope } from '@windlass/postgres';
 import { DatabaseWakeSchema } from '@windlass/proto/database/v1';
@@ -96,14 +102,14 @@ export function databaseFixture(fixture: WorkerFixture): DatabaseFixture {
       return database;
     },
     start: async (target, type, change = {}, { removesData = false, deadlineMs } = {}) => {
-      const outcome = await databases.acceptOperation({
-        ...accepting,
-        deadlineMs: deadlineMs ?? accepting.deadlineMs,
-        target,
-        scope,
-        ifVersion: null,
-        openOperationsMax: 10,
-        plan: () => ok({ type, change, removesData }),
+      const limits = { deadlineMs: deadlineMs ?? accepting.deadlineMs, openOperationsMax: 10 };
+      const outcome = await databases.transaction(async (tx) => {
+        const queue = await readQueue(tx, required(await lockDatabase(tx, scope, target), target));
+        return enqueueOperation(tx, { ...accepting, ...limits }, queue, {
+          type,
+          change,
+          removesData,
+        });
       });
       if (outcome.kind !== 'accepted') throw new Error(outcome.kind);
       await wake(outcome.database);

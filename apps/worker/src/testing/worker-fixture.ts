@@ -1,13 +1,16 @@
 /** A worker in this process, on real servers, with its own database, prefix and namespace. */
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
-import { newUuid } from '@windlass/base';
+import { newUuid, required } from '@windlass/base';
 import { createDatabaseStore, type DatabaseStore } from '@windlass/database-store';
 import { type DeploymentSpec, operationChange } from '@windlass/deployment-model';
 import {
+  addRevision,
   type ChangeInput,
   createDeploymentStores,
   type DeploymentStores,
+  findRollbackSpec,
+  lockRequest,
   type RequestRecord,
   type RequestStore,
 } from '@windlass/deployment-store';
@@ -168,25 +171,24 @@ export async function workerFixture(
       return request;
     },
     change: async (identifier, operation, change = (spec) => spec) => {
-      const outcome = await stores.requests.changeRequest({
-        target: { identifier },
-        scope,
-        actor,
-        key: null,
-        payloadHash: sha256(newUuid()),
-        operation,
-        ifVersion: null,
-        quota: noQuota,
-        openRevisionsMax: 100,
-        traceparent: null,
-        plan: ({ spec }, restored) => {
-          if (restored !== null) {
-            const args = { spec: restored, podsOnly: true };
-            return { ok: true, value: operationChange('ROLLBACK', spec, args) };
-          }
-          const changed = change(spec);
-          return { ok: true, value: { spec: changed, patch: computePatch(spec, changed) } };
-        },
+      const outcome = await stores.requests.transaction(async (tx) => {
+        const locked = required(await lockRequest(tx, scope, { identifier }), identifier);
+        const { current } = locked;
+        const context = { scope, actor, key: null, payloadHash: '', traceparent: null };
+        const input = {
+          ...context,
+          operation,
+          quota: noQuota,
+          openRevisionsMax: 100,
+          isDryRun: false,
+        };
+        if (operation === 'ROLLBACK') {
+          const spec = required(await findRollbackSpec(tx, current, null), 'an earlier version');
+          const rollback = operationChange('ROLLBACK', current.spec, { spec, podsOnly: true });
+          return addRevision(tx, locked, input, rollback);
+        }
+        const spec = change(current.spec);
+        return addRevision(tx, locked, input, { spec, patch: computePatch(current.spec, spec) });
       });
       if (outcome.kind !== 'accepted') throw new Error(`the change is ${outcome.kind}`);
       await wakeRevision(identifier);

@@ -1,78 +1,73 @@
 /**
- * Accepts an operation. The decision is made with the database's row locked. It is based on the
- * state after all operations accepted so far, so callers can request several operations in a row.
+ * The steps that accept an operation: lock the database, read its queue, and add to it. The API
+ * calls them in one transaction.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isUuid } from '@windlass/base';
 import { type DatabaseSpec, OperationType, storageBytes } from '@windlass/database-model';
-import type { Postgres, Scope } from '@windlass/postgres';
-import {
-  inScope,
-  lockUsers,
-  type Queryable,
-  queryOne,
-  retryRaces,
-  scopeValues,
-} from '@windlass/postgres/sql';
+import type { Scope } from '@windlass/postgres';
+import { inScope, lockUsers, type Queryable, queryOne, scopeValues } from '@windlass/postgres/sql';
 import {
   type DatabaseOperation,
   type DatabaseQuota,
   type DatabaseRecord,
   DatabaseStatus,
-  type OperationInput,
+  type OperationContext,
   type OperationOutcome,
   OperationStatus,
+  OperationStep,
   type PlannedOperation,
   type QuotaExceeded,
 } from './contract.ts';
-import { findRepeated } from './idempotency-keys.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { exceededDatabaseQuota } from './quota.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
-export function acceptOperation(
-  { prisma }: Postgres,
-  input: OperationInput,
-): Promise<OperationOutcome> {
-  return retryRaces(() => prisma.$transaction((client) => start(client, input)));
-}
+/** A locked database with its operations, oldest first. */
+export type OperationQueue = {
+  readonly database: DatabaseRecord;
+  readonly unsettled: readonly DatabaseOperation[];
+  /** The same, without those whose cancellation will take effect. */
+  readonly open: readonly DatabaseOperation[];
+  /** The database after its unsettled operations. The next operation is checked against this. */
+  readonly projected: DatabaseRecord;
+};
 
-async function start(client: Queryable, input: OperationInput): Promise<OperationOutcome> {
-  const { actor, scope, target, key, payloadHash, openOperationsMax } = input;
-  const database = await lockDatabase(client, scope, target);
-  if (database === null) return { kind: 'not-found' };
-  const repeated = await findRepeated(client, input);
-  if (repeated !== null) return repeated;
-  if (input.ifVersion !== null && input.ifVersion !== database.version) {
-    return { kind: 'version-mismatch', version: database.version };
-  }
-  const open = await listUnsettled(client, database.id);
-  const spec = open.reduce<DatabaseSpec>(
+export async function readQueue(tx: Queryable, database: DatabaseRecord): Promise<OperationQueue> {
+  const unsettled = await listUnsettled(tx, database.id);
+  const spec = unsettled.reduce<DatabaseSpec>(
     (current, { change }) => ({ ...current, ...change }),
     database.spec,
   );
-  const planned = input.plan({ ...database, spec, status: statusAfter(database, open) });
-  if (!planned.ok) return { kind: 'refused', error: planned.error };
-  const last = open.at(-1);
-  if (key === null && last !== undefined && isSame(last, planned.value)) {
+  const projected = { ...database, spec, status: statusAfter(database, unsettled) };
+  return { database, unsettled, open: unsettled.filter(willRun), projected };
+}
+
+/** Checks the length of the queue and the quota, then adds the operation. */
+export async function enqueueOperation(
+  tx: Queryable,
+  context: OperationContext,
+  { database, unsettled, projected }: OperationQueue,
+  planned: PlannedOperation,
+): Promise<OperationOutcome> {
+  const last = unsettled.at(-1);
+  if (context.key === null && last !== undefined && isSame(last, planned)) {
     return { kind: 'replayed', database, operation: last };
   }
-  if (open.length >= openOperationsMax) return { kind: 'queue-full', limit: openOperationsMax };
-  const bytes = storageBytes({ ...spec, ...planned.value.change });
-  const exceeded = await holdStorage(client, database, input.quota, spec, bytes);
+  const limit = context.openOperationsMax;
+  if (unsettled.length >= limit) return { kind: 'queue-full', limit };
+  const bytes = storageBytes({ ...projected.spec, ...planned.change });
+  const exceeded = await holdStorage(tx, database, context.quota, projected.spec, bytes);
   if (exceeded !== null) return exceeded;
-  const operation = await openOperation(client, {
-    database,
-    planned: planned.value,
-    origin: 'user',
-    actor,
-    key,
-    payloadHash,
-    deadlineMs: input.deadlineMs,
-    traceparent: input.traceparent,
-    after: last?.id,
-  });
-  return { kind: 'accepted', database, operation };
+  const added = { ...context, database, planned, origin: 'user', after: last?.id } as const;
+  return { kind: 'accepted', database, operation: await openOperation(tx, added) };
+}
+
+/** A cancellation has no effect once the operator has started. A deletion starts without it. */
+function willRun({ type, step, isCancelled }: DatabaseOperation): boolean {
+  if (!isCancelled) return true;
+  if (type === OperationType.Delete) return step !== OperationStep.Queued;
+  return step === OperationStep.Progressing || step === OperationStep.Ended;
 }
 
 /**

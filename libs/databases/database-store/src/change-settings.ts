@@ -1,50 +1,32 @@
-/** Changes settings of a database that don't affect the cluster, so they need no operation. */
+/** The steps that change the settings of a locked database. */
 import { required } from '@windlass/base';
-import type { Postgres } from '@windlass/postgres';
+import type { Actor } from '@windlass/postgres';
 import { type Queryable, queryOne } from '@windlass/postgres/sql';
-import { lockDatabase } from './accept-operation.ts';
-import type { DatabaseRecord, DatabaseSettingsInput, DatabaseStore } from './contract.ts';
+import type { DatabaseRecord, DatabaseSettings } from './contract.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
-export function changeSettings(
-  { prisma }: Postgres,
-  input: DatabaseSettingsInput,
-): ReturnType<DatabaseStore['changeSettings']> {
-  return prisma.$transaction(async (client) => {
-    const found = await lockDatabase(client, input.scope, input.target);
-    if (found === null) return { kind: 'not-found' };
-    if (input.ifVersion !== null && input.ifVersion !== found.version) {
-      return { kind: 'version-mismatch', version: found.version };
-    }
-    const deletion = await client.databaseOperation.findFirst({
-      where: { databaseId: found.id, type: 'delete', settled: false, cancelled: false },
-      select: { id: true },
-    });
-    // Otherwise, the user would believe that the database is safe.
-    if (deletion !== null && input.deletionProtection === true) {
-      return { kind: 'deleting', operation: deletion.id };
-    }
-    return { kind: 'changed', database: await writeSettings(client, found, input) };
+/** The ID of a deletion that is accepted, and neither settled nor cancelled. */
+export async function findPendingDeletion(
+  tx: Queryable,
+  { id }: DatabaseRecord,
+): Promise<string | null> {
+  const deletion = await tx.databaseOperation.findFirst({
+    where: { databaseId: id, type: 'delete', settled: false, cancelled: false },
+    select: { id: true },
   });
+  return deletion?.id ?? null;
 }
 
-/** Also writes the audit entry. The database must be locked. */
+/** Also writes the audit entry. */
 export async function writeSettings(
-  client: Queryable,
+  tx: Queryable,
   { id }: DatabaseRecord,
-  input: Pick<DatabaseSettingsInput, 'actor' | 'deletionProtection' | 'driftPolicy'>,
+  { userId, role, remoteAddress }: Actor,
+  { deletionProtection, driftPolicy }: DatabaseSettings,
 ): Promise<DatabaseRecord> {
-  const { userId, role, remoteAddress } = input.actor;
-  const row = await queryOne<DatabaseRow>(
-    client,
-    changeStatement,
-    id,
-    input.deletionProtection,
-    input.driftPolicy === null ? null : JSON.stringify(input.driftPolicy),
-    userId,
-    role,
-    remoteAddress,
-  );
+  const policy = driftPolicy === undefined ? null : JSON.stringify(driftPolicy);
+  const values = [id, deletionProtection ?? null, policy, userId, role, remoteAddress];
+  const row = await queryOne<DatabaseRow>(tx, changeStatement, ...values);
   return toDatabaseRecord(required(row, 'a locked database'));
 }
 

@@ -5,7 +5,6 @@
  * `spec` is the current desired state. An operation contains the change that it makes to the spec.
  * The spec changes when the operation succeeds, even after its deadline.
  */
-import type { Result } from '@windlass/base';
 import type {
   DatabaseHealth,
   DatabaseSpec,
@@ -15,13 +14,11 @@ import type {
   OperationMark,
   OperationType,
   Operator,
-  PutPlan,
-  PutTarget,
   Reading,
   SpecChange,
 } from '@windlass/database-model';
-import type { Actor, Page, PageInput, Scope } from '@windlass/postgres';
-import type { Queryable } from '@windlass/postgres/sql';
+import type { Actor, Page, PageInput, Scope, WriteContext } from '@windlass/postgres';
+import type { Queryable, RunTransaction } from '@windlass/postgres/sql';
 
 export const DatabaseStatus = {
   Present: 'present',
@@ -154,16 +151,10 @@ export type DatabaseQuota = {
   readonly storageBytesMax: number;
 };
 
-export type AcceptContext = {
-  readonly scope: Scope;
-  readonly actor: Actor;
-  /** The caller's idempotency key. Null if the caller sent none. */
-  readonly key: string | null;
-  readonly payloadHash: string;
+export type AcceptContext = WriteContext & {
   readonly quota: DatabaseQuota;
   /** Maximum time from its start to its end. Before that, it waits for up to 24 hours. */
   readonly deadlineMs: number;
-  readonly traceparent: string | null;
 };
 
 export type CreateDatabaseInput = AcceptContext & {
@@ -179,18 +170,9 @@ export type CreateDatabaseInput = AcceptContext & {
   readonly deletionProtection: boolean;
 };
 
-export type OperationInput = AcceptContext & {
-  /** ID or name of a database. */
-  readonly target: string;
-  /** From If-Match. Null if the header is absent. */
-  readonly ifVersion: number | null;
+export type OperationContext = AcceptContext & {
   /** Maximum number of operations that wait on one database. */
   readonly openOperationsMax: number;
-  /**
-   * Decides what to do. Pure, and called while the row is locked. The record contains the spec as
-   * it will be after all operations accepted so far. An error is returned as `refused`.
-   */
-  readonly plan: (database: DatabaseRecord) => Result<PlannedOperation, unknown>;
 };
 
 type AcceptedOperation = {
@@ -214,30 +196,10 @@ export type CreateDatabaseOutcome =
 export type OperationOutcome =
   | AcceptedOperation
   | { readonly kind: 'payload-mismatch' }
-  | { readonly kind: 'not-found' }
-  | { readonly kind: 'version-mismatch'; readonly version: number }
   | { readonly kind: 'queue-full'; readonly limit: number }
-  | { readonly kind: 'refused'; readonly error: unknown }
   | QuotaExceeded;
 
 export type NewDatabase = Omit<CreateDatabaseInput, keyof AcceptContext>;
-
-export type PutDatabaseInput = AcceptContext & {
-  readonly name: string;
-  /** True with If-Match, false with `If-None-Match: *`, otherwise null. */
-  readonly ifExists: boolean | null;
-  /** From If-Match. Null: any. */
-  readonly ifVersion: number | null;
-  readonly openOperationsMax: number;
-  /** Returns the outcome, but changes nothing. */
-  readonly isDryRun: boolean;
-  /** Used if the name is free. Null if the caller has just seen a database with this name. */
-  readonly creation: NewDatabase | null;
-  /** Used if it isn't. Pure, and called while the row is locked. An error is returned as `refused`. */
-  readonly plan: (target: PutTarget) => Result<PutPlan, unknown>;
-  /** Null: it stays. */
-  readonly deletionProtection: boolean | null;
-};
 
 export type AcceptedPut = {
   /** unchanged: there was no difference. replayed: the same key was already accepted. */
@@ -253,10 +215,7 @@ export type AcceptedPut = {
 export type PutDatabaseOutcome =
   | AcceptedPut
   | Exclude<CreateDatabaseOutcome | OperationOutcome, AcceptedOperation>
-  | { readonly kind: 'deleting' }
-  /** These two contradict `ifExists`. */
-  | { readonly kind: 'absent' }
-  | { readonly kind: 'exists'; readonly version: number };
+  | { readonly kind: 'deleting' };
 
 export type QuotaExceeded = {
   readonly kind: 'quota-exceeded';
@@ -264,13 +223,10 @@ export type QuotaExceeded = {
   readonly limit: number;
 };
 
-export type DatabaseSettingsInput = {
-  readonly target: string;
-  readonly scope: Scope;
-  readonly actor: Actor;
-  readonly ifVersion: number | null;
-  readonly deletionProtection: boolean | null;
-  readonly driftPolicy: DriftPolicy | null;
+/** Settings that are left out keep their value. */
+export type DatabaseSettings = {
+  readonly deletionProtection?: boolean;
+  readonly driftPolicy?: DriftPolicy;
 };
 
 export type CancelOutcome =
@@ -350,15 +306,8 @@ export type KnownResource = {
 export type DatabaseStore = {
   // For the API.
   readonly createDatabase: (input: CreateDatabaseInput) => Promise<CreateDatabaseOutcome>;
-  readonly putDatabase: (input: PutDatabaseInput) => Promise<PutDatabaseOutcome>;
-  readonly acceptOperation: (input: OperationInput) => Promise<OperationOutcome>;
-  readonly changeSettings: (input: DatabaseSettingsInput) => Promise<
-    | { readonly kind: 'changed'; readonly database: DatabaseRecord }
-    | { readonly kind: 'not-found' }
-    /** The protection would be too late. `operation`: ID of the deletion. */
-    | { readonly kind: 'deleting'; readonly operation: string }
-    | { readonly kind: 'version-mismatch'; readonly version: number }
-  >;
+  /** For the steps in accept-operation.ts, put-database.ts and change-settings.ts. */
+  readonly transaction: RunTransaction;
   /** By ID or name. By ID, it also finds databases whose data is deleted. */
   readonly getDatabase: (scope: Scope, target: string) => Promise<DatabaseRecord | null>;
   /** By ID, or the newest one that had this name, even if its data is deleted. */

@@ -24,7 +24,7 @@ import {
   type DatabaseRecord,
   DatabaseStatus,
 } from './contract.ts';
-import { findRepeated } from './idempotency-keys.ts';
+import { findRetry } from './idempotency-keys.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
 import { exceededDatabaseQuota } from './quota.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
@@ -44,11 +44,11 @@ export async function create(
   const { actor, quota, key, payloadHash } = input;
   // Waits for a transaction that is taking the name. It may be the first try of this call.
   const found = await queryOne<DatabaseRow>(client, holderStatement, input.name);
-  const repeated = await findRepeated(client, input);
-  if (repeated?.kind === 'replayed' && repeated.database.status !== DatabaseStatus.Present) {
+  const retry = await findRetry(client, input);
+  if (retry?.kind === 'replayed' && retry.database.status !== DatabaseStatus.Present) {
     return { kind: 'deleted-since' };
   }
-  if (repeated !== null) return repeated;
+  if (retry !== null) return retry;
   const holder = found === null ? null : toDatabaseRecord(found);
   if (holder !== null && !canReuse(holder, input)) {
     return { kind: 'name-taken', own: isOwn(holder, input) ? holder : null };

@@ -1,6 +1,5 @@
 /** Tests what PostgreSQL itself guarantees: leases, terms, one operation at a time. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ok } from '@windlass/base';
 import {
   type DatabaseHealth,
   type DatabaseSpec,
@@ -11,6 +10,8 @@ import {
 import { alice, openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { enqueueOperation, lockDatabase, readQueue } from './accept-operation.ts';
+import { writeSettings } from './change-settings.ts';
 import type { DatabaseLease, DatabaseRecord, DatabaseStore, DatabaseUpdate } from './contract.ts';
 import { createReconcilerStore, type ReconcilerStore } from './leadership.ts';
 import { createDatabaseStore } from './store.ts';
@@ -61,6 +62,18 @@ async function create(name: string, requested: SpecChange = {}): Promise<Databas
   });
   if (outcome.kind !== 'accepted') throw new Error(outcome.kind);
   return outcome.database;
+}
+
+function requestOperation(target: string, type: OperationType, deadlineMs = accepting.deadlineMs) {
+  return databases.transaction(async (tx) => {
+    const database = await lockDatabase(tx, accepting.scope, target);
+    if (database === null) throw new Error(`no database ${target}`);
+    const context = { ...accepting, deadlineMs, openOperationsMax: 5 };
+    const queue = await readQueue(tx, database);
+    const outcome = await enqueueOperation(tx, context, queue, { type, change: {} });
+    if (!('operation' in outcome)) throw new Error(outcome.kind);
+    return outcome.operation;
+  });
 }
 
 async function lease({ resourceName }: DatabaseRecord, ms = leaseMs): Promise<DatabaseLease> {
@@ -131,14 +144,7 @@ describe('a lease', () => {
   it('gives the operations in their order, one at a time', async () => {
     const database = await create('ordered');
     for (const type of [OperationType.Restart, OperationType.RotateCredentials]) {
-      await databases.acceptOperation({
-        ...accepting,
-        target: 'ordered',
-        scope: { userId: 'alice' },
-        ifVersion: null,
-        openOperationsMax: 5,
-        plan: () => ok({ type, change: {} }),
-      });
+      await requestOperation('ordered', type);
     }
     const seen: string[] = [];
     for (let more: boolean | null = true; more === true; ) {
@@ -233,16 +239,6 @@ it('tells each concurrent caller the owners of only its own resources', async ()
 });
 
 describe('a deletion', () => {
-  const requestOperation = (target: string, type: OperationType) =>
-    databases.acceptOperation({
-      ...accepting,
-      target,
-      scope: { userId: 'alice' },
-      ifVersion: null,
-      openOperationsMax: 5,
-      plan: () => ok({ type, change: {} }),
-    });
-
   it("doesn't wait for a database that is still being created", async () => {
     const database = await create('hasty');
     await databases.recordAndRelease(
@@ -272,32 +268,14 @@ describe('a deletion', () => {
   it("can't be cancelled once it has begun", async () => {
     const database = await settledDatabase('resolute');
     const requested = await requestOperation('resolute', OperationType.Delete);
-    if (!('operation' in requested)) throw new Error(requested.kind);
     await lease(database);
-    const cancelled = await databases.cancelOperation(
-      { userId: null },
-      requested.operation.id,
-      alice,
-    );
+    const cancelled = await databases.cancelOperation({ userId: null }, requested.id, alice);
     expect(cancelled.kind).toBe('too-late');
   });
 });
 
 describe('the deadline of an operation', () => {
   const dayMs = 24 * 3_600_000;
-  const requestOperation = async (target: string, type: OperationType, deadlineMs: number) => {
-    const requested = await databases.acceptOperation({
-      ...accepting,
-      deadlineMs,
-      target,
-      scope: { userId: 'alice' },
-      ifVersion: null,
-      openOperationsMax: 5,
-      plan: () => ok({ type, change: {} }),
-    });
-    if (!('operation' in requested)) throw new Error(requested.kind);
-    return requested.operation;
-  };
   const age = (id: string) =>
     db.postgres.pool.query(
       `UPDATE database_operations SET created_at = created_at - interval '25 hours' WHERE id = $1`,
@@ -399,14 +377,9 @@ describe('a term (invariant 2)', () => {
 
   it('writes nothing about a database that has changed since it was read', async () => {
     const stale = await settledDatabase('changed');
-    await databases.changeSettings({
-      target: 'changed',
-      scope: { userId: 'alice' },
-      actor: alice,
-      ifVersion: null,
-      deletionProtection: true,
-      driftPolicy: null,
-    });
+    await databases.transaction((tx) =>
+      writeSettings(tx, stale, alice, { deletionProtection: true }),
+    );
     const term = await reconciler.begin('pod-d', leaseMs);
     expect(await reconciler.startFix(term, stale, fix, leaseMs)).toBeNull();
     expect(await reconciler.adopt(term, stale, { replicas: 2 }, '')).toBe(false);

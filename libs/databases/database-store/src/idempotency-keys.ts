@@ -11,7 +11,7 @@ import {
 import { databaseById, operationById } from './read-databases.ts';
 import { toOperationRecord, withDatabase } from './records.ts';
 
-type Repeated =
+type Retry =
   | {
       readonly kind: 'replayed';
       readonly database: DatabaseRecord;
@@ -20,10 +20,10 @@ type Repeated =
   | { readonly kind: 'payload-mismatch' };
 
 /** Null if the key is new, or there is none. */
-export async function findRepeated(
+export async function findRetry(
   client: Queryable,
   { scope, actor, key, payloadHash }: AcceptContext,
-): Promise<Repeated | null> {
+): Promise<Retry | null> {
   if (key === null) return null;
   const used = await findKey(client, actor.userId, key);
   if (used === null) return null;
@@ -36,7 +36,7 @@ export async function findRepeated(
 }
 
 /** The same for a PUT. Its key names the database, because a PUT adds any number of operations. */
-export async function findRepeatedPut(
+export async function findPutRetry(
   client: Queryable,
   { scope, actor, key, payloadHash }: AcceptContext,
 ): Promise<PutDatabaseOutcome | null> {
@@ -57,23 +57,15 @@ export async function findRepeatedPut(
   return { kind: 'replayed', database, earlier, added: [], settings: {} };
 }
 
+/** Also for a PUT that changes nothing. Without its key, a late retry would undo a later change. */
 export async function recordPutKey(
   client: Queryable,
-  userId: string,
-  key: string,
-  payloadHash: string,
-  databaseId: string,
+  { actor: { userId }, key, payloadHash }: AcceptContext,
+  { id: requestId }: DatabaseRecord,
 ): Promise<void> {
+  if (key === null) return;
   await client.idempotencyKey.create({
-    data: {
-      userId,
-      key,
-      kind: 'database',
-      requestId: databaseId,
-      revision: 0,
-      operation: 'put',
-      payloadHash,
-    },
+    data: { userId, key, kind: 'database', requestId, revision: 0, operation: 'put', payloadHash },
   });
 }
 

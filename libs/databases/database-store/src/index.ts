@@ -1,9 +1,14 @@
 /** Databases and their operations in PostgreSQL. Read next: contract.ts, leadership.ts. */
+export { enqueueOperation, lockDatabase, readQueue } from './accept-operation.ts';
+export { findPendingDeletion, writeSettings } from './change-settings.ts';
 export * from './contract.ts';
+export { isOwn } from './create-database.ts';
+export { findPutRetry, findRetry, recordPutKey } from './idempotency-keys.ts';
 export {
   createReconcilerStore,
   type ReconciledDatabase,
   type ReconcilerStore,
 } from './leadership.ts';
+export { createByPut, hasBeenCreated, lockDatabaseName, updateByPut } from './put-database.ts';
 export type { LastBackup } from './record-backups.ts';
 export { createDatabaseStore } from './store.ts';

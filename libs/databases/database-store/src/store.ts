@@ -1,11 +1,14 @@
 /** The store of databases: all methods of its contract, bound to a pool. */
 
 import type { Postgres } from '@windlass/postgres';
-import { createBinder, recordClusterReading, withErrorConversion } from '@windlass/postgres/sql';
-import { acceptOperation } from './accept-operation.ts';
+import {
+  createBinder,
+  createTransactionRunner,
+  recordClusterReading,
+  withErrorConversion,
+} from '@windlass/postgres/sql';
 import { cancelOperation } from './cancel-operation.ts';
 import { catchUp } from './catch-up.ts';
-import { changeSettings } from './change-settings.ts';
 import type { DatabaseStore } from './contract.ts';
 import { countOverdue } from './count-overdue.ts';
 import { createDatabase } from './create-database.ts';
@@ -13,7 +16,6 @@ import { findDue, listKnownResources } from './find-due.ts';
 import { findNamespace } from './find-namespace.ts';
 import { readLeader } from './leadership.ts';
 import { leaseDatabase, renewLease, setDeadlineClock } from './lease-database.ts';
-import { putDatabase } from './put-database.ts';
 import {
   getDatabase,
   getLastDatabase,
@@ -35,9 +37,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
   const bound = createBinder(postgres);
   return {
     createDatabase: bound(createDatabase),
-    putDatabase: bound(putDatabase),
-    acceptOperation: bound(acceptOperation),
-    changeSettings: bound(changeSettings),
+    transaction: createTransactionRunner(postgres),
     getDatabase: bound(getDatabase),
     getLastDatabase: bound(getLastDatabase),
     listDatabases: bound(listDatabases),

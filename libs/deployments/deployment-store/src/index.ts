@@ -9,7 +9,18 @@ export {
   sendPlanned,
 } from './cluster.ts';
 export type * from './dead-letters/dead-letters.ts';
+export * from './dead-letters/replay-dead-letter.ts';
 export type * from './observed/observed.ts';
+export {
+  addRevision,
+  checkRequestState,
+  findPutRetry,
+  findRetry,
+  readPutState,
+  recordPutKey,
+} from './requests/change-request.ts';
+export { findRollbackSpec } from './requests/find-rollback-spec.ts';
+export { lockRequest } from './requests/locked-request.ts';
 export type * from './requests/requests.ts';
 export type * from './revisions/revisions.ts';
 export type * from './status/status.ts';

@@ -2,6 +2,7 @@
 import type { Postgres } from '@windlass/postgres';
 import {
   createBinder,
+  createTransactionRunner,
   deploymentsReadingKey,
   recordClusterReading,
   withErrorConversion,
@@ -13,7 +14,6 @@ import { getDeadLetter } from './dead-letters/get-dead-letter.ts';
 import { listDeadLetters } from './dead-letters/list-dead-letters.ts';
 import { listForReplay } from './dead-letters/list-for-replay.ts';
 import { recordDeadLetter } from './dead-letters/record-dead-letter.ts';
-import { replayDeadLetter } from './dead-letters/replay-dead-letter.ts';
 import { catchUp } from './observed/catch-up.ts';
 import { compareRevision } from './observed/compare-revision.ts';
 import { takeDueRechecks } from './observed/due-rechecks.ts';
@@ -27,14 +27,12 @@ import { reopenRevision } from './observed/reopen-revision.ts';
 import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddress } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
-import { changeRequest } from './requests/change-request.ts';
 import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
 import { getDeployment } from './requests/get-deployment.ts';
 import { getRequest } from './requests/get-request.ts';
 import { listDeployments } from './requests/list-deployments.ts';
 import { listRequests } from './requests/list-requests.ts';
 import { listRevisions } from './requests/list-revisions.ts';
-import { putRequest } from './requests/put-request.ts';
 import { countUsage } from './requests/quotas.ts';
 import type { RequestStore } from './requests/requests.ts';
 import { createClaimRevision } from './revisions/claim-revision.ts';
@@ -67,8 +65,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
   return {
     requests: {
       acceptRequest: withErrorConversion(createAcceptRequest(postgres)),
-      changeRequest: bound(changeRequest),
-      putRequest: bound(putRequest),
+      transaction: createTransactionRunner(postgres),
       getRequest: bound(getRequest),
       listRequests: bound(listRequests),
       getDeployment: bound(getDeployment),
@@ -111,7 +108,6 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       listDeadLetters: bound(listDeadLetters),
       getDeadLetter: bound(getDeadLetter),
       listForReplay: bound(listForReplay),
-      replayDeadLetter: bound(replayDeadLetter),
       dropDeadLetter: bound(dropDeadLetter),
       countOpen: bound(countOpen),
     },

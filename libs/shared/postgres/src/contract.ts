@@ -29,3 +29,15 @@ export type Page<Item> = { readonly items: readonly Item[]; readonly next: PageK
 /** The end of a page. The API puts it into an opaque cursor, together with the filters. */
 export type PageKey = { readonly after: string; readonly id: string };
 export type PageInput = { readonly limit: number; readonly after: PageKey | null };
+
+/** Who makes a change, and how a retry of it is recognized. */
+export type WriteContext = {
+  readonly scope: Scope;
+  readonly actor: Actor;
+  /** The caller's idempotency key. Null if the caller sent none. */
+  readonly key: string | null;
+  /** SHA-256 of the action and the body, in hex. A retry has the same key and the same hash. */
+  readonly payloadHash: string;
+  /** W3C traceparent to pass on, or null. */
+  readonly traceparent: string | null;
+};

@@ -10,6 +10,7 @@ export * from './contract.ts';
 export { readInstallation } from './installation.ts';
 export * from './journal/contract.ts';
 export { createJournal } from './journal/journal.ts';
+export type { Queryable as Transaction } from './query.ts';
 export {
   type CatchUp,
   createRecoveryStore,

@@ -1,6 +1,11 @@
 /** What the stores of deployments and databases are built with. Apps don't need it. */
 export { createStatementBatcher, fewItems } from './batches.ts';
-export { createBinder, withErrorConversion } from './bind.ts';
+export {
+  createBinder,
+  createTransactionRunner,
+  type RunTransaction,
+  withErrorConversion,
+} from './bind.ts';
 export {
   deploymentsReadingKey,
   deploymentsUnreadSince,

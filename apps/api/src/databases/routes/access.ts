@@ -39,7 +39,7 @@ function connectionRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const found = await requireRunning(deps, request, request.params.id);
+      const found = await requireRunning(deps, request.caller, request.params.id);
       const info = found.driver.connection(found.database);
       const external = await externalAddress(deps.kube, found.database, info);
       return reply.send({ ...info, external });
@@ -65,7 +65,7 @@ function credentialsRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const found = await requireRunning(deps, request, request.params.id);
+      const found = await requireRunning(deps, request.caller, request.params.id);
       const { secret } = found.driver.connection(found.database);
       const { namespace } = found.database;
       const kube = requireKube(deps.kube);

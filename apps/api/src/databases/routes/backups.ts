@@ -35,7 +35,7 @@ function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const database = await requireSource(deps, request, request.params.id);
+      const database = await requireSource(deps, request.caller, request.params.id);
       const backups = requireBackupDriver(database);
       const labelSelector = backups.backupSelector(database.resourceName);
       const { namespace } = database;

@@ -1,19 +1,15 @@
 /** PATCH and DELETE /api/v1/databases/:id */
-import { WindlassError } from '@windlass/errors';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
-import { toActor, toScope } from '../../http/caller.ts';
+import { parseCommand } from '../../http/parse-command.ts';
 import { changeHeaders, noQuery } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../http/schemas/responses.ts';
-import { versionMismatch } from '../../use-cases/errors.ts';
-import { acceptOperation, parseIfVersion } from '../change.ts';
-import { plannedDeletion } from '../check-operation.ts';
+import { changeSettings, deleteDatabase } from '../change.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
-import { noDatabase } from '../errors.ts';
 import { changeDatabaseReference, databaseTag, presentDatabase } from '../schemas/database.ts';
 import { databaseParams, operationWaitQuery } from '../schemas/parameters.ts';
-import { databasesPath } from './respond.ts';
+import { databasesPath, sendOperation } from './respond.ts';
 
 export const changeDatabaseRoutes = [patchDatabaseRoute, deleteDatabaseRoute];
 
@@ -50,25 +46,11 @@ function patchDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const { caller, body, params } = request;
-      const outcome = await deps.databases.changeSettings({
-        target: params.id,
-        scope: toScope(caller),
-        actor: toActor(caller),
-        ifVersion: parseIfVersion(request),
-        deletionProtection: body.deletionProtection ?? null,
-        driftPolicy: body.driftPolicy ?? null,
-      });
-      if (outcome.kind === 'not-found') throw noDatabase(params.id);
-      if (outcome.kind === 'version-mismatch') throw versionMismatch(outcome.version);
-      if (outcome.kind === 'deleting') {
-        const detail = `The database is being deleted. To keep it, run \`windlass db cancel ${outcome.operation}\` first.`;
-        throw new WindlassError('conflict', detail);
-      }
-      const { database } = outcome;
+      const command = parseCommand(request, reply);
+      const database = await changeSettings(deps, command, request.params.id, request.body);
       return reply
         .header('etag', databaseTag(database))
-        .send(presentDatabase(database, caller.teams));
+        .send(presentDatabase(database, request.caller.teams));
     },
   });
 }
@@ -99,15 +81,13 @@ function deleteDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
         ),
       },
     },
-    handler: (request, reply) => {
-      const { params, query } = request;
-      const removesData = query.data === 'delete';
-      return acceptOperation(deps, request, reply, {
-        target: params.id,
-        query,
-        body: { delete: removesData },
-        plan: plannedDeletion(removesData),
-      });
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      const removesData = request.query.data === 'delete';
+      return sendOperation(
+        reply,
+        await deleteDatabase(deps, command, request.params.id, removesData),
+      );
     },
   });
 }

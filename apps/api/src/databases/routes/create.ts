@@ -1,12 +1,14 @@
 /** POST /api/v1/databases */
+
 import type { ApiServer } from '../../http/api-server.ts';
+import { parseCommand } from '../../http/parse-command.ts';
 import { createHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { createDatabase } from '../create.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { createDatabaseReference } from '../schemas/database.ts';
 import { operationWaitQuery } from '../schemas/parameters.ts';
-import { databasesPath } from './respond.ts';
+import { databasesPath, sendOperation } from './respond.ts';
 
 export function createDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
@@ -36,6 +38,9 @@ export function createDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void
         ),
       },
     },
-    handler: (request, reply) => createDatabase(deps, request, reply, request.query, request.body),
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      return sendOperation(reply, await createDatabase(deps, command, request.body));
+    },
   });
 }

@@ -43,7 +43,7 @@ function driftRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const { database, driver } = await requireRunning(deps, request, request.params.id);
+      const { database, driver } = await requireRunning(deps, request.caller, request.params.id);
       const { namespace, resourceName: name, spec, driftPolicy } = database;
       const kube = requireKube(deps.kube);
       const key = { namespace, name, deadlineMs: clusterDeadlineMs };

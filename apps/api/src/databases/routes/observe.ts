@@ -40,7 +40,7 @@ function databasePodsRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const { database } = await requireRunning(deps, request, request.params.id);
+      const { database } = await requireRunning(deps, request.caller, request.params.id);
       const pods = await listPods(
         requireKube(deps.kube),
         database.namespace,
@@ -70,7 +70,7 @@ function databaseEventsRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const { database, driver } = await requireRunning(deps, request, request.params.id);
+      const { database, driver } = await requireRunning(deps, request.caller, request.params.id);
       const { namespace, resourceName: name } = database;
       const kube = requireKube(deps.kube);
       const [resource, pods] = await Promise.all([
@@ -101,7 +101,7 @@ function databaseLogsRoute(server: ApiServer, deps: DatabaseDeps): void {
     },
     handler: async (request, reply) => {
       const { query } = request;
-      const { database } = await requireRunning(deps, request, request.params.id);
+      const { database } = await requireRunning(deps, request.caller, request.params.id);
       const kube = requireKube(deps.kube);
       await auditRead(deps, request, 'database.logs', database.name, database.namespace);
       const pods = await listPods(kube, database.namespace, podSelector(database));

@@ -1,28 +1,19 @@
 /** Operations on databases: start, list, get, cancel and retry. */
-import { OperationType, type SpecChange } from '@windlass/database-model';
-import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
-import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { OperationType } from '@windlass/database-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
-import { toActor, toScope } from '../../http/caller.ts';
 import { listQuery, readPage } from '../../http/page.ts';
+import { parseCommand } from '../../http/parse-command.ts';
 import { changeHeaders, createHeaders, emptyBody, noQuery } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { findOffer } from '../catalogue.ts';
-import { acceptOperation } from '../change.ts';
-import { plannedDeletion, plannedOperation } from '../check-operation.ts';
+import { cancelOperation, retryOperation, startOperation } from '../change.ts';
+import { readOperation } from '../complete.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
-import { noOperation } from '../errors.ts';
-import { requireDatabase, requireOperation } from '../find.ts';
-import {
-  presentOperation,
-  type StartOperationBody,
-  startOperationReference,
-} from '../schemas/operation.ts';
+import { requireDatabase } from '../find.ts';
+import { presentOperation, startOperationReference } from '../schemas/operation.ts';
 import { databaseParams, operationParams, operationWaitQuery } from '../schemas/parameters.ts';
-import { waitForOperation } from '../wait-for-operation.ts';
-import { databasesPath, operationsPath } from './respond.ts';
+import { databasesPath, operationsPath, sendOperation } from './respond.ts';
 
 export const databaseOperationRoutes = [
   startOperationRoute,
@@ -31,24 +22,6 @@ export const databaseOperationRoutes = [
   cancelOperationRoute,
   retryOperationRoute,
 ];
-
-type StartedType = StartOperationBody['type'];
-
-/** The fields that each type changes. It needs at least one of them. */
-const fieldsByType: Readonly<Record<StartedType, readonly (keyof SpecChange)[]>> = {
-  scale: ['replicas'],
-  resize: ['cpu', 'memory'],
-  grow: ['storage'],
-  update: ['version'],
-  reconfigure: ['config'],
-  'schedule-backups': ['backupSchedule'],
-  backup: [],
-  restart: [],
-  'rotate-credentials': [],
-  halt: [],
-  resume: [],
-  recreate: [],
-};
 
 const listQuerySchema = listQuery({
   type: Type.Optional(oneOf('Only operations of this type.', Object.values(OperationType))),
@@ -72,18 +45,9 @@ function startOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
       response: acceptedResponses,
     },
     handler: async (request, reply) => {
-      const { body, params } = request;
-      const change = toSpecChange(body);
-      const offers =
-        change.version === undefined
-          ? null
-          : await offersFor(deps, await requireDatabase(deps, request, params.id));
-      return acceptOperation(deps, request, reply, {
-        target: params.id,
-        query: request.query,
-        body,
-        plan: plannedOperation(body.type, change, offers),
-      });
+      const command = parseCommand(request, reply);
+      const { params, body } = request;
+      return sendOperation(reply, await startOperation(deps, command, params.id, body));
     },
   });
 }
@@ -106,7 +70,7 @@ function listOperationsRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request) => {
-      const { id } = await requireDatabase(deps, request, request.params.id);
+      const { id } = await requireDatabase(deps, request.caller, request.params.id);
       return readPage(
         request,
         `operations of ${id}`,
@@ -134,11 +98,8 @@ function getOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const operation = await requireOperation(deps, request, request.params.id);
-      const seen = await waitForOperation(deps.databases, request, operation, request.query, () =>
-        deps.waits.reserve(request.caller.userId),
-      );
-      return reply.send(presentOperation(seen));
+      const command = parseCommand(request, reply);
+      return presentOperation(await readOperation(deps, command, request.params.id));
     },
   });
 }
@@ -166,23 +127,8 @@ function cancelOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const { caller, params } = request;
-      const outcome = await deps.databases.cancelOperation(
-        toScope(caller),
-        params.id,
-        toActor(caller),
-      );
-      switch (outcome.kind) {
-        case 'accepted':
-          deps.onCommitted(outcome.operation.database);
-          return reply.code(202).send(presentOperation(outcome.operation));
-        case 'not-found':
-          throw noOperation(params.id);
-        case 'too-late':
-          throw new WindlassError('conflict', describeTooLate(outcome.operation));
-        default:
-          return outcome satisfies never;
-      }
+      const operation = await cancelOperation(deps, request.caller, request.params.id);
+      return reply.code(202).send(presentOperation(operation));
     },
   });
 }
@@ -205,21 +151,8 @@ function retryOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
       response: acceptedResponses,
     },
     handler: async (request, reply) => {
-      const operation = await requireOperation(deps, request, request.params.id);
-      if (operation.endedAt === null || operation.status === 'done') {
-        const detail = `Only operations that ended without success can be retried. This one is ${operation.status}.`;
-        throw new WindlassError('conflict', detail);
-      }
-      const { type, change, removesData, databaseId } = operation;
-      return acceptOperation(deps, request, reply, {
-        target: databaseId,
-        query: request.query,
-        body: { retry: operation.id },
-        plan:
-          type === OperationType.Delete
-            ? plannedDeletion(removesData)
-            : plannedOperation(type, change, null),
-      });
+      const command = parseCommand(request, reply);
+      return sendOperation(reply, await retryOperation(deps, command, request.params.id));
     },
   });
 }
@@ -237,32 +170,3 @@ const acceptedResponses = {
     'idempotency-payload-mismatch',
   ),
 };
-
-function toSpecChange({ type, ...given }: StartOperationBody): SpecChange {
-  const taken = fieldsByType[type];
-  const problems: FieldProblem[] = Object.keys(given)
-    .filter((field) => !taken.some((each) => each === field))
-    .map((field) => ({ field, message: `must be left out, because ${type} doesn't change it` }));
-  const [first] = taken;
-  if (first !== undefined && taken.every((field) => !(field in given))) {
-    problems.push({ field: first, message: `is required for ${type}` });
-  }
-  if (problems.length > 0) {
-    throw new WindlassError('validation-failed', 'The operation needs other fields.', {
-      fields: problems,
-    });
-  }
-  if (type === 'halt') return { halted: true };
-  if (type === 'resume') return { halted: false };
-  return given;
-}
-
-async function offersFor({ kube }: DatabaseDeps, database: DatabaseRecord) {
-  return (await findOffer(kube, database))?.offers ?? null;
-}
-
-function describeTooLate({ status, step, type }: DatabaseOperation): string {
-  return step === 'ended'
-    ? `The operation has ended: ${status}.`
-    : `The operator has already started this operation (${type}), so it can't be cancelled.`;
-}

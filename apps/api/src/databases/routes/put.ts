@@ -1,10 +1,13 @@
 /** PUT /api/v1/databases/:id */
+
 import type { ApiServer } from '../../http/api-server.ts';
+import { parseCommand } from '../../http/parse-command.ts';
+import { putHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../http/schemas/responses.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { putDatabase } from '../put.ts';
-import { putDatabaseReference, putHeaders, putParams, putQuery } from '../schemas/put.ts';
-import { databasesPath } from './respond.ts';
+import { putDatabaseReference, putParams, putQuery } from '../schemas/put.ts';
+import { databasesPath, sendPut } from './respond.ts';
 
 const unchangedOrDryRun = {
   description: 'No difference, or a retry. With dryRun: what would happen.',
@@ -48,9 +51,10 @@ export function putDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
         ),
       },
     },
-    handler: (request, reply) => {
-      const { query, body, params } = request;
-      return putDatabase(deps, request, reply, query, { ...body, name: params.id });
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      const result = await putDatabase(deps, command, { ...request.body, name: request.params.id });
+      return 'database' in result ? sendPut(reply, result) : reply.send(result);
     },
   });
 }

@@ -104,7 +104,7 @@ function getDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const database = await requireDatabase(deps, request, request.params.id);
+      const database = await requireDatabase(deps, request.caller, request.params.id);
       const tag = databaseTag(database);
       reply.header('etag', tag);
       if (matchesNone(request.headers['if-none-match'], tag)) return reply.code(304).send();

@@ -1,5 +1,5 @@
 /** Query and path parameters that several endpoints of databases share. */
-import { type Static, Type } from 'typebox';
+import { Type } from 'typebox';
 import { timeoutSecondsSchema } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 
@@ -22,7 +22,6 @@ export const operationWaitQuery = Type.Object(
   },
   { additionalProperties: false },
 );
-export type OperationWaitQuery = Static<typeof operationWaitQuery>;
 
 export const operationParams = Type.Object({
   id: Type.String({ format: 'uuid', description: 'ID of the operation.' }),

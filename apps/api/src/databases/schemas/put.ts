@@ -2,7 +2,6 @@
 import { OperationType } from '@windlass/database-model';
 import { type Static, Type } from 'typebox';
 import { dryRunProperties } from '../../http/dry-run.ts';
-import { changeHeaders } from '../../http/schemas/parameters.ts';
 import { oneOf, reference } from '../../http/schemas/primitives.ts';
 import { type CreateDatabaseBody, createDatabaseSchema, type Database } from './database.ts';
 import { databaseNameSchema } from './fields.ts';
@@ -19,17 +18,6 @@ export const putQuery = Type.Object(
   },
   { additionalProperties: false },
 );
-export type PutQuery = Static<typeof putQuery>;
-
-export const putHeaders = Type.Object({
-  ...changeHeaders.properties,
-  'If-None-Match': Type.Optional(
-    Type.String({
-      description: '`*`: only create. If it exists, the response is 412.',
-      maxLength: 1_024,
-    }),
-  ),
-});
 
 const { name: _name, ...withoutName } = createDatabaseSchema.properties;
 

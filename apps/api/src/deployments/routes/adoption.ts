@@ -1,18 +1,20 @@
 /** Takes over a running Deployment, and gives it back. */
-import { fail, ok } from '@windlass/base';
+
 import { Operation } from '@windlass/deployment-model';
 import { requireRole } from '../../auth/roles.ts';
 import { clusterRateLimit } from '../../cluster/connection.ts';
 import type { ApiServer } from '../../http/api-server.ts';
+import { parseCommand } from '../../http/parse-command.ts';
 import { changeHeaders, createHeaders, emptyBody, noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { adoptDeployment } from '../adopt.ts';
-import { carryOutChange } from '../change.ts';
+import { changeDeployment } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
-import { checkUnadoption } from '../read-adoption.ts';
 import { adoptBodyReference } from '../schemas/adoption.ts';
 import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
 import { acceptedHeaders, changeResponses, requestOrDryRun } from '../schemas/responses.ts';
+import { mergedSpecSchema } from '../schemas/spec.ts';
+import { sendResult } from './respond.ts';
 
 export const adoptionRoutes = [
   adoptDeploymentRoute,
@@ -53,11 +55,16 @@ function adoptDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
         ),
       },
     },
-    handler: (request, reply) =>
-      adoptDeployment(deps, request, reply, request.query, {
+    handler: async (request, reply) => {
+      const { result, warning } = await adoptDeployment(deps, parseCommand(request, reply), {
         identifier: request.params.id,
         body: request.body,
-      }),
+        validateSpec: request.compileValidationSchema(mergedSpecSchema, 'body'),
+      });
+      // Kubernetes sends its warnings in the same form.
+      if (warning !== null) reply.header('warning', `299 - "${warning}"`);
+      return sendResult(reply, result);
+    },
   });
 }
 
@@ -78,17 +85,12 @@ function unadoptDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
       body: emptyBody,
       response: { ...changeResponses, ...problemResponses('forbidden', 'quota-exceeded') },
     },
-    handler: (request, reply) =>
-      carryOutChange(deps, request, reply, request.query, {
-        target: { identifier: request.params.id },
-        operation: Operation.Unadopt,
-        body: null,
-        rollbackTo: null,
-        plan: (current) => {
-          const rejection = checkUnadoption(deps, request.caller, current);
-          return rejection === null ? ok({ spec: current.spec, patch: {} }) : fail(rejection);
-        },
-      }),
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      const target = { identifier: request.params.id };
+      const change = { operation: Operation.Unadopt };
+      return sendResult(reply, await changeDeployment(deps, command, target, change));
+    },
   });
 }
 

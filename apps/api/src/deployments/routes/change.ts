@@ -1,18 +1,17 @@
 /** Changes a deployment with a merge patch, or deletes it. */
-import { fail, ok } from '@windlass/base';
+
 import { Operation } from '@windlass/deployment-model';
 import type { FastifyRequest } from 'fastify';
 import type { ApiServer } from '../../http/api-server.ts';
+import { parseCommand } from '../../http/parse-command.ts';
 import { changeHeaders } from '../../http/schemas/parameters.ts';
-import { applyPatch } from '../apply-patch.ts';
-import { type Change, carryOutChange } from '../change.ts';
-import { fillVariables } from '../database-variables.ts';
+import { changeDeployment, patchDeployment } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { changeQuery, deploymentParams, requestParams } from '../schemas/parameters.ts';
 import { patchBodyReference } from '../schemas/request.ts';
 import { changeResponses } from '../schemas/responses.ts';
 import { mergedSpecSchema } from '../schemas/spec.ts';
-import { requestsPath } from './respond.ts';
+import { requestsPath, sendResult } from './respond.ts';
 
 export const changeDeploymentRoutes = [
   patchRequestRoute,
@@ -20,6 +19,7 @@ export const changeDeploymentRoutes = [
   deleteDeploymentRoute,
 ];
 
+const deletion = { operation: Operation.Delete };
 const patchMediaType = /^application\/merge-patch\+json\b/i;
 
 function patchRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
@@ -42,22 +42,11 @@ function patchRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
     },
     onRequest: readMergePatchAsJson,
     handler: async (request, reply) => {
-      const { body } = request;
-      const { filled, checkNamespace } = await fillVariables(deps, request.caller, body);
+      const command = parseCommand(request, reply);
+      const target = { request: request.params.id };
       const validateSpec = request.compileValidationSchema(mergedSpecSchema, 'body');
-      return carryOutChange(deps, request, reply, request.query, {
-        target: { request: request.params.id },
-        operation: Operation.Update,
-        body,
-        rollbackTo: null,
-        secretsIn: () => filled,
-        plan: (current, _rollbackSpec, admit) => {
-          const rejection = checkNamespace(current.namespace);
-          return rejection === null
-            ? applyPatch(current, filled, validateSpec, admit)
-            : fail(rejection);
-        },
-      });
+      const patch = { body: request.body, validateSpec };
+      return sendResult(reply, await patchDeployment(deps, command, target, patch));
     },
   });
 }
@@ -91,11 +80,11 @@ function deleteRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
       headers: changeHeaders,
       response: changeResponses,
     },
-    handler: (request, reply) =>
-      carryOutChange(deps, request, reply, request.query, {
-        target: { request: request.params.id },
-        ...deletion,
-      }),
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      const target = { request: request.params.id };
+      return sendResult(reply, await changeDeployment(deps, command, target, deletion));
+    },
   });
 }
 
@@ -113,17 +102,10 @@ function deleteDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
       headers: changeHeaders,
       response: changeResponses,
     },
-    handler: (request, reply) =>
-      carryOutChange(deps, request, reply, request.query, {
-        target: { identifier: request.params.id },
-        ...deletion,
-      }),
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      const target = { identifier: request.params.id };
+      return sendResult(reply, await changeDeployment(deps, command, target, deletion));
+    },
   });
 }
-
-const deletion: Omit<Change, 'target'> = {
-  operation: Operation.Delete,
-  body: null,
-  rollbackTo: null,
-  plan: ({ spec }) => ok({ spec, patch: {} }),
-};

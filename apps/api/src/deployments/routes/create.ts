@@ -1,5 +1,7 @@
 /** POST /api/v1/deployments/requests/create */
+
 import type { ApiServer } from '../../http/api-server.ts';
+import { parseCommand } from '../../http/parse-command.ts';
 import { createHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { createDeployment } from '../create.ts';
@@ -7,7 +9,7 @@ import type { DeploymentDeps } from '../dependencies.ts';
 import { changeQuery } from '../schemas/parameters.ts';
 import { createBodyReference } from '../schemas/request.ts';
 import { acceptedHeaders, requestOrDryRun } from '../schemas/responses.ts';
-import { requestsPath } from './respond.ts';
+import { requestsPath, sendResult } from './respond.ts';
 
 export function createRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
@@ -39,7 +41,9 @@ export function createRequestRoute(server: ApiServer, deps: DeploymentDeps): voi
         ),
       },
     },
-    handler: (request, reply) =>
-      createDeployment(deps, request, reply, request.query, request.body),
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      return sendResult(reply, await createDeployment(deps, command, request.body));
+    },
   });
 }

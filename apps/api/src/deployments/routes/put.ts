@@ -1,23 +1,15 @@
 /** PUT /api/v1/deployments/:id */
-import { Type } from 'typebox';
+
 import type { ApiServer } from '../../http/api-server.ts';
-import { changeHeaders } from '../../http/schemas/parameters.ts';
+import { parseCommand } from '../../http/parse-command.ts';
+import { putHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { putDeployment } from '../put.ts';
 import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
 import { putBodyReference } from '../schemas/request.ts';
 import { acceptedHeaders, requestOrDryRun } from '../schemas/responses.ts';
-
-const putHeaders = Type.Object({
-  ...changeHeaders.properties,
-  'If-None-Match': Type.Optional(
-    Type.String({
-      description: '`*`: only creates. If the deployment exists, the response is 412.',
-      maxLength: 1_024,
-    }),
-  ),
-});
+import { sendResult } from './respond.ts';
 
 export function putDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
@@ -59,10 +51,9 @@ export function putDeploymentRoute(server: ApiServer, deps: DeploymentDeps): voi
         ),
       },
     },
-    handler: (request, reply) =>
-      putDeployment(deps, request, reply, request.query, {
-        identifier: request.params.id,
-        body: request.body,
-      }),
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      return sendResult(reply, await putDeployment(deps, command, request.params.id, request.body));
+    },
   });
 }

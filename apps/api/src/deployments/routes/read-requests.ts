@@ -2,18 +2,18 @@
 import { RequestStatus, RequestType } from '@windlass/deployment-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
-import { toScope } from '../../http/caller.ts';
 import { entityTag, matchesNone } from '../../http/entity-tag.ts';
 import { listQuery, readPage, teamFilterSchema, userFilterSchema } from '../../http/page.ts';
+import { parseCommand } from '../../http/parse-command.ts';
 import { namespaceSchema, readHeaders } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import { readRequest } from '../complete.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
-import { requireRequest } from '../find.ts';
 import { requestParams, waitQuery } from '../schemas/parameters.ts';
 import { identifierSchema, presentRequest } from '../schemas/request.ts';
 import { requestHeaders } from '../schemas/responses.ts';
-import { requestsPath, respondWithRequest, sendRequest } from './respond.ts';
+import { requestsPath, sendResult } from './respond.ts';
 
 export const readRequestRoutes = [listRequestsRoute, getRequestRoute];
 
@@ -65,21 +65,14 @@ function getRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const { caller, query } = request;
-      const scope = toScope(caller);
-      const read = () => requireRequest(deps.requests, scope, { request: request.params.id });
-      if (query.wait !== undefined) {
-        return respondWithRequest(deps, request, reply, query, async () => ({
-          status: 200,
-          record: await read(),
-        }));
-      }
-      const record = await read();
-      const tag = entityTag(record.version);
-      if (matchesNone(request.headers['if-none-match'], tag)) {
+      const { params, query, headers } = request;
+      const command = parseCommand(request, reply);
+      const result = await readRequest(deps, command, params.id, query.revision);
+      const tag = entityTag(result.record.version);
+      if (command.wait === null && matchesNone(headers['if-none-match'], tag)) {
         return reply.code(304).header('etag', tag).send();
       }
-      return sendRequest(reply, 200, record);
+      return sendResult(reply, result);
     },
   });
 }

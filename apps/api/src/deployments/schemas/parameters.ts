@@ -1,17 +1,14 @@
 /** Query and path parameters that several endpoints of deployments share. */
-import { type Static, Type } from 'typebox';
+import { Type } from 'typebox';
 import { timeoutSecondsSchema } from '../../http/schemas/parameters.ts';
 import { oneOf, requestId } from '../../http/schemas/primitives.ts';
 import { identifierSchema } from './request.ts';
-
-export const WaitFor = { Applied: 'applied', Rollout: 'rollout' } as const;
-export type WaitFor = (typeof WaitFor)[keyof typeof WaitFor];
 
 const waitProperties = {
   wait: Type.Optional(
     oneOf(
       'Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone.',
-      Object.values(WaitFor),
+      ['applied', 'rollout'],
     ),
   ),
   timeoutSeconds: timeoutSecondsSchema,
@@ -27,7 +24,6 @@ export const waitQuery = Type.Object(
   { ...waitProperties, revision: Type.Optional(revisionSchema) },
   { additionalProperties: false },
 );
-export type WaitQuery = Static<typeof waitQuery>;
 
 export const changeQuery = Type.Object(
   {
@@ -40,7 +36,6 @@ export const changeQuery = Type.Object(
   },
   { additionalProperties: false },
 );
-export type ChangeQuery = Static<typeof changeQuery>;
 
 export const requestParams = Type.Object({
   id: requestId('The ID of a request, or the X-Request-ID that you sent.'),

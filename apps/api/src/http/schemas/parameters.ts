@@ -19,7 +19,7 @@ export const namespaceSchema = label('Kubernetes namespace.');
 
 export const noQuery = Type.Object({}, { additionalProperties: false });
 
-/** For the document only. parseIdempotencyKey reads the headers by their lower-case names. */
+/** `parseCommand` reads these headers by their lowercase names. */
 export const createHeaders = Type.Object({
   'X-Request-ID': Type.Optional(
     requestId(
@@ -37,6 +37,16 @@ const ifNoneMatchDescription =
 export const changeHeaders = Type.Object({
   ...createHeaders.properties,
   'If-Match': Type.Optional(Type.String({ description: ifMatchDescription, maxLength: 1_024 })),
+});
+
+export const putHeaders = Type.Object({
+  ...changeHeaders.properties,
+  'If-None-Match': Type.Optional(
+    Type.String({
+      description: '`*`: only creates. If the resource exists, the response is 412.',
+      maxLength: 1_024,
+    }),
+  ),
 });
 
 export const readHeaders = Type.Object({

@@ -20,7 +20,6 @@ beforeAll(async () => {
 });
 afterAll(() => db.close());
 
-const admitAll = async () => null;
 const mine = { userId: 'alice' } as const;
 
 async function getDeadLetter(identifier: string) {
@@ -50,7 +49,7 @@ describe('dead letters', () => {
       droppedAt: null,
     });
     expect([...letter.payload]).toEqual([0, 1, 255]);
-    const replayed = await db.store.replayDeadLetter(mine, letter.id, alice, admitAll);
+    const replayed = await db.store.replayDeadLetter(mine, letter.id, alice);
     expect(replayed).toMatchObject({
       kind: 'replayed',
       request: {
@@ -62,8 +61,8 @@ describe('dead letters', () => {
         error: null,
       },
     });
-    const again = await db.store.replayDeadLetter(mine, letter.id, alice, admitAll);
-    expect(again).toEqual({ kind: 'already-ended' });
+    const again = await db.store.replayDeadLetter(mine, letter.id, alice);
+    expect(again).toEqual({ kind: 'closed' });
     expect(await db.store.dropDeadLetter(mine, letter.id, alice)).toBe(false);
     expect(await db.store.getDeadLetter(mine, letter.id)).toMatchObject({ replayedRevision: 2 });
     await expect(getDeadLetter('replay')).rejects.toThrow('no letter');
@@ -77,7 +76,7 @@ describe('dead letters', () => {
     const before = await db.store.countOpen();
     const [first, second] = [await dead('counted-1'), await dead('counted-2')];
     expect(await db.store.countOpen()).toBe(before + 2);
-    await db.store.replayDeadLetter(mine, first.letter.id, alice, admitAll);
+    await db.store.replayDeadLetter(mine, first.letter.id, alice);
     await db.store.dropDeadLetter(mine, second.letter.id, alice);
     expect(await db.store.countOpen()).toBe(before);
     await finish(db.store, 'counted-1');
@@ -88,12 +87,12 @@ describe('dead letters', () => {
     const stores = [db.store, await db.another()];
     const outcomes = await Promise.all(
       Array.from({ length: 10 }, (_, index) =>
-        nth(stores, index).replayDeadLetter(everything, letter.id, admin, admitAll),
+        nth(stores, index).replayDeadLetter(everything, letter.id, admin),
       ),
     );
     const kinds = outcomes.map((outcome) => outcome.kind);
     expect(kinds.filter((kind) => kind === 'replayed')).toHaveLength(1);
-    expect(kinds.filter((kind) => kind === 'already-ended')).toHaveLength(9);
+    expect(kinds.filter((kind) => kind === 'closed')).toHaveLength(9);
   });
 
   it('of a deletion stay a deletion', async () => {
@@ -102,7 +101,7 @@ describe('dead letters', () => {
     await change(db.store, changing('replay-delete', { operation: 'DELETE' }));
     await finish(db.store, 'replay-delete', 'dead');
     const letter = await getDeadLetter('replay-delete');
-    const outcome = await db.store.replayDeadLetter(mine, letter.id, alice, admitAll);
+    const outcome = await db.store.replayDeadLetter(mine, letter.id, alice);
     expect(outcome).toMatchObject({ kind: 'replayed', request: { type: 'DELETE' } });
     expect(await claim(db.store, 'replay-delete')).toMatchObject({ operation: 'DELETE' });
   });
@@ -110,7 +109,7 @@ describe('dead letters', () => {
   it('are superseded by a newer revision, even while it is open', async () => {
     const { letter } = await dead('superseded');
     await change(db.store, scaling('superseded', 2));
-    const outcome = () => db.store.replayDeadLetter(mine, letter.id, alice, admitAll);
+    const outcome = () => db.store.replayDeadLetter(mine, letter.id, alice);
     expect(await outcome()).toEqual({ kind: 'superseded' });
     await finish(db.store, 'superseded', 'dead');
     expect(await outcome()).toEqual({ kind: 'superseded' });
@@ -128,8 +127,8 @@ describe('dead letters', () => {
     expect(failed).toMatchObject({ status: 'FAILURE', deadLettered: false, version: 3 });
     const kept = await db.store.getDeadLetter(mine, letter.id);
     expect(kept).toMatchObject({ droppedAt: expect.any(Date), isReplayable: false });
-    expect(await db.store.replayDeadLetter(mine, letter.id, alice, admitAll)).toEqual({
-      kind: 'already-ended',
+    expect(await db.store.replayDeadLetter(mine, letter.id, alice)).toEqual({
+      kind: 'closed',
     });
     const { items } = await db.journal.listAudit(mine, {}, firstPage);
     expect(items[0]).toMatchObject({ action: 'dead-letter.drop', target: 'dropped', revision: 1 });
@@ -144,7 +143,7 @@ describe('dead letters', () => {
       { userId: null, identifier: null, revision: null, isReplayable: false },
     ]);
     const id = found[0]?.id ?? '';
-    expect(await db.store.replayDeadLetter(everything, id, admin, admitAll)).toEqual({
+    expect(await db.store.replayDeadLetter(everything, id, admin)).toEqual({
       kind: 'not-replayable',
     });
     expect(await db.store.dropDeadLetter(everything, id, admin)).toBe(true);
@@ -172,7 +171,7 @@ describe('dead letters', () => {
     for (const id of ['x', newUuid()]) {
       expect(await db.store.getDeadLetter(everything, id)).toBeNull();
       expect(await db.store.dropDeadLetter(everything, id, admin)).toBe(false);
-      expect(await db.store.replayDeadLetter(everything, id, admin, admitAll)).toEqual({
+      expect(await db.store.replayDeadLetter(everything, id, admin)).toEqual({
         kind: 'not-found',
       });
     }

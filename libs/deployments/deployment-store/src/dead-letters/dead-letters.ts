@@ -1,8 +1,5 @@
 /** Revisions and messages that were given up. Workers record them, and users replay or drop them. */
-import type { SpecChange } from '@windlass/deployment-model';
 import type { Actor, Page, PageInput, Scope } from '@windlass/postgres';
-import type { Queryable } from '@windlass/postgres/sql';
-import type { CurrentRequest, RequestRecord } from '../requests/requests.ts';
 
 export type DeadLetterStore = {
   /** For a message without a revision. `endRevision` records those of revisions. */
@@ -15,13 +12,6 @@ export type DeadLetterStore = {
   readonly getDeadLetter: (scope: Scope, id: string) => Promise<DeadLetterRecord | null>;
   /** IDs of waiting dead letters. Last are those that can't be replayed: they stay there. */
   readonly listForReplay: (scope: Scope, limit: number) => Promise<readonly string[]>;
-  /** Creates a new revision from the dead letter, unless there is a newer one (`superseded`). */
-  readonly replayDeadLetter: (
-    scope: Scope,
-    id: string,
-    actor: Actor,
-    admit: AdmitReplay,
-  ) => Promise<ReplayOutcome>;
   readonly dropDeadLetter: (scope: Scope, id: string, actor: Actor) => Promise<boolean>;
   /** Those of all users that are neither replayed nor dropped. */
   readonly countOpen: () => Promise<number>;
@@ -62,15 +52,3 @@ export type DeadLetterRecord = {
   /** It is still waiting, and is the newest revision of a request. */
   readonly isReplayable: boolean;
 };
-
-/** Checks the change again. It is called while the row is locked, so it must read in this transaction. */
-export type AdmitReplay = (
-  current: CurrentRequest,
-  change: SpecChange,
-  transaction: Queryable,
-) => Promise<Error | null>;
-
-export type ReplayOutcome =
-  | { readonly kind: 'rejected'; readonly error: Error }
-  | { readonly kind: 'replayed'; readonly request: RequestRecord }
-  | { readonly kind: 'not-found' | 'superseded' | 'already-ended' | 'not-replayable' };

@@ -1,61 +1,69 @@
-/** Creates a new revision from a dead letter. */
+/** The two steps of a replay. The API calls them in one transaction, and checks the policy in between. */
 import { isUuid, required } from '@windlass/base';
-import { nextRequestState, Operation, rebasedSpec } from '@windlass/deployment-model';
-import type { Actor, Postgres, Scope } from '@windlass/postgres';
 import {
-  inScope,
-  type Model,
-  type Queryable,
-  queryOne,
-  retryRaces,
-  scopeValues,
-} from '@windlass/postgres/sql';
-import { lockRequest, toCurrentRequest } from '../requests/locked-request.ts';
+  nextRequestState,
+  Operation,
+  type RequestType,
+  rebasedSpec,
+  type SpecChange,
+} from '@windlass/deployment-model';
+import type { Actor, Scope } from '@windlass/postgres';
+import { inScope, type Model, type Queryable, queryOne, scopeValues } from '@windlass/postgres/sql';
+import { type LockedRequest, lockRequest } from '../requests/locked-request.ts';
 import { openRevision, replayOperation } from '../requests/open-revision.ts';
+import type { RequestRecord } from '../requests/requests.ts';
 import { lettersWithNamespace } from './dead-letter-record.ts';
-import type { AdmitReplay, ReplayOutcome } from './dead-letters.ts';
 
-export async function replayDeadLetter(
-  { prisma }: Postgres,
+export type Replay = {
+  readonly kind: 'replayable';
+  /** ID of the dead letter. */
+  readonly id: string;
+  readonly locked: LockedRequest;
+  readonly type: RequestType;
+  readonly change: SpecChange;
+};
+
+/** `superseded`: the request has a newer revision. `closed`: it was already replayed or dropped. */
+type NoReplay = { readonly kind: 'not-found' | 'superseded' | 'closed' | 'not-replayable' };
+
+export type ReplayOutcome =
+  | { readonly kind: 'replayed'; readonly request: RequestRecord }
+  | NoReplay;
+
+/** Locks the dead letter and its request, and returns the change that a replay would make. */
+export async function lockDeadLetter(
+  tx: Queryable,
   scope: Scope,
   id: string,
-  actor: Actor,
-  admit: AdmitReplay,
-): Promise<ReplayOutcome> {
+): Promise<Replay | NoReplay> {
   if (!isUuid(id)) return { kind: 'not-found' };
-  return retryRaces(() => prisma.$transaction((client) => replay(client, scope, id, actor, admit)));
+  const letter = await queryOne<LetterRow>(tx, lockLetterStatement, ...scopeValues(scope), id);
+  if (letter === null) return { kind: 'not-found' };
+  if (!letter.waiting) return { kind: 'closed' };
+  if (letter.requestId === null) return { kind: 'not-replayable' };
+  const locked = await lockRequest(tx, scope, { request: letter.requestId });
+  if (locked === null) return { kind: 'not-found' };
+  const { record, current, state } = locked;
+  if (record.revision !== Number(letter.revision)) return { kind: 'superseded' };
+  const event = { kind: 'accepted', operation: Operation.Replay, openRevisionsMax: 1 } as const;
+  const next = nextRequestState(state, event);
+  if (!next.ok) return { kind: 'superseded' };
+  const { patch } = letter;
+  const spec = rebasedSpec(current.spec, letter.operation, { spec: record.spec, patch });
+  return { kind: 'replayable', id, locked, type: next.value.type, change: { spec, patch } };
 }
 
-async function replay(
-  client: Queryable,
-  scope: Scope,
-  id: string,
+/** Adds the revision, and closes the dead letter. */
+export async function addReplay(
+  tx: Queryable,
+  { id, locked: { record }, type, change }: Replay,
   actor: Actor,
-  admit: AdmitReplay,
 ): Promise<ReplayOutcome> {
-  const letter = await queryOne<LetterRow>(client, lockLetterStatement, ...scopeValues(scope), id);
-  if (letter === null) return { kind: 'not-found' };
-  if (!letter.waiting) return { kind: 'already-ended' };
-  if (letter.requestId === null) return { kind: 'not-replayable' };
-  const locked = await lockRequest(client, scope, { request: letter.requestId });
-  if (locked === null) return { kind: 'not-found' };
-  if (locked.record.revision !== Number(letter.revision)) return { kind: 'superseded' };
-  const moved = nextRequestState(locked.state, {
-    kind: 'accepted',
-    operation: Operation.Replay,
-    openRevisionsMax: 1,
-  });
-  if (!moved.ok) return { kind: 'superseded' };
-  const { patch } = letter;
-  const spec = rebasedSpec(locked.base, letter.operation, { spec: locked.record.spec, patch });
-  const error = await admit(toCurrentRequest(locked), { spec, patch }, client);
-  if (error !== null) return { kind: 'rejected', error };
-  const opened = await openRevision(client, {
-    request: locked.record,
-    type: moved.value.type,
-    operation: replayOperation(locked.record),
-    spec,
-    patch,
+  const opened = await openRevision(tx, {
+    request: record,
+    type,
+    operation: replayOperation(record),
+    ...change,
     actor,
     action: 'dead-letter.replay',
     outcome: 'accepted',
@@ -63,7 +71,7 @@ async function replay(
     traceparent: null,
   });
   const request = required(opened, 'the identifier of a request that failed');
-  await client.deadLetter.update({ where: { id }, data: { replayedRevision: request.revision } });
+  await tx.deadLetter.update({ where: { id }, data: { replayedRevision: request.revision } });
   return { kind: 'replayed', request };
 }
 

@@ -21,7 +21,8 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
   const everything = { userId: null };
   const locked = await lockRequest(client, everything, { identifier });
   if (locked?.record.id !== newer.requestId) return false;
-  const { record, base, adopted } = locked;
+  const { record } = locked;
+  const { spec: base, adopted } = locked.current;
   const isBehind =
     claim === null
       ? record.revision < revision && !(isDeleted(record) && record.status === 'SUCCESS')

@@ -27,7 +27,7 @@ export function reopenRevision(
         request: locked.record,
         type: moved.value.type,
         operation: replayOperation(locked.record),
-        spec: locked.base,
+        spec: locked.current.spec,
         patch: null,
         actor: system,
         action: 'request.reopen',

@@ -68,7 +68,6 @@ it('never turns an unadoption into a deletion', async () => {
     scope,
     items[0]?.id ?? '',
     accepting(identifier).actor,
-    async () => null,
   );
   expect(replayed).toMatchObject({ request: { operation: 'UNADOPT' } });
   await finish(db.store, identifier);
@@ -86,7 +85,7 @@ it('counts nothing as applied after a second adoption has failed', async () => {
   await change(db.store, changing(identifier, { operation: 'ADOPT', adopted }));
   await finish(db.store, identifier, 'failure');
 
-  const planned = await db.store.changeRequest(changing(identifier, { dryRun: true }));
+  const planned = await db.store.changeRequest(changing(identifier, { isDryRun: true }));
   await change(db.store, changing(identifier, { operation: 'DELETE' }));
   const claimed = await claim(db.store, identifier);
   expect([planned, claimed]).toMatchObject([{ applied: null }, { adopted, applied: null }]);

@@ -1,3 +1,4 @@
+import { required } from '@windlass/base';
 import {
   nextRequestState,
   Operation,
@@ -17,10 +18,12 @@ import {
   openTestStore,
   reopen,
   scaling,
+  type TestChange,
   type TestStore,
   updating,
 } from '../testing/test-store.ts';
-import type { ChangeInput } from './requests.ts';
+import { addRevision } from './change-request.ts';
+import { lockRequest } from './locked-request.ts';
 
 let db: TestStore;
 beforeAll(async () => {
@@ -28,9 +31,7 @@ beforeAll(async () => {
 });
 afterAll(() => db.close());
 
-const changeRequest = (input: ChangeInput) => db.store.changeRequest(input);
-
-const rejectingPlan: ChangeInput['plan'] = () => ({ ok: false, error: 'because' });
+const changeRequest = (input: TestChange) => db.store.changeRequest(input);
 
 describe('changeRequest', () => {
   it('makes a new revision, by the id, the request id or the identifier', async () => {
@@ -76,11 +77,11 @@ describe('changeRequest', () => {
     await accept(db.store, 'keys');
     const input = scaling('keys', 2, { key: 'k1' });
     const first = await change(db.store, input);
-    expect(await changeRequest({ ...input, ifVersion: 1 })).toEqual({
+    expect(await changeRequest(input)).toEqual({
       kind: 'replayed',
       request: first,
     });
-    const mismatches: Partial<ChangeInput>[] = [
+    const mismatches: Partial<TestChange>[] = [
       { payloadHash: 'c'.repeat(64) },
       { operation: 'RESTART' },
       { operation: 'DELETE' },
@@ -127,26 +128,13 @@ describe('changeRequest', () => {
           changing('counter', {
             operation: 'SCALE',
             openRevisionsMax: 100,
-            plan: ({ spec }) => ({
-              ok: true,
-              value: operationChange('SCALE', spec, { replicas: spec.replicas + 1 }),
-            }),
+            plan: (spec) => operationChange('SCALE', spec, { replicas: spec.replicas + 1 }),
           }),
         ),
       ),
     );
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-counter');
     expect(request).toMatchObject({ revision: 21, version: 21, spec: { replicas: 20 } });
-  });
-
-  it('refuses a version that is not the current one', async () => {
-    await accept(db.store, 'version');
-    expect(await changeRequest(scaling('version', 2, { ifVersion: 2 }))).toEqual({
-      kind: 'version-mismatch',
-      version: 1,
-    });
-    const changed = await change(db.store, scaling('version', 2, { ifVersion: 1 }));
-    expect(changed.version).toBe(2);
   });
 
   it('limits the queue', async () => {
@@ -160,12 +148,15 @@ describe('changeRequest', () => {
     await change(db.store, scaling('queue', 3, { openRevisionsMax: 2 }));
   });
 
-  it('does nothing when the plan refuses', async () => {
+  it('writes nothing if the transaction throws', async () => {
     const created = await accept(db.store, 'plan');
-    expect(await changeRequest(changing('plan', { plan: rejectingPlan, key: 'plan' }))).toEqual({
-      kind: 'refused',
-      error: 'because',
+    const input = changing('plan', { key: 'plan' });
+    const transaction = db.store.transaction(async (tx) => {
+      const locked = required(await lockRequest(tx, input.scope, input.target), 'the request');
+      await addRevision(tx, locked, input, input.plan(created.spec));
+      throw new Error('rejected');
     });
+    await expect(transaction).rejects.toThrow('rejected');
     expect(await db.store.getRequest({ userId: 'alice' }, created.id)).toEqual(created);
     expect(await db.rows(`SELECT 1 FROM idempotency_keys WHERE key = 'plan'`)).toEqual([]);
   });
@@ -259,7 +250,7 @@ describe('changeRequest', () => {
   it('decides a dry run, but changes nothing', async () => {
     const created = await accept(db.store, 'tried');
     await finish(db.store, 'tried');
-    expect(await changeRequest(scaling('tried', 3, { dryRun: true }))).toMatchObject({
+    expect(await changeRequest(scaling('tried', 3, { isDryRun: true }))).toMatchObject({
       kind: 'planned',
       change: { spec: { replicas: 3 }, patch: { replicas: 3 } },
       applied: { revision: 1 },
@@ -366,17 +357,12 @@ async function apply(identifier: string, event: string): Promise<boolean> {
       if (letter === undefined) return false;
       const who = [{ userId: 'alice' }, letter.id, admin] as const;
       if (event === 'drop') return store.dropDeadLetter(...who);
-      return (await store.replayDeadLetter(...who, async () => null)).kind === 'replayed';
+      return (await store.replayDeadLetter(...who)).kind === 'replayed';
     }
     default: {
       const operation = Object.values(Operation).find((each) => each === event);
       if (operation === undefined) throw new Error(event);
-      const input = changing(identifier, {
-        operation,
-        openRevisionsMax,
-        rollbackTo: 1,
-        plan: ({ spec }) => ({ ok: true, value: { spec, patch: {} } }),
-      });
+      const input = changing(identifier, { operation, openRevisionsMax });
       return (await store.changeRequest(input)).kind === 'accepted';
     }
   }

@@ -3,7 +3,7 @@
  * always take locks in this order: request, address, user, identifier.
  */
 import { isUuid, required } from '@windlass/base';
-import type { Adopted, DeploymentSpec, RequestState } from '@windlass/deployment-model';
+import type { DeploymentSpec, RequestState } from '@windlass/deployment-model';
 import type { Scope } from '@windlass/postgres';
 import {
   inScope,
@@ -14,19 +14,13 @@ import {
   scopeValues,
 } from '@windlass/postgres/sql';
 import { requestById } from './get-request.ts';
-import type { ChangeInput, CurrentRequest, RequestRecord } from './requests.ts';
+import type { CurrentRequest, RequestRecord, RequestTarget } from './requests.ts';
 
 export type LockedRequest = {
   readonly record: RequestRecord;
   /** The record, as the state machine sees it. */
   readonly state: RequestState;
-  /** The base of the next change: the newest spec that wasn't refused. */
-  readonly base: DeploymentSpec;
-  /** What the pods run with, as the watcher has last seen it. Also has what others set with kubectl. */
-  readonly running: Partial<DeploymentSpec>;
-  readonly adopted: Adopted | null;
-  /** See `CurrentRequest`. */
-  readonly isDeployed: boolean;
+  readonly current: CurrentRequest;
   /** What currently counts for the quota. */
   readonly counted: { readonly deployments: number; readonly replicas: number };
 };
@@ -35,7 +29,7 @@ export type LockedRequest = {
 export async function lockRequest(
   client: Queryable,
   scope: Scope,
-  target: ChangeInput['target'],
+  target: RequestTarget,
 ): Promise<LockedRequest | null> {
   const id = await lockTarget(client, scope, target);
   if (id === null) return null;
@@ -45,32 +39,32 @@ export async function lockRequest(
     'counts of a locked request',
   );
   const { type, status, deadLettered } = record;
+  const { adopted } = held;
+  const isCounted = held.counted ?? false;
   return {
     record,
     state: { type, status, deadLettered, openRevisions: held.open },
-    base: held.base ?? record.spec,
-    running: held.running ?? {},
-    adopted: held.adopted,
-    isDeployed: held.adopted !== null || (held.base !== null && !held.isMissing),
-    counted: { deployments: Number(held.counted ?? false), replicas: held.replicas ?? 0 },
+    current: {
+      ...record,
+      spec: held.base ?? record.spec,
+      running: held.running ?? {},
+      adopted,
+      isDeployed: adopted !== null || (held.base !== null && !held.isMissing),
+      isCounted,
+    },
+    counted: { deployments: Number(isCounted), replicas: held.replicas ?? 0 },
   };
-}
-
-export function toCurrentRequest(locked: LockedRequest): CurrentRequest {
-  const { record, base, running, adopted, isDeployed, counted } = locked;
-  const isCounted = counted.deployments > 0;
-  return { ...record, spec: base, running, adopted, isDeployed, isCounted };
 }
 
 type HeldRow = { readonly open: number; readonly isMissing: boolean } & OuterJoined<
   Pick<Model.Identifier, 'replicas' | 'counted'> &
-    Pick<LockedRequest, 'adopted' | 'base' | 'running'>
+    Pick<CurrentRequest, 'adopted' | 'running'> & { readonly base: DeploymentSpec }
 >;
 
 async function lockTarget(
   client: Queryable,
   scope: Scope,
-  target: ChangeInput['target'],
+  target: RequestTarget,
 ): Promise<string | null> {
   const lock = async (statement: string, name: string) => {
     const values = [...scopeValues(scope), name];

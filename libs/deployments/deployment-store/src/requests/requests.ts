@@ -1,12 +1,10 @@
 /** What the API stores and reads: requests, their revisions, and the deployments that resulted. */
-import type { Result } from '@windlass/base';
 import type {
   Adopted,
   AwaitedRevision,
   DeploymentSpec,
   Health,
   Operation,
-  PutSpec,
   PutState,
   RequestStatus,
   RequestType,
@@ -14,14 +12,13 @@ import type {
   ShownHealth,
   SpecChange,
 } from '@windlass/deployment-model';
-import type { Actor, Failure, Page, PageInput, Scope } from '@windlass/postgres';
-import type { Queryable } from '@windlass/postgres/sql';
+import type { Actor, Failure, Page, PageInput, Scope, WriteContext } from '@windlass/postgres';
+import type { RunTransaction } from '@windlass/postgres/sql';
 
 export type RequestStore = {
   readonly acceptRequest: (input: AcceptInput) => Promise<AcceptOutcome>;
-  readonly changeRequest: (input: ChangeInput) => Promise<ChangeOutcome>;
-  /** Updates a deployment if it differs from the spec. `not-found` also if it was deleted. */
-  readonly putRequest: (input: PutInput) => Promise<PutOutcome>;
+  /** For the steps in change-request.ts and ../dead-letters/replay-dead-letter.ts. */
+  readonly transaction: RunTransaction;
   /** By the request's ID, or by the caller's own request ID. */
   readonly getRequest: (scope: Scope, idOrRequestId: string) => Promise<RequestRecord | null>;
   readonly listRequests: (
@@ -255,46 +252,18 @@ export type CurrentRequest = RequestRecord & {
   readonly isCounted: boolean;
 };
 
-export type ChangeInput = {
-  /** The request by its ID or request ID, or by the deployment's identifier. */
-  readonly target: { readonly request: string } | { readonly identifier: string };
-  readonly scope: Scope;
-  readonly actor: Actor;
-  /** The caller's idempotency key for this change. Null if the caller sent none. */
-  readonly key: string | null;
-  readonly payloadHash: string;
+/** A request by its ID or request ID, or by the identifier of its deployment. */
+export type RequestTarget = { readonly request: string } | { readonly identifier: string };
+
+export type ChangeInput = WriteContext & {
   readonly operation: Operation;
-  /** From If-Match. Null if the header is absent. Must be the row's version. */
-  readonly ifVersion: number | null;
-  /** For ROLLBACK: the target. Null = the last revision that worked and ran something else. */
-  readonly rollbackTo?: number | null;
   /** For ADOPT: replaces the object of an earlier adoption. */
   readonly adopted?: Adopted;
   readonly quota: Quota;
   /** Maximum number of open revisions of one deployment. */
   readonly openRevisionsMax: number;
-  readonly traceparent: string | null;
-  /**
-   * Reads the `owners` for `plan`: the users of the databases that the change refers to, by the name
-   * of the Secret or account. It must use the transaction, because the pool may have no other
-   * connection.
-   */
-  readonly readOwners?: (
-    transaction: Queryable,
-    rollbackSpec: DeploymentSpec | null,
-    current: CurrentRequest,
-  ) => Promise<ReadonlyMap<string, readonly string[]>>;
-  /**
-   * Calculates the change from the newest spec that wasn't refused. For ROLLBACK, it also gets the
-   * spec to return to. Pure, and called while the row is locked. An error is returned as `refused`.
-   */
-  readonly plan: (
-    current: CurrentRequest,
-    rollbackSpec: DeploymentSpec | null,
-    owners: ReadonlyMap<string, readonly string[]>,
-  ) => Result<SpecChange, unknown>;
-  /** Makes all decisions, but changes nothing. */
-  readonly dryRun?: boolean;
+  /** Makes all checks, but changes nothing. */
+  readonly isDryRun: boolean;
 };
 
 /** A revision whose spec was applied to the cluster. */
@@ -306,41 +275,18 @@ export type ChangeOutcome =
   | {
       readonly kind: 'planned';
       readonly request: RequestRecord;
+      readonly input: ChangeInput;
       readonly change: SpecChange;
       readonly applied: AppliedRevision | null;
     }
   | { readonly kind: 'replayed'; readonly request: RequestRecord }
   | { readonly kind: 'payload-mismatch' }
-  | { readonly kind: 'not-found' }
-  | { readonly kind: 'version-mismatch'; readonly version: number }
+  | DeletedSince
   /** The deployment is deleted or being deleted. A DELETE returns `replayed` instead. */
   | { readonly kind: 'deleting' }
-  | { readonly kind: 'revision-not-found' }
-  /** A rollback without a revision has found nothing to return to. */
-  | { readonly kind: 'no-earlier-version'; readonly isAdopted: boolean }
   | AddressTaken
   | { readonly kind: 'queue-full'; readonly limit: number }
-  | { readonly kind: 'quota-exceeded'; readonly quota: keyof Quota; readonly limit: number }
-  | { readonly kind: 'refused'; readonly error: unknown };
-
-export type PutInput = Omit<ChangeInput, 'operation' | 'rollbackTo' | 'adopted' | 'plan'> & {
-  readonly spec: PutSpec;
-  /** Null if the caller has named none. */
-  readonly namespace: string | null;
-  /** Checks the change, if there is one. Pure. An error is returned as `refused`. */
-  readonly admit: (
-    current: CurrentRequest,
-    change: SpecChange,
-    owners: ReadonlyMap<string, readonly string[]>,
-  ) => Error | null;
-};
-
-export type PutOutcome =
-  | ChangeOutcome
-  | DeletedSince
-  /** The deployment already is as wanted, or will be after its open revisions. */
-  | { readonly kind: 'unchanged'; readonly request: RequestRecord }
-  | { readonly kind: 'other-namespace'; readonly namespace: string };
+  | { readonly kind: 'quota-exceeded'; readonly quota: keyof Quota; readonly limit: number };
 
 export type RequestFilter = {
   readonly status?: RequestStatus;

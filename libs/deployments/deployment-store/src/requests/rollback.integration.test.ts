@@ -23,10 +23,7 @@ const rollingBack = (rollbackTo: number | null, identifier = 'rollback') =>
   changing(identifier, {
     operation: 'ROLLBACK',
     rollbackTo,
-    plan: (_current, desired) =>
-      desired === null
-        ? { ok: false, error: 'none' }
-        : { ok: true, value: { spec: desired, patch: desired } },
+    plan: (spec) => ({ spec, patch: spec }),
   });
 
 const running = ({ image }: { readonly image: string }) => ({
@@ -71,13 +68,10 @@ describe('a rollback', () => {
     expect((await change(db.store, rollingBack(null))).spec.image).toBe('two');
     expect((await change(db.store, rollingBack(1))).spec.image).toBe('one');
     expect((await change(db.store, rollingBack(3))).spec.image).toBe('broken');
-    expect(await db.store.changeRequest(rollingBack(99))).toEqual({ kind: 'revision-not-found' });
+    expect(await db.store.changeRequest(rollingBack(99))).toEqual({ kind: 'no-rollback-target' });
     await accept(db.store, 'no-rollback');
     const first = { ...rollingBack(null), target: { identifier: 'no-rollback' } };
-    expect(await db.store.changeRequest(first)).toEqual({
-      kind: 'no-earlier-version',
-      isAdopted: false,
-    });
+    expect(await db.store.changeRequest(first)).toEqual({ kind: 'no-rollback-target' });
   });
 
   it('does not count a revision as healthy if it only works after an edit with kubectl', async () => {
@@ -143,7 +137,8 @@ describe('a rollback', () => {
     const identifier = 'undone';
     const fields = ['metadata.annotations.windlass.dev/revision'];
     const outsideChanges = [{ manager: 'kubectl-rollout', at: null, fields }];
-    const target = () => db.store.changeRequest({ ...rollingBack(null, identifier), dryRun: true });
+    const target = () =>
+      db.store.changeRequest({ ...rollingBack(null, identifier), isDryRun: true });
     await accept(db.store, identifier, { spec: { image: 'one', replicas: 1 } });
     await finish(db.store, identifier);
     await db.store.recordObserved(working(identifier, 1, { revision: 1, image: 'one' }));

@@ -1,21 +1,60 @@
 /** For the integration tests here: a store with its own database, and functions to fill it. */
 import { newUuid, required } from '@windlass/base';
-import { operationChange, readRunningFields } from '@windlass/deployment-model';
-import type { Postgres } from '@windlass/postgres';
+import {
+  type DeploymentSpec,
+  operationChange,
+  readRunningFields,
+  type SpecChange,
+} from '@windlass/deployment-model';
+import type { Actor, Postgres, Scope } from '@windlass/postgres';
 import { alice, openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
 import { expect } from 'vitest';
 import type { DeadLetterInput } from '../dead-letters/dead-letters.ts';
+import { addReplay, lockDeadLetter } from '../dead-letters/replay-dead-letter.ts';
 import type { ObservedDeployment } from '../observed/observed.ts';
-import type { AcceptInput, ChangeInput, RequestRecord } from '../requests/requests.ts';
+import { addRevision, checkRequestState, findRetry } from '../requests/change-request.ts';
+import { findRollbackSpec } from '../requests/find-rollback-spec.ts';
+import { lockRequest } from '../requests/locked-request.ts';
+import type {
+  AcceptInput,
+  ChangeInput,
+  RequestRecord,
+  RequestTarget,
+} from '../requests/requests.ts';
 import type { ClaimedRevision, ClaimInput } from '../revisions/revisions.ts';
 import { createDeploymentStores } from '../stores.ts';
 
 const noQuota = { deploymentsMax: 0, replicasMax: 0 } as const;
 
-/** The methods of all four stores in one object, because a test plays both the API and the worker. */
+export type TestChange = ChangeInput & {
+  readonly target: RequestTarget;
+  /** For a rollback. `plan` then gets the spec to restore, instead of the current one. */
+  readonly rollbackTo?: number | null;
+  readonly plan: (spec: DeploymentSpec) => SpecChange;
+};
+
+/** All four stores in one object, and the API's transactions without its checks. */
 export function allStores(postgres: Postgres) {
   const { requests, revisions, observed, deadLetters } = createDeploymentStores(postgres);
-  return { ...requests, ...revisions, ...observed, ...deadLetters };
+  const changeRequest = ({ target, rollbackTo, plan, ...input }: TestChange) =>
+    requests.transaction(async (tx) => {
+      const locked = await lockRequest(tx, input.scope, target);
+      if (locked === null) return { kind: 'not-found' } as const;
+      const early = (await findRetry(tx, locked, input)) ?? checkRequestState(locked, input);
+      if (early !== null) return early;
+      const { current } = locked;
+      const spec =
+        rollbackTo === undefined ? current.spec : await findRollbackSpec(tx, current, rollbackTo);
+      if (spec === null) return { kind: 'no-rollback-target' } as const;
+      return addRevision(tx, locked, input, plan(spec));
+    });
+  const replayDeadLetter = (scope: Scope, id: string, actor: Actor) =>
+    requests.transaction(async (tx) => {
+      const replay = await lockDeadLetter(tx, scope, id);
+      return replay.kind === 'replayable' ? addReplay(tx, replay, actor) : replay;
+    });
+  const stores = { ...requests, ...revisions, ...observed, ...deadLetters };
+  return { ...stores, changeRequest, replayDeadLetter };
 }
 export type AllStores = ReturnType<typeof allStores>;
 
@@ -70,7 +109,7 @@ export function accepting(identifier: string, more: Partial<AcceptInput> = {}): 
   };
 }
 
-export function changing(identifier: string, more: Partial<ChangeInput> = {}): ChangeInput {
+export function changing(identifier: string, more: Partial<TestChange> = {}): TestChange {
   return {
     target: { identifier },
     scope: { userId: 'alice' },
@@ -78,27 +117,27 @@ export function changing(identifier: string, more: Partial<ChangeInput> = {}): C
     key: null,
     payloadHash: 'b'.repeat(64),
     operation: 'UPDATE',
-    ifVersion: null,
+    isDryRun: false,
     quota: noQuota,
     openRevisionsMax: 10,
     traceparent: null,
-    plan: ({ spec }) => ({ ok: true, value: { spec, patch: {} } }),
+    plan: (spec) => ({ spec, patch: {} }),
     ...more,
   };
 }
 
-export function scaling(identifier: string, replicas: number, more: Partial<ChangeInput> = {}) {
+export function scaling(identifier: string, replicas: number, more: Partial<TestChange> = {}) {
   return changing(identifier, {
     operation: 'SCALE',
-    plan: ({ spec }) => ({ ok: true, value: operationChange('SCALE', spec, { replicas }) }),
+    plan: (spec) => operationChange('SCALE', spec, { replicas }),
     ...more,
   });
 }
 
 /** The same change as a PATCH. */
-export function updating(identifier: string, patch: object, more: Partial<ChangeInput> = {}) {
+export function updating(identifier: string, patch: object, more: Partial<TestChange> = {}) {
   return changing(identifier, {
-    plan: ({ spec }) => ({ ok: true, value: { spec: { ...spec, ...patch }, patch } }),
+    plan: (spec) => ({ spec: { ...spec, ...patch }, patch }),
     ...more,
   });
 }
@@ -113,7 +152,7 @@ export async function accept(
   return outcome.request;
 }
 
-export async function change(store: AllStores, input: ChangeInput): Promise<RequestRecord> {
+export async function change(store: AllStores, input: TestChange): Promise<RequestRecord> {
   const outcome = await store.changeRequest(input);
   if (outcome.kind !== 'accepted') throw new Error(`not accepted: ${JSON.stringify(outcome)}`);
   return outcome.request;

@@ -1,10 +1,10 @@
+import { required } from '@windlass/base';
 import type { DatabaseOperation } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import type { FastifyRequest } from 'fastify';
 import { expect, it } from 'vitest';
 import { testCaller } from '../testing/teams.ts';
 import { createWaitSlots } from '../use-cases/wait-slots.ts';
-import { waitForOperation } from './wait-for-operation.ts';
+import { waitForOperations } from './complete.ts';
 
 it('survives a failover of PostgreSQL: an accepted operation never gets a 503', async () => {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is read
@@ -25,11 +25,8 @@ it('survives a failover of PostgreSQL: an accepted operation never gets a 503', 
     monotonicMs: () => performance.now(),
     nowMs: Date.now,
   });
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is read
-  const request = { caller: testCaller('alice'), signal } as FastifyRequest;
-  const query = { wait: 'ended', timeoutSeconds: 20 } as const;
-  const reserve = () => waits.reserve('alice');
-  expect(await waitForOperation({ getOperation }, request, accepted, query, reserve)).toBe(
-    finished,
-  );
+  const caller = testCaller('alice');
+  const wait = { until: 'ended', timeoutSeconds: 20, signal } as const;
+  using slot = required(waits.reserve({ caller, wait }), 'a slot');
+  expect(await waitForOperations({ getOperation }, caller, slot, [accepted])).toEqual([finished]);
 });

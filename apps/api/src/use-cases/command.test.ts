@@ -1,5 +1,16 @@
 import { describe, expect, it } from 'vitest';
-import { payloadHash } from './payload-hash.ts';
+import { testCaller } from '../testing/teams.ts';
+import { type Command, toWriteContext } from './command.ts';
+
+const command: Command = {
+  caller: testCaller('alice'),
+  idempotencyKey: null,
+  precondition: { kind: 'none' },
+  isDryRun: false,
+  wait: null,
+};
+const payloadHash = (action: string, body: object) =>
+  toWriteContext(command, action, body).payloadHash;
 
 describe('the payload hash', () => {
   it('does not depend on the order of members', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { parseIdempotencyKey } from './idempotency-key.ts';
+import { parseIdempotencyKey } from './parse-command.ts';
 
 describe('the idempotency key', () => {
   it('is one of the headers, or both if they are equal', () => {
@@ -9,7 +9,7 @@ describe('the idempotency key', () => {
     expect(parseIdempotencyKey({ 'x-request-id': 'c', 'idempotency-key': 'c' })).toBe('c');
   });
 
-  it('is refused if the headers differ', () => {
+  it('is rejected if the headers differ', () => {
     const differing = { 'x-request-id': 'a', 'idempotency-key': 'b' };
     expect(() => parseIdempotencyKey(differing)).toThrow(
       expect.objectContaining({ code: 'validation-failed' }),

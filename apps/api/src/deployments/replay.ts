@@ -1,0 +1,115 @@
+/** Replays dead letters: each replay adds a revision with the same change. */
+
+import { Operation, secretNames } from '@windlass/deployment-model';
+import {
+  addReplay,
+  lockDeadLetter,
+  type Replay,
+  type ReplayOutcome,
+  type RequestRecord,
+} from '@windlass/deployment-store';
+import { WindlassError } from '@windlass/errors';
+import type { Transaction } from '@windlass/postgres';
+import { type Caller, toActor, toScope } from '../http/caller.ts';
+import type { DeploymentDeps } from './dependencies.ts';
+import { noDeadLetter } from './errors.ts';
+import { admitChange } from './policy.ts';
+import { checkAdoptionNamespace, checkUnadoption } from './read-adoption.ts';
+import type { ReplayCounts } from './schemas/dead-letter.ts';
+
+type Outcome = ReplayOutcome | { readonly kind: 'rejected'; readonly error: WindlassError };
+
+export const lettersDefault = 100;
+
+export async function replayDeadLetter(
+  deps: DeploymentDeps,
+  caller: Caller,
+  id: string,
+): Promise<RequestRecord> {
+  const outcome = await tryReplay(deps, caller, id);
+  switch (outcome.kind) {
+    case 'replayed':
+      return outcome.request;
+    case 'rejected':
+      throw outcome.error;
+    case 'not-found':
+      throw noDeadLetter();
+    case 'superseded':
+      throw new WindlassError('conflict', 'The deployment has a newer revision.');
+    case 'closed':
+      throw new WindlassError('conflict', 'The dead letter was already replayed or dropped.');
+    case 'not-replayable':
+      throw new WindlassError(
+        'conflict',
+        'The dead letter has no request, so it can only be dropped.',
+      );
+    default:
+      return outcome satisfies never;
+  }
+}
+
+const counterByOutcome = {
+  replayed: 'replayed',
+  rejected: 'rejected',
+  superseded: 'superseded',
+  closed: 'ended',
+  'not-found': 'notFound',
+  'not-replayable': 'notReplayable',
+} as const;
+
+/** Replays the dead letters with these IDs, or else the newest ones. Counts the outcomes. */
+export async function replayDeadLetters(
+  deps: DeploymentDeps,
+  caller: Caller,
+  selection: { readonly ids?: readonly string[]; readonly limit?: number },
+): Promise<ReplayCounts> {
+  if (selection.ids !== undefined && selection.limit !== undefined) {
+    throw new WindlassError('validation-failed', 'Send either ids or limit.', {
+      fields: [{ field: 'limit', message: 'must not be sent together with ids' }],
+    });
+  }
+  const limit = selection.ids?.length ?? selection.limit ?? lettersDefault;
+  const ids = selection.ids ?? (await deps.deadLetters.listForReplay(toScope(caller), limit + 1));
+  const counts = {
+    replayed: 0,
+    rejected: 0,
+    superseded: 0,
+    ended: 0,
+    notReplayable: 0,
+    notFound: 0,
+  };
+  for (const id of ids.slice(0, limit)) {
+    const { kind } = await tryReplay(deps, caller, id);
+    counts[counterByOutcome[kind]] += 1;
+  }
+  // Replayable dead letters come first. So if none was replayed, there are no more of them.
+  return { ...counts, more: ids.length > limit && counts.replayed > 0 };
+}
+
+async function tryReplay(deps: DeploymentDeps, caller: Caller, id: string): Promise<Outcome> {
+  const outcome = await deps.requests.transaction(async (tx): Promise<Outcome> => {
+    const replay = await lockDeadLetter(tx, toScope(caller), id);
+    if (replay.kind !== 'replayable') return replay;
+    const error = await admitReplay(deps, tx, caller, replay);
+    if (error !== null) return { kind: 'rejected', error };
+    return addReplay(tx, replay, toActor(caller));
+  });
+  if (outcome.kind === 'replayed') deps.onCommitted(outcome.request.identifier);
+  return outcome;
+}
+
+/** The policy may have changed, and the caller may have fewer rights than the change's author. */
+async function admitReplay(
+  deps: DeploymentDeps,
+  tx: Transaction,
+  caller: Caller,
+  { locked: { current }, change }: Replay,
+): Promise<WindlassError | null> {
+  const { operation, namespace } = current;
+  if (operation === Operation.Delete) return null;
+  if (operation === Operation.Unadopt) return checkUnadoption(deps, caller, current);
+  return (
+    (operation === Operation.Adopt ? checkAdoptionNamespace(deps, caller, namespace) : null) ??
+    admitChange(deps, tx, caller, current, change, secretNames(change.spec))
+  );
+}
