@@ -2,7 +2,7 @@ import { type KubeClient, KubeError } from '@windlass/kube';
 import { expect, it } from 'vitest';
 import { readCatalogue } from './catalogue.ts';
 
-/** A cluster in which the API services of these groups don't answer. */
+/** A cluster in which the API services of these groups are unavailable. */
 function clusterWithout(...deadGroups: readonly string[]): KubeClient {
   const kube = {
     serves: async ({ group }: { readonly group: string }) => {

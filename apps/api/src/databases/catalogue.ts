@@ -10,10 +10,10 @@ const catalogueDeadlineMs = 2_000;
 export type EngineOffer = { readonly driver: Driver; readonly offers: readonly Offer[] };
 
 /**
- * The engines that the cluster has an operator for, in order of preference. One operator whose API
- * service is down doesn't hide the others.
+ * The engines that the cluster has an operator for, in order of preference. If the API service of
+ * one operator is down, the others are still listed.
  *
- * @throws KubeError if a permission is missing, or if none was found and the cluster may have some
+ * @throws KubeError if a permission is missing, or if an outage leaves the list empty
  */
 export async function readCatalogue(kube: KubeClient): Promise<readonly EngineOffer[]> {
   const read = await Promise.allSettled(drivers.map((driver) => readOffers(kube, driver)));
@@ -27,11 +27,10 @@ export async function readCatalogue(kube: KubeClient): Promise<readonly EngineOf
 }
 
 /**
- * The first operator that offers this engine; null if there is none, or the cluster doesn't
- * respond.
+ * The first operator that offers this engine. Null if there is none, or the cluster is unreachable.
  *
  * @param operator null: any
- * @throws WindlassError if a permission is missing: unlike an outage, that doesn't end by itself
+ * @throws WindlassError if a permission is missing, because that isn't transient
  */
 export async function findOffer(
   kube: KubeClient | null,

@@ -149,7 +149,7 @@ function changeProblems(
   return version === null ? problems : [...problems, { field: 'version', message: version }];
 }
 
-/** Null if the version is fine, or the cluster can't be asked. The operator also checks it. */
+/** Null if the version is valid, or the cluster is unreachable. The operator also checks it. */
 function findVersionProblem(
   spec: DatabaseSpec,
   { version }: SpecChange,

@@ -1,4 +1,4 @@
-/** The last step of a use case: after a change or a read, waits if the command asks for it. */
+/** The last step of a use case: after a change or a read, waits if the client has set `wait`. */
 import { required } from '@windlass/base';
 import type {
   CreateDatabaseOutcome,
@@ -50,7 +50,7 @@ export async function completeChange(
   return { isAccepted, database: latest ?? database, operations };
 }
 
-/** Reads an operation, after waiting for it if the command says so. */
+/** Reads an operation. With `wait`, it first waits for the operation to finish. */
 export async function readOperation(
   deps: DatabaseDeps,
   command: Command,

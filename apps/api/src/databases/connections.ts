@@ -5,7 +5,7 @@ import type { Scope } from '@windlass/postgres';
 
 type Connection = ConnectionInfo & { readonly namespace: string };
 
-/** Databases outside the scope are left out. Null: it has no operator yet, which decides the address. */
+/** Skips databases outside the scope. Null: the address is unknown, as there is no operator yet. */
 export async function readConnections(
   databases: Pick<DatabaseStore, 'getDatabase'>,
   scope: Scope,
@@ -14,7 +14,7 @@ export async function readConnections(
   const connections = new Map<string, Connection | null>();
   for (const name of names) {
     const database = await databases.getDatabase(scope, name);
-    // An ID also finds deleted databases, and means nothing in another region.
+    // Only names count. An ID would also find deleted databases, and differs between regions.
     if (database?.name !== name) continue;
     const { engine, operator, namespace } = database;
     connections.set(

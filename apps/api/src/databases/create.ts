@@ -73,7 +73,7 @@ export async function prepareCreation(
   return { creation, offer };
 }
 
-/** Otherwise, a pipeline would create an empty database, and connect its deployments to that one. */
+/** Without this check, a pipeline would create an empty database, and connect to that one. */
 async function requireNoUnknownObject({ recovery }: DatabaseDeps, name: string, namespace: string) {
   const found = (await recovery.listUnknown()).find(
     (each) => each.kind === 'database' && each.identifier === name && each.namespace === namespace,
@@ -103,7 +103,7 @@ type RestoreSource = {
   readonly version: string | null;
 };
 
-/** More updates than a database ever has. */
+/** Far more than any database has in practice. */
 const updatesMax = 100;
 
 /** The backup to restore; null without one. */
@@ -167,8 +167,8 @@ function requireValidSpec(
   const schedule = scheduleProblem(spec.backupSchedule);
   if (schedule !== null) problems.push(schedule);
   if (offer !== null) {
-    // Compares the spec with itself, because rules for changes, such as "storage can only grow",
-    // don't apply to a new database. It only keeps parameters that the backup's database has.
+    // Compares the spec with itself, because rules such as "storage can only grow" only apply to
+    // changes. Parameters count as new, unless the backup's database has them.
     const { replicas, config } = spec;
     const compared = { ...spec, config: source?.database.spec.config ?? {} };
     problems.push(

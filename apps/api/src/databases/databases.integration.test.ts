@@ -1,4 +1,4 @@
-/** The endpoints of databases, without a cluster: accepted, refused and repeated calls. */
+/** The endpoints of databases, without a cluster: accepted, rejected and retried requests. */
 
 import { createDatabaseStore } from '@windlass/database-store';
 import { connectPostgres } from '@windlass/postgres';
@@ -49,7 +49,7 @@ describe('a database', () => {
     expect((await api.call('alice', 'GET', location ?? '')).body.type).toBe('create');
   });
 
-  it('is created once per request ID, and refused with another payload', async () => {
+  it('is created once per request ID, and rejected with another payload', async () => {
     const headers = { 'x-request-id': 'same' };
     const first = await create('carol', { name: 'once' }, headers);
     const second = await create('carol', { name: 'once' }, headers);
@@ -77,7 +77,7 @@ describe('a database', () => {
     [{ name: 'x', backupSchedule: '0 3 * * 7' }, 'backupSchedule'],
     [{ name: 'x', replicas: 0 }, 'replicas'],
     [{ name: 'x', config: { a: "1'\nfsync = 'off" } }, 'config.a'],
-  ])('%o is refused for its field %s', async (body, field) => {
+  ])('%o is rejected for its field %s', async (body, field) => {
     const rejected = await create('alice', body);
     expect(rejected).toMatchObject({ status: 400, body: { errors: [{ field }] } });
   });
@@ -97,7 +97,7 @@ describe('a database', () => {
     const grown = await operate('erin', 'q1', { type: 'grow', storage: '70Gi' });
     expect(grown).toMatchObject({ status: 403, body: { errors: [{ field: 'storage' }] } });
     expect((await operate('erin', 'q1', { type: 'grow', storage: '60Gi' })).status).toBe(202);
-    // Accepted operations count towards the quota at once, not only when they are done.
+    // Operations count towards the quota as soon as they are accepted.
     expect((await operate('erin', 'q2', { type: 'grow', storage: '21Gi' })).status).toBe(403);
   });
 
@@ -112,7 +112,7 @@ describe('a database', () => {
       });
     expect((await patch('"99"')).status).toBe(412);
     expect(await patch(tag)).toMatchObject({ status: 200, body: { deletionProtection: false } });
-    // A deletion that waits would still be carried out.
+    // Protection wouldn't stop a deletion that is already queued.
     const { body: deletion } = await api.call('frank', 'DELETE', `${path}/precious?data=delete`);
     const protect = () =>
       api.call('frank', 'PATCH', `${path}/precious`, { body: { deletionProtection: true } });
@@ -124,7 +124,7 @@ describe('a database', () => {
   });
 });
 
-it('shows that the health of a database is unknown while nobody can read the cluster', async () => {
+it('shows the health of a database as unknown while the cluster is unreadable', async () => {
   await create('lena', { name: 'remote' });
   const log = createLog({ app: 'test', level: 'error', format: 'json' });
   const shared = { tls: null, log, metrics: createMetrics('test') };
@@ -209,7 +209,7 @@ describe('an operation', () => {
     [{ type: 'scale', replicas: 2, cpu: '1' }, 'cpu'],
     [{ type: 'restart', replicas: 2 }, 'replicas'],
     [{ type: 'explode' }, 'type'],
-  ])('%o is refused for its field %s', async (body, field) => {
+  ])('%o is rejected for its field %s', async (body, field) => {
     await create('gina', { name: 'fields' });
     const rejected = await operate('gina', 'fields', body);
     expect(rejected).toMatchObject({ status: 400, body: { errors: [{ field }] } });
@@ -231,7 +231,7 @@ describe('an operation', () => {
     expect((await operate('jan', 'pushed', { type: 'restart' })).status).toBe(409);
   });
 
-  it('is refused if it sets parameters that belong to the operator', async () => {
+  it('is rejected if it sets parameters that belong to the operator', async () => {
     await create('jan', { name: 'reachable' });
     const rejected = await operate('jan', 'reachable', {
       type: 'reconfigure',

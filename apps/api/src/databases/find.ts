@@ -1,4 +1,4 @@
-/** Finds the database or operation that a call refers to. Those out of the scope are a 404. */
+/** Finds the database or operation in a path. Those outside the scope are a 404. */
 import { type Driver, getDriver } from '@windlass/database-model';
 import type { DatabaseOperation, DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';

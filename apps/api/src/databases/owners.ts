@@ -1,9 +1,9 @@
-/** Whose database a Secret, account or Service belongs to. app.ts passes this to deployments. */
+/** Finds who owns the database of a Secret, account or Service. app.ts passes it to deployments. */
 import { possibleResourceNames } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { Transaction } from '@windlass/postgres';
 
-/** The users whose databases each object may belong to, by its name. Other objects are left out. */
+/** Maps each name to the owners of the databases that it may belong to. Skips other names. */
 export async function readObjectOwners(
   databases: Pick<DatabaseStore, 'readResourceOwners'>,
   objectNames: readonly string[],

@@ -32,7 +32,7 @@ function createDatabaseClient(name: string) {
     put: (body: object = {}, headers = {}, query = '') =>
       api.call(name, 'PUT', `${url}${query}`, { body: { engine: 'postgres', ...body }, headers }),
     remove: (query = '') => api.call(name, 'DELETE', `${url}${query}`),
-    /** Ends the oldest operation, as the worker would, and returns its type. */
+    /** Finishes the oldest operation, as the worker would, and returns its type. */
     end: async (status: FinalStatus = 'done', after: DatabaseStatus = 'present') => {
       const store = createDatabaseStore(postgres);
       const leased = await store.leaseDatabase((await get()).body.resourceName, 60_000);
@@ -56,7 +56,7 @@ const typesIn = ({ body }: Response) => body.operations.map(({ type }: { type: s
 const several = { storage: '20Gi', cpu: '1', version: '18.0', config: { a: '1' }, replicas: 3 };
 const inOrder = ['grow', 'resize', 'update', 'reconfigure', 'scale'];
 
-/** Changes with each write of a PUT. */
+/** A snapshot that changes whenever a PUT writes anything. */
 async function everythingWritten(): Promise<unknown> {
   const { rows } = await postgres.pool.query(`
     SELECT (SELECT array_agg(xmin::text ORDER BY id) FROM databases) AS databases,
@@ -66,7 +66,7 @@ async function everythingWritten(): Promise<unknown> {
   return rows;
 }
 
-it('50 equal calls at once create one database, or accept each operation once', async () => {
+it('50 identical concurrent PUTs create one database, and accept each operation once', async () => {
   const { put, get } = createDatabaseClient('raced');
   for (const body of [{}, several]) {
     const responses = await Promise.all(Array.from({ length: 50 }, () => put(body)));
@@ -77,7 +77,7 @@ it('50 equal calls at once create one database, or accept each operation once', 
   expect(items.map(({ type }: { type: string }) => type).reverse()).toEqual(['create', ...inOrder]);
 });
 
-it('runs its operations after the open ones, even if those come from a clock that is ahead', async () => {
+it('runs its operations after the open ones, even if those have IDs from a clock that is ahead', async () => {
   const { put, end } = createDatabaseClient('ordered');
   const [{ id }] = (await put()).body.operations;
   const ahead = `f${id.slice(1)}`;
@@ -86,7 +86,7 @@ it('runs its operations after the open ones, even if those come from a clock tha
   for (const type of ['create', ...inOrder]) expect(await end()).toBe(type);
 });
 
-it('writes nothing without a difference, in a dry run, or if one part is refused', async () => {
+it('writes nothing without a difference, in a dry run, or if one part is rejected', async () => {
   const { put, end } = createDatabaseClient('whole');
   const dryRun = (body: object) => put(body, {}, '?dryRun=server');
   expect((await dryRun({})).body.operations).toEqual([{ type: 'create', change: {} }]);
@@ -114,7 +114,7 @@ it('writes nothing without a difference, in a dry run, or if one part is refused
   expect(await everythingWritten()).toEqual(before);
 });
 
-it('changes settings, and audits each change and each refusal', async () => {
+it('changes settings, and audits each change and each rejection', async () => {
   const { put } = createDatabaseClient('audited');
   await put();
   const guarded = await put({ deletionProtection: true });
@@ -147,7 +147,7 @@ it('checks If-Match and If-None-Match, and whose name it is', async () => {
   expect(foreign).toMatchObject({ status: 409, body: { detail: 'The name is taken.' } });
 });
 
-it('answers a late retry with the first operations, and undoes nothing', async () => {
+it('returns the original operations for a late retry, and undoes nothing', async () => {
   const { put, end, remove } = createDatabaseClient('retried');
   const retry = (body = {}) => put({ replicas: 3, ...body }, { 'x-request-id': 'first' });
   const [{ id }] = (await retry()).body.operations;
@@ -181,7 +181,7 @@ it('undoes nothing with a late retry of a PUT that found no difference', async (
   expect(await retry()).toMatchObject({ status: 409, body: { code: 'conflict' } });
 });
 
-it('refuses a late retry of a POST after the deletion too', async () => {
+it('rejects a late retry of a POST after the deletion too', async () => {
   const { end, remove } = createDatabaseClient('posted');
   const options = {
     body: { name: 'posted', engine: 'postgres' },
@@ -212,7 +212,7 @@ it('waits for all open operations, also without a difference', async () => {
   expect(body.database.spec.cpu).toBe('1');
 });
 
-it('repeats what has failed, or was cancelled', async () => {
+it('repeats operations that failed or were cancelled', async () => {
   const { put, end } = createDatabaseClient('repeated');
   await put({ storageClass: 'typo' });
   await end('failed');
@@ -227,7 +227,7 @@ it('repeats what has failed, or was cancelled', async () => {
   expect([scaled.status, ...typesIn(scaled)]).toEqual([202, 'create', 'scale']);
 });
 
-it('waits for a deletion, then uses the kept data', async () => {
+it('waits for a deletion, then reuses the retained data', async () => {
   const { put, end, remove } = createDatabaseClient('kept');
   const { id } = (await put({ cpu: '2' })).body.database;
   await end();

@@ -75,7 +75,7 @@ it('names the request that holds the name of a Deployment, and the remedy', asyn
   expect((await adoptAs('bill-prod', 'bill')).status).toBe(202);
 });
 
-it('a dry run also refuses the name of an adopted Deployment, and strangers learn no more', async () => {
+it('a dry run also rejects the name of an adopted Deployment, and reveals nothing to other users', async () => {
   await deploy('legacy');
   await adoptAs('legacy2', 'legacy');
   for (const user of ['eve', 'root']) {
@@ -201,7 +201,7 @@ it.each([
     {},
   ],
   ['history', 400, 'revisionHistoryLimit', {}, { revisionHistoryLimit: 101 }],
-])('refuses %s with %i, even for an admin', async (name, status, field, pod, more) => {
+])('rejects %s with %i, even for an admin', async (name, status, field, pod, more) => {
   await deploy(name, pod, more);
   expect(await adopt('root', `${name}/adopt`)).toMatchObject({
     status,
@@ -209,7 +209,7 @@ it.each([
   });
 });
 
-it('refuses a change of the labels that the selector uses, but a PUT can leave them out', async () => {
+it('rejects a change of the labels that the selector uses, but a PUT can leave them out', async () => {
   const matchExpressions = [{ key: 'example.com/canary', operator: 'DoesNotExist' }];
   await deploy('picky', {}, { selector: { matchLabels: { app: 'picky' }, matchExpressions } });
   const { id } = (await adopt('root', 'picky/adopt')).body;
@@ -224,7 +224,7 @@ it('refuses a change of the labels that the selector uses, but a PUT can leave t
   expect((await patch({ app: 'picky', tier: 'front' })).status).toBe(202);
 });
 
-it('a rollback only blames the adoption if that can be the reason', async () => {
+it('a failed rollback only mentions the adoption if that can be the reason', async () => {
   await deploy('taken-over');
   await adopt('root', 'taken-over/adopt');
   await put('root', 'home-made');

@@ -1,10 +1,10 @@
-/** `from` only claims that a tool has let go. This checks the claim, or says that it can't. */
+/** With `from`, the user claims that a tool no longer manages a Deployment. This verifies it. */
 import { isManaged, labelNames } from '@windlass/base';
 import { managingTool, Tool, toolTitles } from '@windlass/deployment-model';
 import { type Deployment, type KubeClient, KubeError, secrets } from '@windlass/kube';
 import { clusterDeadlineMs } from '../cluster/connection.ts';
 
-/** Anybody can write an annotation, but its value goes into a label selector and a header. */
+/** Anyone can set the annotation, and its value goes into a label selector and a header. */
 const releaseName = /^[a-z0-9](?:[a-z0-9.-]{0,51}[a-z0-9])?$/;
 
 /** Null if nothing suggests that another tool still manages the Deployment. */
@@ -31,7 +31,7 @@ export async function findAdoptionWarning(
 async function findRelease(kube: KubeClient, { metadata }: Deployment) {
   const { namespace = '', annotations = {} } = metadata;
   const name = annotations['meta.helm.sh/release-name'] ?? '';
-  // The caller must not learn what other namespaces have.
+  // The caller must not learn about releases in other namespaces.
   const isHere = (annotations['meta.helm.sh/release-namespace'] ?? namespace) === namespace;
   if (!isHere || !releaseName.test(name)) return 'unknown';
   const labelSelector = `owner=helm,name=${name}`;

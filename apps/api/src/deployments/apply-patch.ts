@@ -54,7 +54,10 @@ export function immutableProblem(field: string, present: string): FieldProblem {
   return { field, message: `can't be changed from ${present}: ${remedy}` };
 }
 
-/** After a valid patch, only missing fields are left: it removed them, or added an object without them. */
+/**
+ * After a valid patch, the only likely error is a missing field, which the patch removed or
+ * omitted.
+ */
 export function toFieldProblem(error: SchemaError): FieldProblem {
   const parent = error.instancePath
     .split('/')

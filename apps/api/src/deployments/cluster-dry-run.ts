@@ -1,6 +1,6 @@
 /**
- * `?dryRun=server`: sends the worker's calls to the cluster as dry runs. The cluster checks them,
- * including admission webhooks, and returns the resulting object, which is compared with the
+ * `?dryRun=server`: sends the worker's requests to the cluster as dry runs. The cluster checks
+ * them, including admission webhooks, and returns the resulting object, which is compared with the
  * current one. Nothing is written.
  */
 import {
@@ -53,9 +53,9 @@ const attemptsMax = 5;
 export const dryRunLimits = { max: 64, perUserMax: 16 } as const;
 
 /**
- * Like `dryRun`, but takes one of the places of the deployment's owner.
+ * Like `dryRun`, but takes one of the slots of the deployment's owner.
  *
- * @throws WindlassError `rate-limited` if there is none
+ * @throws WindlassError `rate-limited` if none is free
  */
 export function limitedDryRun(
   kube: KubeClient,
@@ -153,7 +153,7 @@ function isOwnedByAnotherUser(
   });
 }
 
-/** The problems in the cluster's own words. Throws if the cluster is unavailable or busy. */
+/** The problems as the cluster reports them. Throws if the cluster is unavailable or busy. */
 function toClusterProblems(error: unknown): DryRunProblem[] {
   if (!(error instanceof KubeError) || classifyKubeError(error) === 'passing') {
     throw clusterFailure(error);

@@ -194,7 +194,7 @@ describe('?dryRun=server', () => {
     expect(deletion.body).toMatchObject({ diff: [] });
   });
 
-  it("refuses the Secrets of another user's database, like the call itself", async () => {
+  it("rejects the Secrets of another user's database, as the real request does", async () => {
     const database = { name: 'orders', engine: 'postgres' };
     const { body } = await api.call('alice', 'POST', '/api/v1/databases', { body: database });
     const secret = `${body.database.resourceName}-auth`;
@@ -202,12 +202,12 @@ describe('?dryRun=server', () => {
       env: [{ name: 'PASSWORD', secretKeyRef: { name: secret, key: 'password' } }],
       volumes: [{ name: 'auth', mountPath: '/auth', secret: { secretName: secret } }],
     };
-    const wanted = { identifier: 'curious', image: 'nginx:1.27' };
-    const own = await api.call('mallory', 'POST', create, { body: wanted });
+    const creation = { identifier: 'curious', image: 'nginx:1.27' };
+    const own = await api.call('mallory', 'POST', create, { body: creation });
     const fields = ['env[0].secretKeyRef.name', 'volumes[0].secret.secretName'];
     const errors = fields.map((field) => ({ field }));
     for (const [method, path, change] of [
-      ['POST', create, { ...wanted, identifier: 'thief', ...reading }],
+      ['POST', create, { ...creation, identifier: 'thief', ...reading }],
       ['PATCH', `${requests}/${own.body.id}`, reading],
     ] as const) {
       const rejected = await api.call('mallory', method, path, { body: change });
@@ -220,7 +220,7 @@ describe('?dryRun=server', () => {
         body: { valid: false, problems: errors },
       });
     }
-    const owners = { ...wanted, identifier: 'shop', ...reading };
+    const owners = { ...creation, identifier: 'shop', ...reading };
     expect((await api.call('alice', 'POST', create, { body: owners })).status).toBe(202);
   });
 
@@ -348,8 +348,8 @@ describe('what the cluster shows of a deployment', () => {
       },
       { deadlineMs: rolloutDeadlineMs },
     );
-    // KWOK's pods have no containers, so there is no log. The test only checks that the cluster was
-    // asked.
+    // KWOK's pods have no containers, so there is no log. The test only checks that the request
+    // reaches the cluster.
     const response = await api.call('alice', 'GET', `${path}?pod=${own}&tailLines=5`);
     expect([200, 404, 409, 503]).toContain(response.status);
     expect(response.body.detail).not.toBe('There is no such pod or container.');
@@ -366,7 +366,7 @@ describe('what the cluster shows of a deployment', () => {
     expect(reads[0].target).toBe('logging');
   });
 
-  it('followed logs, until the client leaves or the deployment is gone', async () => {
+  it('followed logs, until the client disconnects or the deployment is deleted', async () => {
     await running('followed', { replicas: 2 });
     await eventually(
       async () => {
@@ -442,7 +442,7 @@ describe('what the cluster shows of a database', () => {
 });
 
 describe('without a cluster', () => {
-  it('calls that need one return 503, and all others work', async () => {
+  it('requests that need one return 503, and all others work', async () => {
     const own = await startTestApi();
     const body = { identifier: 'alone', image: 'nginx:1.27' };
     const made = await own.call('alice', 'POST', create, { body });

@@ -1,4 +1,4 @@
-/** Finds the parts of a deployment in the cluster: its replica sets, pods and events. */
+/** Finds the objects of a deployment in the cluster: its replica sets, pods and events. */
 import { containerName, objectName, podRevision, readOwnership } from '@windlass/deployment-model';
 import { type DeploymentRecord, listReplicaSets } from '@windlass/deployment-store';
 import {
@@ -29,8 +29,8 @@ type DeploymentObjects = {
 };
 
 /**
- * The Deployment's own selector finds them, and their owners confirm it. The selector alone could also match the pods of
- * another Deployment, or those of the identifier's former owner.
+ * Lists by the Deployment's selector, then filters by owner. The selector alone could also match
+ * the pods of another Deployment, or those of the identifier's former owner.
  */
 export async function readDeploymentObjects(
   deps: Pick<DeploymentDeps, 'kube' | 'requests'>,
@@ -48,7 +48,7 @@ export async function readDeploymentObjects(
   const isOurs = metadata.uid === uid || readOwnership(metadata).requestId === requestId;
   if (deployment === null || !isOurs)
     return { container, deployment: null, replicaSets: [], pods: [] };
-  // The pods first, so that the second list has the replica sets of all of them.
+  // List the pods first, so that the second list includes all of their replica sets.
   const selected = await listPods(
     kube,
     namespace,
@@ -66,7 +66,7 @@ export async function readDeploymentObjects(
 /**
  * The pods with their revisions, newest first. The caller must have found the record in its scope.
  *
- * @throws WindlassError `unavailable` if the cluster doesn't answer, or the signal aborts
+ * @throws WindlassError `unavailable` if the cluster is unreachable, or the signal aborts
  */
 export async function readPods(
   deps: Pick<DeploymentDeps, 'kube' | 'requests'>,

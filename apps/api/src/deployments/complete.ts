@@ -1,4 +1,4 @@
-/** The last step of a use case: after a change or a read, waits if the command asks for it. */
+/** The last step of a use case: after a change or a read, waits if the client has set `wait`. */
 import type { RequestRecord } from '@windlass/deployment-store';
 import { toActor, toScope } from '../http/caller.ts';
 import type { Command } from '../use-cases/command.ts';
@@ -38,7 +38,7 @@ export async function completeChange(
   return { ...(await waitForRevision(deps, command, slot, record, revision)), isAccepted };
 }
 
-/** Reads a request, after waiting for it if the command says so. */
+/** Reads a request. With `wait`, it first waits for the rollout. */
 export async function readRequest(
   deps: DeploymentDeps,
   command: Command,

@@ -10,7 +10,9 @@ import { type Caller, toScope } from '../http/caller.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
 export type Filled<Body> = {
-  /** Don't hash this one: a retry must be recognised even if the database has changed. */
+  /**
+   * Hash the original body instead: a retry must be recognized even if the database has changed.
+   */
   readonly filled: Body;
   /** Null if all variables are filled in, and work in the deployment's namespace. */
   readonly checkNamespace: (namespace: string) => WindlassError | null;

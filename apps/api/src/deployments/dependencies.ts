@@ -23,17 +23,19 @@ export type DeploymentDeps = {
   /** Call after a commit. Wakes the relay and all clients that wait for changes. */
   readonly onCommitted: (identifier: string) => void;
   readonly admission: Admission;
-  /** For what `admission` can't see: the namespace and the whole pod of an adoption. */
+  /**
+   * For the checks of an adoption that `admission` doesn't cover: its namespace and its pod spec.
+   */
   readonly policy: Pick<SafetyPolicy, 'podSecurity' | 'ownNamespace'>;
   /**
-   * One of two links to databases: the users whose databases these Secrets, accounts or Services belong
-   * to. A deployment must not use those of another user, and must not take a Service's name.
+   * The owners of the databases that these Secrets, accounts or Services belong to. A deployment
+   * must not use those of another user, or take the name of such a Service.
    */
   readonly readDatabaseOwners: (
     objectNames: readonly string[],
     tx?: Transaction,
   ) => Promise<ReadonlyMap<string, readonly string[]>>;
-  /** The other link: how to connect to those of these databases that are in the scope. No passwords. */
+  /** How to connect to these databases, if they are in the scope. Contains no passwords. */
   readonly readDatabaseConnections: (
     scope: Scope,
     names: readonly string[],

@@ -1,4 +1,4 @@
-/** Finds the request or deployment that a call refers to. */
+/** Finds the request or deployment in a path. */
 import type {
   DeploymentRecord,
   RequestRecord,

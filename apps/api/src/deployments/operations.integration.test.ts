@@ -83,7 +83,7 @@ describe('GET /deployments', () => {
     expect(intended.headers.get('etag')).not.toBe(moved.headers.get('etag'));
   });
 
-  it('pages', async () => {
+  it('paginates', async () => {
     const user = name('pager');
     for (let count = 0; count < 3; count += 1) await running(user);
     const first = await api.call(user, 'GET', `${deployments}?limit=2`);
@@ -180,7 +180,7 @@ describe('operations', () => {
     ['restart', { now: true }],
     ['pause', []],
     ['rollback', { revision: 0 }],
-  ])('%s refuses %j', async (operation, body) => {
+  ])('%s rejects %j', async (operation, body) => {
     const request = await running('alice');
     const path = `${deployments}/${request.identifier}/${operation}`;
     expect((await api.call('alice', 'POST', path, { body })).status).toBe(400);
@@ -231,7 +231,7 @@ describe('quotas', () => {
 });
 
 describe('?wait', () => {
-  it('applied: responds when the request has ended', async () => {
+  it('applied: responds when the request has finished', async () => {
     const identifier = name('web');
     const pendingResponse = api.call('alice', 'POST', `${create}?wait=applied&timeoutSeconds=50`, {
       body: { identifier, image: 'nginx:1.27' },
@@ -302,7 +302,7 @@ describe('?wait', () => {
     expect(response.headers.get('retry-after')).toBe('1');
   });
 
-  it('refuses too many waits before anything is queued', async () => {
+  it('rejects too many waits before anything is queued', async () => {
     const own = await startTestApi({ env: { WAITS_MAX: '2' } });
     const post = (identifier: string) =>
       own.call('alice', 'POST', `${create}?wait=applied&timeoutSeconds=50`, {
@@ -316,7 +316,7 @@ describe('?wait', () => {
       const second = await post('two');
       expect(second.status).toBe(429);
       expect(second.headers.get('retry-after')).not.toBeNull();
-      // A user can't take the places of the others.
+      // One user can't take all slots.
       const body = { identifier: 'other', image: 'nginx:1' };
       const path = `${create}?wait=applied&timeoutSeconds=1`;
       expect((await own.call('bob', 'POST', path, { body })).status).toBe(202);
@@ -328,7 +328,7 @@ describe('?wait', () => {
     }
   });
 
-  it('ends when the server stops, and still sends the response', async () => {
+  it('is interrupted when the server stops, and still sends the response', async () => {
     const own = await startTestApi();
     const pendingResponse = own.call('alice', 'POST', `${create}?wait=applied&timeoutSeconds=60`, {
       body: { identifier: 'one', image: 'nginx:1' },
@@ -343,7 +343,7 @@ describe('?wait', () => {
   });
 });
 
-/** Ends the deployment's oldest open revision as soon as it has one. */
+/** Finishes the deployment's oldest open revision as soon as it has one. */
 async function finishWhenAccepted(identifier: string): Promise<void> {
   await eventually(async () => {
     const page = await api.requests.listRequests(
@@ -411,7 +411,7 @@ describe('a deployment from before a stricter policy', () => {
     });
   });
 
-  it("gets nothing back by a rollback, except the Secrets of its owner's databases", async () => {
+  it("regains nothing through a rollback, except the Secrets of its owner's databases", async () => {
     const database = { name: name('orders'), engine: 'postgres' };
     const { body: made } = await api.call('alice', 'POST', '/api/v1/databases', { body: database });
     const own = { name: `${made.database.resourceName}-auth`, key: 'password' };

@@ -1,6 +1,6 @@
 /**
  * Decides whether a spec can be accepted: rules that JSON Schema can't express, then the operator's
- * policy. The error lists all problems at once.
+ * policy. One error lists all problems.
  */
 
 import {

@@ -42,7 +42,7 @@ async function remove(name: string): Promise<void> {
 }
 
 describe('PUT /deployments/:id', () => {
-  it('creates, then changes nothing, also while it is applied, then updates', async () => {
+  it('creates, changes nothing when repeated (even before it is applied), then updates', async () => {
     const created = await put('web', { image: web.image });
     expect(summarize(created)).toBe('202 CREATE 1');
     expect(created.body).toMatchObject({ namespace: 'default', spec: { replicas: 1 } });
@@ -72,7 +72,7 @@ describe('PUT /deployments/:id', () => {
     expect(summarize(await put('full', newer))).toBe('409 queue-full');
   });
 
-  it('tries again after a failed creation, update or deletion', async () => {
+  it('retries after a failed creation, update or deletion', async () => {
     await put('failing', web);
     await finishOldestRevision(api, 'failing', { kind: 'failure' });
     await applied('failing');
@@ -100,7 +100,7 @@ describe('PUT /deployments/:id', () => {
     expect((await applied('operated', newer)).spec).toMatchObject(newer);
   });
 
-  it('is refused during a deletion, and creates again after it', async () => {
+  it('is rejected during a deletion, and creates again after it', async () => {
     const first = await applied('reborn');
     await api.call('alice', 'DELETE', `${deployments}/reborn`);
     expect(summarize(await put('reborn', web))).toBe('409 deletion-in-progress');
@@ -110,7 +110,7 @@ describe('PUT /deployments/:id', () => {
     expect(second.body.id).not.toBe(first.id);
   });
 
-  it("tells nothing about another user's deployment, but lets an admin change it", async () => {
+  it("reveals nothing about another user's deployment, but lets an admin change it", async () => {
     const { id } = await applied('private');
     for (const headers of [{}, { 'if-none-match': '*' }]) {
       const rejected = await put('private', web, headers, 'mallory');
@@ -120,7 +120,7 @@ describe('PUT /deployments/:id', () => {
     expect((await put('private', newer, {}, 'root')).body).toMatchObject({ id, userId: 'alice' });
   });
 
-  it('keeps the namespace, and refuses another one', async () => {
+  it('keeps the namespace, and rejects another one', async () => {
     await applied('settled', { ...web, namespace: 'shop' });
     expect((await put('settled', web)).body).toMatchObject({ namespace: 'shop', revision: 1 });
     expect(await put('settled', { ...web, namespace: 'default' })).toMatchObject({
@@ -179,7 +179,7 @@ describe('PUT /deployments/:id', () => {
     expect(await waiting).toMatchObject({ status: 200, body: { waited: { outcome: 'healthy' } } });
   });
 
-  it('repairs the cluster once, even if the repair has ended and is not recorded yet', async () => {
+  it('repairs the cluster once, even if the result of the repair is not recorded yet', async () => {
     await applied('vanished');
     await hideDeployment(api, 'default', 'vanished');
     expect(summarize(await put('vanished', web))).toBe('202 UPDATE 2');
@@ -250,7 +250,7 @@ describe('PUT /deployments/:id', () => {
   it.each([
     ['no request ID', () => ({})],
     ['a few request IDs', (index: number) => ({ 'x-request-id': `shared-${index % 5}` })],
-  ])('makes one revision of 50 creations at once, with %s', async (_what, buildHeaders) => {
+  ])('makes one revision of 50 concurrent creations, with %s', async (_what, buildHeaders) => {
     const name = `raced-${Object.keys(buildHeaders(0)).length}`;
     const responses = await Promise.all(
       Array.from({ length: 50 }, (_, index) => put(name, web, buildHeaders(index))),
@@ -259,7 +259,7 @@ describe('PUT /deployments/:id', () => {
     expect(responses.map(summarize).toSorted()).toEqual([...repeated, '202 CREATE 1']);
   });
 
-  it('makes one revision of 50 updates at once', async () => {
+  it('makes one revision of 50 concurrent updates', async () => {
     await applied('raced-update', web);
     const responses = await Promise.all(
       Array.from({ length: 50 }, () => put('raced-update', newer)),
@@ -268,7 +268,7 @@ describe('PUT /deployments/:id', () => {
     expect(responses.map(summarize).toSorted()).toEqual([...repeated, '202 UPDATE 2']);
   });
 
-  it('applies both of two different creations at once', async () => {
+  it('applies both of two different concurrent creations', async () => {
     const responses = await Promise.all([put('rivals', web), put('rivals', newer)]);
     expect(responses.map(summarize).toSorted()).toEqual(['202 CREATE 1', '202 UPDATE 2']);
   });
@@ -335,7 +335,7 @@ describe('a wait for a revision', () => {
     ['rollback', { revision: 1 }, 'superseded'],
     ['scale', { replicas: 3 }, 'healthy'],
     ['scale', { replicas: 0 }, 'unverified'],
-  ])('after a %s with %j ends as %s', async (operation, body, outcome) => {
+  ])('after a %s with %j has the outcome %s', async (operation, body, outcome) => {
     const { request, wait } = await changed(`then-${outcome}`);
     await post(`${request.identifier}/${operation}`, body);
     await finishOldestRevision(api, request.identifier);
@@ -354,7 +354,7 @@ describe('a wait for a revision', () => {
     expect(await deleted.wait()).toMatchObject({ outcome: 'superseded' });
   });
 
-  it('notices other replicas, unless the call has changed nothing', async () => {
+  it('notices a different replica count, unless the PUT changed nothing', async () => {
     const body = { ...env('old'), replicas: 3 };
     const { request } = await changed('then-scaled', body);
     await showDeployment(api, request, { replicas: 1 });

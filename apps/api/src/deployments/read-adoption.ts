@@ -52,7 +52,7 @@ export async function readAdoption(
   };
   if (takeover) requireRole(caller, 'admin', 'take over the deployments of an installation');
   const context = buildNamespaceContext(caller, namespace);
-  // First, so that nobody learns what runs in the namespaces of others.
+  // Check this first, so that the caller can't learn what runs in other namespaces.
   const outside = checkAdoptionNamespace(deps, caller, namespace);
   if (outside !== null) return fail(outside);
   const key = { namespace, name, deadlineMs: clusterDeadlineMs };
@@ -80,7 +80,7 @@ export async function readAdoption(
         readRunningSpec(requireKube(deps.kube), { identifier, adopted }, live, options),
       )
     : podsSpec;
-  // Otherwise, each later change would be refused. What the pods have counts as allowed.
+  // Otherwise, each later change would be rejected. What the pods already have counts as allowed.
   if (!validateSpec(podsSpec)) {
     const detail = `The ${title} has values that a spec can't have. Change them with kubectl first.`;
     return fail(invalid(detail, (validateSpec.errors ?? []).map(toFieldProblem)));
@@ -121,7 +121,10 @@ export function checkAdoptionNamespace(
   return toPolicyError(violations.map(violationProblem));
 }
 
-/** The ID of the request that wrote the identifier's Service. Null if this Deployment doesn't own such a Service. */
+/**
+ * The ID of the request that wrote the identifier's Service. Null if this Deployment doesn't own
+ * it.
+ */
 export async function readServiceRequest(
   deps: DeploymentDeps,
   { identifier, body }: AdoptInput,

@@ -86,7 +86,7 @@ describe('POST /requests/create', () => {
     expect(again.location).toBe(first.location);
   });
 
-  it('refuses another payload with the same ID (422)', async () => {
+  it('rejects another payload with the same ID (422)', async () => {
     const identifier = name('web');
     const headers = { 'x-request-id': identifier };
     const body = { identifier, image: 'nginx:1.27' };
@@ -108,7 +108,7 @@ describe('POST /requests/create', () => {
     expect(second.body.id).not.toBe(first.body.id);
   });
 
-  it('refuses two different IDs (400)', async () => {
+  it('rejects two different IDs (400)', async () => {
     const response = await api.call('alice', 'POST', create, {
       body: { identifier: name('web'), image: 'nginx:1.27' },
       headers: { 'x-request-id': 'a', 'idempotency-key': 'b' },
@@ -117,7 +117,7 @@ describe('POST /requests/create', () => {
     expect(response.body.errors[0].field).toBe('header.idempotency-key');
   });
 
-  it('refuses a taken identifier without showing its owner', async () => {
+  it('rejects a taken identifier without showing its owner', async () => {
     const identifier = name('web');
     const { id } = await created('alice', identifier);
     const body = { identifier, image: 'nginx:1.27' };
@@ -271,7 +271,7 @@ describe('PATCH /requests/:id', () => {
     expect(response.headers.get('etag')).not.toBe('"1"');
   });
 
-  it('refuses immutable, unknown and invalid fields', async () => {
+  it('rejects immutable, unknown and invalid fields', async () => {
     const { id, identifier } = await created('alice', name('web'));
     const patch = (body: object) => api.call('alice', 'PATCH', `${requests}/${id}`, { body });
     const moved = await patch({ identifier: 'other', namespace: 'other' });
@@ -403,7 +403,7 @@ describe('GET /requests', () => {
     expect(await listIds('status=FAILURE')).toEqual([]);
   });
 
-  it('refuses invalid cursors, and cursors of other filters or users', async () => {
+  it('rejects invalid cursors, and cursors of other filters or users', async () => {
     const user = name('pager');
     await created(user, name('web'));
     await created(user, name('web'));
@@ -436,7 +436,7 @@ describe('GET /requests', () => {
   });
 
   it.each(['limit=0', 'limit=201', 'limit=x', 'status=DONE', 'identifier=A', 'colour=blue'])(
-    'refuses %s',
+    'rejects %s',
     async (query) => {
       expect((await api.call('alice', 'GET', `${requests}?${query}`)).status).toBe(400);
     },

@@ -1,4 +1,7 @@
-/** The rules for envFrom, init containers, tolerations, ingress and databases in env, on each way into a spec. */
+/**
+ * The rules for envFrom, init containers, tolerations, ingress and databases in env, on every
+ * endpoint that sets a spec.
+ */
 import { nobody, readRunningFields, toDeployment } from '@windlass/deployment-model';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
@@ -27,7 +30,7 @@ const patch = (id: string, body: object) =>
 const rejectedFields = ({ body }: Response) =>
   body.errors?.map(({ field }: { field: string }) => field);
 
-it("refuses another user's database, other images, privileges and the control plane", async () => {
+it("rejects another user's database, other images, privileges and the control plane", async () => {
   const database = await api.call('alice', 'POST', '/api/v1/databases', {
     body: { name: 'orders', engine: 'postgres' },
   });
@@ -91,7 +94,7 @@ describe('a variable that names a database', () => {
     });
   });
 
-  it('is refused for databases of others, and for Secrets in another namespace', async () => {
+  it('is rejected for databases of others, and for Secrets in another namespace', async () => {
     const { env } = await createDatabase('refused');
     const listRejectedFields = async (user: string, identifier: string, namespace: string) => {
       const call = (method: string, path: string, body: object) =>
@@ -134,7 +137,7 @@ describe('a variable that names a database', () => {
     const gone = vi.spyOn(api.databases, 'getDatabase').mockResolvedValue(null);
     onTestFinished(() => gone.mockRestore());
     expect(await send()).toEqual([200, 200, 200]);
-    // The ID of a request is no key that was used.
+    // The ID of a request doesn't count as a used key.
     const body = { identifier: 'unfilled', image, env };
     const headers = { 'x-request-id': made.body.id };
     expect(
@@ -142,7 +145,7 @@ describe('a variable that names a database', () => {
     ).toBe(400);
   });
 
-  it('still names it after a rollback to what has worked', async () => {
+  it('still names the database after a rollback to the last working version', async () => {
     const { env, filled } = await createDatabase('undone');
     const made = await create({ identifier: 'undone', env });
     await finishOldestRevision(api, 'undone');
@@ -184,7 +187,7 @@ it("accepts an ingress only for the team's hosts, and returns its url", async ()
   expect(rejectedFields(await patch(id, { ingress }))).toEqual(['ingress.host']);
 });
 
-it('refuses the host and path of another deployment, on each way into a spec', async () => {
+it('rejects the host and path of another deployment, on every endpoint that sets a spec', async () => {
   const hosts = ['*.example.com'];
   await api.setTeams([{ namespace: api.namespace, team: 'shop', users: ['mallory'], hosts }]);
   const call = (method: 'PUT' | 'POST', path: string, body: object) =>

@@ -74,7 +74,7 @@ function waitOn(
 }
 
 describe('a wait', () => {
-  it("ends when the caller's token expires", async () => {
+  it("times out when the caller's token expires", async () => {
     const readings: RequestRecord[] = [accepted, { ...accepted, status: 'SUCCESS' }];
     const getRequest = async () => readings.shift() ?? null;
     const finished = await waitOn({ getRequest, getDeployment: async () => null }, 'applied', 0);
@@ -119,7 +119,7 @@ describe('a wait', () => {
     expect((await waitOn(requests, 'rollout')).waited.outcome).toBe('degraded');
   });
 
-  it('for a deletion ends even if the identifier is reused at once', async () => {
+  it('for a deletion completes even if the identifier is reused immediately', async () => {
     const successor = { userId: 'alice', requestId: 'another', health: 'Healthy' };
     const requests = {
       getRequest: async (): Promise<RequestRecord> => ({

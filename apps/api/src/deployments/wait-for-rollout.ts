@@ -1,7 +1,7 @@
 /**
- * `?wait=applied|rollout`: delays the response until the request has ended and, for rollout, until
- * the deployment's health has settled. The request continues even if the wait ends early. A health is
- * only reported while the revision is in effect: see superseded.ts in deployment-model.
+ * `?wait=applied|rollout`: delays the response until the request has finished and, for `rollout`,
+ * until the deployment's health has settled. The request continues even if the wait times out. The
+ * health is only reported while the revision is in effect: see superseded.ts in deployment-model.
  */
 import {
   type AwaitedRevision,
@@ -30,7 +30,7 @@ type RolloutWait = {
   readonly caller: Caller;
   readonly record: RequestRecord;
   readonly revision: number;
-  /** Whether the caller has made this revision. Otherwise, an autoscaler may have scaled it long ago. */
+  /** Whether the caller made this revision. Only then does outside scaling supersede it. */
   readonly isOwn: boolean;
 };
 
@@ -44,7 +44,7 @@ type Progress = {
   readonly message?: string;
 };
 
-/** Returns the request as it is after the wait, and why the wait ended. */
+/** Returns the request as it is after the wait, and the result of the wait. */
 export async function waitForRollout(
   requests: Store,
   slot: WaitSlot,
@@ -96,7 +96,7 @@ async function readProgress(
   // The cluster hasn't been read for too long, so the health is unknown.
   if (deployment.unreadSince !== null) return withoutHealth(null);
   if (isDeletion) return { record, deployment, outcome: null };
-  // Read after the health, so that it has each edit that the health is based on.
+  // Read this after the health, so that it includes every edit that the health is based on.
   const own = await requireAwaited(requests, record, revision);
   if (own.seen !== null && isOverwritten(own, own.seen)) {
     const verb = own.seen.isMissing ? 'deleted' : 'changed';
@@ -112,7 +112,7 @@ async function readProgress(
   return { record, deployment, outcome: isCurrent ? settledOutcome(deployment) : null };
 }
 
-/** An autoscaler that changes the replicas does what its owner wants. */
+/** Scaling by an autoscaler is intended, so it doesn't supersede a revision. */
 function isAutoscaled({ outsideChanges }: DeploymentRecord): boolean {
   return outsideChanges.some(
     ({ manager, fields }) =>

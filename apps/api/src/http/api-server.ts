@@ -23,11 +23,11 @@ declare module 'fastify' {
     caller: Caller;
   }
   interface FastifyContextConfig {
-    /** Name of this call in the audit trail; undefined if refusals aren't recorded. */
+    /** Name of this route in the audit trail. Without it, rejections aren't recorded. */
     action?: string;
-    /** The role viewer doesn't count for this call. */
+    /** The role viewer gives no access to this route. */
     showsCredentials?: boolean;
-    /** Admins and viewers get an answer during an outage of PostgreSQL, with the last known teams. */
+    /** Serves admins and viewers during an outage of PostgreSQL, with the last known teams. */
     worksWithoutPostgres?: boolean;
   }
 }

@@ -6,7 +6,7 @@ import type { FastifyRequest } from 'fastify';
 /** A viewer reads what an admin reads, except credentials; see ../auth/roles.ts. */
 export type CallerRole = Role | 'viewer';
 
-/** What the token or the proxy says about the caller. */
+/** The caller, according to the token or the proxy. */
 export type Identity = {
   readonly userId: string;
   readonly role: CallerRole;
@@ -21,9 +21,9 @@ export type Identity = {
 
 export type Caller = Identity & { readonly teams: CallerTeams };
 
-/** The teams at the time when the request came in. Read next: ../teams/membership.ts. */
+/** The teams at the time when the request arrived. Read next: ../teams/membership.ts. */
 export type CallerTeams = {
-  /** The namespaces of teams in which the caller is a member, sorted. Also only these for admins. */
+  /** The namespaces of the caller's teams, sorted. Being an admin doesn't add any. */
   readonly own: readonly string[];
   /** All namespaces that belong to a team, or have lost their label and are still closed. */
   readonly all: readonly string[];
@@ -31,7 +31,7 @@ export type CallerTeams = {
   readonly find: (namespace: string) => TeamNamespace | null;
   readonly findTeam: (namespace: string) => string | null;
   readonly listNamespaces: (team: string) => readonly string[];
-  /** The teams as they are now, for calls that last long, such as event streams. Cheap. */
+  /** The current teams, for long-running requests such as event streams. Needs no I/O. */
   readonly latest: () => CallerTeams;
 };
 
@@ -60,14 +60,14 @@ export function parseUserId(text: string): Result<string, string> {
 
 /**
  * The client's address, from X-Forwarded-For if a trusted proxy sent it. A client can put any text
- * into that header, so only addresses count, some of them with a port.
+ * into that header, so only an address is accepted, with an optional port.
  */
 export function getClientAddress({ ip, socket }: FastifyRequest): string {
   const isAddress = /^[\da-f.:[\]]{2,64}$/i.test(ip);
   return isAddress ? ip : (socket.remoteAddress ?? '');
 }
 
-/** For the audit trail, in which viewers are users: their role gives no right to change anything. */
+/** For the audit trail. It records viewers as users, because their role allows no changes. */
 export function toActor({ userId, role, remoteAddress }: Caller): Actor {
   return { userId, role: role === 'admin' ? role : 'user', remoteAddress };
 }
@@ -77,7 +77,7 @@ export function toScope({ userId, role, teams: { own, all } }: Caller): Scope {
   return { userId: role === 'user' ? userId : null, teams: { own, all } };
 }
 
-/** For calls that last long, because the caller can join or leave a team in the meantime. */
+/** For long-running requests, because the caller can join or leave a team in the meantime. */
 export function getCurrentScope(caller: Caller): Scope {
   return toScope({ ...caller, teams: caller.teams.latest() });
 }

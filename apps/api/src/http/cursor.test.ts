@@ -24,7 +24,7 @@ describe('cursors', () => {
     ['another user', { ...binding, userId: 'user:bob' }],
     ['another role', { ...binding, userId: 'admin:alice' }],
     ['another list', { ...binding, list: 'deployments' }],
-  ])('are refused with %s', (_what, other) => {
+  ])('are rejected with %s', (_what, other) => {
     expect(decodeCursor(other, encodeCursor(binding, key))).toEqual({
       ok: false,
       error: 'other-list',
@@ -39,7 +39,7 @@ describe('cursors', () => {
     ['a position with a quote', encodeCursor(binding, { ...key, after: "x' OR '1" })],
     ['NUL in the id', encodeCursor(binding, { ...key, id: '\0' })],
     ['too long', 'A'.repeat(513)],
-  ])('are refused as malformed: %s', (_what, cursor) => {
+  ])('are rejected as malformed: %s', (_what, cursor) => {
     expect(decodeCursor(binding, cursor)).toEqual({ ok: false, error: 'malformed' });
   });
 });

@@ -1,6 +1,6 @@
 /**
  * Opaque cursors of lists. A cursor contains the position where a page ended, and a fingerprint of
- * the list, the caller and the filters. It is refused with any other list, caller or filters. A
+ * the list, the caller and the filters. It is rejected with any other list, caller or filters. A
  * cursor isn't secret and grants no access, because rows are always limited to what the caller may
  * see.
  */
@@ -12,7 +12,7 @@ import type { PageKey } from '@windlass/postgres';
 export type CursorBinding = {
   /** Name of the list, such as `requests`. */
   readonly list: string;
-  /** The user who made the call. */
+  /** The user who sent the request. */
   readonly userId: string;
   /** All filters of the list; undefined for those that the caller didn't set. */
   readonly filters: Readonly<Record<string, unknown>>;

@@ -120,7 +120,7 @@ export const userFilterSchema = Type.String({
   'x-form': 'letters, digits and . _ @ : | + / = -, such as alice',
 });
 
-/** No name is longer. */
+/** 63 is the maximum length of a name. */
 export const searchFilterSchema = text('Only names that contain this text, in any case.', 63);
 
 export function healthFilterSchema<const Value extends string>(values: readonly Value[]) {

@@ -1,8 +1,8 @@
-/** Limits calls that stay open, such as waits and streams: per user, and for the whole process. */
+/** Limits long-running requests, such as waits and streams: per user, and for the whole process. */
 import { fail, ok, type Result } from '@windlass/base';
 
 export type Slots = {
-  /** The function that releases the place, or whose limit is reached. It can be called more than once. */
+  /** Returns an idempotent function that releases the slot, or which limit was reached. */
   readonly take: (userId: string) => Result<() => void, 'user' | 'process'>;
 };
 

@@ -1,15 +1,15 @@
-/** For the test of access: one resource of each kind, and a call of each route that there is. */
+/** For tests that cover every route: one resource of each kind, and a valid request per route. */
 import { generateOpenapiDocument } from '../generate-openapi.ts';
 import type { TestApi } from './test-api.ts';
 import { finishOldestRevision, showDeployment } from './worker-stand-in.ts';
 
-/** The names and IDs under which a resource of each kind can be asked for, by its part of the path. */
+/** The names and IDs that address a resource, by its kind in the path. */
 type Names = Readonly<Record<Kind, readonly string[]>>;
 const kinds = ['requests', 'dead-letters', 'databases', 'operations', 'deployments'] as const;
 type Kind = (typeof kinds)[number];
 
 export type Resources = {
-  /** Of the deployment and of the database. Also the request ID of both creations. */
+  /** Name of the deployment and the database. Also the request ID of both creations. */
   readonly name: string;
   readonly namespace: string;
   readonly names: Names;

@@ -10,7 +10,7 @@ export function memoryFeed() {
     reads += 1;
     if (failures > 0) {
       failures -= 1;
-      throw new Error('PostgreSQL is away');
+      throw new Error('PostgreSQL is down');
     }
     if (afterId === null) return { items: [], lastId: String(records.length), gap: false };
     const gap = hasGap;

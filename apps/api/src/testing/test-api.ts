@@ -58,8 +58,9 @@ export type TestApi = DeploymentStores & {
     options?: CallOptions,
   ) => Promise<Response>;
   /**
-   * Saves these as all namespaces with a team's label, as a worker does. It takes effect at once.
-   * Namespaces of an earlier call that are left out lose their label. For groups, send X-User-Groups.
+   * Saves these as all namespaces with a team's label, as a worker does. Takes effect immediately.
+   * Namespaces of an earlier call that are left out lose their label. For groups, send
+   * X-User-Groups.
    */
   readonly setTeams: (labelled: readonly TestTeam[]) => Promise<void>;
   readonly stop: () => Promise<void>;

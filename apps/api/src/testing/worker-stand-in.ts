@@ -1,4 +1,4 @@
-/** Does the worker's part in tests: ends revisions and operations, and records what the cluster shows. */
+/** Stands in for the worker: finishes revisions and operations, and records the cluster's state. */
 import { required } from '@windlass/base';
 import { Operator } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
@@ -16,7 +16,7 @@ export type RevisionResult =
   | { readonly kind: 'success' }
   | { readonly kind: 'failure'; readonly code?: string; readonly deadLetter?: boolean };
 
-/** Claims the oldest open revision of a deployment and ends it. */
+/** Claims the oldest open revision of a deployment, and finishes it. */
 export async function finishOldestRevision(
   stores: DeploymentStores,
   identifier: string,
@@ -40,7 +40,7 @@ export async function finishOldestRevision(
                     stream: 'TEST',
                     subject: `test.${identifier}`,
                     payload: new Uint8Array([1, 2, 3]),
-                    reason: 'it did not work, often',
+                    reason: 'all attempts failed',
                     attempts: 5,
                   }
                 : null,

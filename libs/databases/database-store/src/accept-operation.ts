@@ -63,7 +63,10 @@ export async function enqueueOperation(
   return { kind: 'accepted', database, operation: await openOperation(tx, added) };
 }
 
-/** A cancellation has no effect once the operator has started. A deletion starts without it. */
+/**
+ * A cancellation has no effect once the operator has started. A deletion doesn't wait for the
+ * operator.
+ */
 function willRun({ type, step, isCancelled }: DatabaseOperation): boolean {
   if (!isCancelled) return true;
   if (type === OperationType.Delete) return step !== OperationStep.Queued;
@@ -105,7 +108,7 @@ function statusAfter(
   return deletions.length > 0 ? DatabaseStatus.Deleted : status;
 }
 
-/** The caller repeated the operation. The first one hasn't begun, so it serves both calls. */
+/** A repeated operation is merged with the previous one, as long as that hasn't started. */
 function isSame(
   last: DatabaseOperation,
   { type, change, removesData = false }: PlannedOperation,
@@ -137,7 +140,7 @@ SELECT ${databaseColumns}
  WHERE (d.name = $4 OR d.id = $5) AND d.status <> 'gone' AND ${inScope('d')}
    FOR NO KEY UPDATE`;
 
-/** Storage that an operation needs counts at once. What it frees counts until it is done. */
+/** Added storage counts immediately. Freed storage still counts until the operation is done. */
 const holdStatement = `
 UPDATE databases SET storage_bytes = greatest(storage_bytes, $2), version = version + 1
  WHERE id = $1`;

@@ -1,4 +1,6 @@
-/** Requests the cancellation of an operation before the operator begins. The worker does it. */
+/**
+ * Marks an operation as cancelled, unless the operator has started it. The worker then stops it.
+ */
 import { isUuid, newUuid } from '@windlass/base';
 import type { Actor, Postgres, Scope } from '@windlass/postgres';
 import { inScope, queryOne, scopeValues } from '@windlass/postgres/sql';

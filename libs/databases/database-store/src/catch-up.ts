@@ -1,6 +1,7 @@
 /**
- * Updates the records of a database whose resource is newer, because PostgreSQL has lost operations.
- * Ends the operations that would undo those, and adds the last lost one, so that its mark is known.
+ * Updates the records of a database whose resource is newer, because PostgreSQL has lost
+ * operations. Supersedes the operations that would undo the lost ones, and records the last lost
+ * one, so that its mark is known.
  */
 import type { DatabaseSpec, OperationMark } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
@@ -30,7 +31,7 @@ WITH d AS (
      SET spec = $5::jsonb, status = 'present', version = version + 1, updated_at = now()
    WHERE id = $1 AND leases = $2
   RETURNING *
-), ended AS (
+), superseded AS (
   UPDATE database_operations o
      SET settled = true, step = 'ended', ended_at = coalesce(o.ended_at, now()),
          status = CASE WHEN o.ended_at IS NULL THEN 'superseded' ELSE o.status END,
@@ -56,7 +57,7 @@ WITH d AS (
   INSERT INTO activity (kind, user_id, namespace, identifier, request_id, type, data)
   SELECT 'database', d.user_id, d.namespace, d.name, e.id, 'operation.changed',
          jsonb_build_object('operation', e.type, 'status', e.status, 'reason', e.reason)
-    FROM ended e, d
+    FROM superseded e, d
   UNION ALL
   SELECT 'database', user_id, namespace, name, NULL, 'database.changed',
          jsonb_build_object('status', status, 'health', health, 'reason', health_reason)

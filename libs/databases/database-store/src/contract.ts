@@ -37,7 +37,7 @@ export type DatabaseRecord = {
   readonly resourceName: string;
   readonly userId: string;
   readonly engine: Engine;
-  /** Null until the cluster has been asked which operator it has. */
+  /** Null until an operator has been found in the cluster. */
   readonly operator: Operator | null;
   readonly spec: DatabaseSpec;
   readonly status: DatabaseStatus;
@@ -106,18 +106,20 @@ export type DatabaseOperation = {
   readonly origin: OperationOrigin;
   readonly status: OperationStatus;
   readonly step: OperationStep;
-  /** For people: why it ended, or what it waits for. */
+  /** For users: why it finished, or what it is waiting for. */
   readonly reason: string;
-  /** No worker checks it any more, and the next one can start. After a missed deadline, this can be after its end. */
+  /**
+   * No worker checks it any more, and the next one can start. An overdue operation settles late.
+   */
   readonly isSettled: boolean;
   readonly isCancelled: boolean;
   /** Failed checks, because the cluster was unreachable or something had changed. */
   readonly failures: number;
   readonly createdBy: string;
   readonly createdAt: Date;
-  /** Null while it waits for its turn, or for a cluster that answers. */
+  /** Null while it waits for its turn, or for the cluster to be reachable. */
   readonly startedAt: Date | null;
-  /** Before the start: how long it waits at most. Afterwards: when its own time is over. */
+  /** Before the start: when it stops waiting. After the start: when it times out. */
   readonly deadline: Date;
   readonly endedAt: Date | null;
 };
@@ -153,19 +155,21 @@ export type DatabaseQuota = {
 
 export type AcceptContext = WriteContext & {
   readonly quota: DatabaseQuota;
-  /** Maximum time from its start to its end. Before that, it waits for up to 24 hours. */
+  /** Maximum time that an operation may run. Before that, it can be queued for up to 24 hours. */
   readonly deadlineMs: number;
 };
 
 export type CreateDatabaseInput = AcceptContext & {
   readonly name: string;
   readonly namespace: string;
-  /** For a new database. A database that is restored from kept data keeps its name. */
+  /** For a new database. One that reuses retained data keeps its resource name. */
   readonly resourceName: string;
   readonly engine: Engine;
   readonly operator: Operator | null;
   readonly spec: DatabaseSpec;
-  /** The fields that the caller set. The others come from the defaults, or from the kept data. */
+  /**
+   * The fields that the caller set. The others come from the defaults, or from the retained data.
+   */
   readonly requested: SpecChange;
   readonly deletionProtection: boolean;
 };
@@ -187,9 +191,9 @@ export type CreateDatabaseOutcome =
   | { readonly kind: 'payload-mismatch' }
   /** The key was accepted, but the database was deleted since. */
   | { readonly kind: 'deleted-since' }
-  /** own: set if the caller or the caller's team has this name, maybe for kept data. */
+  /** own: set if the caller or the caller's team holds this name, possibly for retained data. */
   | { readonly kind: 'name-taken'; readonly own: DatabaseRecord | null }
-  /** The database with the kept data is still being deleted. */
+  /** The database with the retained data is still being deleted. */
   | { readonly kind: 'busy'; readonly name: string }
   | QuotaExceeded;
 
@@ -205,7 +209,9 @@ export type AcceptedPut = {
   /** unchanged: there was no difference. replayed: the same key was already accepted. */
   readonly kind: 'accepted' | 'unchanged' | 'replayed';
   readonly database: DatabaseRecord;
-  /** The operations that were open already, in order. For a replay, also those of the first call. */
+  /**
+   * The operations that were already open, in order. For a retry, also those of the first attempt.
+   */
   readonly earlier: readonly DatabaseOperation[];
   readonly added: readonly DatabaseOperation[];
   /** The settings that have changed. */
@@ -232,7 +238,7 @@ export type DatabaseSettings = {
 export type CancelOutcome =
   | { readonly kind: 'accepted'; readonly operation: DatabaseOperation }
   | { readonly kind: 'not-found' }
-  /** It has ended, or the operator has begun. */
+  /** It has finished, or the operator has started it. */
   | { readonly kind: 'too-late'; readonly operation: DatabaseOperation };
 
 export type DatabaseFilter = {
@@ -255,7 +261,7 @@ export type DatabaseLease = {
   readonly token: string;
   readonly database: DatabaseRecord;
   readonly operation: DatabaseOperation | null;
-  /** There may be data: a creation has settled with another status than `failed` or `cancelled`. */
+  /** There may be data: a creation has settled with a status other than `failed` or `cancelled`. */
   readonly wasCreated: boolean;
 };
 
@@ -265,13 +271,13 @@ export type LeaseOutcome =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'busy'; readonly delayMs: number };
 
-/** The result of a worker's check. Written in one transaction, which also ends the lease. */
+/** The result of a worker's check. Written in one transaction, which also releases the lease. */
 export type DatabaseUpdate = {
   /** State in the cluster, with its resource version. Null if the cluster was unreachable. */
   readonly reading:
     | (Pick<Reading, 'health' | 'reason' | 'message'> & { readonly resourceVersion: string })
     | null;
-  /** Chosen at the first check, if the API couldn't ask the cluster. */
+  /** Chosen at the first check, if the API couldn't reach the cluster. */
   readonly operator: Operator | null;
   readonly operation: OperationProgress | null;
   /** The desired state, with the operation's change if it is done. Null keeps the stored one. */
@@ -363,8 +369,8 @@ export type DatabaseStore = {
   /** Extends the lease. Called right before a write to the cluster. False if the lease is lost. */
   readonly renewLease: (lease: DatabaseLease, leaseMs: number) => Promise<boolean>;
   /**
-   * Starts or stops the time until the deadline of the leased operation: it only runs while the
-   * cluster answers. Returns the operation with its new deadline; null if nothing was written.
+   * Starts or stops the deadline clock of the leased operation, which only runs while the cluster
+   * is reachable. Returns the operation with its new deadline; null if nothing was written.
    */
   readonly setDeadlineClock: (
     lease: DatabaseLease,
@@ -379,8 +385,8 @@ export type DatabaseStore = {
     update: DatabaseUpdate,
   ) => Promise<{ readonly canStartNext: boolean } | null>;
   /**
-   * Saves the spec that was read from a resource with a lost operation. The lease stays, but what it
-   * contains is outdated. False if the lease is lost.
+   * Saves the spec that was read from a resource with a lost operation. The lease stays valid, but
+   * its copy of the database is then outdated. False if the lease is lost.
    */
   readonly catchUp: (
     lease: DatabaseLease,

@@ -29,7 +29,7 @@ import { listUnsettled, openOperation } from './open-operation.ts';
 import { exceededDatabaseQuota } from './quota.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
-/** If another transaction takes the name or key in between, the next try finds its row. */
+/** If another transaction takes the name or key in between, the next attempt finds its row. */
 export function createDatabase(
   { prisma }: Postgres,
   input: CreateDatabaseInput,
@@ -42,7 +42,7 @@ export async function create(
   input: CreateDatabaseInput,
 ): Promise<CreateDatabaseOutcome> {
   const { actor, quota, key, payloadHash } = input;
-  // Waits for a transaction that is taking the name. It may be the first try of this call.
+  // Waits for any transaction that is taking the name, such as an earlier attempt of this request.
   const found = await queryOne<DatabaseRow>(client, holderStatement, input.name);
   const retry = await findRetry(client, input);
   if (retry?.kind === 'replayed' && retry.database.status !== DatabaseStatus.Present) {
@@ -56,7 +56,7 @@ export async function create(
   if (holder !== null && (await listUnsettled(client, holder.id)).length > 0) {
     return { kind: 'busy', name: holder.name };
   }
-  // Kept data still counts for the user who created the database.
+  // Retained data still counts for the user who created the database.
   const creator = holder?.userId ?? actor.userId;
   await lockUsers(client, [creator]);
   const spec = holder === null ? input.spec : buildReusedSpec(holder.spec, input.requested);
@@ -112,7 +112,7 @@ async function insert(
   return { ...row, unreadSince: null };
 }
 
-/** Prepares the locked row of a database without a resource for another creation. */
+/** Prepares a locked database that has no resource for being created again. */
 export function reuseDatabase(
   client: Queryable,
   { id }: DatabaseRecord,
@@ -123,13 +123,13 @@ export function reuseDatabase(
   return queryOne(client, reuseStatement, id, toStrictJson(spec), bytes, deletionProtection);
 }
 
-/** It is the caller's, or a team's. An admin doesn't get a user's data by choosing the same name. */
+/** Owned by the caller or a team. An admin doesn't get a user's data by choosing the same name. */
 export function isOwn(holder: DatabaseRecord, { scope, actor }: AcceptContext): boolean {
-  const isOfTeam = scope.teams?.all.includes(holder.namespace) ?? false;
-  return isInScope(scope, holder) && (isOfTeam || holder.userId === actor.userId);
+  const isInTeam = scope.teams?.all.includes(holder.namespace) ?? false;
+  return isInScope(scope, holder) && (isInTeam || holder.userId === actor.userId);
 }
 
-/** The kept data fits if it is the caller's, and namespace, engine and version are the same. */
+/** Retained data is reused if it is the caller's, and namespace, engine and version match. */
 function canReuse(holder: DatabaseRecord, input: CreateDatabaseInput): boolean {
   return (
     holder.status === DatabaseStatus.Deleted &&
@@ -141,7 +141,7 @@ function canReuse(holder: DatabaseRecord, input: CreateDatabaseInput): boolean {
   );
 }
 
-/** The kept spec with the requested changes. The kept volumes only grow with an operation. */
+/** The retained spec with the requested changes. The volumes only grow with an operation. */
 function buildReusedSpec(retained: DatabaseSpec, requested: SpecChange): DatabaseSpec {
   return { ...retained, halted: false, ...requested, storage: retained.storage };
 }
@@ -156,9 +156,9 @@ const holderStatement = `
 SELECT ${databaseColumns} FROM databases d WHERE d.name = $1 AND d.status <> 'gone' FOR UPDATE`;
 
 /**
- * A worker may still hold a lease of the deleted database. Increasing `leases` stops it from writing
- * back what it has read. `leased_until` stays, so that other workers wait until the lease ends: the
- * first one may still delete the resource.
+ * A worker may still hold a lease of the deleted database. Increasing `leases` stops it from
+ * writing back what it has read. `leased_until` stays, so that other workers wait until the lease
+ * expires: the first one may still delete the resource.
  */
 const reuseStatement = `
 UPDATE databases d

@@ -108,7 +108,7 @@ async function required(name: string): Promise<DatabaseRecord> {
 }
 
 describe('a lease', () => {
-  it("is one worker's alone, and whoever comes late writes nothing", async () => {
+  it('is held by one worker, and a former holder writes nothing', async () => {
     const database = await create('leased');
     const late = await lease(database, 1);
     await sleep(10);
@@ -125,12 +125,12 @@ describe('a lease', () => {
     expect(await required('leased')).toMatchObject({ health: 'healthy' });
   });
 
-  it('ends when its database, which was deleted, is created again', async () => {
+  it('is lost when its deleted database is created again', async () => {
     const deleted = await settledDatabase('revived');
     const status = 'deleted';
     await databases.recordAndRelease(await lease(deleted), { ...result(null), status });
     const late = await lease(deleted, 300);
-    // The kept volumes would only get larger with the operation `grow`.
+    // The retained volumes only get larger with the operation `grow`.
     const again = await create('revived', { cpu: '2', storage: '9Gi' });
     expect(again.spec).toEqual({ ...spec, cpu: '2' });
     expect(await databases.recordAndRelease(late, { ...result(null), status })).toBeNull();
@@ -141,7 +141,7 @@ describe('a lease', () => {
     expect(next.operation).toMatchObject({ type: 'recreate' });
   });
 
-  it('gives the operations in their order, one at a time', async () => {
+  it('returns the operations in order, one at a time', async () => {
     const database = await create('ordered');
     for (const type of [OperationType.Restart, OperationType.RotateCredentials]) {
       await requestOperation('ordered', type);
@@ -156,8 +156,8 @@ describe('a lease', () => {
   });
 });
 
-describe('a repeated call', () => {
-  it('returns nothing to somebody who has left the team', async () => {
+describe('a retry', () => {
+  it('returns nothing to a user who has left the team', async () => {
     const target = { name: 'left', namespace: 'shop', resourceName: 'left-abc12', key: 'left' };
     const database = { engine: 'postgres', operator: 'kubedb', spec, requested: {} } as const;
     const input = { ...accepting, ...target, ...database, deletionProtection: false };
@@ -170,7 +170,7 @@ describe('a repeated call', () => {
 });
 
 describe('the times of the health and of the backup schedule', () => {
-  it('only change with them, or when backups become possible', async () => {
+  it('change only with those values, or when backups become possible', async () => {
     expect((await create('unscheduled')).backupScheduleSince).toBeNull();
     const daily: DatabaseSpec = { ...spec, backupSchedule: '@daily' };
     const database = await create('timed');
@@ -192,7 +192,7 @@ describe('the times of the health and of the backup schedule', () => {
 });
 
 describe('the health', () => {
-  it('is unknown if nobody has read the cluster for too long', async () => {
+  it('is unknown if the cluster has not been read for too long', async () => {
     const database = await settledDatabase('unread');
     await create('uncreated');
     const namesWith = async (health: DatabaseHealth) => {
@@ -210,7 +210,7 @@ describe('the health', () => {
     expect(await namesWith('unknown')).toContain('unread');
     expect(await namesWith('healthy')).not.toContain('unread');
     expect(await namesWith('provisioning')).toContain('uncreated');
-    // A worker that can't read the cluster either changes nothing.
+    // A worker that can't read the cluster doesn't change this.
     await databases.recordAndRelease(await lease(database), { ...result(null), reading: null });
     expect(await required('unread')).toMatchObject({ health: 'healthy', unreadSince });
     await databases.recordReading('postgres', 'kubedb', leaseMs);
@@ -228,7 +228,7 @@ describe('the health', () => {
   });
 });
 
-it('tells each concurrent caller the owners of only its own resources', async () => {
+it('returns to each concurrent caller only the owners of its own resources', async () => {
   const names = ['first', 'second'].map((name) => `${name}-abc12`);
   await Promise.all([create('first'), create('second')]);
   const requested = [['unknown'], ...names.map((name) => [name, 'unknown'])];
@@ -307,7 +307,7 @@ describe('the deadline of an operation', () => {
     });
   });
 
-  it('only comes closer while the cluster answers, or after a day', async () => {
+  it('only counts down while the cluster is reachable, or after a day', async () => {
     const database = await settledDatabase('unreachable');
     const { id, createdAt } = await requestOperation('unreachable', OperationType.Restart, 60_000);
     const held = await lease(database);
@@ -330,10 +330,10 @@ describe('the deadline of an operation', () => {
 });
 
 describe('a term (invariant 2)', () => {
-  it('has one leader, and refuses all writes of the previous one', async () => {
+  it('has one leader, and rejects all writes of the previous one', async () => {
     const database = await settledDatabase('fenced');
     const old = await reconciler.elect('pod-a', 1);
-    if (old === null) throw new Error('nobody leads');
+    if (old === null) throw new Error('no leader');
     await sleep(10);
     const now = await reconciler.elect('pod-b', leaseMs);
     expect(await reconciler.elect('pod-a', leaseMs)).toBeNull();
@@ -356,7 +356,7 @@ describe('a term (invariant 2)', () => {
     await reconciler.recordBackups(term, ['cloudnative-pg'], [backup]);
     expect(await required('saved')).toMatchObject({ lastBackupAt: null, backupsReadAt: null });
     const read = { ...before, backupsReadAt: expect.any(Date) };
-    // Anybody can create a backup, with any text as the name of its resource.
+    // Anyone can create a backup, with any text as the name of its resource.
     const unstorable = { ...backup, resourceName: 'a\0' };
     await reconciler.recordBackups(term, ['kubedb'], [backup, unstorable]);
     expect(await required('saved')).toEqual({ ...read, lastBackupAt: backup.at });
@@ -364,7 +364,7 @@ describe('a term (invariant 2)', () => {
     expect(await required('saved')).toEqual(read);
   });
 
-  it("starts one repair, however many ask for it, and none beside a user's operation", async () => {
+  it("starts one repair for concurrent callers, and none during a user's operation", async () => {
     const database = await settledDatabase('once');
     const term = await reconciler.begin('pod-c', leaseMs);
     const started = await Promise.all(
@@ -387,7 +387,7 @@ describe('a term (invariant 2)', () => {
     expect((await required('changed')).spec.replicas).toBe(2);
   });
 
-  it('starts no repair after an operation that a user is just adding', async () => {
+  it('starts no repair while a user is adding an operation', async () => {
     const database = await settledDatabase('contended');
     const term = await reconciler.begin('pod-g', leaseMs);
     const client = await db.postgres.pool.connect();
@@ -401,7 +401,7 @@ describe('a term (invariant 2)', () => {
     expect(await fixing).toBeNull();
   });
 
-  it('ends when the leader resigns or an operator ends it, so that another one can lead', async () => {
+  it('is over when the leader resigns or an operator revokes it, so that another one can lead', async () => {
     const term = await reconciler.begin('pod-e', leaseMs);
     expect((await reconciler.leader()).instanceId).toBe('pod-e');
     await reconciler.resign(term);

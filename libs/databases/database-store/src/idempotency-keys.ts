@@ -1,4 +1,4 @@
-/** Idempotency keys of databases: finds the result of an earlier call with the same key. */
+/** Idempotency keys of databases: finds the result of an earlier request with the same key. */
 import { isInScope } from '@windlass/postgres';
 import { type Model, type Queryable } from '@windlass/postgres/sql';
 import {
@@ -30,7 +30,7 @@ export async function findRetry(
   if (used.payloadHash !== payloadHash) return { kind: 'payload-mismatch' };
   const operation = await operationById(client, used.requestId);
   const database = await databaseById(client, operation.databaseId);
-  // Somebody who has left the team must not get the database back with an old key.
+  // A user who has left the team must not read the database with an old key.
   if (!isInScope(scope, database)) return { kind: 'payload-mismatch' };
   return { kind: 'replayed', operation, database };
 }

@@ -15,7 +15,7 @@ import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.t
 /** A database, as the reconciler sees it. */
 export type ReconciledDatabase = {
   readonly database: DatabaseRecord;
-  /** Number of repairs in the last hour, and when the last one ended. */
+  /** Number of repairs in the last hour, and when the last one finished. */
   readonly fixes: number;
   readonly lastFixAt: Date | null;
   /** ID of its newest operation. */
@@ -31,7 +31,7 @@ export type ReconcilerStore = {
   /** False if the term is over. */
   readonly renew: (term: string, leaseMs: number) => Promise<boolean>;
   readonly resign: (term: string) => Promise<void>;
-  /** Ends the current term, whoever leads. */
+  /** Ends the current term, regardless of who leads. */
   readonly depose: () => Promise<void>;
   /** Databases without open operations, ordered by ID. */
   readonly listSettled: (

@@ -1,6 +1,7 @@
 /**
  * Leases a database to one worker for a short time, with its next operation: the oldest one that
- * isn't settled. First ends the operations that need no step any more. Leases use PostgreSQL's clock.
+ * isn't settled. First settles the operations that need no further step. Leases use PostgreSQL's
+ * clock.
  */
 import type { Postgres } from '@windlass/postgres';
 import { type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
@@ -94,9 +95,8 @@ UPDATE databases SET leased_until = clock_timestamp() + $3 * interval '1 millise
  WHERE id = $1 AND leases = $2 AND leased_until IS NOT NULL`;
 
 /**
- * Ends operations that wait behind another one, if they were cancelled or have waited for too long.
- * A later deletion also ends the creation of the database, and operations that have already
- * ended for their caller, instead of waiting for them.
+ * Settles queued operations that were cancelled or have waited for too long. A deletion doesn't
+ * wait for the creation of the database or for overdue operations, so those are settled too.
  */
 const finishEarlyStatement = `
 WITH open AS MATERIALIZED (
@@ -129,7 +129,7 @@ SELECT 'database', d.user_id, d.namespace, d.name, c.id, 'operation.changed',
 
 /**
  * While the clock is stopped, `started_at` is null, and the remaining time is stored as a deadline
- * after the creation. After waitMax, it always runs, so that each operation ends.
+ * after the creation. After waitMax, the clock always runs, so that every operation finishes.
  */
 const clockStatement = `
 WITH o AS (

@@ -71,7 +71,7 @@ export async function addOperation(
   return row === null ? null : toOperationRecord(row);
 }
 
-/** `locked` is empty while somebody changes the database. It then gets no repair yet. */
+/** `locked` is empty while another transaction changes the database. A repair is then skipped. */
 const openStatement = `
 WITH led AS MATERIALIZED (
   SELECT term FROM reconciler_leadership WHERE term = $16::bigint FOR SHARE

@@ -2,7 +2,7 @@
 import type { Queryable } from '@windlass/postgres/sql';
 import type { DatabaseQuota, QuotaExceeded } from './contract.ts';
 
-/** The quota that would be exceeded by this increase. Null if both are kept. */
+/** The quota that this increase would exceed. Null if it fits both. */
 export async function exceededDatabaseQuota(
   client: Queryable,
   userId: string,

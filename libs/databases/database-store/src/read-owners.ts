@@ -1,4 +1,6 @@
-/** Who owns a database. Each new deployment asks, so concurrent calls share one statement. */
+/**
+ * Reads who owns a database. Each new deployment needs this, so concurrent calls share a statement.
+ */
 import type { Postgres } from '@windlass/postgres';
 import {
   createStatementBatcher,

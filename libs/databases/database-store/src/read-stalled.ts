@@ -7,7 +7,7 @@ export async function readStalledOperations({ prisma }: Postgres) {
   return row ?? { count: 0, oldestMs: 0 };
 }
 
-/** Only the first open operation of a database can be due, and not before the previous one has ended. */
+/** Only the first open operation of a database can be due, once the previous one has finished. */
 const statement = `
 SELECT count(*)::int AS count,
        coalesce(extract(epoch FROM now() - min(due_at)) * 1000, 0)::float8 AS "oldestMs"

@@ -96,7 +96,7 @@ WITH before AS MATERIALIZED (
 )
 SELECT id FROM written`;
 
-/** Keeps the status and reason of an operation that has already ended for its caller. */
+/** Keeps the status and reason of an operation that users already see as finished. */
 const progressStatement = `
 WITH before AS MATERIALIZED (
   SELECT * FROM database_operations WHERE id = $1

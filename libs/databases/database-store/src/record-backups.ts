@@ -16,7 +16,7 @@ export async function recordBackups(
   backups: readonly LastBackup[],
 ): Promise<void> {
   const times = backups
-    // Anybody can create a backup. Text that PostgreSQL can't store would fail the statement.
+    // Anyone can create a backup. Text that PostgreSQL can't store would fail the statement.
     .filter(({ resourceName }) => /^[\w.-]+$/.test(resourceName))
     .map(({ namespace, resourceName, at }) => [`${namespace}/${resourceName}`, at]);
   await prisma.$executeRawUnsafe(
@@ -28,8 +28,8 @@ export async function recordBackups(
 }
 
 /**
- * Never waits for a row, because it holds the locks of all others meanwhile. A skipped row keeps its
- * last reading until the next one. The term isn't locked, because its renewal would wait for all rows.
+ * Skips locked rows instead of waiting, because it holds the locks of all other rows. A skipped row
+ * keeps its last reading. The term isn't locked, because its renewal would then wait for all rows.
  */
 const backupsStatement = `
 UPDATE databases

@@ -98,13 +98,13 @@ export type OperationRow = Omit<
 >;
 
 /**
- * How long an accepted operation waits for its turn, and for a cluster that answers. Deployments
- * wait as long.
+ * How long an accepted operation waits for its turn, and for the cluster to be reachable.
+ * Deployments wait as long.
  */
 const waitHoursMax = 24;
 export const waitMax = `interval '${waitHoursMax} hours'`;
 
-/** The time that an operation may take is stored as a deadline after its creation, until it starts. */
+/** Until an operation starts, its time limit is stored as a deadline after its creation. */
 function getDeadline({ startedAt, createdAt, deadline }: OperationRow): Date {
   return startedAt === null ? new Date(createdAt.getTime() + waitHoursMax * 3_600_000) : deadline;
 }

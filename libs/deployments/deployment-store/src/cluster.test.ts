@@ -5,7 +5,7 @@ import { readDeploymentState } from './cluster.ts';
 const owner = { userId: 'ada', userLabel: 'ada', requestId: 'r', installation: 'i' };
 const identity = { identifier: 'web', namespace: 'shop', revision: 1, ...owner };
 
-it('looks for an autoscaler if the cluster has another number of replicas', async () => {
+it('checks for an autoscaler if the cluster has a different number of replicas', async () => {
   const objects: Readonly<Record<string, object>> = {
     deployments: { metadata: { name: 'web' }, spec: { replicas: 10 } },
     services: { metadata: { name: 'web' } },
@@ -30,7 +30,7 @@ it('looks for an autoscaler if the cluster has another number of replicas', asyn
   expect((await read(10)).autoscaler).toBeNull();
 });
 
-it('only reads an Ingress if the deployment may have one, and only needs the permission if it has', async () => {
+it('only reads an Ingress if the deployment may have one, and only needs the permission if it does', async () => {
   const plain = { image: 'nginx', replicas: 1 };
   const published = { ...plain, ingress: { host: 'shop.example.com' } };
   /** Revision 3, after revision 1 was applied. */
@@ -60,6 +60,6 @@ it('only reads an Ingress if the deployment may have one, and only needs the per
   expect(await read(plain, plain)).toBe(false);
   await expect(read(published, plain)).rejects.toMatchObject({ status: 403 });
   await expect(read(plain, published)).rejects.toMatchObject({ status: 403 });
-  // Revision 2 was given up, but has reached the cluster.
+  // Revision 2 was dead-lettered, but has reached the cluster.
   expect(await read(plain, plain, '2')).toBe(true);
 });

@@ -1,6 +1,6 @@
 /**
- * Reads and writes the Deployment, its Service and its Ingress in Kubernetes. deployment-model
- * decides in between: it turns the state that was read into planned calls.
+ * Reads and writes the Deployment, its Service and its Ingress in Kubernetes. In between,
+ * deployment-model plans the writes from the state that was read.
  */
 
 import { hash } from 'node:crypto';
@@ -43,7 +43,7 @@ import {
 
 export type DeploymentState = ClusterState & { readonly deployment: Deployment | null };
 
-/** Reads an autoscaler only if the number of replicas would change, and replica sets only for a rollback. */
+/** Reads the autoscaler only if the replicas would change, and replica sets only for a rollback. */
 export async function readDeploymentState(
   kube: Pick<KubeClient, 'get' | 'listAll'>,
   change: Pick<WantedChange, 'identity' | 'operation' | 'spec' | 'applied'>,
@@ -77,7 +77,9 @@ export async function readDeploymentState(
   };
 }
 
-/** Other deployments must not pay for this call, or need its permission, which older installations lack. */
+/**
+ * Skipped for deployments without an Ingress: older installations lack the permission to read it.
+ */
 async function findIngress(
   kube: Pick<KubeClient, 'get'>,
   {
@@ -98,7 +100,8 @@ async function findIngress(
       ...options,
     });
   if ((spec.ingress ?? applied?.spec.ingress) !== undefined) return find();
-  // A revision that was given up, but reached the cluster, may have left an Ingress that must not stay open.
+  // A dead-lettered revision may have reached the cluster, and left an Ingress that must be
+  // removed.
   const { revision } = readOwnership(deployment?.metadata ?? {});
   if (revision <= (applied?.revision ?? 0) || revision === identity.revision) return null;
   return find().catch(nullIfDenied);
@@ -129,7 +132,7 @@ export function computePodHash({ spec }: Deployment): string {
   return hash('sha256', canonicalJson(spec?.template ?? {}));
 }
 
-/** Selectors of several Deployments can overlap, so the owner decides. */
+/** Filters by owner, because the selectors of several Deployments can overlap. */
 export async function listReplicaSets(
   kube: Pick<KubeClient, 'listAll'>,
   { metadata, spec }: Deployment,
@@ -141,7 +144,7 @@ export async function listReplicaSets(
   return items.filter((set) => set.metadata.ownerReferences?.some((owner) => owner.uid === uid));
 }
 
-/** False if somebody else restored an older revision, for example with `kubectl rollout undo`. */
+/** False if another tool has restored an older revision, for example `kubectl rollout undo`. */
 export function isWindlassRevision(deployment: Deployment): boolean {
   return ownsField(deployment, fieldManager, ['metadata', 'annotations', annotationNames.revision]);
 }
@@ -161,7 +164,7 @@ async function findAutoscaler(
 
 export type PlannedTarget = {
   readonly identity: DeploymentNames & { readonly namespace: string };
-  /** Owner of the Service and the Ingress: Kubernetes deletes all together. Null if it doesn't exist yet. */
+  /** Owns the Service and the Ingress, so Kubernetes deletes them with it. Null until it exists. */
   readonly owner: KubeObject | null;
 };
 
@@ -172,7 +175,7 @@ const resources: Readonly<Record<PlannedKind, Resource>> = {
 };
 
 /**
- * @param options dryRun: the cluster checks and answers as for a real call, but writes nothing
+ * @param options dryRun: the cluster validates and responds as usual, but writes nothing
  * @returns the resulting object; null if it is deleted
  */
 export function sendPlanned(

@@ -90,12 +90,12 @@ describe('the store during outages of PostgreSQL', { timeout: 240_000 }, () => {
     await expect(
       store.listRequests({ userId: null }, {}, { limit: 1, after: null }),
     ).rejects.toMatchObject({ code: 'unavailable' });
-    await expect(store.acceptRequest(accepting('away'))).rejects.toMatchObject({
+    await expect(store.acceptRequest(accepting('outage'))).rejects.toMatchObject({
       code: 'unavailable',
     });
     await server.restart();
     await postgres.ping();
-    expect((await store.acceptRequest(accepting('away'))).kind).toBe('accepted');
+    expect((await store.acceptRequest(accepting('outage'))).kind).toBe('accepted');
     expect(await postgres.metrics.text()).toMatch(
       /windlass_postgres_batch_items_count\{[^}]*operation="accept"/,
     );

@@ -127,7 +127,7 @@ describe('scopes', () => {
     expect(others).toEqual(expect.arrayContaining(writes));
   });
 
-  it.each(Object.entries(reads))('of %s keep to their user', async (name, read) => {
+  it.each(Object.entries(reads))('of %s return only the rows of their user', async (name, read) => {
     const stores = { ...db.store, ...db.journal };
     const asAlice = JSON.stringify(await read(stores, { userId: 'alice' }));
     const asBob = JSON.stringify(await read(stores, { userId: 'bob' }));
@@ -140,7 +140,7 @@ describe('scopes', () => {
     expect(named(asStranger)).toEqual([]);
   });
 
-  it('of somebody who left the team get nothing back with an old request ID', async () => {
+  it('of a user who left the team return nothing for an old request ID', async () => {
     const retry = accepting('read-4', { namespace: 'shop' });
     expect(await db.store.acceptRequest(retry)).toMatchObject({ kind: 'replayed' });
     const scope = { userId: 'alice', teams: { own: [], all: ['shop'] } };
@@ -185,7 +185,7 @@ describe('lists', () => {
       expect(await deploymentNames({ search })).toEqual([]);
   });
 
-  it('finds deployments with an unknown health while nobody reads the cluster', async () => {
+  it('find deployments with an unknown health while the cluster is unreadable', async () => {
     const all = await deploymentNames({});
     expect(await deploymentNames({ health: ['Progressing'] })).toEqual(all);
     await db.store.recordReading(1);
@@ -224,7 +224,7 @@ describe('lists', () => {
     },
   );
 
-  it('refuse a cursor key of another list', async () => {
+  it('reject a cursor key of another list', async () => {
     const page = { limit: 1, after: { after: 'x', id: "x' OR true" } };
     const { listDeployments: _byName, ...byNumber } = listersByName;
     for (const list of Object.values(byNumber)) {
@@ -232,7 +232,7 @@ describe('lists', () => {
     }
   });
 
-  it('report text that can not be stored as an error of the caller', async () => {
+  it('report text that cannot be stored as an error of the caller', async () => {
     const invalid = { code: 'validation-failed' };
     await expect(db.store.getDeployment(everything, 'a\0b')).rejects.toMatchObject(invalid);
     await expect(db.store.getRequest({ userId: 'a\0' }, 'x')).rejects.toMatchObject(invalid);
@@ -240,7 +240,7 @@ describe('lists', () => {
 });
 
 describe('the audit trail', () => {
-  it('includes refusals', async () => {
+  it('includes rejections', async () => {
     const entry = {
       userId: 'carol',
       role: 'user',
@@ -257,7 +257,7 @@ describe('the audit trail', () => {
     ]);
   });
 
-  it('can only grow', async () => {
+  it('is append-only', async () => {
     for (const statement of [
       `UPDATE audit_log SET outcome = 'x'`,
       'DELETE FROM audit_log',

@@ -1,4 +1,4 @@
-/** Binds the operations to a pool. Each one has its own file, in the folder of its store. */
+/** Binds the operations to a pool. They are in the folder of their store. */
 import type { Postgres } from '@windlass/postgres';
 import {
   createBinder,

@@ -108,7 +108,7 @@ export function presentOperation(record: DatabaseOperation): Operation {
   };
 }
 
-/** Same rule as in the store. A deletion that has started may already be done. */
+/** The same rule as in the store. A deletion can't be cancelled once it has started. */
 function isCancellable({ type, step, isCancelled }: DatabaseOperation): boolean {
   if (isCancelled) return false;
   const hasNoEffectYet =

@@ -14,7 +14,7 @@ export const databaseParams = Type.Object({
   }),
 });
 
-/** Delays the response until an operation has ended. */
+/** Delays the response until an operation has finished. */
 export const operationWaitQuery = Type.Object(
   {
     wait: Type.Optional(oneOf('ended: wait until the operation has ended.', ['ended'])),

@@ -1,4 +1,4 @@
-/** Takes over a running Deployment, and gives it back. */
+/** Adopts a running Deployment, or stops managing it. */
 
 import { Operation } from '@windlass/deployment-model';
 import { requireRole } from '../../auth/roles.ts';

@@ -1,4 +1,4 @@
-/** Dead letters: work that was given up. Users can read, replay and drop them. */
+/** Dead letters: work that failed after all retries. Users can read, replay and drop them. */
 
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
@@ -108,7 +108,7 @@ function replayDeadLetterRoute(server: ApiServer, deps: DeploymentDeps): void {
   });
 }
 
-/** Dead letters per call, which take a few seconds of transactions at most. */
+/** Dead letters per request. Replaying this many takes a few seconds. */
 const lettersMax = 500;
 
 const replayBody = Type.Unsafe<{ ids?: string[]; limit?: number } | null>({

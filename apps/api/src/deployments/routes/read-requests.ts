@@ -1,4 +1,4 @@
-/** Reads requests: what users have asked for, and whether it was carried out. */
+/** Reads requests: what users have submitted, and whether it was applied. */
 import { RequestStatus, RequestType } from '@windlass/deployment-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';

@@ -119,7 +119,7 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
   };
 }
 
-/** The ETag also changes when only the pods change the health, and when it becomes unknown. */
+/** The ETag also changes with the health, even if the Deployment itself hasn't changed. */
 export function deploymentTag(
   requestVersion: number,
   { resourceVersion, healthVersion, unreadSince }: DeploymentRecord,

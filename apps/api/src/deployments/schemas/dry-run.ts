@@ -3,7 +3,7 @@ import { type Static, Type } from 'typebox';
 import { dryRunProperties } from '../../http/dry-run.ts';
 import { nullableText } from '../../http/schemas/primitives.ts';
 
-/** Differences between two specs, for people. */
+/** Differences between two specs, in readable form. */
 export function specChangesSchema(description: string) {
   const change = Type.Object({
     field: Type.String({ description: 'Such as `image` or `env.DB_URL`.' }),

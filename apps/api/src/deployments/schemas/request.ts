@@ -88,11 +88,11 @@ const patchBodySchema = Type.Unsafe<PatchBody>({
 
 export const patchBodyReference = reference<PatchBody>('PatchDeploymentRequest');
 
-/** Why a wait ended. */
+/** The result of a wait. */
 export const WaitOutcome = {
-  /** `wait=applied`: the request ended in SUCCESS. */
+  /** `wait=applied`: the request has the status SUCCESS. */
   Applied: 'applied',
-  /** The request ended in FAILURE. */
+  /** The request has the status FAILURE. */
   Failed: 'failed',
   /** `wait=rollout`: the health that the deployment settled on. */
   Healthy: 'healthy',
@@ -102,7 +102,7 @@ export const WaitOutcome = {
   Unverified: 'unverified',
   /** The deployment was deleted, as requested. */
   Deleted: 'deleted',
-  /** A later revision has replaced this one, or an edit in the cluster. */
+  /** A later revision, or an edit in the cluster, has replaced this revision. */
   Superseded: 'superseded',
   /** Timed out. The request continues. */
   Timeout: 'timeout',

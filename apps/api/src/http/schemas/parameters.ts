@@ -2,7 +2,7 @@
 import { Type } from 'typebox';
 import { label, requestId } from './primitives.ts';
 
-/** Longer waits are cut to the setting WAIT_TIMEOUT_MAX_MS, which may be lower. */
+/** The setting WAIT_TIMEOUT_MAX_MS may limit waits further. */
 const timeoutSecondsMax = 600;
 const timeoutSecondsDefault = 30;
 

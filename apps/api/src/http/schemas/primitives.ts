@@ -8,7 +8,7 @@ const visiblePattern = '^[\\x21-\\x7e]+$';
 
 const requestIdLengthMax = 200;
 
-/** Any string. The server has already refused NUL and lone surrogates in the body. */
+/** Any string. The server has already rejected NUL and lone surrogates in the body. */
 export function text(description: string, maxLength: number, minLength = 0) {
   return Type.String({ description, minLength, maxLength });
 }

@@ -77,7 +77,7 @@ export function emptyResponse(description: string) {
   return { description, type: 'null' };
 }
 
-/** Errors that any call with a user can get. */
+/** Errors that any authenticated request can get. */
 const common: readonly ErrorCode[] = [
   'validation-failed',
   'unauthenticated',
@@ -85,7 +85,7 @@ const common: readonly ErrorCode[] = [
   'unavailable',
 ];
 
-/** The errors that a call can get, grouped by status. All of them are problem documents. */
+/** The errors of an endpoint, grouped by status. All of them are problem documents. */
 export function problemResponses(...codes: readonly ErrorCode[]) {
   const byStatus = new Map<number, ErrorCode[]>();
   for (const code of new Set([...common, ...codes])) {

@@ -17,9 +17,9 @@ export const canBeReplayed = `coalesce((
     FROM deployment_requests q WHERE q.id = l.request_id), false)`;
 
 /**
- * For SQL on dead_letters as l. Nobody needs to act any more: the deployment is gone, or was changed
- * successfully after the failure. A change that was already waiting doesn't count, because its
- * author didn't know of the failure.
+ * For SQL on dead_letters as l. No action is needed any more: the deployment is deleted, or was
+ * changed successfully after the failure. A change that was already queued doesn't count, because
+ * its author didn't know of the failure.
  */
 export const isObsolete = `EXISTS (
   SELECT FROM revisions r

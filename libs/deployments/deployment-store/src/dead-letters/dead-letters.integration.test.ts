@@ -134,7 +134,7 @@ describe('dead letters', () => {
     expect(items[0]).toMatchObject({ action: 'dead-letter.drop', target: 'dropped', revision: 1 });
   });
 
-  it('of unreadable messages have no owner and can not be replayed', async () => {
+  it('of unreadable messages have no owner and cannot be replayed', async () => {
     await db.store.recordDeadLetter(letterFor('unreadable'));
     await db.store.recordDeadLetter(letterFor('unreadable'));
     const { items } = await db.store.listDeadLetters(everything, {}, firstPage);
@@ -156,7 +156,7 @@ describe('dead letters', () => {
     await accept(db.store, 'advised');
     const held = await claim(db.store, 'advised');
     await db.store.recordDeadLetter(letterFor('advised'));
-    const error = { code: 'exhausted', message: 'no more tries' };
+    const error = { code: 'exhausted', message: 'no more attempts' };
     await db.store.finishRevision({
       claim: held,
       outcome: { kind: 'failure', error, deadLetter: letterFor('advised') },

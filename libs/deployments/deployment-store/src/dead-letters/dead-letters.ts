@@ -1,8 +1,8 @@
-/** Revisions and messages that were given up. Workers record them, and users replay or drop them. */
+/** Revisions and messages that failed for the last time. Users can replay or drop them. */
 import type { Actor, Page, PageInput, Scope } from '@windlass/postgres';
 
 export type DeadLetterStore = {
-  /** For a message without a revision. `endRevision` records those of revisions. */
+  /** For a message without a revision. `finishRevision` records those of revisions. */
   readonly recordDeadLetter: (letter: DeadLetterInput) => Promise<void>;
   readonly listDeadLetters: (
     scope: Scope,
@@ -10,7 +10,7 @@ export type DeadLetterStore = {
     page: PageInput,
   ) => Promise<Page<DeadLetterRecord>>;
   readonly getDeadLetter: (scope: Scope, id: string) => Promise<DeadLetterRecord | null>;
-  /** IDs of waiting dead letters. Last are those that can't be replayed: they stay there. */
+  /** IDs of open dead letters. Those that can't be replayed come last, because they stay open. */
   readonly listForReplay: (scope: Scope, limit: number) => Promise<readonly string[]>;
   readonly dropDeadLetter: (scope: Scope, id: string, actor: Actor) => Promise<boolean>;
   /** Those of all users that are neither replayed nor dropped. */
@@ -18,7 +18,7 @@ export type DeadLetterStore = {
 };
 
 export type DeadLetterInput = {
-  /** The same for the same message or revision, so that a repeated write has no effect. */
+  /** Derived from the message or revision, so that a repeated write has no effect. */
   readonly deduplicationId: string;
   readonly stream: string;
   readonly subject: string;
@@ -36,7 +36,7 @@ export type DeadLetterFilter = {
 export type DeadLetterRecord = {
   readonly id: string;
   readonly userId: string | null;
-  /** That of its request. */
+  /** The namespace of its request. */
   readonly namespace: string | null;
   readonly identifier: string | null;
   readonly request: string | null;
@@ -49,6 +49,6 @@ export type DeadLetterRecord = {
   /** The revision that a replay created. Null until then. */
   readonly replayedRevision: number | null;
   readonly droppedAt: Date | null;
-  /** It is still waiting, and is the newest revision of a request. */
+  /** It is still open, and is the newest revision of a request. */
   readonly isReplayable: boolean;
 };

@@ -1,4 +1,4 @@
-/** Stores a message that was given up, if no revision could be read from it. */
+/** Stores a message that couldn't be processed, and from which no revision could be read. */
 import { newUuid } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
 import { truncateMessage } from '@windlass/postgres/sql';

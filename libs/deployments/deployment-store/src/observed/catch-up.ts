@@ -1,6 +1,7 @@
 /**
  * Updates the records of a deployment whose object is newer, because PostgreSQL has lost revisions.
- * Fails the open revisions, which are based on an outdated spec, and adopts what runs as the next one.
+ * Fails the open revisions, which are based on an outdated spec, and adopts the live state as the
+ * next revision.
  */
 import { isDeleted, Operation, RequestType, withDatabasesOf } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
@@ -48,7 +49,9 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
   return true;
 }
 
-/** While a revision is open, no later one is applied. So a later one in the cluster is a lost one. */
+/**
+ * While a revision is open, no later one is applied. So a later one in the cluster was lost here.
+ */
 async function holdsClaim(
   client: Queryable,
   identifier: string,
@@ -67,7 +70,7 @@ WITH failed AS (
            'Windlass has kept what runs. If this change is missing there, send it again.'
    WHERE identifier = $1 AND status = 'OPEN'
   RETURNING *
-), told AS (
+), announced AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
   SELECT x.user_id, x.namespace, f.identifier, f.request_id, 'request.failed',
          jsonb_build_object('operation', f.operation, 'status', f.status, 'revision', f.revision,

@@ -1,4 +1,6 @@
-/** Compares the marks of an object with the records. Called for each reading, so it takes no lock. */
+/**
+ * Compares an object's annotations with the records. Called for each reading, so it takes no lock.
+ */
 import type { Postgres } from '@windlass/postgres';
 import { isKnownRequest, queryOne } from '@windlass/postgres/sql';
 import { isOurs } from './installation.ts';

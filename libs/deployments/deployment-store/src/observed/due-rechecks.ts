@@ -6,7 +6,10 @@ import type { DeploymentName } from './observed.ts';
 export const firstRecheckSeconds = 2;
 const recheckSecondsMax = 300;
 
-/** Taking a deployment postpones its next reading. If the caller fails, another one reads it. */
+/**
+ * Taking a deployment postpones its next reading. If the caller fails, another worker reads it
+ * then.
+ */
 export function takeDueRechecks(
   { prisma }: Postgres,
   limit: number,

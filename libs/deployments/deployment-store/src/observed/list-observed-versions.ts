@@ -27,7 +27,8 @@ export async function listObservedVersions(
   });
   return rows.map(({ owner, resourceVersion, revision, ...name }) => ({
     ...name,
-    // A reading that was saved just after a restore has a revision that the records lack. It must be compared again.
+    // A reading saved just after a restore has a revision that the records lack, so compare it
+    // again.
     resourceVersion: revision > owner.lastRevision ? '0' : resourceVersion.toFixed(),
     adopted: fromJson(owner.adopted),
   }));

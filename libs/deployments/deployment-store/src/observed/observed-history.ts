@@ -1,4 +1,4 @@
-/** For a cluster whose versions started again: it was recreated, or restored from a backup. */
+/** For a cluster whose resource versions went back: it was recreated, or restored from a backup. */
 import type { Postgres } from '@windlass/postgres';
 
 export async function newestObservedVersion({ prisma }: Postgres): Promise<string> {

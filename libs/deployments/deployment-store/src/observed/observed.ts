@@ -12,8 +12,8 @@ export type ObservedStore = {
   readonly recordObserved: (observed: ObservedDeployment) => Promise<boolean>;
   /**
    * Records that a list at this resource version didn't contain the object. Leaves a tombstone with
-   * that version, so that an older reading can't restore the row. While the newest revision asks
-   * for the deployment, the row stays, as Missing. True if it changed.
+   * that version, so that an older reading can't restore the row. If the deployment should still
+   * exist, the row stays, as Missing. True if it changed.
    */
   readonly recordAbsent: (
     namespace: string,
@@ -22,13 +22,13 @@ export type ObservedStore = {
     isNamespaceDeleted?: boolean,
   ) => Promise<boolean>;
   /**
-   * Records that the cluster shows its Deployments now. Without another reading within this time,
-   * their health is unknown.
+   * Records that the Deployments of the cluster were just read. Without another reading within this
+   * time, their health is unknown.
    */
   readonly recordReading: (validMs: number) => Promise<void>;
   /**
-   * The deployment that has the Deployment with this name, or has created it and is deleted. Null if there is none:
-   * other installations may use the same cluster.
+   * The deployment that manages the Deployment with this name, or that created it and was deleted
+   * since. Null if there is none: other installations may use the same cluster.
    */
   readonly findHolder: (namespace: string, name: string) => Promise<Holder | null>;
   /** Deployments with an unfinished rollout that are due to be read again. Each has one reader. */
@@ -43,17 +43,18 @@ export type ObservedStore = {
   /** Lets any reading replace rows above this version: such versions don't exist any more. */
   readonly forgetObservedVersions: (aboveVersion: string) => Promise<void>;
   /**
-   * A revision is written to the cluster before it ends. So only a reading made after this call can
-   * confirm that the object is `older`.
+   * A revision is written to the cluster before it finishes. So only a reading made after this call
+   * can confirm that the object is `older`.
    */
   readonly compareRevision: (observed: ObservedRevision) => Promise<RevisionComparison>;
-  /** Makes what runs the newest revision. False if the records aren't behind, or the claim is lost. */
+  /**
+   * Saves the live state as a new revision. False if the records are current, or the claim is lost.
+   */
   readonly catchUp: (newer: NewerObject) => Promise<boolean>;
   /**
-   * For an ended revision, when the cluster shows an older one. Creates a new revision (operation
+   * For a finished revision, when the cluster shows an older one. Creates a new revision (operation
    * REPLAY, or DELETE for a deletion) with the same spec, and its outbox row. Also works for a
-   * released identifier, unless somebody has taken it. False if the revision isn't the newest any
-   * more.
+   * released identifier, unless it was taken again. False if the revision is no longer the newest.
    */
   readonly reopenRevision: (
     identifier: string,
@@ -69,7 +70,7 @@ export type ObservedDeployment = Omit<
 > & {
   /** The windlass.dev/installation annotation. Null if it is absent. */
   readonly installation: string | null;
-  /** What its pods run. Differs from the revision's spec if others have changed it. */
+  /** What its pods run. Differs from the revision's spec after changes outside of Windlass. */
   readonly running: RunningFields & Partial<RolloutFields>;
   /** Hash of the whole pod spec. */
   readonly podHash: string;
@@ -91,7 +92,7 @@ export type ObservedRevision = Pick<
 
 /** How an object relates to the records of its identifier. */
 export type RevisionComparison =
-  /** The newest revision has ended in SUCCESS, and the object has an earlier one. */
+  /** The newest revision has succeeded, and the object has an earlier one. */
   | { readonly kind: 'older'; readonly finishedRevision: number }
   /** PostgreSQL has lost the object's revision (`newer`), or its whole request (`unknown`). */
   | { readonly kind: 'expected' | 'newer' | 'unknown' };

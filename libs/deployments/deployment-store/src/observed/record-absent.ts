@@ -5,8 +5,8 @@ import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
 
 /**
  * A list at this resource version didn't contain the object. The row becomes a tombstone, or shows
- * Missing if the newest revision asks for the deployment. Its values come from that revision, so
- * that the result doesn't depend on earlier readings.
+ * Missing if the deployment should still exist. Its values come from the newest revision, so that
+ * the result doesn't depend on earlier readings.
  */
 export async function recordAbsent(
   { prisma }: Postgres,
@@ -42,7 +42,7 @@ WITH written AS (
   ${writeNewer}
   RETURNING d.namespace, d.identifier, d.user_id, d.replicas, d.tombstone,
             d.shown_txid = pg_current_xact_id() AS shown
-), told AS (
+), announced AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
   SELECT w.user_id, w.namespace, w.identifier, x.request_id,
          CASE WHEN w.tombstone THEN 'deployment.deleted' ELSE 'deployment.changed' END,

@@ -121,18 +121,18 @@ describe('recordObserved', () => {
   });
 
   it('reports only changes that users can see', async () => {
-    await created('told');
-    await db.store.recordObserved(observing('told', 1));
-    expect(await db.store.recordObserved(observing('told', 2))).toBe(true);
-    await db.store.recordObserved(observing('told', 3, { readyReplicas: 1 }));
-    await db.store.recordObserved(observing('told', 3, { readyReplicas: 0 }));
-    expect(await listActivity('told')).toMatchObject([
+    await created('reported');
+    await db.store.recordObserved(observing('reported', 1));
+    expect(await db.store.recordObserved(observing('reported', 2))).toBe(true);
+    await db.store.recordObserved(observing('reported', 3, { readyReplicas: 1 }));
+    await db.store.recordObserved(observing('reported', 3, { readyReplicas: 0 }));
+    expect(await listActivity('reported')).toMatchObject([
       { type: 'deployment.changed', data: { readyReplicas: 0 } },
       { type: 'deployment.changed', data: { readyReplicas: 1 } },
     ]);
   });
 
-  it('shows Missing while the deployment is wanted, and nothing after a deletion', async () => {
+  it('shows Missing while the deployment should exist, and nothing after a deletion', async () => {
     await created('lost');
     await db.store.recordObserved(observing('lost', 5));
     expect(await db.store.recordAbsent('default', 'lost', '7')).toBe(true);
@@ -280,7 +280,7 @@ describe('readings in any order', () => {
   type Event = { readonly version: number; readonly uid: string | null };
   const seeds = Array.from({ length: 12 }, (_, seed) => seed);
 
-  it.each(seeds)('end as the newest one says (seed %i)', async (seed) => {
+  it.each(seeds)('result in the state of the newest one (seed %i)', async (seed) => {
     const random = seededRandom(`readings-${seed}`);
     // The history of an object that changes, is deleted, and is created again.
     let uid = 'uid-0';

@@ -28,7 +28,7 @@ async function recordItems(
   { hotPath }: Postgres,
   items: readonly ObservedDeployment[],
 ): Promise<readonly boolean[]> {
-  const newest = newestOfEach(items);
+  const newest = keepNewest(items);
   const rows = await hotPath.$queryRawUnsafe<ObjectName[]>(
     observedStatement,
     toSanitizedJson([...newest.values()].map(toInputRow)),
@@ -47,9 +47,7 @@ function toObjectKey({ namespace, identifier }: ObjectName): string {
 }
 
 /** A statement writes each row only once, so older readings of the same deployment are left out. */
-function newestOfEach(
-  items: readonly ObservedDeployment[],
-): ReadonlyMap<string, ObservedDeployment> {
+function keepNewest(items: readonly ObservedDeployment[]): ReadonlyMap<string, ObservedDeployment> {
   const newest = new Map<string, ObservedDeployment>();
   for (const item of items) {
     const other = newest.get(toObjectKey(item));
@@ -131,7 +129,7 @@ WITH input AS MATERIALIZED (
   RETURNING d.namespace, d.identifier, d.user_id, d.replicas, d.ready_replicas, d.health, d.health_reason,
             d.revision, d.image, d.running, d.pod_hash, (d.running_before_edits <> d.running) IS TRUE AS edited,
             d.shown_txid = pg_current_xact_id() AS shown
-), ${recordWorkingSpecs}, told AS (
+), ${recordWorkingSpecs}, announced AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
   SELECT w.user_id, w.namespace, w.identifier, x.request_id, 'deployment.changed',
          jsonb_build_object('health', w.health, 'reason', w.health_reason, 'revision', w.revision,

@@ -1,6 +1,6 @@
 /**
  * Repeats the newest revision if the cluster shows an older state, because a worker was paused and
- * wrote late. After a deletion, the identifier is taken back until it is deleted again.
+ * wrote late. After a deletion, the identifier is reserved again until the object is deleted again.
  */
 import { nextRequestState } from '@windlass/deployment-model';
 import type { Actor, Postgres } from '@windlass/postgres';

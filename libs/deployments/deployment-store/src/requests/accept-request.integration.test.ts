@@ -73,7 +73,7 @@ describe('acceptRequest', () => {
     ]);
   });
 
-  it('returns the same request for the same id and payload, and refuses another payload', async () => {
+  it('returns the same request for the same id and payload, and rejects another payload', async () => {
     const first = await accept(db.store, 'same');
     const again = await db.store.acceptRequest(accepting('same'));
     expect(again).toEqual({ kind: 'replayed', request: first });
@@ -81,20 +81,20 @@ describe('acceptRequest', () => {
     expect(await db.store.acceptRequest(other)).toEqual({ kind: 'payload-mismatch' });
   });
 
-  it('refuses a key that was used for a change', async () => {
+  it('rejects a key that was used for a change', async () => {
     await accept(db.store, 'keyed');
     await change(db.store, changing('keyed', { key: 'change-key' }));
     const input = accepting('keyed-2', { requestId: 'change-key' });
     expect(await db.store.acceptRequest(input)).toEqual({ kind: 'payload-mismatch' });
   });
 
-  it('keeps the request ids of users apart', async () => {
+  it('keeps the request ids of users separate', async () => {
     await accept(db.store, 'mine', { requestId: 'shared-id' });
     const his = await accept(db.store, 'his', { requestId: 'shared-id', actor: bob });
     expect(his.userId).toBe('bob');
   });
 
-  it('refuses an identifier that is in use, and shows the request only to its owner', async () => {
+  it('rejects an identifier that is in use, and shows the request only to its owner', async () => {
     const held = await accept(db.store, 'held');
     const mine = accepting('held', { requestId: 'another' });
     expect(await db.store.acceptRequest(mine)).toEqual({
@@ -109,7 +109,7 @@ describe('acceptRequest', () => {
     );
   });
 
-  it('lets anybody take a released identifier, whose revisions continue to rise', async () => {
+  it('lets anyone take a released identifier, whose revision numbers continue', async () => {
     await accept(db.store, 'passed-on');
     await finish(db.store, 'passed-on');
     await change(db.store, changing('passed-on', { operation: 'DELETE' }));
@@ -144,7 +144,7 @@ describe('acceptRequest', () => {
     const outcomes = await Promise.all(
       Array.from({ length: 50 }, (_, user) =>
         nth(stores, user).acceptRequest(
-          accepting('wanted', { actor: { ...alice, userId: `user-${user}` } }),
+          accepting('contested', { actor: { ...alice, userId: `user-${user}` } }),
         ),
       ),
     );
@@ -152,12 +152,12 @@ describe('acceptRequest', () => {
     expect(kinds.filter((kind) => kind === 'accepted')).toHaveLength(1);
     expect(kinds.filter((kind) => kind === 'identifier-taken')).toHaveLength(49);
     expect(await countRows("SELECT 1 FROM idempotency_keys WHERE user_id LIKE 'user-%'")).toBe(1);
-    expect(await countRows("SELECT 1 FROM deployment_requests WHERE identifier = 'wanted'")).toBe(
-      1,
-    );
+    expect(
+      await countRows("SELECT 1 FROM deployment_requests WHERE identifier = 'contested'"),
+    ).toBe(1);
   });
 
-  it('decides each item of a mixed batch by itself', async () => {
+  it('decides each item of a mixed batch separately', async () => {
     await accept(db.store, 'mixed-taken', { actor: bob });
     await accept(db.store, 'mixed-known', { requestId: 'mixed-key' });
     const inputs = [
@@ -193,7 +193,7 @@ describe('acceptRequest', () => {
     ]);
   });
 
-  it('lets only the row fail that violates a constraint', async () => {
+  it('fails only the row that violates a constraint', async () => {
     const outcomes = await Promise.allSettled([
       db.store.acceptRequest(accepting('good-1')),
       db.store.acceptRequest(accepting('bad', { spec: { image: 'a', replicas: -1 } })),

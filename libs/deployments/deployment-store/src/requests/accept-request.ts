@@ -3,8 +3,8 @@
  * outbox row, audit and activity, all or nothing.
  *
  * Concurrent calls share one statement. It accepts only requests that certainly have no conflict.
- * For the others, `explainRejection` finds the reason. If there is none any more, because the winner
- * of a race was rolled back, the request is tried again.
+ * For the others, `explainRejection` finds the reason. If there is none any more, because the
+ * winner of a race was rolled back, the request is retried.
  */
 import { newUuid } from '@windlass/base';
 import { RequestStatus, RequestType } from '@windlass/deployment-model';
@@ -31,7 +31,7 @@ type Accepted = { readonly revision: number; readonly createdAt: Date } | null;
 /** An item with its row as JSON. Text that can't be stored is rejected before it joins a batch. */
 type Item = { readonly input: AcceptInput; readonly json: string };
 
-/** More rounds are only lost if many callers compete for the same key or identifier. */
+/** A request only loses this many races if many callers compete for its key or identifier. */
 const roundsMax = 5;
 
 export function createAcceptRequest(postgres: Postgres) {
@@ -89,7 +89,7 @@ async function acceptItems(
 function acceptWithIngress({ prisma }: Postgres, { input, json }: Item): Promise<Accepted> {
   return prisma.$transaction(async (client) => {
     const taken = await claimAddress(client, input.scope, input.id, input.spec);
-    // Also for a refusal: `explainRejection` needs the user's row.
+    // Also for a rejection: `explainRejection` needs the user's row.
     await lockUsers(client, [input.actor.userId]);
     if (taken !== null) return null;
     const [row] = await client.$queryRawUnsafe<AcceptedRow[]>(acceptStatement, `[${json}]`);
@@ -167,8 +167,8 @@ type AcceptedRow = Pick<Model.DeploymentRequest, 'id' | 'revision' | 'createdAt'
 /**
  * The scalar sub-selects always use an index, whatever table size the planner assumes. Rows that
  * other batches may also need are locked in the order of their keys. If another transaction commits
- * the same key in between, the unique index undoes the statement. The next try leaves that item
- * out.
+ * the same key in between, the unique index fails the statement, and the next attempt skips that
+ * item.
  */
 const acceptStatement = `
 WITH input AS MATERIALIZED (
@@ -228,7 +228,7 @@ WITH input AS MATERIALIZED (
   SELECT actor_id, role, 'request.' || lower(operation), identifier, namespace, revision,
          'accepted', remote_address
     FROM accepted
-), told AS (
+), announced AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
   SELECT user_id, namespace, identifier, id, 'request.created',
          jsonb_build_object('type', 'CREATE', 'operation', operation, 'status', 'CREATED',

@@ -27,7 +27,7 @@ async function isFree(host: string): Promise<boolean> {
   return (await db.store.checkAddress(scope, id, at(host).spec)) === null;
 }
 
-it('refuses a second deployment, and names the first one only within the scope', async () => {
+it('rejects a second deployment, and names the first one only within the scope', async () => {
   await accept(db.store, 'first', at('shop', '/cart'));
   const again = (identifier: string, more = {}) =>
     db.store.acceptRequest(accepting(identifier, { ...at('shop', '/cart/'), ...more }));
@@ -41,22 +41,25 @@ it('refuses a second deployment, and names the first one only within the scope',
   await accept(db.store, 'second', at('shop', '/cart/api'));
 });
 
-it.each(['new', 'used-before'])('gives an address to one of many at once: %s', async (host) => {
-  if (host === 'used-before') {
-    await accept(db.store, 'former', at(host));
-    await finish(db.store, 'former', 'failure');
-  }
-  const names = ['a', 'b', 'c', 'd'].map((name) => `${host}-${name}`);
-  for (const name of names) await accept(db.store, name);
-  const outcomes = await Promise.all(
-    names.flatMap((name) => [
-      allStores(db.postgres).acceptRequest(accepting(`${name}-2`, at(host))),
-      db.store.changeRequest(updating(name, at(host).spec)),
-    ]),
-  );
-  const kinds = outcomes.map(({ kind }) => kind);
-  expect(kinds.toSorted()).toEqual(['accepted', ...Array(7).fill('address-taken')]);
-});
+it.each(['new', 'used-before'])(
+  'gives an address to only one of many concurrent requests: %s',
+  async (host) => {
+    if (host === 'used-before') {
+      await accept(db.store, 'former', at(host));
+      await finish(db.store, 'former', 'failure');
+    }
+    const names = ['a', 'b', 'c', 'd'].map((name) => `${host}-${name}`);
+    for (const name of names) await accept(db.store, name);
+    const outcomes = await Promise.all(
+      names.flatMap((name) => [
+        allStores(db.postgres).acceptRequest(accepting(`${name}-2`, at(host))),
+        db.store.changeRequest(updating(name, at(host).spec)),
+      ]),
+    );
+    const kinds = outcomes.map(({ kind }) => kind);
+    expect(kinds.toSorted()).toEqual(['accepted', ...Array(7).fill('address-taken')]);
+  },
+);
 
 it('keeps an address as long as the cluster has it, or may get it', async () => {
   const move = (host: string) => change(db.store, updating('moving', at(host).spec));

@@ -1,8 +1,9 @@
 /**
  * Gives the host and path of an `ingress` to one deployment at a time.
  *
- * A row of `ingress_addresses` names the request that claimed the address last. Nothing releases it: the next claim
- * checks whether that request still uses the address. So requests without an ingress never touch the table.
+ * A row of `ingress_addresses` names the request that claimed the address last. Nothing releases
+ * it: the next claim checks whether that request still uses the address. So requests without an
+ * ingress never touch the table.
  */
 import { type DeploymentSpec, type IngressSpec, ingressAddress } from '@windlass/deployment-model';
 import { isInScope, type Scope } from '@windlass/postgres';
@@ -10,8 +11,9 @@ import { type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
 import type { AddressTaken } from './requests.ts';
 
 /**
- * Null if the request now has the address, or needs none. The address stays locked, so add the revision in the same
- * transaction. Call this after locking the request, and before locking the user.
+ * Null if the request now has the address, or needs none. The address stays locked, so add the
+ * revision in the same transaction. Call this after locking the request, and before locking the
+ * user.
  */
 export async function claimAddress(
   transaction: Queryable,
@@ -35,7 +37,7 @@ export async function claimAddress(
   return taken;
 }
 
-/** The same answer, without a claim. */
+/** Like `claimAddress`, but without the claim. */
 export async function checkAddress(
   target: Queryable,
   scope: Scope,
@@ -61,7 +63,10 @@ type UseRow = Pick<Model.DeploymentRequest, 'identifier' | 'userId' | 'namespace
   readonly ingress: IngressSpec;
 };
 
-/** What the other request has in the cluster, or may still get: from the last applied revision, open ones and a dead letter. */
+/**
+ * The ingresses that the other request has or may still get: those of its last applied revision,
+ * its open revisions and its dead letter.
+ */
 const usesStatement = `
 SELECT q.identifier, q.user_id AS "userId", q.namespace, r.spec -> 'ingress' AS ingress
   FROM ingress_addresses a

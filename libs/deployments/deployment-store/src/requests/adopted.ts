@@ -1,4 +1,6 @@
-/** Which object belongs to which identifier. `identifiers.adopted` is null from the release on. */
+/**
+ * Which object belongs to which identifier. Releasing an identifier clears `identifiers.adopted`.
+ */
 import type { Adopted } from '@windlass/deployment-model';
 import { isInScope, type Postgres, type Scope } from '@windlass/postgres';
 import {
@@ -68,8 +70,8 @@ export function selectCreator(namespace: string, name: string): string {
 }
 
 /**
- * SQL: whether an adoption follows this row of `revisions`. It replaces the object as soon as it is
- * accepted, so the row says nothing about the present object, even if the adoption fails.
+ * SQL: whether an adoption follows this row of `revisions`. An adoption replaces the object as soon
+ * as it is accepted. So the row doesn't describe the current object, even if the adoption fails.
  */
 export function isAdoptedLater(row: string): string {
   return `EXISTS (SELECT FROM revisions later

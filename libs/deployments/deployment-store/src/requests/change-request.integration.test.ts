@@ -73,7 +73,7 @@ describe('changeRequest', () => {
     ).toEqual([{ outbox: 4, audit: 4, activity: 3, replicas: 9 }]);
   });
 
-  it('returns the same request for the same key, operation and payload, and refuses others', async () => {
+  it('returns the same request for the same key, operation and payload, and rejects others', async () => {
     await accept(db.store, 'keys');
     const input = scaling('keys', 2, { key: 'k1' });
     const first = await change(db.store, input);
@@ -110,7 +110,7 @@ describe('changeRequest', () => {
     expect(kinds.filter((kind) => kind === 'replayed')).toHaveLength(19);
   });
 
-  it('gives one key to one request when two are changed with it at once', async () => {
+  it('gives a key to only one of two requests that are changed with it concurrently', async () => {
     await Promise.all([accept(db.store, 'two-a'), accept(db.store, 'two-b')]);
     const outcomes = await Promise.all([
       changeRequest(scaling('two-a', 2, { key: 'two' })),
@@ -201,14 +201,14 @@ describe('changeRequest', () => {
     expect(raced.map(({ kind }) => kind).sort()).toEqual(['accepted', 'quota-exceeded']);
   });
 
-  it('keeps the revisions behind a refused change, but without that change', async () => {
-    await accept(db.store, 'refused', { spec: { image: 'good', replicas: 1 } });
-    await finish(db.store, 'refused');
-    await change(db.store, updating('refused', { image: 'bad', args: ['-x'] }));
-    const waiting = await change(db.store, scaling('refused', 5));
+  it('keeps the revisions queued behind a failed change, but removes that change from them', async () => {
+    await accept(db.store, 'rebased', { spec: { image: 'good', replicas: 1 } });
+    await finish(db.store, 'rebased');
+    await change(db.store, updating('rebased', { image: 'bad', args: ['-x'] }));
+    const waiting = await change(db.store, scaling('rebased', 5));
     expect(waiting.spec).toEqual({ image: 'bad', args: ['-x'], replicas: 5 });
-    await finish(db.store, 'refused', 'failure');
-    expect(await db.store.claimRevision(claiming('refused'))).toMatchObject({
+    await finish(db.store, 'rebased', 'failure');
+    expect(await db.store.claimRevision(claiming('rebased'))).toMatchObject({
       kind: 'claimed',
       revision: {
         spec: { image: 'good', replicas: 5 },
@@ -218,7 +218,7 @@ describe('changeRequest', () => {
     });
   });
 
-  it('starts from the newest spec that was not refused, and counts no more than that', async () => {
+  it('starts from the newest spec that did not fail, and only counts that for the quota', async () => {
     await accept(db.store, 'poison', { spec: { image: 'good', replicas: 1 } });
     await finish(db.store, 'poison');
     await change(db.store, updating('poison', { image: 'bad', replicas: 900 }));
@@ -247,7 +247,7 @@ describe('changeRequest', () => {
     await change(db.store, changing('never', { ...his, operation: 'DELETE' }));
   });
 
-  it('decides a dry run, but changes nothing', async () => {
+  it('plans a dry run, but changes nothing', async () => {
     const created = await accept(db.store, 'tried');
     await finish(db.store, 'tried');
     expect(await changeRequest(scaling('tried', 3, { isDryRun: true }))).toMatchObject({
@@ -284,8 +284,8 @@ describe('changeRequest', () => {
 const openRevisionsMax = 2;
 const eventTypes = { success: 'revision-succeeded', failure: 'revision-failed' } as const;
 
-/** Compares the SQL of changes and ends with the pure state machine, for every state and event. */
-describe('the request machine', () => {
+/** Compares the SQL with the pure state machine, for every state and event. */
+describe('the state machine of requests', () => {
   let count = 0;
 
   /** Each state, as the events that lead to it: `CREATE UPDATE success` … */

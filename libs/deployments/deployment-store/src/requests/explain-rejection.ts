@@ -28,10 +28,10 @@ export async function explainRejection(
     name,
   );
   if (found !== null && found.keyRequest !== null) {
-    // The hash tells the call. The operation doesn't: the first try of a PUT may have been an update.
+    // Compare only the hash, not the operation: the first attempt of a PUT may have been an update.
     if (found.payloadHash !== input.payloadHash) return { kind: 'payload-mismatch' };
     const request = await requestById(target, found.keyRequest);
-    // Somebody who has left the team must not get the request back with an old key.
+    // A user who has left the team must not read the request with an old key.
     if (!isInScope(input.scope, request)) return { kind: 'payload-mismatch' };
     if (isDeleted(request)) return { kind: 'deleted-since', oldRequest: request.id };
     return { kind: 'replayed', request };

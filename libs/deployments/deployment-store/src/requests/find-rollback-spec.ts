@@ -47,8 +47,8 @@ export async function findRollbackSpec(
 const undone = JSON.stringify([{ fields: [`metadata.annotations.${annotationNames.revision}`] }]);
 
 /**
- * `running`: what others changed counts if the cluster shows this revision, or an earlier one that
- * somebody has restored.
+ * `running` includes changes made outside of Windlass if the cluster shows this revision, or an
+ * earlier one that was restored with kubectl.
  */
 const newestStatement = `
 SELECT r.operation, r.spec,
@@ -68,7 +68,7 @@ SELECT spec, pod_hash AS "podHash" FROM working_specs s
  WHERE request_id = $1 AND NOT ${hasCrashed}
  ORDER BY number DESC`;
 
-/** The specs that worked have the variables of the cluster, which don't say what database they came from. */
+/** Working specs are read from the cluster, so their variables don't name their databases. */
 const variablesStatement = `
 SELECT spec -> 'env' AS env, spec -> 'initContainers' AS "initContainers" FROM revisions
  WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS'

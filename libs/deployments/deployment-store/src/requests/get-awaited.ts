@@ -1,4 +1,4 @@
-/** Reads what a wait needs to know whether its revision is still in effect. */
+/** Reads the data with which a wait checks whether its revision is still in effect. */
 import type { Postgres } from '@windlass/postgres';
 import { fromJson, queryOne } from '@windlass/postgres/sql';
 import { getAdopted } from './adopted.ts';

@@ -25,7 +25,9 @@ export type LockedRequest = {
   readonly counted: { readonly deployments: number; readonly replicas: number };
 };
 
-/** Null if the scope has no such request. The second statement sees what the lock waited for. */
+/**
+ * Null if the scope has no such request. Reads after locking, to see the previous holder's changes.
+ */
 export async function lockRequest(
   client: Queryable,
   scope: Scope,
@@ -89,7 +91,9 @@ const lockByRequestIdStatement = `
 SELECT id FROM deployment_requests q
  WHERE user_id = $1 AND request_id = $4 AND ${inScope('q')} FOR NO KEY UPDATE`;
 
-/** Also finds the last request of a released identifier, to tell its owner that it is deleted. */
+/**
+ * Also finds the last request of a released identifier, so that its owner learns of the deletion.
+ */
 const lockByIdentifierStatement = `
 SELECT q.id
   FROM identifiers x

@@ -30,8 +30,7 @@ export type NewRevision = {
 /**
  * The caller must hold the request's lock.
  *
- * @returns the request with its new revision; null, without any change, if somebody else has taken
- *   the released identifier
+ * @returns the request with its new revision; null if another request has taken the identifier
  */
 export async function openRevision(
   client: Queryable,
@@ -103,7 +102,7 @@ WITH before AS MATERIALIZED (
   INSERT INTO audit_log
          (user_id, role, action, target, namespace, revision, outcome, remote_address)
   SELECT $9, $10, $12, identifier, namespace, revision, $13, $11 FROM changed
-), told AS (
+), announced AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
   SELECT user_id, namespace, identifier, id, 'request.changed',
          jsonb_build_object('type', $3::text, 'operation', $4::text, 'status', $16::text,
@@ -112,7 +111,9 @@ WITH before AS MATERIALIZED (
 )
 SELECT id FROM changed`;
 
-/** These keep their operation when they are repeated, because the worker only looks at that. */
+/**
+ * These keep their operation when they are repeated, because the worker decides by the operation.
+ */
 const repeatedAsItself: readonly Operation[] = [
   Operation.Delete,
   Operation.Adopt,

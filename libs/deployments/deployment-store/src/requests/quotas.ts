@@ -47,7 +47,7 @@ function findUsage(target: Queryable, userId: string) {
   return target.user.findFirst({ where: { id: userId } });
 }
 
-/** The quota that would be exceeded by this increase. Null if both are kept. */
+/** The quota that this increase would exceed. Null if it fits both. */
 export async function exceededQuota(
   target: Queryable,
   userId: string,

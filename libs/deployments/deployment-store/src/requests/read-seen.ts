@@ -12,7 +12,7 @@ import type { DeploymentRecord } from './requests.ts';
 /**
  * Null if the cluster hasn't been read since the revision was applied.
  *
- * @param graceMs for this long after the revision's end, a row with an older revision doesn't count
+ * @param graceMs ignores a row with an older revision for this long after the revision has finished
  */
 export async function readSeen(
   client: Queryable,
@@ -36,8 +36,8 @@ type SeenRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
   Record<'running' | 'beforeEdits', Partial<DeploymentSpec> | null>;
 
 /**
- * A revision can end a moment before its result is recorded. The row then still shows what the
- * revision has just repaired, so it only counts if it shows that revision, or was written later.
+ * A revision can finish a moment before its result is recorded. The row then still shows the state
+ * before the revision, so it only counts if it shows that revision, or was written later.
  */
 const seenStatement = `
 SELECT d.health, d.running, d.running_before_edits AS "beforeEdits", d.labels,

@@ -26,7 +26,7 @@ export function toRequestRecord(row: Model.RequestRow): RequestRecord {
     status,
     revision: Number(row.revision),
     spec: fromJson(row.spec),
-    // During retries, the error of the last try belongs to the revision, not to the request.
+    // During retries, the error of the last attempt belongs to the revision, not to the request.
     error: status === 'FAILURE' ? toFailure(row.errorCode, row.errorMessage) : null,
     deadLettered: row.deadLettered,
     attempts: row.attempts,

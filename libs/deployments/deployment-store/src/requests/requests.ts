@@ -38,19 +38,25 @@ export type RequestStore = {
     identifier: string,
     page: PageInput,
   ) => Promise<Page<ListedRevision>>;
-  /** A revision of the request, and the Deployment since its newest one. Null if it has no such revision. */
+  /**
+   * A revision of the request, and the Deployment as last observed. Null if there is no such
+   * revision.
+   */
   readonly getAwaited: (
     request: RequestRecord,
     revision: number,
   ) => Promise<(ListedRevision & AwaitedRevision & Pick<PutState, 'seen'>) | null>;
-  /** The revision that the first call with this idempotency key has returned. Null if there was none. */
+  /** The revision of the first attempt with this idempotency key. Null if there was none. */
   readonly findRevisionByKey: (
     request: RequestRecord,
     call: Pick<ChangeInput, 'actor' | 'key'>,
   ) => Promise<number | null>;
-  /** Null if Windlass has created the Deployment. For identifiers that the caller has found in the scope. */
+  /**
+   * Null if Windlass created the Deployment. The caller must have found the identifier in its
+   * scope.
+   */
   readonly getAdopted: (identifier: string) => Promise<Adopted | null>;
-  /** Who holds the name of this Deployment. Null if nobody does. */
+  /** The request that holds the name of this Deployment. Null if the name is free. */
   readonly findManaging: (
     scope: Scope,
     namespace: string,
@@ -62,7 +68,7 @@ export type RequestStore = {
     requestId: string,
     spec: DeploymentSpec,
   ) => Promise<AddressTaken | null>;
-  /** What the user has now. */
+  /** The user's current usage, for quotas. */
   readonly countUsage: (
     userId: string,
   ) => Promise<{ readonly deployments: number; readonly replicas: number }>;
@@ -86,13 +92,13 @@ export type RequestRecord = {
   readonly spec: DeploymentSpec;
   readonly error: Failure | null;
   readonly deadLettered: boolean;
-  /** Tries of the newest revision. */
+  /** Attempts to apply the newest revision. */
   readonly attempts: number;
   /** Increases with every change of this row. Used as the ETag. */
   readonly version: number;
   readonly createdAt: Date;
   readonly updatedAt: Date;
-  /** When the newest revision ended; null while the status is CREATED. */
+  /** When the newest revision finished; null while the status is CREATED. */
   readonly completedAt: Date | null;
 };
 
@@ -128,7 +134,7 @@ export type DeploymentRecord = {
   readonly observedGeneration: number;
   /** The windlass.dev/revision annotation. 0 if it is absent. */
   readonly revision: number;
-  /** Who asked for `revision`, and when. Null if there is no such revision. */
+  /** Who requested `revision`, and when. Null if there is no such revision. */
   readonly changedBy: string | null;
   readonly changedAt: Date | null;
   readonly userId: string;
@@ -190,7 +196,7 @@ export type Quota = {
 export type AcceptInput = {
   readonly id: string;
   readonly requestId: string;
-  /** Limits what a refusal or a retry tells about existing requests. */
+  /** Limits what a rejection or a retry reveals about existing requests. */
   readonly scope: Scope;
   readonly actor: Actor;
   /** SHA-256 of the canonical body, in hex. Shows whether a repeated ID has the same payload. */
@@ -230,7 +236,7 @@ export type ObjectHolder = {
   readonly isInScope: boolean;
 };
 
-/** The same ID with the same payload, but the deployment of that call is deleted or being deleted. */
+/** The same ID with the same payload, but that request's deployment is deleted or being deleted. */
 type DeletedSince = { readonly kind: 'deleted-since'; readonly oldRequest: string };
 
 /** Another deployment has the host and path of the spec's ingress. */
@@ -241,12 +247,12 @@ export type AddressTaken = {
   readonly identifier: string | null;
 };
 
-/** A request before a change. Its spec is the newest one that wasn't refused. */
+/** A request before a change. Its spec is that of the newest revision that hasn't failed. */
 export type CurrentRequest = RequestRecord & {
-  /** What the pods run with, also if somebody has set it with kubectl. Empty without a Deployment. */
+  /** What the pods run with, including changes with kubectl. Empty without a Deployment. */
   readonly running: Partial<DeploymentSpec>;
   readonly adopted: Adopted | null;
-  /** False if the next change creates the Deployment: all revisions have failed, or somebody has deleted it. */
+  /** False if the next change creates the Deployment: all revisions failed, or it was deleted. */
   readonly isDeployed: boolean;
   /** Whether it counts towards the quota, because it has pods or may get them. */
   readonly isCounted: boolean;

@@ -107,7 +107,7 @@ describe('claimRevision', () => {
     });
   });
 
-  it('gives the revision to another when the lease has ended, and the first claim is lost', async () => {
+  it('gives the revision to another worker when the lease has expired, and the first claim is lost', async () => {
     await accept(db.store, 'lease');
     const first = await claim(db.store, 'lease', { leaseMs: 50 });
     const second = await eventually(() => claim(db.store, 'lease', { workerId: 'second' }));
@@ -133,7 +133,7 @@ describe('claimRevision', () => {
     expect(delayMs).toBeLessThanOrEqual(60_000);
   });
 
-  it('waits after a released try, and does not show its error in the request', async () => {
+  it('waits after a released attempt, and does not show its error in the request', async () => {
     await accept(db.store, 'rest');
     const first = await claim(db.store, 'rest');
     expect(await db.store.releaseRevision(first, broken, 60_000, true)).toBe(true);
@@ -148,7 +148,7 @@ describe('claimRevision', () => {
     expect((await claim(db.store, 'rest')).attempt).toBe(2);
   });
 
-  it('does not count tries without an answer, and gives up by age', async () => {
+  it('does not count attempts without a response, and gives up by age', async () => {
     await accept(db.store, 'outage');
     for (let attempt = 1; attempt <= 5; attempt += 1) {
       const held = await claim(db.store, 'outage');
@@ -162,7 +162,7 @@ describe('claimRevision', () => {
     expect(await db.store.claimRevision(claiming('outage'))).toMatchObject({ kind: 'exhausted' });
   });
 
-  it('tries a revision at least once, however long no worker was running', async () => {
+  it('attempts a revision at least once, however long no worker was running', async () => {
     await accept(db.store, 'late');
     await change(db.store, scaling('late', 2));
     await db.rows(
@@ -172,7 +172,7 @@ describe('claimRevision', () => {
     expect(await claim(db.store, 'late')).toMatchObject({ revision: 2, attempt: 1 });
   });
 
-  it('is exhausted once all tries are used up, for one worker at a time', async () => {
+  it('is exhausted once all attempts are used up, for one worker at a time', async () => {
     await accept(db.store, 'exhausted');
     for (let attempt = 1; attempt <= 3; attempt += 1) {
       const held = await claim(db.store, 'exhausted');
@@ -223,8 +223,8 @@ const finishClaim = (revision: ClaimedRevision, how: 'success' | 'failure' | 'de
           },
   });
 
-describe('endRevision', () => {
-  it('shows in the request how the newest revision ended', async () => {
+describe('finishRevision', () => {
+  it('shows the result of the newest revision in the request', async () => {
     for (const how of ['success', 'failure', 'dead'] as const) {
       const created = await accept(db.store, `end-${how}`);
       const finished = await finishClaim(await claim(db.store, `end-${how}`), how);
@@ -247,7 +247,7 @@ describe('endRevision', () => {
     }
   });
 
-  it('leaves the request CREATED when an older revision ends, and reports this', async () => {
+  it('leaves the request CREATED when an older revision finishes, and reports this', async () => {
     const created = await accept(db.store, 'older');
     await change(db.store, scaling('older', 2));
     expect(await finishClaim(await claim(db.store, 'older'), 'dead')).toEqual({
@@ -276,12 +276,12 @@ describe('endRevision', () => {
       ]);
       const request = await db.store.getRequest({ userId: 'alice' }, changed.id);
       expect(request?.status).toBe('CREATED');
-      // If the end was first, the change saw version 2. Otherwise, the end saw the change.
+      // If the revision finished first, the change saw version 2. Otherwise, `more` must be true.
       expect(finished).toEqual({ kind: 'ended', more: changed.version === 2 });
     }
   });
 
-  it('ends many at once, but only those whose claim is valid', async () => {
+  it('finishes many concurrently, but only those whose claim is valid', async () => {
     const names = Array.from({ length: 20 }, (_, index) => `many-${index}`);
     const claims = await Promise.all(
       names.map(async (each) => {
@@ -328,7 +328,7 @@ describe('endRevision', () => {
     );
   });
 
-  it('replaces characters that can not be stored in messages of the cluster, and limits their length', async () => {
+  it('replaces characters that cannot be stored in messages of the cluster, and limits their length', async () => {
     await accept(db.store, 'message');
     const held = await claim(db.store, 'message');
     const message = `nul \0 and \ud800 ${'x'.repeat(10_000)}`;
@@ -408,7 +408,7 @@ describe('reopenRevision', () => {
     expect(await db.rows(`SELECT 1 FROM outbox WHERE identifier = 'reopen'`)).toHaveLength(3);
   });
 
-  it('deletes a deployment again that came back, unless somebody has taken the name', async () => {
+  it('deletes a deployment again that has reappeared, unless the name was taken', async () => {
     for (const identifier of ['back', 'taken']) {
       await accept(db.store, identifier);
       await finish(db.store, identifier);

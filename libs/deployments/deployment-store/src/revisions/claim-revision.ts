@@ -137,10 +137,10 @@ type ClaimRow = Pick<ClaimedRevision, 'identifier' | 'patch' | 'uid' | 'adopted'
   };
 
 /**
- * `claims` counts all claims, and is the fencing token of the newest one. `attempts` counts the
- * tries, at most attempts_max. A revision that was never claimed has only waited for a worker, so it
- * isn't given up, whatever its age. A claim only succeeds if `claims` and the status are still the
- * same, so the data that was read before is still valid.
+ * `claims` counts all claims, and is the fencing token of the newest one. `attempts` counts only
+ * attempts, up to attempts_max. A revision that was never claimed has only waited for a worker, so
+ * it never expires. A claim only succeeds if `claims` and the status are unchanged, so the data
+ * that was read before is still valid.
  */
 const claimStatement = `
 WITH input AS MATERIALIZED (

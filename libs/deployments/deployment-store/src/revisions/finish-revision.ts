@@ -1,12 +1,12 @@
 /**
- * Ends a claimed revision: writes the revision, the request if this is its newest revision, the
- * identifier and the deployment after a deletion, the dead letter, and activity, all or nothing.
- * Concurrent calls share one statement.
+ * Finishes a claimed revision, all or nothing. Writes the revision, its dead letter and activity.
+ * Updates the request if this is its newest revision, and the identifier and the deployment after a
+ * deletion. Concurrent calls share one statement.
  *
- * The request follows the state machine (`next` with revision-succeeded, -failed, -dead-lettered),
- * but in SQL: only while the request's row is locked is it known whether the revision is the
- * newest. Revisions end in order, so if the request's row has another revision, that one is newer,
- * and open. A test compares the SQL with the state machine for every state and event.
+ * The SQL repeats the state machine (revision-succeeded, -failed, -dead-lettered), because only the
+ * locked row of the request shows whether the revision is the newest. Revisions finish in order, so
+ * if that row has another revision, it is newer and still open. A test compares the SQL with the
+ * state machine for every state and event.
  */
 import { newUuid } from '@windlass/base';
 import type { Postgres } from '@windlass/postgres';
@@ -109,7 +109,7 @@ WITH input AS MATERIALIZED (
     subject text, payload text, reason text, attempts integer)
   ORDER BY identifier
   ${fewItems}
-), ended AS (
+), finished AS (
   UPDATE revisions r
      SET status = i.status, ended_at = now(), claimed_by = NULL, claimed_until = NULL,
          not_before = NULL, error_code = i.error_code, error_message = i.error_message
@@ -122,7 +122,7 @@ WITH input AS MATERIALIZED (
   UPDATE deployment_requests q
      SET status = e.status, dead_lettered = e.letter_id IS NOT NULL, version = q.version + 1,
          updated_at = now()
-    FROM ended e
+    FROM finished e
    WHERE q.id = e.request_id AND q.revision = e.revision
   RETURNING q.id, q.user_id, q.identifier, q.type, q.status
 ), released AS (
@@ -133,7 +133,7 @@ WITH input AS MATERIALIZED (
   RETURNING x.identifier, x.namespace, x.user_id, x.request_id, x.last_revision, x.replicas
 ), taken_over AS (
   UPDATE identifiers x SET adopted = NULL
-    FROM ended e
+    FROM finished e
    WHERE e.operation = 'ADOPT' AND e.status = 'SUCCESS' AND x.identifier = e.identifier
      AND x.adopted -> 'isNative' = 'true'
 ), users_used AS (
@@ -161,7 +161,7 @@ WITH input AS MATERIALIZED (
           payload, reason, attempts)
   SELECT e.letter_id, e.deduplication_id, q.user_id, e.identifier, e.request_id, e.revision,
          e.stream, e.subject, decode(e.payload, 'base64'), e.reason, e.attempts
-    FROM ended e JOIN deployment_requests q ON q.id = e.request_id
+    FROM finished e JOIN deployment_requests q ON q.id = e.request_id
    WHERE e.letter_id IS NOT NULL
   ON CONFLICT (deduplication_id) DO UPDATE
      SET user_id = excluded.user_id, identifier = excluded.identifier,
@@ -174,17 +174,17 @@ WITH input AS MATERIALIZED (
                             'newest', f.id IS NOT NULL, 'deadLettered', e.letter_id IS NOT NULL,
                             'error', CASE WHEN e.error_code IS NOT NULL THEN jsonb_build_object(
                               'code', e.error_code, 'message', e.error_message) END) AS data
-    FROM ended e
+    FROM finished e
     JOIN deployment_requests q ON q.id = e.request_id
     LEFT JOIN finished f ON f.id = e.request_id
   UNION ALL
   SELECT 2, r.user_id, r.namespace, r.identifier, r.request_id, 'deployment.deleted', '{}'
     FROM gone g JOIN released r USING (identifier)
    WHERE g.was_shown
-), told AS (
+), announced AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
   SELECT user_id, namespace, identifier, request_id, type, data FROM news ORDER BY identifier, place
 )
 SELECT e.ordinal, f.id IS NULL AS more
-  FROM ended e
+  FROM finished e
   LEFT JOIN finished f ON f.id = e.request_id`;

@@ -1,4 +1,4 @@
-/** Releases a claim after a temporary error. */
+/** Releases a claim after a transient error. */
 import type { Failure, Postgres } from '@windlass/postgres';
 import { toSanitizedJson, truncateMessage } from '@windlass/postgres/sql';
 import type { ClaimedRevision } from './revisions.ts';

@@ -1,6 +1,6 @@
 /**
  * The workers' queue. A worker claims the oldest open revision of a deployment, renews the claim
- * while it works, and then ends the revision, or releases it for a retry.
+ * while it works, and then finishes the revision, or releases it for a retry.
  */
 import type { Adopted, DeploymentSpec, Operation } from '@windlass/deployment-model';
 import type { Failure } from '@windlass/postgres';
@@ -13,8 +13,8 @@ export type RevisionQueue = {
   readonly renewClaim: (claim: ClaimedRevision, leaseMs: number) => Promise<boolean>;
   readonly finishRevision: (input: FinishInput) => Promise<FinishOutcome>;
   /**
-   * Opens the revision again after a temporary error, with this delay. `counts`: whether it counts
-   * as a try. False if the claim is lost.
+   * Opens the revision again after a transient error, with this delay. `counts`: whether it counts
+   * as an attempt. False if the claim is lost.
    */
   readonly releaseRevision: (
     claim: ClaimedRevision,
@@ -33,11 +33,11 @@ export type ClaimInput = {
   readonly workerId: string;
   readonly leaseMs: number;
   readonly attemptsMax: number;
-  /** Maximum age since acceptance, if there is never an answer: such tries don't count. */
+  /** Maximum age of a revision. It limits attempts that get no response, which don't count. */
   readonly givenUpAfterMs: number;
 };
 
-/** An open revision that one worker holds until its lease ends. */
+/** An open revision that one worker holds until its lease expires. */
 export type ClaimedRevision = {
   readonly identifier: string;
   readonly namespace: string;
@@ -53,7 +53,7 @@ export type ClaimedRevision = {
   readonly applied: AppliedRevision | null;
   /** UID of the Deployment that was seen last. Null if there is none. */
   readonly uid: string | null;
-  /** UUID of this installation, as old as its database. Written to the objects it creates. */
+  /** UUID of this installation, created with its database. Written to the objects it creates. */
   readonly installation: string;
   /** Number of this claim, from 1, and its fencing token. A later claim has a higher number. */
   readonly attempt: number;
@@ -65,13 +65,13 @@ export type ClaimOutcome =
   | { readonly kind: 'claimed'; readonly revision: ClaimedRevision }
   /** No open revision. */
   | { readonly kind: 'idle' }
-  /** Another worker has the claim, or the revision waits for a retry. Try after delayMs. */
+  /** Another worker has the claim, or the revision waits for a retry. Requeue after delayMs. */
   | { readonly kind: 'waiting'; readonly delayMs: number }
-  /** All tries are used up, so it must become a dead letter. The worker holds the claim. */
+  /** All attempts are used up, so it must become a dead letter. The worker holds the claim. */
   | {
       readonly kind: 'exhausted';
       readonly revision: ClaimedRevision;
-      /** Number of tries. Claims that only write the dead letter don't count. */
+      /** Claims that only write the dead letter don't count as attempts. */
       readonly attempts: number;
       readonly lastError: Failure | null;
     };

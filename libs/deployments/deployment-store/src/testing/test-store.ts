@@ -64,7 +64,7 @@ export type TestStore = TestDatabase & {
   readonly another: () => Promise<AllStores>;
 };
 
-/** Starts again at the end of the list. Distributes work among a few items. */
+/** The item at this index, wrapping around. Distributes work among a few items. */
 export function nth<Item>(items: readonly Item[], index: number): Item {
   return required(items[index % items.length], 'item');
 }
@@ -185,7 +185,7 @@ export function letterFor(name: string): DeadLetterInput {
   };
 }
 
-/** Claims and ends the oldest open revision. */
+/** Claims and finishes the oldest open revision. */
 export async function finish(
   store: AllStores,
   identifier: string,
