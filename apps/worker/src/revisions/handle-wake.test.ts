@@ -32,7 +32,7 @@ it('counts attempts in the dead letter, not claims', async () => {
   const claimRevision = vi.fn<HandleWakeDeps['revisions']['claimRevision']>();
   claimRevision.mockResolvedValueOnce(exhausted).mockResolvedValueOnce({ kind: 'idle' });
   const endRevision = vi.fn<HandleWakeDeps['revisions']['finishRevision']>(async () => ({
-    kind: 'ended',
+    kind: 'finished',
     more: false,
   }));
   const verdict = await handleWake(

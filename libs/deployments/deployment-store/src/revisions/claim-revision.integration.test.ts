@@ -96,13 +96,13 @@ describe('claimRevision', () => {
     const first = await claim(db.store, 'order');
     expect(await db.store.claimRevision(claiming('order'))).toMatchObject({ kind: 'waiting' });
     expect(await db.store.finishRevision({ claim: first, outcome: success })).toEqual({
-      kind: 'ended',
+      kind: 'finished',
       more: true,
     });
     const second = await claim(db.store, 'order');
     expect(second).toMatchObject({ revision: 2, operation: 'SCALE' });
     expect(await db.store.finishRevision({ claim: second, outcome: success })).toEqual({
-      kind: 'ended',
+      kind: 'finished',
       more: false,
     });
   });
@@ -119,7 +119,7 @@ describe('claimRevision', () => {
     });
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-lease');
     expect(request).toMatchObject({ status: 'CREATED', attempts: 2 });
-    expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe('ended');
+    expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe('finished');
     expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe('lost');
   });
 
@@ -228,7 +228,7 @@ describe('finishRevision', () => {
     for (const how of ['success', 'failure', 'dead'] as const) {
       const created = await accept(db.store, `end-${how}`);
       const finished = await finishClaim(await claim(db.store, `end-${how}`), how);
-      expect(finished).toEqual({ kind: 'ended', more: false });
+      expect(finished).toEqual({ kind: 'finished', more: false });
       const request = await db.store.getRequest({ userId: 'alice' }, created.id);
       expect(request).toMatchObject({
         status: how === 'success' ? 'SUCCESS' : 'FAILURE',
@@ -251,7 +251,7 @@ describe('finishRevision', () => {
     const created = await accept(db.store, 'older');
     await change(db.store, scaling('older', 2));
     expect(await finishClaim(await claim(db.store, 'older'), 'dead')).toEqual({
-      kind: 'ended',
+      kind: 'finished',
       more: true,
     });
     const request = await db.store.getRequest({ userId: 'alice' }, created.id);
@@ -277,7 +277,7 @@ describe('finishRevision', () => {
       const request = await db.store.getRequest({ userId: 'alice' }, changed.id);
       expect(request?.status).toBe('CREATED');
       // If the revision finished first, the change saw version 2. Otherwise, `more` must be true.
-      expect(finished).toEqual({ kind: 'ended', more: changed.version === 2 });
+      expect(finished).toEqual({ kind: 'finished', more: changed.version === 2 });
     }
   });
 
@@ -298,7 +298,7 @@ describe('finishRevision', () => {
       ),
     );
     expect(outcomes.map(({ kind }) => kind)).toEqual(
-      names.map((_, index) => (index % 2 === 0 ? 'ended' : 'lost')),
+      names.map((_, index) => (index % 2 === 0 ? 'finished' : 'lost')),
     );
   });
 

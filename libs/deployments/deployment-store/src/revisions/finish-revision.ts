@@ -50,7 +50,7 @@ function finishFailed(prisma: Postgres['prisma'], item: FinishInput): Promise<Fi
   return prisma.$transaction(async (client) => {
     await client.$executeRawUnsafe(lockStatement, item.claim.request);
     const [outcome = { kind: 'lost' }] = await finishTogether(client, [item]);
-    if (outcome.kind === 'ended') await rebaseOpen(client, item.claim);
+    if (outcome.kind === 'finished') await rebaseOpen(client, item.claim);
     return outcome;
   });
 }
@@ -66,7 +66,7 @@ async function finishTogether(
   const byOrdinal = new Map(rows.map((row) => [row.ordinal, row]));
   return items.map((_item, ordinal) => {
     const row = byOrdinal.get(ordinal);
-    return row === undefined ? { kind: 'lost' } : { kind: 'ended', more: row.more };
+    return row === undefined ? { kind: 'lost' } : { kind: 'finished', more: row.more };
   });
 }
 
@@ -118,7 +118,7 @@ WITH input AS MATERIALIZED (
    WHERE r.identifier = i.identifier AND r.revision = i.revision AND coalesce(r.status) = 'OPEN'
      AND r.claims = i.claims AND r.claimed_by IS NOT NULL
   RETURNING i.*, r.request_id, r.operation
-), finished AS (
+), completed AS (
   UPDATE deployment_requests q
      SET status = e.status, dead_lettered = e.letter_id IS NOT NULL, version = q.version + 1,
          updated_at = now()
@@ -127,7 +127,7 @@ WITH input AS MATERIALIZED (
   RETURNING q.id, q.user_id, q.identifier, q.type, q.status
 ), released AS (
   UPDATE identifiers x SET released_at = now(), adopted = NULL
-    FROM finished f
+    FROM completed f
    WHERE f.type = 'DELETE' AND f.status = 'SUCCESS'
      AND x.identifier = f.identifier AND x.request_id = f.id
   RETURNING x.identifier, x.namespace, x.user_id, x.request_id, x.last_revision, x.replicas
@@ -176,7 +176,7 @@ WITH input AS MATERIALIZED (
                               'code', e.error_code, 'message', e.error_message) END) AS data
     FROM finished e
     JOIN deployment_requests q ON q.id = e.request_id
-    LEFT JOIN finished f ON f.id = e.request_id
+    LEFT JOIN completed f ON f.id = e.request_id
   UNION ALL
   SELECT 2, r.user_id, r.namespace, r.identifier, r.request_id, 'deployment.deleted', '{}'
     FROM gone g JOIN released r USING (identifier)
@@ -187,4 +187,4 @@ WITH input AS MATERIALIZED (
 )
 SELECT e.ordinal, f.id IS NULL AS more
   FROM finished e
-  LEFT JOIN finished f ON f.id = e.request_id`;
+  LEFT JOIN completed f ON f.id = e.request_id`;

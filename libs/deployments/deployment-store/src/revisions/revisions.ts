@@ -89,5 +89,5 @@ export type FinishInput = {
 
 /** more: the identifier has another open revision. lost: another worker has the claim now. */
 export type FinishOutcome =
-  | { readonly kind: 'ended'; readonly more: boolean }
+  | { readonly kind: 'finished'; readonly more: boolean }
   | { readonly kind: 'lost' };

@@ -200,7 +200,7 @@ export async function finish(
         ? { kind: 'success' }
         : { kind: 'failure', error: broken, deadLetter: how === 'dead' ? letter : null },
   });
-  expect(finished.kind).toBe('ended');
+  expect(finished.kind).toBe('finished');
 }
 
 export function observing(
