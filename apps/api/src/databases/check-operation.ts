@@ -50,7 +50,7 @@ export function toSpecChange({ type, ...given }: StartOperationBody): SpecChange
     problems.push({ field: first, message: `is required for ${type}` });
   }
   if (problems.length > 0) {
-    throw new WindlassError('validation-failed', 'The operation needs other fields.', {
+    throw new WindlassError('validation-failed', 'The fields do not match the type of the operation.', {
       fields: problems,
     });
   }
@@ -81,7 +81,7 @@ export function checkOperation(
   if (problems.length > 0) throw invalidChange(problems);
 }
 
-const beingDeletedMessage = 'The database is being deleted, with its data.';
+const beingDeletedMessage = 'The database and its data are being deleted.';
 
 function deletionConflict(
   { name, status, deletionProtection, engine, operator }: DatabaseRecord,

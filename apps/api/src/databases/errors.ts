@@ -33,11 +33,11 @@ export function toError(outcome: Rejection, name: string): WindlassError {
         fields: [{ field: 'name', message: 'is taken' }],
       });
     case 'busy': {
-      const detail = `${outcome.name} is still being deleted. Try again when this operation has ended.`;
+      const detail = `${outcome.name} is still being deleted. Try again when the deletion has finished.`;
       return new WindlassError('conflict', detail);
     }
     case 'deleting': {
-      const detail = `${name} is being deleted. Try again when this operation has ended.`;
+      const detail = `${name} is being deleted. Try again when the deletion has finished.`;
       return new WindlassError('deletion-in-progress', detail);
     }
     case 'deleted-since': {
@@ -70,7 +70,7 @@ function describeNameTaken(own: DatabaseRecord | null): string {
 }
 
 export function invalidChange(fields: readonly FieldProblem[]): WindlassError {
-  const detail = 'This change of the database is not possible.';
+  const detail = 'This change to the database is not possible.';
   return new WindlassError('validation-failed', detail, { fields });
 }
 

@@ -25,7 +25,7 @@ export async function findAdoptionWarning(
   const exists = `The Helm release ${release.name} still exists`;
   return annotations['helm.sh/resource-policy'] === 'keep'
     ? `${exists}. If its chart still has this Deployment, the next helm upgrade fails or undoes your changes.`
-    : `${exists}. The next helm upgrade fails or undoes your changes, and helm uninstall deletes the Deployment. See docs/adopt.md to end the release.`;
+    : `${exists}. The next helm upgrade fails or undoes your changes, and helm uninstall deletes the Deployment. See docs/adopt.md to remove the release.`;
 }
 
 async function findRelease(kube: KubeClient, { metadata }: Deployment) {

@@ -45,7 +45,7 @@ export function toError(outcome: Exclude<Outcome, { readonly request: unknown }>
     case 'queue-full':
       return new WindlassError(
         'queue-full',
-        `${outcome.limit} changes of this deployment are already waiting.`,
+        `${outcome.limit} changes to this deployment are already waiting.`,
       );
     case 'quota-exceeded':
       return quotaExceeded(outcome.quota, outcome.limit);
@@ -95,7 +95,7 @@ export function objectTaken({ identifier, request, isInScope }: ObjectHolder): W
   }
   const detail =
     `The identifier ${identifier} (request ${request}) holds the name of this Deployment in this namespace. ` +
-    `Use that identifier, or free the name with \`windlass unadopt ${identifier}\`, which leaves the Deployment running. If Windlass has created it, that needs an admin.`;
+    `Use that identifier, or free the name with \`windlass unadopt ${identifier}\`, which leaves the Deployment running. If Windlass created the Deployment, only an admin can do that.`;
   return new WindlassError('conflict', detail, { extra: { request } });
 }
 

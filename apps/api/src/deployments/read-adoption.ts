@@ -82,7 +82,7 @@ export async function readAdoption(
     : podsSpec;
   // Otherwise, each later change would be rejected. What the pods already have counts as allowed.
   if (!validateSpec(podsSpec)) {
-    const detail = `The ${title} has values that a spec can't have. Change them with kubectl first.`;
+    const detail = `The ${title} has values that Windlass does not support. Change them with kubectl first.`;
     return fail(invalid(detail, (validateSpec.errors ?? []).map(toFieldProblem)));
   }
   const owners = await deps.readDatabaseOwners([identifier]);
@@ -141,7 +141,7 @@ function toError(rejection: AdoptionRefusal, title: string): WindlassError {
     case 'conflict':
       return new WindlassError('conflict', `The ${title} ${rejection.message}`);
     case 'invalid':
-      return invalid(`Name a container of the ${title}.`, [rejection.problem]);
+      return invalid(`Specify a container of the ${title}.`, [rejection.problem]);
     case 'policy':
       return required(toPolicyError(rejection.violations.map(violationProblem)), 'a violation');
     default:

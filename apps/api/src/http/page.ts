@@ -124,7 +124,7 @@ export const userFilterSchema = Type.String({
 export const searchFilterSchema = text('Only names that contain this text, in any case.', 63);
 
 export function healthFilterSchema<const Value extends string>(values: readonly Value[]) {
-  return Type.Array(oneOf('A health.', values), {
+  return Type.Array(oneOf('A health status.', values), {
     description: 'Only resources with this health. Repeat the parameter for several values.',
     maxItems: values.length,
   });

@@ -35,7 +35,7 @@ WITH d AS (
   UPDATE database_operations o
      SET settled = true, step = 'ended', ended_at = coalesce(o.ended_at, now()),
          status = CASE WHEN o.ended_at IS NULL THEN 'superseded' ELSE o.status END,
-         reason = 'The database of Windlass was restored, and the cluster has a later operation.'
+         reason = 'Windlass was restored from a backup, and the cluster has a later operation.'
    WHERE o.database_id = $1 AND NOT o.settled AND (o.id < $3 OR (o.origin = 'drift' AND o.id > $3))
      AND EXISTS (SELECT FROM d)
   RETURNING o.*
@@ -44,7 +44,7 @@ WITH d AS (
          (id, database_id, type, change, status, step, reason, settled, created_by, deadline,
           ended_at, next_look_at)
   SELECT $3, d.id, $4, $6::jsonb, 'done', 'ended',
-         'The database of Windlass was restored. These changes were found in the cluster, and kept.',
+         'Windlass was restored from a backup. These changes were found in the cluster, and kept.',
          true, 'windlass', now(), now(), now()
     FROM d
       ON CONFLICT (id) DO NOTHING

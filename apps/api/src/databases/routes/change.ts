@@ -34,7 +34,7 @@ function patchDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
     schema: {
       operationId: 'changeDatabase',
       summary: 'Change the deletion protection or the drift policy',
-      description: 'The drift policy says what happens to direct edits of the resource.',
+      description: 'The drift policy decides what happens to direct edits of the resource.',
       tags: ['databases'],
       params: databaseParams,
       querystring: noQuery,

@@ -19,7 +19,7 @@ export function createDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void
       operationId: 'createDatabase',
       summary: 'Create a database',
       description:
-        'Accepts the request and responds at once, even during an outage of the cluster. If the data of a deleted database with this name was kept, the database uses it.',
+        'Accepts the request and responds immediately, even during an outage of the cluster. If the data of a deleted database with this name was kept, the database uses it.',
       tags: ['databases'],
       querystring: operationWaitQuery,
       headers: createHeaders,

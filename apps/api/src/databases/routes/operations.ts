@@ -36,7 +36,7 @@ function startOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
       operationId: 'startDatabaseOperation',
       summary: 'Start an operation on a database',
       description:
-        'Operations run one at a time, in order. `status` and `reason` show how each one ended.',
+        'Operations run one at a time, in order. `status` and `reason` show the result of each one.',
       tags: ['databases'],
       params: databaseParams,
       querystring: operationWaitQuery,
@@ -112,7 +112,7 @@ function cancelOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
     schema: {
       operationId: 'cancelOperation',
       summary: 'Cancel an operation that has not started',
-      description: "Once the operator works on it, an operation can't be stopped (409).",
+      description: "Once the operator has started an operation, it can't be cancelled (409).",
       tags: ['databases'],
       params: operationParams,
       querystring: noQuery,
@@ -120,7 +120,7 @@ function cancelOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
       body: emptyBody,
       response: {
         202: jsonResponse(
-          'The operation ends as `cancelled`, unless the operator starts it first.',
+          'The operation will be `cancelled`, unless the operator starts it first.',
           'DatabaseOperation',
         ),
         ...problemResponses('not-found', 'conflict'),
@@ -142,7 +142,7 @@ function retryOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
       operationId: 'retryOperation',
       summary: 'Retry an operation',
       description:
-        'Starts a new operation with the same change, if this one ended without success.',
+        'Starts a new operation with the same change, if this one did not succeed.',
       tags: ['databases'],
       params: operationParams,
       querystring: operationWaitQuery,

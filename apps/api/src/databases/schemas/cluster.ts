@@ -42,7 +42,7 @@ const backupListSchema = Type.Object(
     items: Type.Array(
       Type.Object({
         name: Type.String(),
-        status: oneOf('How it ended, or `running`.', ['running', 'done', 'failed']),
+        status: oneOf('Its result, or `running`.', ['running', 'done', 'failed']),
         size: nullableText('For example `2.2 KiB`.'),
         createdAt: timestamp('The time of the data in the backup.'),
       }),

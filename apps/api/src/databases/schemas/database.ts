@@ -90,7 +90,7 @@ export const changeDatabaseSchema = Type.Object(
     $id: 'ChangeDatabase',
     additionalProperties: false,
     minProperties: 1,
-    description: 'Changes that take effect at once. All other changes are operations.',
+    description: 'Changes that take effect immediately. All other changes are operations.',
     examples: [{ deletionProtection: false }, { driftPolicy: { replicas: 'ignore' } }],
   },
 );
@@ -137,12 +137,12 @@ export const databaseSchema = Type.Object(
       Object.values(DatabaseStatus),
     ),
     healthStatus: oneOf(
-      'The state in the cluster. unknown: for example, the cluster does not answer.',
+      'The state in the cluster. unknown: for example, the cluster is unreachable.',
       Object.values(DatabaseHealth),
     ),
     healthReason: Type.String({ description: 'The reason for the health, for programs.' }),
     healthMessage: Type.String({ description: 'The reason for the health, as text.' }),
-    healthSince: timestamp('When the health last changed. A new reason or message is no change.'),
+    healthSince: timestamp('When the health last changed. A new reason or message does not count.'),
     lastBackupAt: nullableTimestamp(
       'Time of its newest good backup; null if none is known. Updated every five minutes by default.',
     ),

@@ -56,12 +56,12 @@ export const operationSchema = Type.Object(
     }),
     origin: oneOf('drift: reverts a direct edit.', Object.values(OperationOrigin)),
     status: oneOf(
-      'Its state: `queued`, `running`, or how it ended.',
+      'Its state: `queued`, `running`, or its result.',
       Object.values(OperationStatus),
     ),
     step: oneOf('The current step.', Object.values(OperationStep)),
     reason: Type.String({
-      description: 'Why it ended with this status, or what it is waiting for.',
+      description: 'The reason for its result, or what it is waiting for.',
     }),
     cancellable: Type.Boolean({ description: 'True until the operator has started.' }),
     requestName: nullableText(
@@ -70,12 +70,12 @@ export const operationSchema = Type.Object(
     createdBy: Type.String(),
     createdAt: timestamp('When it was accepted.'),
     startedAt: nullableTimestamp('When it started.'),
-    deadline: timestamp("When it ends as `deadline` if it isn't done."),
-    endedAt: nullableTimestamp('When it ended.'),
+    deadline: timestamp("When it times out, with the status `deadline`."),
+    endedAt: nullableTimestamp('When it finished.'),
   },
   {
     $id: 'DatabaseOperation',
-    description: 'A change of a database.',
+    description: 'A change to a database.',
   },
 );
 export type Operation = Static<typeof operationSchema>;

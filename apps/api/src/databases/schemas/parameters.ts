@@ -17,7 +17,7 @@ export const databaseParams = Type.Object({
 /** Delays the response until an operation has finished. */
 export const operationWaitQuery = Type.Object(
   {
-    wait: Type.Optional(oneOf('ended: wait until the operation has ended.', ['ended'])),
+    wait: Type.Optional(oneOf('ended: wait until the operation has finished.', ['ended'])),
     timeoutSeconds: timeoutSecondsSchema,
   },
   { additionalProperties: false },

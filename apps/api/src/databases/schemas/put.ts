@@ -13,7 +13,7 @@ export const putParams = Type.Object({ id: databaseNameSchema });
 export const putQuery = Type.Object(
   {
     ...operationWaitQuery.properties,
-    wait: Type.Optional(oneOf('ended: wait until all listed operations have ended.', ['ended'])),
+    wait: Type.Optional(oneOf('ended: wait until all listed operations have finished.', ['ended'])),
     dryRun: Type.Optional(oneOf('server: lists the changes, but accepts none.', ['server'])),
   },
   { additionalProperties: false },
@@ -25,7 +25,7 @@ export const putDatabaseSchema = Type.Object(withoutName, {
   $id: 'PutDatabase',
   additionalProperties: false,
   description:
-    'The database as it should be. Fields that are left out stay; a new database gets the defaults.',
+    'The desired state of a database. Omitted fields keep their value; a new database gets the defaults.',
   examples: [
     { engine: 'postgres' },
     { engine: 'postgres', version: '17', replicas: 3, storage: '20Gi', deletionProtection: true },
@@ -38,7 +38,7 @@ export const acceptedPutSchema = Type.Object(
     database: reference<Database>('Database'),
     operations: Type.Array(reference<Operation>('DatabaseOperation'), {
       description:
-        'The operations that were open already, then the new ones. When all are `done`, the database matches the request.',
+        'The operations that were already open, then the new ones. When all are `done`, the database matches the request.',
     }),
   },
   { $id: 'DatabaseWithOperations', description: 'The database, and its operations in order.' },

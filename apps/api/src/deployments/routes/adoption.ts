@@ -31,7 +31,7 @@ function adoptDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
       operationId: 'adoptDeployment',
       summary: 'Take over a running Deployment',
       description:
-        'Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. The header Warning says if another tool may still manage it.',
+        'Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. If another tool may still manage it, the response has a Warning header.',
       tags: ['operations'],
       params: deploymentParams,
       querystring: changeQuery,
@@ -102,7 +102,7 @@ function listUnknownObjectsRoute(server: ApiServer, deps: DeploymentDeps): void 
       operationId: 'listUnknownObjects',
       summary: 'List the objects that have no record',
       description:
-        'Deployments and databases of another installation, or from after the backup that was restored. Only for viewers and admins.',
+        'Deployments and databases of another installation, or created after the backup that was restored. Only for viewers and admins.',
       tags: ['overview'],
       querystring: noQuery,
       response: {

@@ -20,7 +20,7 @@ export function createRequestRoute(server: ApiServer, deps: DeploymentDeps): voi
       operationId: 'createDeploymentRequest',
       summary: 'Create a deployment',
       description:
-        'Accepts the request and responds at once. A worker then carries it out. A retry with the same X-Request-ID and payload returns the same request (200), or 409 if the deployment was deleted since. With dryRun=server, nothing is changed.',
+        'Accepts the request and responds immediately. A worker then applies it. A retry with the same X-Request-ID and payload returns the same request (200), or 409 if the deployment was deleted since. With dryRun=server, nothing is changed.',
       tags: ['requests'],
       querystring: changeQuery,
       headers: createHeaders,

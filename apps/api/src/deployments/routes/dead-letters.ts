@@ -38,7 +38,7 @@ function listDeadLettersRoute(server: ApiServer, { deadLetters }: DeploymentDeps
       operationId: 'listDeadLetters',
       summary: 'List dead letters',
       description:
-        'Work that was given up, with the reason and the number of attempts, newest first.',
+        'Work that failed after all retries, with the reason and the number of attempts, newest first.',
       tags: ['dead letters'],
       querystring: listQuerySchema,
       response: {

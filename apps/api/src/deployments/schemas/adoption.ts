@@ -14,7 +14,7 @@ export const adoptBodySchema = Type.Object(
     ),
     from: Type.Optional(
       oneOf(
-        'Confirms that this tool no longer manages the Deployment. Required if it has the marks of one.',
+        'Confirms that this tool no longer manages the Deployment. Required if it has the labels or annotations of such a tool.',
         Object.values(Tool),
       ),
     ),
@@ -39,7 +39,7 @@ export const unknownObjectListSchema = Type.Object(
   {
     items: Type.Array(
       Type.Object({
-        kind: oneOf('What it is.', ['deployment', 'database']),
+        kind: oneOf('The kind of object.', ['deployment', 'database']),
         namespace: Type.String(),
         name: Type.String({ description: 'Its name in Kubernetes.' }),
         identifier: Type.String({ description: 'Its name in Windlass.' }),

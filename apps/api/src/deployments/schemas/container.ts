@@ -67,8 +67,8 @@ const environmentVariable = Type.Object(
     database: Type.Optional(
       Type.Object(
         {
-          name: label('Name of a database of Windlass.'),
-          key: oneOf('What the variable gets.', databaseKeys),
+          name: label('Name of a database that Windlass manages.'),
+          key: oneOf('The connection detail that the variable gets.', databaseKeys),
         },
         {
           ...closed,
@@ -81,7 +81,7 @@ const environmentVariable = Type.Object(
   {
     ...closed,
     description:
-      'Exactly one of value, secretKeyRef, configMapKeyRef and database. In responses, database stands beside what was filled in.',
+      'Exactly one of value, secretKeyRef, configMapKeyRef and database. Responses have both database and the field that was filled in.',
   },
 );
 
@@ -196,7 +196,7 @@ const objectReference = (kind: string) =>
 
 const environmentSource = Type.Object(
   {
-    prefix: Type.Optional(text('Put in front of the name of each variable.', 253, 1)),
+    prefix: Type.Optional(text('Prefix for the name of each variable.', 253, 1)),
     secretRef: Type.Optional(objectReference('Secret')),
     configMapRef: Type.Optional(objectReference('ConfigMap')),
   },

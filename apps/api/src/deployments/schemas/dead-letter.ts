@@ -17,12 +17,12 @@ const deadLetterSchema = Type.Object(
     team: nullableText('The team of the deployment; null: none, or not known.'),
     identifier: nullableText('The deployment, if known.'),
     requestId: nullableText('The ID of the request, if known.'),
-    revision: nullableInteger('The revision that was given up, if known.'),
+    revision: nullableInteger('The revision that failed, if known.'),
     subject: Type.String({ description: 'Subject of the message.' }),
-    reason: Type.String({ description: 'Why it was given up.' }),
+    reason: Type.String({ description: 'Why it failed.' }),
     attempts: Type.Integer({ description: 'The number of attempts.' }),
     payload: Type.String({ description: 'The bytes of the message, in base64.' }),
-    createdAt: timestamp('When it was given up.'),
+    createdAt: timestamp('When it became a dead letter.'),
     replayable: Type.Boolean({ description: 'Whether it can be replayed now.' }),
     replayMessage: Type.String({
       description: 'The same as text, with the reason, such as `a newer revision exists`.',
@@ -30,7 +30,7 @@ const deadLetterSchema = Type.Object(
     replayedRevision: nullableInteger('The revision that a replay has created.'),
     droppedAt: nullableTimestamp('When it was dropped.'),
   },
-  { $id: 'DeadLetter', description: 'Work that was given up.' },
+  { $id: 'DeadLetter', description: 'Work that failed after all retries.' },
 );
 type DeadLetter = Static<typeof deadLetterSchema>;
 
@@ -73,7 +73,7 @@ const replayAllSchema = Type.Object(
       description: 'Not replayed, because they were already replayed or dropped.',
     }),
     rejected: Type.Integer({
-      description: 'Not replayed, because they are no longer allowed. Replay one alone to see why.',
+      description: 'Not replayed, because they are no longer allowed. Replay one individually to see why.',
     }),
     notReplayable: Type.Integer({ description: 'Not replayed, because they have no request.' }),
     notFound: Type.Integer({ description: 'IDs for which the caller has no dead letter.' }),

@@ -55,7 +55,7 @@ const deploymentSchema = Type.Object(
       description: 'The reason for the health, for programs, such as CrashLoopBackOff.',
     }),
     healthMessage: Type.String({ description: 'The reason for the health, as text.' }),
-    healthSince: timestamp('When the health last changed. A new reason or message is no change.'),
+    healthSince: timestamp('When the health last changed. A new reason or message does not count.'),
     conditions: Type.Array(conditionSchema, { description: "The Deployment's own conditions." }),
     labels: Type.Unsafe<Record<string, string>>({
       type: 'object',
@@ -144,7 +144,7 @@ const revisionSchema = Type.Object(
     revision: Type.Integer(),
     requestId: Type.String({ description: 'The ID of its request.' }),
     operation: oneOf('The operation.', Object.values(Operation)),
-    status: oneOf('How it ended.', Object.values(RevisionStatus)),
+    status: oneOf('Its result, or OPEN.', Object.values(RevisionStatus)),
     summary: Type.String({ description: 'Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`.' }),
     changes: specChangesSchema('Compared with the last revision before it that has not failed.'),
     spec: reference<DeploymentSpec>('DeploymentSpec'),
@@ -159,9 +159,9 @@ const revisionSchema = Type.Object(
     attempts: Type.Integer(),
     createdBy: Type.String({ description: 'The user who requested it.' }),
     createdAt: timestamp('When it was accepted.'),
-    endedAt: nullableTimestamp('When it ended; null until then.'),
+    endedAt: nullableTimestamp('When it finished; null until then.'),
   },
-  { $id: 'Revision', description: 'One accepted change of a deployment.' },
+  { $id: 'Revision', description: 'One accepted change to a deployment.' },
 );
 type Revision = Static<typeof revisionSchema>;
 

@@ -21,7 +21,7 @@ export const dryRunSchema = Type.Object(
       type: ['object', 'null'],
       additionalProperties: true,
       description:
-        'The Deployment that would be sent; null for a deletion, an adoption and its end.',
+        'The Deployment that would be sent; null for a deletion, an adoption or an unadoption.',
     }),
     service: Type.Unsafe<unknown>({
       type: ['object', 'null'],

@@ -7,7 +7,7 @@ import { identifierSchema } from './request.ts';
 const waitProperties = {
   wait: Type.Optional(
     oneOf(
-      'Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone.',
+      'Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone.',
       ['applied', 'rollout'],
     ),
   ),

@@ -209,7 +209,7 @@ export const specProperties = {
   initContainers: Type.Optional(
     Type.Array(initContainer, {
       maxItems: initContainersMax,
-      description: 'Containers that run to their end, in this order, before the main one starts.',
+      description: 'Containers that run to completion, in this order, before the main one starts.',
     }),
   ),
   nodeSelector: Type.Optional(textMap('Labels that a node must have to run the pods.', 63)),

@@ -66,8 +66,8 @@ WITH failed AS (
   UPDATE revisions
      SET status = 'FAILURE', ended_at = now(), claimed_by = NULL, claimed_until = NULL,
          not_before = NULL, error_code = 'records-outdated',
-         error_message = 'The database of Windlass was restored, and the cluster is newer. ' ||
-           'Windlass has kept what runs. If this change is missing there, send it again.'
+         error_message = 'Windlass was restored from a backup, and the cluster is newer. ' ||
+           'The live state was kept. If this change is missing there, send it again.'
    WHERE identifier = $1 AND status = 'OPEN'
   RETURNING *
 ), announced AS (

@@ -54,7 +54,7 @@ export function createAcceptRequest(postgres: Postgres) {
     }
     throw new WindlassError(
       'unavailable',
-      'too many concurrent requests for the same identifier or key',
+      'Too many concurrent requests use the same identifier or request ID. Try again.',
     );
   };
 }
