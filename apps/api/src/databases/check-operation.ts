@@ -50,9 +50,13 @@ export function toSpecChange({ type, ...given }: StartOperationBody): SpecChange
     problems.push({ field: first, message: `is required for ${type}` });
   }
   if (problems.length > 0) {
-    throw new WindlassError('validation-failed', 'The fields do not match the type of the operation.', {
-      fields: problems,
-    });
+    throw new WindlassError(
+      'validation-failed',
+      'The fields do not match the type of the operation.',
+      {
+        fields: problems,
+      },
+    );
   }
   if (type === 'halt') return { halted: true };
   if (type === 'resume') return { halted: false };

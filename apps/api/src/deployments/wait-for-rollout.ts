@@ -132,7 +132,8 @@ function describeReplacement(own: AwaitedRevision, newest: RequestRecord): strin
   if (type === RequestType.Delete)
     return `Revision ${revision} removes the deployment from Windlass.`;
   // This happens after a restore.
-  if (operation === Operation.Adopt) return `Revision ${revision} adopts the live state of the cluster.`;
+  if (operation === Operation.Adopt)
+    return `Revision ${revision} adopts the live state of the cluster.`;
   const fields = findReplacedFields(own, spec);
   return fields.length === 0 ? null : `Revision ${revision} differs in ${fields.join(', ')}.`;
 }

@@ -12,7 +12,9 @@ const problemSchema = Type.Object({
 });
 
 export const dryRunProperties = {
-  valid: Type.Boolean({ description: 'True if the same request without dryRun would be accepted.' }),
+  valid: Type.Boolean({
+    description: 'True if the same request without dryRun would be accepted.',
+  }),
   problems: Type.Array(problemSchema),
 };
 

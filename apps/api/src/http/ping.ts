@@ -15,7 +15,8 @@ export function pingRoute(server: ApiServer, nowMs: () => number): void {
     schema: {
       operationId: 'ping',
       summary: 'Check that the server responds',
-      description: 'Needs no authentication, and does not check other systems. For those, use /ready.',
+      description:
+        'Needs no authentication, and does not check other systems. For those, use /ready.',
       tags: ['health'],
       security: [],
       response: { 200: responseSchema },

@@ -144,3 +144,15 @@ export async function listOperations(
   const visible = rows.filter(({ database }) => isInScope(scope, database));
   return toPage(visible, page, toOperationRecord, ({ id }) => id);
 }
+
+/** Finds the namespace of a database without leasing it. */
+export async function findNamespace(
+  { prisma }: Postgres,
+  resourceName: string,
+): Promise<string | null> {
+  const row = await prisma.database.findFirst({
+    where: { resourceName },
+    select: { namespace: true },
+  });
+  return row?.namespace ?? null;
+}

@@ -10,13 +10,17 @@ import {
 import { cancelOperation } from './cancel-operation.ts';
 import { catchUp } from './catch-up.ts';
 import type { DatabaseStore } from './contract.ts';
-import { countOverdue } from './count-overdue.ts';
 import { createDatabase } from './create-database.ts';
-import { findDue, listKnownResources } from './find-due.ts';
-import { findNamespace } from './find-namespace.ts';
+import {
+  countOverdue,
+  findDue,
+  listKnownResources,
+  readStalledOperations,
+} from './due-operations.ts';
 import { readLeader } from './leadership.ts';
 import { leaseDatabase, renewLease, setDeadlineClock } from './lease-database.ts';
 import {
+  findNamespace,
   getDatabase,
   getLastDatabase,
   getOperation,
@@ -24,7 +28,6 @@ import {
   listOperations,
 } from './read-databases.ts';
 import { createReadResourceOwners } from './read-owners.ts';
-import { readStalledOperations } from './read-stalled.ts';
 import {
   countDatabases,
   listRecentOperations,

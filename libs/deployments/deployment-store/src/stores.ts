@@ -7,20 +7,24 @@ import {
   recordClusterReading,
   withErrorConversion,
 } from '@windlass/postgres/sql';
-import { countOpen } from './dead-letters/count-open.ts';
 import type { DeadLetterStore } from './dead-letters/dead-letters.ts';
-import { dropDeadLetter } from './dead-letters/drop-dead-letter.ts';
-import { getDeadLetter } from './dead-letters/get-dead-letter.ts';
-import { listDeadLetters } from './dead-letters/list-dead-letters.ts';
-import { listForReplay } from './dead-letters/list-for-replay.ts';
-import { recordDeadLetter } from './dead-letters/record-dead-letter.ts';
+import {
+  countOpen,
+  getDeadLetter,
+  listDeadLetters,
+  listForReplay,
+} from './dead-letters/read-dead-letters.ts';
+import { dropDeadLetter, recordDeadLetter } from './dead-letters/write-dead-letters.ts';
 import { catchUp } from './observed/catch-up.ts';
 import { compareRevision } from './observed/compare-revision.ts';
 import { takeDueRechecks } from './observed/due-rechecks.ts';
 import { findHolder } from './observed/installation.ts';
-import { listObservedVersions } from './observed/list-observed-versions.ts';
 import type { ObservedStore } from './observed/observed.ts';
-import { forgetObservedVersions, newestObservedVersion } from './observed/observed-history.ts';
+import {
+  forgetObservedVersions,
+  listObservedVersions,
+  newestObservedVersion,
+} from './observed/observed-versions.ts';
 import { recordAbsent } from './observed/record-absent.ts';
 import { createRecordObserved } from './observed/record-observed.ts';
 import { reopenRevision } from './observed/reopen-revision.ts';
@@ -28,20 +32,15 @@ import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddress } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
-import { getDeployment } from './requests/get-deployment.ts';
-import { getRequest } from './requests/get-request.ts';
-import { listDeployments } from './requests/list-deployments.ts';
-import { listRequests } from './requests/list-requests.ts';
-import { listRevisions } from './requests/list-revisions.ts';
 import { countUsage } from './requests/quotas.ts';
+import { getDeployment, listDeployments } from './requests/read-deployments.ts';
+import { getRequest, listRequests, listRevisions } from './requests/read-requests.ts';
 import type { RequestStore } from './requests/requests.ts';
 import { createClaimRevision } from './revisions/claim-revision.ts';
-import { findNamespace } from './revisions/find-namespace.ts';
-import { findStalled } from './revisions/find-stalled.ts';
 import { createFinishRevision } from './revisions/finish-revision.ts';
-import { releaseRevision } from './revisions/release-revision.ts';
-import { renewClaim } from './revisions/renew-claim.ts';
+import { findNamespace, findStalled } from './revisions/read-queue.ts';
 import type { RevisionQueue } from './revisions/revisions.ts';
+import { releaseRevision, renewClaim } from './revisions/update-claim.ts';
 import { countDeadLetters, countDeployments } from './status/count.ts';
 import { listCandidates } from './status/find-troubled.ts';
 import { readStalledRevisions } from './status/read-stalled.ts';

@@ -141,8 +141,7 @@ function retryOperationRoute(server: ApiServer, deps: DatabaseDeps): void {
     schema: {
       operationId: 'retryOperation',
       summary: 'Retry an operation',
-      description:
-        'Starts a new operation with the same change, if this one did not succeed.',
+      description: 'Starts a new operation with the same change, if this one did not succeed.',
       tags: ['databases'],
       params: operationParams,
       querystring: operationWaitQuery,

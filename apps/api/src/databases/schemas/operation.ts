@@ -55,10 +55,7 @@ export const operationSchema = Type.Object(
       description: "The changed fields of the database's spec.",
     }),
     origin: oneOf('drift: reverts a direct edit.', Object.values(OperationOrigin)),
-    status: oneOf(
-      'Its state: `queued`, `running`, or its result.',
-      Object.values(OperationStatus),
-    ),
+    status: oneOf('Its state: `queued`, `running`, or its result.', Object.values(OperationStatus)),
     step: oneOf('The current step.', Object.values(OperationStep)),
     reason: Type.String({
       description: 'The reason for its result, or what it is waiting for.',
@@ -70,7 +67,7 @@ export const operationSchema = Type.Object(
     createdBy: Type.String(),
     createdAt: timestamp('When it was accepted.'),
     startedAt: nullableTimestamp('When it started.'),
-    deadline: timestamp("When it times out, with the status `deadline`."),
+    deadline: timestamp('When it times out, with the status `deadline`.'),
     endedAt: nullableTimestamp('When it finished.'),
   },
   {

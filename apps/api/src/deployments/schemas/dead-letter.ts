@@ -73,7 +73,8 @@ const replayAllSchema = Type.Object(
       description: 'Not replayed, because they were already replayed or dropped.',
     }),
     rejected: Type.Integer({
-      description: 'Not replayed, because they are no longer allowed. Replay one individually to see why.',
+      description:
+        'Not replayed, because they are no longer allowed. Replay one individually to see why.',
     }),
     notReplayable: Type.Integer({ description: 'Not replayed, because they have no request.' }),
     notFound: Type.Integer({ description: 'IDs for which the caller has no dead letter.' }),

@@ -4,8 +4,8 @@ import { isInScope } from '@windlass/postgres';
 import { type Model, type OuterJoined, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { checkAddress } from './addresses.ts';
 import { readHolder, selectAdopter, selectCreator } from './adopted.ts';
-import { requestById } from './get-request.ts';
 import { exceededQuota } from './quotas.ts';
+import { requestById } from './read-requests.ts';
 import type { AcceptInput, AcceptOutcome } from './requests.ts';
 
 export function firstOperation({ adopted }: AcceptInput): Operation {

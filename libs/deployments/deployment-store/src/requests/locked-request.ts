@@ -13,7 +13,7 @@ import {
   queryOne,
   scopeValues,
 } from '@windlass/postgres/sql';
-import { requestById } from './get-request.ts';
+import { requestById } from './read-requests.ts';
 import type { CurrentRequest, RequestRecord, RequestTarget } from './requests.ts';
 
 export type LockedRequest = {

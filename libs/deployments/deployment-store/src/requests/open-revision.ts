@@ -7,7 +7,7 @@ import { newUuid } from '@windlass/base';
 import { Operation, RequestStatus, type RequestType } from '@windlass/deployment-model';
 import type { Actor } from '@windlass/postgres';
 import { type Model, type Queryable, queryOne, toStrictJson } from '@windlass/postgres/sql';
-import { requestById } from './get-request.ts';
+import { requestById } from './read-requests.ts';
 import type { RequestRecord } from './requests.ts';
 
 export type NewRevision = {

@@ -119,7 +119,9 @@ describe('claimRevision', () => {
     });
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-lease');
     expect(request).toMatchObject({ status: 'CREATED', attempts: 2 });
-    expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe('finished');
+    expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe(
+      'finished',
+    );
     expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe('lost');
   });
 

@@ -1,4 +1,4 @@
-/** Lists the deployments that are recorded as present, to compare them with the cluster. */
+/** The recorded resource versions, for a comparison with the cluster. */
 import type { Postgres } from '@windlass/postgres';
 import { fromJson } from '@windlass/postgres/sql';
 import type { ObservedVersion } from './observed.ts';
@@ -32,4 +32,23 @@ export async function listObservedVersions(
     resourceVersion: revision > owner.lastRevision ? '0' : resourceVersion.toFixed(),
     adopted: fromJson(owner.adopted),
   }));
+}
+
+/** For a cluster whose resource versions went back: it was recreated, or restored from a backup. */
+export async function newestObservedVersion({ prisma }: Postgres): Promise<string> {
+  const { _max } = await prisma.deployment.aggregate({ _max: { resourceVersion: true } });
+  return _max.resourceVersion?.toFixed() ?? '0';
+}
+
+/** After this, any reading is newer. */
+export async function forgetObservedVersions(
+  { prisma }: Postgres,
+  aboveVersion: string,
+): Promise<void> {
+  await prisma.deployment.updateMany({
+    where: {
+      OR: [{ resourceVersion: { gt: aboveVersion } }, { healthVersion: { gt: aboveVersion } }],
+    },
+    data: { resourceVersion: 0, healthVersion: 0 },
+  });
 }

@@ -1,6 +1,12 @@
-/** Lists deployments as they are in the cluster, by name. */
-import type { Page, PageInput, Postgres, Scope } from '@windlass/postgres';
-import { listInScope, type ScopedList, toPage } from '@windlass/postgres/sql';
+/** Reads deployments, as they were last observed in the cluster. */
+import {
+  isInScope,
+  type Page,
+  type PageInput,
+  type Postgres,
+  type Scope,
+} from '@windlass/postgres';
+import { listInScope, queryOne, type ScopedList, toPage } from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
   deploymentColumns,
@@ -9,6 +15,19 @@ import {
 } from './deployment-record.ts';
 import type { DeploymentFilter, DeploymentRecord } from './requests.ts';
 
+export async function getDeployment(
+  postgres: Postgres,
+  scope: Scope,
+  identifier: string,
+): Promise<DeploymentRecord | null> {
+  const row = await queryOne<DeploymentRow>(postgres.prisma, deploymentStatement, identifier);
+  if (row === null || !isInScope(scope, row)) return null;
+  return toDeploymentRecord(row);
+}
+
+const deploymentStatement = `SELECT ${deploymentColumns} FROM deployments d WHERE d.identifier = $1 AND NOT d.tombstone`;
+
+/** Lists deployments as they are in the cluster, by name. */
 export async function listDeployments(
   postgres: Postgres,
   scope: Scope,

@@ -1,6 +1,6 @@
-/** Finds revisions that the sweeper has to wake. */
+/** Reads the queue of revisions without claiming one. */
 import type { Postgres } from '@windlass/postgres';
-import { type Model } from '@windlass/postgres/sql';
+import type { Model } from '@windlass/postgres/sql';
 
 /**
  * Identifiers whose oldest open revision hasn't been touched for this time, longest first. Touched
@@ -31,3 +31,15 @@ SELECT identifier FROM oldest
  WHERE touched_at < now() - $1::double precision * interval '1 millisecond'
  ORDER BY touched_at, identifier
  LIMIT $2`;
+
+/** Finds the namespace of a deployment without claiming a revision. */
+export async function findNamespace(
+  { prisma }: Postgres,
+  identifier: string,
+): Promise<string | null> {
+  const row = await prisma.identifier.findUnique({
+    where: { identifier },
+    select: { namespace: true },
+  });
+  return row?.namespace ?? null;
+}

@@ -1,8 +1,23 @@
-/** Removes a dead letter from the queue permanently. */
-import { isUuid } from '@windlass/base';
+/** Records and drops dead letters. */
+import { isUuid, newUuid } from '@windlass/base';
 import type { Actor, Postgres, Scope } from '@windlass/postgres';
-import { inScope, scopeValues } from '@windlass/postgres/sql';
+import { inScope, scopeValues, truncateMessage } from '@windlass/postgres/sql';
 import { lettersWithNamespace } from './dead-letter-record.ts';
+import type { DeadLetterInput } from './dead-letters.ts';
+
+/** Stores a message that couldn't be processed, and from which no revision could be read. */
+export async function recordDeadLetter(
+  { prisma }: Postgres,
+  letter: DeadLetterInput,
+): Promise<void> {
+  const { deduplicationId, stream, subject, attempts } = letter;
+  const payload = new Uint8Array(letter.payload);
+  const reason = truncateMessage(letter.reason);
+  await prisma.deadLetter.createMany({
+    data: { id: newUuid(), deduplicationId, stream, subject, payload, reason, attempts },
+    skipDuplicates: true,
+  });
+}
 
 /** False if the scope has no such waiting dead letter. */
 export async function dropDeadLetter(

@@ -1,0 +1,42 @@
+/** What the endpoints of deployments need to know about databases. app.ts connects the two. */
+import { type ConnectionInfo, getDriver, possibleResourceNames } from '@windlass/database-model';
+import type { DatabaseStore } from '@windlass/database-store';
+import type { Scope, Transaction } from '@windlass/postgres';
+
+/** Maps each name to the owners of the databases that it may belong to. Skips other names. */
+export async function readObjectOwners(
+  databases: Pick<DatabaseStore, 'readResourceOwners'>,
+  objectNames: readonly string[],
+  tx?: Transaction,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const resources = new Set(objectNames.flatMap(possibleResourceNames));
+  const owners = await databases.readResourceOwners([...resources], tx);
+  return new Map(
+    objectNames.flatMap((name) => {
+      const users = possibleResourceNames(name).flatMap((resource) => owners.get(resource) ?? []);
+      return users.length === 0 ? [] : [[name, users] as const];
+    }),
+  );
+}
+
+type Connection = ConnectionInfo & { readonly namespace: string };
+
+/** Skips databases outside the scope. Null: the address is unknown, as there is no operator yet. */
+export async function readConnections(
+  databases: Pick<DatabaseStore, 'getDatabase'>,
+  scope: Scope,
+  names: readonly string[],
+): Promise<ReadonlyMap<string, Connection | null>> {
+  const connections = new Map<string, Connection | null>();
+  for (const name of names) {
+    const database = await databases.getDatabase(scope, name);
+    // Only names count. An ID would also find deleted databases, and differs between regions.
+    if (database?.name !== name) continue;
+    const { engine, operator, namespace } = database;
+    connections.set(
+      name,
+      operator && { ...getDriver(engine, operator).connection(database), namespace },
+    );
+  }
+  return connections;
+}

@@ -1,0 +1,104 @@
+/** Reads requests and their revisions. */
+import { isUuid } from '@windlass/base';
+import {
+  isInScope,
+  type Page,
+  type PageInput,
+  type Postgres,
+  type Scope,
+} from '@windlass/postgres';
+import {
+  afterNumber,
+  afterUuid,
+  inScope,
+  listInScope,
+  type Model,
+  type Queryable,
+  type ScopedList,
+  scopeValues,
+  toPage,
+} from '@windlass/postgres/sql';
+import {
+  type ListedRevisionRow,
+  listedRevisionColumns,
+  requestColumns,
+  toListedRevision,
+  toRequestRecord,
+} from './records.ts';
+import type { ListedRevision, RequestFilter, RequestRecord } from './requests.ts';
+
+/**
+ * Finds a request by its ID, or else by the caller's own request ID. Request IDs are per user, also
+ * in a team, so those of other users find nothing.
+ */
+export async function getRequest(
+  { prisma }: Postgres,
+  scope: Scope,
+  idOrRequestId: string,
+): Promise<RequestRecord | null> {
+  if (isUuid(idOrRequestId)) {
+    const byId = await prisma.requestRow.findFirst({ where: { id: idOrRequestId } });
+    if (byId !== null && isInScope(scope, byId)) return toRequestRecord(byId);
+  }
+  const { userId } = scope;
+  if (userId === null) return null;
+  const own = await prisma.requestRow.findFirst({ where: { userId, requestId: idOrRequestId } });
+  return own !== null && isInScope(scope, own) ? toRequestRecord(own) : null;
+}
+
+/** Reads a request that must exist. Only for IDs that come from rows. */
+export async function requestById(target: Queryable, id: string): Promise<RequestRecord> {
+  return toRequestRecord(await target.requestRow.findFirstOrThrow({ where: { id } }));
+}
+
+/** Lists requests with their newest revision, newest request first. The IDs sort by time. */
+export async function listRequests(
+  { prisma }: Postgres,
+  scope: Scope,
+  filter: RequestFilter,
+  page: PageInput,
+): Promise<Page<RequestRecord>> {
+  const { status, type, identifier, user, namespaces } = filter;
+  const rows = await listInScope<Model.RequestRow>(prisma, requestList, scope, {
+    equal: { 'q.status': status, 'q.type': type, 'q.identifier': identifier, 'q.user_id': user },
+    namespaces,
+    after: afterUuid(page),
+    limit: page.limit + 1,
+  });
+  return toPage(rows, page, toRequestRecord, ({ id }) => id);
+}
+
+const requestList: ScopedList = {
+  table: 'deployment_requests',
+  alias: 'q',
+  key: 'id',
+  order: 'DESC',
+  where: 'true',
+  select: `SELECT ${requestColumns} FROM request_records q`,
+};
+
+/** Only the revisions of requests in the scope, even if others had the identifier before. */
+export async function listRevisions(
+  { prisma }: Postgres,
+  scope: Scope,
+  identifier: string,
+  page: PageInput,
+): Promise<Page<ListedRevision>> {
+  const rows = await prisma.$queryRawUnsafe<ListedRevisionRow[]>(
+    revisionsStatement,
+    ...scopeValues(scope),
+    identifier,
+    afterNumber(page),
+    page.limit + 1,
+  );
+  return toPage(rows, page, toListedRevision, ({ revision }) => String(revision));
+}
+
+const revisionsStatement = `
+SELECT ${listedRevisionColumns}
+  FROM revisions r
+  JOIN deployment_requests q ON q.id = r.request_id
+ WHERE r.identifier = $4 AND ${inScope('q')}
+   AND ($5::bigint IS NULL OR r.revision < $5)
+ ORDER BY r.revision DESC
+ LIMIT $6`;
