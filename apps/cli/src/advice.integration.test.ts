@@ -221,7 +221,7 @@ describe.concurrent('advice about deployments', () => {
     expect(adopted).toContain('use --as');
     expect(moved + adopted).not.toContain('delete');
     const taken = await run('ada', `adopt ${shop}/web --as second`);
-    expect(taken).toContain('needs an admin');
+    expect(taken).toContain('only an admin can do that');
     await follow('admin', taken);
   });
 
