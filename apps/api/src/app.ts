@@ -31,8 +31,7 @@ import { createLogStreams, type LogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
 import { rewriteConsoleUrl } from './console/route.ts';
 import { toConsoleOptions } from './console/settings.ts';
-import { readConnections } from './databases/connections.ts';
-import { readObjectOwners } from './databases/owners.ts';
+import { readConnections, readObjectOwners } from './databases/for-deployments.ts';
 import { createDatabaseReports } from './databases/report.ts';
 import { dryRunLimits } from './deployments/cluster-dry-run.ts';
 import type { DeploymentDeps } from './deployments/dependencies.ts';
@@ -40,8 +39,7 @@ import { createAdmission } from './deployments/policy.ts';
 import { createDeploymentReports } from './deployments/report.ts';
 import { createActivityFeed } from './events/activity-feed.ts';
 import { createEventStreams } from './events/event-streams.ts';
-import { createSlots } from './http/places.ts';
-import { createWaitSlots } from './http/wait-places.ts';
+import { createSlots } from './http/slots.ts';
 import { startLocks } from './locks/start.ts';
 import { startHousekeeping } from './outbox/housekeeping.ts';
 import { startMessaging } from './outbox/messaging.ts';
@@ -53,6 +51,7 @@ import {
 import { type ApiServerOptions, addApi } from './server.ts';
 import { createStreamMonitor, type StreamMonitor } from './streams/monitor.ts';
 import { startTeamDirectory, type TeamDirectory } from './teams/directory.ts';
+import { createWaitSlots } from './use-cases/wait-slots.ts';
 
 export type ApiDeps = {
   readonly settings: ApiSettings;
@@ -246,12 +245,14 @@ function buildRouteDeps(
       ...shared,
       databases,
       namespaceAdmission: createNamespaceAdmission(policy),
-      quota: {
-        databasesMax: settings.quotaDatabasesMax,
-        storageBytesMax: settings.quotaDatabaseStorageMax,
+      limits: {
+        quota: {
+          databasesMax: settings.quotaDatabasesMax,
+          storageBytesMax: settings.quotaDatabaseStorageMax,
+        },
+        openOperationsMax: settings.openRevisionsMax,
+        deadlineMs: settings.operationDeadlineMs,
       },
-      openOperationsMax: settings.openRevisionsMax,
-      operationDeadlineMs: settings.operationDeadlineMs,
     },
   };
 }

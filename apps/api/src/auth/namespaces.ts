@@ -6,7 +6,7 @@ import {
 } from '@windlass/deployment-model';
 import type { WindlassError } from '@windlass/errors';
 import type { Caller } from '../http/caller.ts';
-import { toPolicyError, violationProblem } from '../http/refusals.ts';
+import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
 
 /** Checks only the namespace. For resources whose pods Windlass doesn't define. */
 export type NamespaceAdmission = (context: NamespaceContext) => WindlassError | null;

@@ -1,10 +1,13 @@
-/** The endpoints of databases, without a cluster: accepted, refused and repeated calls. */
+/** The endpoints of databases, without a cluster: accepted, rejected and retried requests. */
 
 import { createDatabaseStore } from '@windlass/database-store';
 import { connectPostgres } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { callRoute, createResources, getResourceKind } from '../testing/access-fixture.ts';
+import { paths } from '../testing/check-responses.ts';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
+import { finishOldestOperation } from '../testing/worker-stand-in.ts';
 
 const path = '/api/v1/databases';
 let api: TestApi;
@@ -46,7 +49,7 @@ describe('a database', () => {
     expect((await api.call('alice', 'GET', location ?? '')).body.type).toBe('create');
   });
 
-  it('is created once per request ID, and refused with another payload', async () => {
+  it('is created once per request ID, and rejected with another payload', async () => {
     const headers = { 'x-request-id': 'same' };
     const first = await create('carol', { name: 'once' }, headers);
     const second = await create('carol', { name: 'once' }, headers);
@@ -74,7 +77,7 @@ describe('a database', () => {
     [{ name: 'x', backupSchedule: '0 3 * * 7' }, 'backupSchedule'],
     [{ name: 'x', replicas: 0 }, 'replicas'],
     [{ name: 'x', config: { a: "1'\nfsync = 'off" } }, 'config.a'],
-  ])('%o is refused for its field %s', async (body, field) => {
+  ])('%o is rejected for its field %s', async (body, field) => {
     const rejected = await create('alice', body);
     expect(rejected).toMatchObject({ status: 400, body: { errors: [{ field }] } });
   });
@@ -94,7 +97,7 @@ describe('a database', () => {
     const grown = await operate('erin', 'q1', { type: 'grow', storage: '70Gi' });
     expect(grown).toMatchObject({ status: 403, body: { errors: [{ field: 'storage' }] } });
     expect((await operate('erin', 'q1', { type: 'grow', storage: '60Gi' })).status).toBe(202);
-    // Accepted operations count towards the quota at once, not only when they are done.
+    // Operations count towards the quota as soon as they are accepted.
     expect((await operate('erin', 'q2', { type: 'grow', storage: '21Gi' })).status).toBe(403);
   });
 
@@ -109,7 +112,7 @@ describe('a database', () => {
       });
     expect((await patch('"99"')).status).toBe(412);
     expect(await patch(tag)).toMatchObject({ status: 200, body: { deletionProtection: false } });
-    // A deletion that waits would still be carried out.
+    // Protection wouldn't stop a deletion that is already queued.
     const { body: deletion } = await api.call('frank', 'DELETE', `${path}/precious?data=delete`);
     const protect = () =>
       api.call('frank', 'PATCH', `${path}/precious`, { body: { deletionProtection: true } });
@@ -121,7 +124,7 @@ describe('a database', () => {
   });
 });
 
-it('shows that the health of a database is unknown while nobody can read the cluster', async () => {
+it('shows the health of a database as unknown while the cluster is unreadable', async () => {
   await create('lena', { name: 'remote' });
   const log = createLog({ app: 'test', level: 'error', format: 'json' });
   const shared = { tls: null, log, metrics: createMetrics('test') };
@@ -206,7 +209,7 @@ describe('an operation', () => {
     [{ type: 'scale', replicas: 2, cpu: '1' }, 'cpu'],
     [{ type: 'restart', replicas: 2 }, 'replicas'],
     [{ type: 'explode' }, 'type'],
-  ])('%o is refused for its field %s', async (body, field) => {
+  ])('%o is rejected for its field %s', async (body, field) => {
     await create('gina', { name: 'fields' });
     const rejected = await operate('gina', 'fields', body);
     expect(rejected).toMatchObject({ status: 400, body: { errors: [{ field }] } });
@@ -224,11 +227,11 @@ describe('an operation', () => {
     expect((await remove()).status).toBe(202);
     expect((await remove()).status).toBe(409);
     expect((await remove('?data=delete')).status).toBe(202);
-    expect((await remove()).body.detail).toBe('The database is being deleted, with its data.');
+    expect((await remove()).body.detail).toBe('The database and its data are being deleted.');
     expect((await operate('jan', 'pushed', { type: 'restart' })).status).toBe(409);
   });
 
-  it('is refused if it sets parameters that belong to the operator', async () => {
+  it('is rejected if it sets parameters that belong to the operator', async () => {
     await create('jan', { name: 'reachable' });
     const rejected = await operate('jan', 'reachable', {
       type: 'reconfigure',
@@ -256,5 +259,45 @@ describe('an operation', () => {
       api.journal.readActivity(scope, { kind, identifier: 'heard' }, '1-0', 10);
     expect((await ofKind('database')).items).toMatchObject([{ type: 'operation.changed' }]);
     expect((await ofKind('deployment')).items).toEqual([]);
+  });
+});
+
+describe('If-Match, on every endpoint of databases and deployments that takes it', () => {
+  const routes = Object.entries(paths).flatMap(([path, methods]) =>
+    Object.entries(methods)
+      .filter(([, { parameters = [] }]) => parameters.some(({ name }) => name === 'If-Match'))
+      .map(([method]) => `${method.toUpperCase()} ${path}`),
+  );
+  /** N stands for the current version. After a match, the change may still fail for another reason. */
+  const table = {
+    '"0"': 412,
+    '"0", "999"': 412,
+    'W/"N"': 412,
+    '"other"': 412,
+    N: 400,
+    '"N': 400,
+    '*, "N"': 400,
+    '"0", "N"': 'matches',
+    'W/"0", "N.123"': 'matches',
+    '*': 'matches',
+  };
+
+  it.each(routes)('%s', async (route) => {
+    const name = `matched-${routes.indexOf(route)}`;
+    const { names, ...target } = await createResources(api, name, { name, namespace: 'default' });
+    const database = await api.call(name, 'GET', `${path}/${name}`);
+    // Only an operation that has failed can be retried.
+    await finishOldestOperation(api, database.body.resourceName, 'failed');
+    const [id = ''] = names[getResourceKind(route)];
+    const resource = route.includes('/deployments/') ? 'deployments/requests' : 'databases';
+    const results: Record<string, unknown> = {};
+    for (const tags of Object.keys(table)) {
+      const current = await api.call(name, 'GET', `/api/v1/${resource}/${name}`);
+      const [version = ''] = /\d+/.exec(current.headers.get('etag') ?? '') ?? [];
+      const headers = { 'if-match': tags.replace('N', version) };
+      const { status } = await callRoute(api, name, route, { ...target, id, headers });
+      results[tags] = status === 400 || status === 412 || status >= 500 ? status : 'matches';
+    }
+    expect(results).toEqual(table);
   });
 });

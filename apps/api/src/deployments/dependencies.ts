@@ -2,11 +2,10 @@
 import type { DatabaseConnections, SafetyPolicy } from '@windlass/deployment-model';
 import type { DeadLetterStore, Quota, RequestStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
-import type { Journal, RecoveryStore, Scope } from '@windlass/postgres';
-import type { Queryable } from '@windlass/postgres/sql';
+import type { Journal, RecoveryStore, Scope, Transaction } from '@windlass/postgres';
 import type { LogStreams } from '../cluster/log-streams.ts';
-import type { Slots } from '../http/places.ts';
-import type { WaitSlots } from '../http/wait-places.ts';
+import type { Slots } from '../http/slots.ts';
+import type { WaitSlots } from '../use-cases/wait-slots.ts';
 import type { Admission } from './policy.ts';
 
 export type DeploymentDeps = {
@@ -24,17 +23,19 @@ export type DeploymentDeps = {
   /** Call after a commit. Wakes the relay and all clients that wait for changes. */
   readonly onCommitted: (identifier: string) => void;
   readonly admission: Admission;
-  /** For what `admission` can't see: the namespace and the whole pod of an adoption. */
+  /**
+   * For the checks of an adoption that `admission` doesn't cover: its namespace and its pod spec.
+   */
   readonly policy: Pick<SafetyPolicy, 'podSecurity' | 'ownNamespace'>;
   /**
-   * One of two links to databases: the users whose databases these Secrets, accounts or Services belong
-   * to. A deployment must not use those of another user, and must not take a Service's name.
+   * The owners of the databases that these Secrets, accounts or Services belong to. A deployment
+   * must not use those of another user, or take the name of such a Service.
    */
   readonly readDatabaseOwners: (
     objectNames: readonly string[],
-    transaction?: Queryable,
+    tx?: Transaction,
   ) => Promise<ReadonlyMap<string, readonly string[]>>;
-  /** The other link: how to connect to those of these databases that are in the scope. No passwords. */
+  /** How to connect to these databases, if they are in the scope. Contains no passwords. */
   readonly readDatabaseConnections: (
     scope: Scope,
     names: readonly string[],

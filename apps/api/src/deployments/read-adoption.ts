@@ -12,20 +12,22 @@ import {
 import { type CurrentRequest, computePodHash, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
-import type { FastifyRequest } from 'fastify';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { requireRole } from '../auth/roles.ts';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
-import { toPolicyError, violationProblem } from '../http/refusals.ts';
+import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
+import { type SpecValidator, toFieldProblem } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { type ShapeCheck, toFieldProblem } from './patched-spec.ts';
-import { identifierTaken } from './refusals.ts';
+import { identifierTaken } from './errors.ts';
 import type { AdoptBody } from './schemas/adoption.ts';
-import { mergedSpecSchema } from './schemas/spec.ts';
 
-export type AdoptCall = { readonly identifier: string; readonly body: AdoptBody };
+export type AdoptInput = {
+  readonly identifier: string;
+  readonly body: AdoptBody;
+  readonly validateSpec: SpecValidator;
+};
 
 export type Adoption = {
   readonly spec: DeploymentSpec;
@@ -41,17 +43,16 @@ export type Adoption = {
 /** @throws WindlassError if the Deployment doesn't exist, or the cluster isn't available */
 export async function readAdoption(
   deps: DeploymentDeps,
-  request: FastifyRequest,
-  { identifier, body }: AdoptCall,
+  caller: Caller,
+  { identifier, body, validateSpec }: AdoptInput,
 ): Promise<Result<Adoption, WindlassError>> {
   const { namespace, name = identifier, container = null, from = null } = body;
-  const { caller } = request;
   const takeover = body.installation !== undefined && {
     takeover: { installation: body.installation, identifier },
   };
   if (takeover) requireRole(caller, 'admin', 'take over the deployments of an installation');
   const context = buildNamespaceContext(caller, namespace);
-  // First, so that nobody learns what runs in the namespaces of others.
+  // Check this first, so that the caller can't learn what runs in other namespaces.
   const outside = checkAdoptionNamespace(deps, caller, namespace);
   if (outside !== null) return fail(outside);
   const key = { namespace, name, deadlineMs: clusterDeadlineMs };
@@ -79,10 +80,9 @@ export async function readAdoption(
         readRunningSpec(requireKube(deps.kube), { identifier, adopted }, live, options),
       )
     : podsSpec;
-  // Otherwise, each later change would be refused. What the pods have counts as allowed.
-  const validateSpec: ShapeCheck = request.compileValidationSchema(mergedSpecSchema, 'body');
+  // Otherwise, each later change would be rejected. What the pods already have counts as allowed.
   if (!validateSpec(podsSpec)) {
-    const detail = `The ${title} has values that a spec can't have. Change them with kubectl first.`;
+    const detail = `The ${title} has values that Windlass does not support. Change them with kubectl first.`;
     return fail(invalid(detail, (validateSpec.errors ?? []).map(toFieldProblem)));
   }
   const owners = await deps.readDatabaseOwners([identifier]);
@@ -121,10 +121,13 @@ export function checkAdoptionNamespace(
   return toPolicyError(violations.map(violationProblem));
 }
 
-/** The ID of the request that wrote the identifier's Service. Null if this Deployment doesn't own such a Service. */
+/**
+ * The ID of the request that wrote the identifier's Service. Null if this Deployment doesn't own
+ * it.
+ */
 export async function readServiceRequest(
   deps: DeploymentDeps,
-  { identifier, body }: AdoptCall,
+  { identifier, body }: AdoptInput,
   { uid }: Adopted,
 ): Promise<string | null> {
   const key = { namespace: body.namespace, name: identifier, deadlineMs: clusterDeadlineMs };
@@ -138,7 +141,7 @@ function toError(rejection: AdoptionRefusal, title: string): WindlassError {
     case 'conflict':
       return new WindlassError('conflict', `The ${title} ${rejection.message}`);
     case 'invalid':
-      return invalid(`Name a container of the ${title}.`, [rejection.problem]);
+      return invalid(`Specify a container of the ${title}.`, [rejection.problem]);
     case 'policy':
       return required(toPolicyError(rejection.violations.map(violationProblem)), 'a violation');
     default:

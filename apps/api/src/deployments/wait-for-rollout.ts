@@ -1,7 +1,7 @@
 /**
- * `?wait=applied|rollout`: delays the response until the request has ended and, for rollout, until
- * the deployment's health has settled. The request continues even if the wait ends early. A health is
- * only reported while the revision is in effect: see superseded.ts in deployment-model.
+ * `?wait=applied|rollout`: delays the response until the request has finished and, for `rollout`,
+ * until the deployment's health has settled. The request continues even if the wait times out. The
+ * health is only reported while the revision is in effect: see superseded.ts in deployment-model.
  */
 import {
   type AwaitedRevision,
@@ -16,13 +16,12 @@ import {
   ShownHealth,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/deployment-store';
-import { isTransient, WindlassError } from '@windlass/errors';
+import { WindlassError } from '@windlass/errors';
 import { isInScope } from '@windlass/postgres';
 import { type Caller, getCurrentScope } from '../http/caller.ts';
-import { accessLost } from '../http/refusals.ts';
-import type { WaitSlot } from '../http/wait-places.ts';
+import { accessLost } from '../use-cases/errors.ts';
+import { nullIfUnavailable, type WaitSlot } from '../use-cases/wait-slots.ts';
 import { presentHealth } from './schemas/deployment.ts';
-import { WaitFor } from './schemas/parameters.ts';
 import { type Waited, WaitOutcome } from './schemas/request.ts';
 
 type Store = Pick<RequestStore, 'getRequest' | 'getDeployment' | 'getAwaited'>;
@@ -31,11 +30,8 @@ type RolloutWait = {
   readonly caller: Caller;
   readonly record: RequestRecord;
   readonly revision: number;
-  /** Whether the caller has made this revision. Otherwise, an autoscaler may have scaled it long ago. */
+  /** Whether the caller made this revision. Only then does outside scaling supersede it. */
   readonly isOwn: boolean;
-  readonly waitFor: WaitFor;
-  readonly timeoutSeconds: number;
-  readonly signal: AbortSignal;
 };
 
 type Progress = {
@@ -48,30 +44,18 @@ type Progress = {
   readonly message?: string;
 };
 
-/** Returns the request as it is after the wait, and why the wait ended. Releases the place. */
+/** Returns the request as it is after the wait, and the result of the wait. */
 export async function waitForRollout(
   requests: Store,
   slot: WaitSlot,
   wait: RolloutWait,
 ): Promise<{ readonly record: RequestRecord; readonly waited: Waited }> {
   let progress: Progress = { record: wait.record, deployment: null, outcome: null };
-  const result = await slot.wait({
-    identifier: wait.record.identifier,
-    timeoutSeconds: wait.timeoutSeconds,
-    expiresAtMs: wait.caller.expiresAtMs,
-    signal: wait.signal,
-    isDone: async () => {
-      try {
-        progress = await readProgress(requests, wait, progress.record);
-      } catch (error) {
-        // During an outage of PostgreSQL, the wait goes on. The request is already accepted, and an
-        // error would make the client send it again.
-        if (!isTransient(error)) throw error;
-        progress = { ...progress, deployment: null };
-      }
-      if (!isInScope(getCurrentScope(wait.caller), wait.record)) throw accessLost();
-      return progress.outcome !== null;
-    },
+  const result = await slot.wait(wait.record.identifier, async () => {
+    const read = await nullIfUnavailable(readProgress(requests, wait, slot.until, progress.record));
+    progress = read ?? { ...progress, deployment: null };
+    if (!isInScope(getCurrentScope(wait.caller), wait.record)) throw accessLost();
+    return progress.outcome !== null;
   });
   const { record, deployment } = progress;
   const outcome =
@@ -85,7 +69,8 @@ export async function waitForRollout(
 
 async function readProgress(
   requests: Store,
-  { caller, revision, isOwn, waitFor }: RolloutWait,
+  { caller, revision, isOwn }: RolloutWait,
+  until: WaitSlot['until'],
   known: RequestRecord,
 ): Promise<Progress> {
   const record = (await requests.getRequest(getCurrentScope(caller), known.id)) ?? known;
@@ -101,7 +86,7 @@ async function readProgress(
   }
   if (record.status === RequestStatus.Failure) return withoutHealth(WaitOutcome.Failed);
   if (record.status === RequestStatus.Created) return withoutHealth(null);
-  if (waitFor === WaitFor.Applied) return withoutHealth(WaitOutcome.Applied);
+  if (until === 'applied') return withoutHealth(WaitOutcome.Applied);
   const deployment = await requests.getDeployment({ userId: null }, record.identifier);
   const isDeletion = record.type === RequestType.Delete;
   // The identifier may have been reused, even by another request of the same user.
@@ -111,7 +96,7 @@ async function readProgress(
   // The cluster hasn't been read for too long, so the health is unknown.
   if (deployment.unreadSince !== null) return withoutHealth(null);
   if (isDeletion) return { record, deployment, outcome: null };
-  // Read after the health, so that it has each edit that the health is based on.
+  // Read this after the health, so that it includes every edit that the health is based on.
   const own = await requireAwaited(requests, record, revision);
   if (own.seen !== null && isOverwritten(own, own.seen)) {
     const verb = own.seen.isMissing ? 'deleted' : 'changed';
@@ -127,7 +112,7 @@ async function readProgress(
   return { record, deployment, outcome: isCurrent ? settledOutcome(deployment) : null };
 }
 
-/** An autoscaler that changes the replicas does what its owner wants. */
+/** Scaling by an autoscaler is intended, so it doesn't supersede a revision. */
 function isAutoscaled({ outsideChanges }: DeploymentRecord): boolean {
   return outsideChanges.some(
     ({ manager, fields }) =>
@@ -147,7 +132,8 @@ function describeReplacement(own: AwaitedRevision, newest: RequestRecord): strin
   if (type === RequestType.Delete)
     return `Revision ${revision} removes the deployment from Windlass.`;
   // This happens after a restore.
-  if (operation === Operation.Adopt) return `Revision ${revision} keeps what runs in the cluster.`;
+  if (operation === Operation.Adopt)
+    return `Revision ${revision} adopts the live state of the cluster.`;
   const fields = findReplacedFields(own, spec);
   return fields.length === 0 ? null : `Revision ${revision} differs in ${fields.join(', ')}.`;
 }

@@ -1,15 +1,15 @@
-/** For the test of access: one resource of each kind, and a call of each route that there is. */
+/** For tests that cover every route: one resource of each kind, and a valid request per route. */
 import { generateOpenapiDocument } from '../generate-openapi.ts';
 import type { TestApi } from './test-api.ts';
 import { finishOldestRevision, showDeployment } from './worker-stand-in.ts';
 
-/** The names and IDs under which a resource of each kind can be asked for, by its part of the path. */
+/** The names and IDs that address a resource, by its kind in the path. */
 type Names = Readonly<Record<Kind, readonly string[]>>;
 const kinds = ['requests', 'dead-letters', 'databases', 'operations', 'deployments'] as const;
 type Kind = (typeof kinds)[number];
 
 export type Resources = {
-  /** Of the deployment and of the database. Also the request ID of both creations. */
+  /** Name of the deployment and the database. Also the request ID of both creations. */
   readonly name: string;
   readonly namespace: string;
   readonly names: Names;
@@ -25,6 +25,11 @@ export const missingNames: Readonly<Record<Kind, string>> = {
 };
 
 type Target = Pick<Resources, 'name' | 'namespace'>;
+type CallOptions = {
+  readonly id?: string;
+  readonly key?: string;
+  readonly headers?: Readonly<Record<string, string>>;
+};
 const image = 'nginx:1.27';
 
 /** Valid bodies, for the routes that need one. */
@@ -47,13 +52,12 @@ export function callRoute(
   api: TestApi,
   user: string,
   route: string,
-  { id = '', key, ...slot }: Target & { readonly id?: string; readonly key?: string },
+  { id = '', key, headers = {}, ...target }: Target & CallOptions,
 ) {
   const [method = '', path = ''] = route.split(' ');
-  const headers = key === undefined ? {} : { 'x-request-id': key };
   return api.call(user, method, path.replace('{id}', id), {
-    body: buildBodies(slot)[route],
-    headers,
+    body: buildBodies(target)[route],
+    headers: key === undefined ? headers : { ...headers, 'x-request-id': key },
   });
 }
 
@@ -61,11 +65,11 @@ export function callRoute(
 export async function createResources(
   api: TestApi,
   user: string,
-  slot: Target,
+  target: Target,
 ): Promise<Resources> {
-  const { name, namespace } = slot;
+  const { name, namespace } = target;
   const create = async (route: string) => {
-    const { status, body } = await callRoute(api, user, route, { ...slot, key: name });
+    const { status, body } = await callRoute(api, user, route, { ...target, key: name });
     if (status !== 202) throw new Error(`${route}: ${JSON.stringify(body)}`);
     return body;
   };

@@ -5,7 +5,6 @@
  * `spec` is the current desired state. An operation contains the change that it makes to the spec.
  * The spec changes when the operation succeeds, even after its deadline.
  */
-import type { Result } from '@windlass/base';
 import type {
   DatabaseHealth,
   DatabaseSpec,
@@ -15,13 +14,11 @@ import type {
   OperationMark,
   OperationType,
   Operator,
-  PutPlan,
-  PutTarget,
   Reading,
   SpecChange,
 } from '@windlass/database-model';
-import type { Actor, Page, PageInput, Scope } from '@windlass/postgres';
-import type { Queryable } from '@windlass/postgres/sql';
+import type { Actor, Page, PageInput, Scope, WriteContext } from '@windlass/postgres';
+import type { Queryable, RunTransaction } from '@windlass/postgres/sql';
 
 export const DatabaseStatus = {
   Present: 'present',
@@ -40,7 +37,7 @@ export type DatabaseRecord = {
   readonly resourceName: string;
   readonly userId: string;
   readonly engine: Engine;
-  /** Null until the cluster has been asked which operator it has. */
+  /** Null until an operator has been found in the cluster. */
   readonly operator: Operator | null;
   readonly spec: DatabaseSpec;
   readonly status: DatabaseStatus;
@@ -109,18 +106,20 @@ export type DatabaseOperation = {
   readonly origin: OperationOrigin;
   readonly status: OperationStatus;
   readonly step: OperationStep;
-  /** For people: why it ended, or what it waits for. */
+  /** For users: why it finished, or what it is waiting for. */
   readonly reason: string;
-  /** No worker checks it any more, and the next one can start. After a missed deadline, this can be after its end. */
+  /**
+   * No worker checks it any more, and the next one can start. An overdue operation settles late.
+   */
   readonly isSettled: boolean;
   readonly isCancelled: boolean;
   /** Failed checks, because the cluster was unreachable or something had changed. */
   readonly failures: number;
   readonly createdBy: string;
   readonly createdAt: Date;
-  /** Null while it waits for its turn, or for a cluster that answers. */
+  /** Null while it waits for its turn, or for the cluster to be reachable. */
   readonly startedAt: Date | null;
-  /** Before the start: how long it waits at most. Afterwards: when its own time is over. */
+  /** Before the start: when it stops waiting. After the start: when it times out. */
   readonly deadline: Date;
   readonly endedAt: Date | null;
 };
@@ -154,43 +153,30 @@ export type DatabaseQuota = {
   readonly storageBytesMax: number;
 };
 
-export type AcceptContext = {
-  readonly scope: Scope;
-  readonly actor: Actor;
-  /** The caller's idempotency key. Null if the caller sent none. */
-  readonly key: string | null;
-  readonly payloadHash: string;
+export type AcceptContext = WriteContext & {
   readonly quota: DatabaseQuota;
-  /** Maximum time from its start to its end. Before that, it waits for up to 24 hours. */
+  /** Maximum time that an operation may run. Before that, it can be queued for up to 24 hours. */
   readonly deadlineMs: number;
-  readonly traceparent: string | null;
 };
 
 export type CreateDatabaseInput = AcceptContext & {
   readonly name: string;
   readonly namespace: string;
-  /** For a new database. A database that is restored from kept data keeps its name. */
+  /** For a new database. One that reuses retained data keeps its resource name. */
   readonly resourceName: string;
   readonly engine: Engine;
   readonly operator: Operator | null;
   readonly spec: DatabaseSpec;
-  /** The fields that the caller set. The others come from the defaults, or from the kept data. */
+  /**
+   * The fields that the caller set. The others come from the defaults, or from the retained data.
+   */
   readonly requested: SpecChange;
   readonly deletionProtection: boolean;
 };
 
-export type OperationInput = AcceptContext & {
-  /** ID or name of a database. */
-  readonly target: string;
-  /** From If-Match. Null if the header is absent. */
-  readonly ifVersion: number | null;
+export type OperationContext = AcceptContext & {
   /** Maximum number of operations that wait on one database. */
   readonly openOperationsMax: number;
-  /**
-   * Decides what to do. Pure, and called while the row is locked. The record contains the spec as
-   * it will be after all operations accepted so far. An error is returned as `refused`.
-   */
-  readonly plan: (database: DatabaseRecord) => Result<PlannedOperation, unknown>;
 };
 
 type AcceptedOperation = {
@@ -205,45 +191,27 @@ export type CreateDatabaseOutcome =
   | { readonly kind: 'payload-mismatch' }
   /** The key was accepted, but the database was deleted since. */
   | { readonly kind: 'deleted-since' }
-  /** own: set if the caller or the caller's team has this name, maybe for kept data. */
+  /** own: set if the caller or the caller's team holds this name, possibly for retained data. */
   | { readonly kind: 'name-taken'; readonly own: DatabaseRecord | null }
-  /** The database with the kept data is still being deleted. */
+  /** The database with the retained data is still being deleted. */
   | { readonly kind: 'busy'; readonly name: string }
   | QuotaExceeded;
 
 export type OperationOutcome =
   | AcceptedOperation
   | { readonly kind: 'payload-mismatch' }
-  | { readonly kind: 'not-found' }
-  | { readonly kind: 'version-mismatch'; readonly version: number }
   | { readonly kind: 'queue-full'; readonly limit: number }
-  | { readonly kind: 'refused'; readonly error: unknown }
   | QuotaExceeded;
 
 export type NewDatabase = Omit<CreateDatabaseInput, keyof AcceptContext>;
-
-export type PutDatabaseInput = AcceptContext & {
-  readonly name: string;
-  /** True with If-Match, false with `If-None-Match: *`, otherwise null. */
-  readonly ifExists: boolean | null;
-  /** From If-Match. Null: any. */
-  readonly ifVersion: number | null;
-  readonly openOperationsMax: number;
-  /** Returns the outcome, but changes nothing. */
-  readonly isDryRun: boolean;
-  /** Used if the name is free. Null if the caller has just seen a database with this name. */
-  readonly creation: NewDatabase | null;
-  /** Used if it isn't. Pure, and called while the row is locked. An error is returned as `refused`. */
-  readonly plan: (target: PutTarget) => Result<PutPlan, unknown>;
-  /** Null: it stays. */
-  readonly deletionProtection: boolean | null;
-};
 
 export type AcceptedPut = {
   /** unchanged: there was no difference. replayed: the same key was already accepted. */
   readonly kind: 'accepted' | 'unchanged' | 'replayed';
   readonly database: DatabaseRecord;
-  /** The operations that were open already, in order. For a replay, also those of the first call. */
+  /**
+   * The operations that were already open, in order. For a retry, also those of the first attempt.
+   */
   readonly earlier: readonly DatabaseOperation[];
   readonly added: readonly DatabaseOperation[];
   /** The settings that have changed. */
@@ -253,10 +221,7 @@ export type AcceptedPut = {
 export type PutDatabaseOutcome =
   | AcceptedPut
   | Exclude<CreateDatabaseOutcome | OperationOutcome, AcceptedOperation>
-  | { readonly kind: 'deleting' }
-  /** These two contradict `ifExists`. */
-  | { readonly kind: 'absent' }
-  | { readonly kind: 'exists'; readonly version: number };
+  | { readonly kind: 'deleting' };
 
 export type QuotaExceeded = {
   readonly kind: 'quota-exceeded';
@@ -264,19 +229,16 @@ export type QuotaExceeded = {
   readonly limit: number;
 };
 
-export type DatabaseSettingsInput = {
-  readonly target: string;
-  readonly scope: Scope;
-  readonly actor: Actor;
-  readonly ifVersion: number | null;
-  readonly deletionProtection: boolean | null;
-  readonly driftPolicy: DriftPolicy | null;
+/** Settings that are left out keep their value. */
+export type DatabaseSettings = {
+  readonly deletionProtection?: boolean;
+  readonly driftPolicy?: DriftPolicy;
 };
 
 export type CancelOutcome =
   | { readonly kind: 'accepted'; readonly operation: DatabaseOperation }
   | { readonly kind: 'not-found' }
-  /** It has ended, or the operator has begun. */
+  /** It has finished, or the operator has started it. */
   | { readonly kind: 'too-late'; readonly operation: DatabaseOperation };
 
 export type DatabaseFilter = {
@@ -299,7 +261,7 @@ export type DatabaseLease = {
   readonly token: string;
   readonly database: DatabaseRecord;
   readonly operation: DatabaseOperation | null;
-  /** There may be data: a creation has settled with another status than `failed` or `cancelled`. */
+  /** There may be data: a creation has settled with a status other than `failed` or `cancelled`. */
   readonly wasCreated: boolean;
 };
 
@@ -309,13 +271,13 @@ export type LeaseOutcome =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'busy'; readonly delayMs: number };
 
-/** The result of a worker's check. Written in one transaction, which also ends the lease. */
+/** The result of a worker's check. Written in one transaction, which also releases the lease. */
 export type DatabaseUpdate = {
   /** State in the cluster, with its resource version. Null if the cluster was unreachable. */
   readonly reading:
     | (Pick<Reading, 'health' | 'reason' | 'message'> & { readonly resourceVersion: string })
     | null;
-  /** Chosen at the first check, if the API couldn't ask the cluster. */
+  /** Chosen at the first check, if the API couldn't reach the cluster. */
   readonly operator: Operator | null;
   readonly operation: OperationProgress | null;
   /** The desired state, with the operation's change if it is done. Null keeps the stored one. */
@@ -350,15 +312,8 @@ export type KnownResource = {
 export type DatabaseStore = {
   // For the API.
   readonly createDatabase: (input: CreateDatabaseInput) => Promise<CreateDatabaseOutcome>;
-  readonly putDatabase: (input: PutDatabaseInput) => Promise<PutDatabaseOutcome>;
-  readonly acceptOperation: (input: OperationInput) => Promise<OperationOutcome>;
-  readonly changeSettings: (input: DatabaseSettingsInput) => Promise<
-    | { readonly kind: 'changed'; readonly database: DatabaseRecord }
-    | { readonly kind: 'not-found' }
-    /** The protection would be too late. `operation`: ID of the deletion. */
-    | { readonly kind: 'deleting'; readonly operation: string }
-    | { readonly kind: 'version-mismatch'; readonly version: number }
-  >;
+  /** For the steps in accept-operation.ts, put-database.ts and change-settings.ts. */
+  readonly transaction: RunTransaction;
   /** By ID or name. By ID, it also finds databases whose data is deleted. */
   readonly getDatabase: (scope: Scope, target: string) => Promise<DatabaseRecord | null>;
   /** By ID, or the newest one that had this name, even if its data is deleted. */
@@ -414,8 +369,8 @@ export type DatabaseStore = {
   /** Extends the lease. Called right before a write to the cluster. False if the lease is lost. */
   readonly renewLease: (lease: DatabaseLease, leaseMs: number) => Promise<boolean>;
   /**
-   * Starts or stops the time until the deadline of the leased operation: it only runs while the
-   * cluster answers. Returns the operation with its new deadline; null if nothing was written.
+   * Starts or stops the deadline clock of the leased operation, which only runs while the cluster
+   * is reachable. Returns the operation with its new deadline; null if nothing was written.
    */
   readonly setDeadlineClock: (
     lease: DatabaseLease,
@@ -430,8 +385,8 @@ export type DatabaseStore = {
     update: DatabaseUpdate,
   ) => Promise<{ readonly canStartNext: boolean } | null>;
   /**
-   * Saves the spec that was read from a resource with a lost operation. The lease stays, but what it
-   * contains is outdated. False if the lease is lost.
+   * Saves the spec that was read from a resource with a lost operation. The lease stays valid, but
+   * its copy of the database is then outdated. False if the lease is lost.
    */
   readonly catchUp: (
     lease: DatabaseLease,

@@ -1,20 +1,26 @@
 /** The store of databases: all methods of its contract, bound to a pool. */
 
 import type { Postgres } from '@windlass/postgres';
-import { createBinder, recordClusterReading, withErrorConversion } from '@windlass/postgres/sql';
-import { acceptOperation } from './accept-operation.ts';
+import {
+  createBinder,
+  createTransactionRunner,
+  recordClusterReading,
+  withErrorConversion,
+} from '@windlass/postgres/sql';
 import { cancelOperation } from './cancel-operation.ts';
 import { catchUp } from './catch-up.ts';
-import { changeSettings } from './change-settings.ts';
 import type { DatabaseStore } from './contract.ts';
-import { countOverdue } from './count-overdue.ts';
 import { createDatabase } from './create-database.ts';
-import { findDue, listKnownResources } from './find-due.ts';
-import { findNamespace } from './find-namespace.ts';
+import {
+  countOverdue,
+  findDue,
+  listKnownResources,
+  readStalledOperations,
+} from './due-operations.ts';
 import { readLeader } from './leadership.ts';
 import { leaseDatabase, renewLease, setDeadlineClock } from './lease-database.ts';
-import { putDatabase } from './put-database.ts';
 import {
+  findNamespace,
   getDatabase,
   getLastDatabase,
   getOperation,
@@ -22,7 +28,6 @@ import {
   listOperations,
 } from './read-databases.ts';
 import { createReadResourceOwners } from './read-owners.ts';
-import { readStalledOperations } from './read-stalled.ts';
 import {
   countDatabases,
   listRecentOperations,
@@ -35,9 +40,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
   const bound = createBinder(postgres);
   return {
     createDatabase: bound(createDatabase),
-    putDatabase: bound(putDatabase),
-    acceptOperation: bound(acceptOperation),
-    changeSettings: bound(changeSettings),
+    transaction: createTransactionRunner(postgres),
     getDatabase: bound(getDatabase),
     getLastDatabase: bound(getLastDatabase),
     listDatabases: bound(listDatabases),

@@ -1,49 +1,46 @@
-/** Binds the operations to a pool. Each one has its own file, in the folder of its store. */
+/** Binds the operations to a pool. They are in the folder of their store. */
 import type { Postgres } from '@windlass/postgres';
 import {
   createBinder,
+  createTransactionRunner,
   deploymentsReadingKey,
   recordClusterReading,
   withErrorConversion,
 } from '@windlass/postgres/sql';
-import { countOpen } from './dead-letters/count-open.ts';
 import type { DeadLetterStore } from './dead-letters/dead-letters.ts';
-import { dropDeadLetter } from './dead-letters/drop-dead-letter.ts';
-import { getDeadLetter } from './dead-letters/get-dead-letter.ts';
-import { listDeadLetters } from './dead-letters/list-dead-letters.ts';
-import { listForReplay } from './dead-letters/list-for-replay.ts';
-import { recordDeadLetter } from './dead-letters/record-dead-letter.ts';
-import { replayDeadLetter } from './dead-letters/replay-dead-letter.ts';
+import {
+  countOpen,
+  getDeadLetter,
+  listDeadLetters,
+  listForReplay,
+} from './dead-letters/read-dead-letters.ts';
+import { dropDeadLetter, recordDeadLetter } from './dead-letters/write-dead-letters.ts';
 import { catchUp } from './observed/catch-up.ts';
 import { compareRevision } from './observed/compare-revision.ts';
 import { takeDueRechecks } from './observed/due-rechecks.ts';
 import { findHolder } from './observed/installation.ts';
-import { listObservedVersions } from './observed/list-observed-versions.ts';
 import type { ObservedStore } from './observed/observed.ts';
-import { forgetObservedVersions, newestObservedVersion } from './observed/observed-history.ts';
+import {
+  forgetObservedVersions,
+  listObservedVersions,
+  newestObservedVersion,
+} from './observed/observed-versions.ts';
 import { recordAbsent } from './observed/record-absent.ts';
 import { createRecordObserved } from './observed/record-observed.ts';
 import { reopenRevision } from './observed/reopen-revision.ts';
 import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddress } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
-import { changeRequest } from './requests/change-request.ts';
 import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
-import { getDeployment } from './requests/get-deployment.ts';
-import { getRequest } from './requests/get-request.ts';
-import { listDeployments } from './requests/list-deployments.ts';
-import { listRequests } from './requests/list-requests.ts';
-import { listRevisions } from './requests/list-revisions.ts';
-import { putRequest } from './requests/put-request.ts';
 import { countUsage } from './requests/quotas.ts';
+import { getDeployment, listDeployments } from './requests/read-deployments.ts';
+import { getRequest, listRequests, listRevisions } from './requests/read-requests.ts';
 import type { RequestStore } from './requests/requests.ts';
 import { createClaimRevision } from './revisions/claim-revision.ts';
-import { createFinishRevision } from './revisions/end-revision.ts';
-import { findNamespace } from './revisions/find-namespace.ts';
-import { findStalled } from './revisions/find-stalled.ts';
-import { releaseRevision } from './revisions/release-revision.ts';
-import { renewClaim } from './revisions/renew-claim.ts';
+import { createFinishRevision } from './revisions/finish-revision.ts';
+import { findNamespace, findStalled } from './revisions/read-queue.ts';
 import type { RevisionQueue } from './revisions/revisions.ts';
+import { releaseRevision, renewClaim } from './revisions/update-claim.ts';
 import { countDeadLetters, countDeployments } from './status/count.ts';
 import { listCandidates } from './status/find-troubled.ts';
 import { readStalledRevisions } from './status/read-stalled.ts';
@@ -67,8 +64,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
   return {
     requests: {
       acceptRequest: withErrorConversion(createAcceptRequest(postgres)),
-      changeRequest: bound(changeRequest),
-      putRequest: bound(putRequest),
+      transaction: createTransactionRunner(postgres),
       getRequest: bound(getRequest),
       listRequests: bound(listRequests),
       getDeployment: bound(getDeployment),
@@ -111,7 +107,6 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       listDeadLetters: bound(listDeadLetters),
       getDeadLetter: bound(getDeadLetter),
       listForReplay: bound(listForReplay),
-      replayDeadLetter: bound(replayDeadLetter),
       dropDeadLetter: bound(dropDeadLetter),
       countOpen: bound(countOpen),
     },

@@ -1,6 +1,11 @@
 /** Building blocks for the stores of deployments and databases. Apps don't need them. */
 export { createStatementBatcher, fewItems } from './batches.ts';
-export { createBinder, withErrorConversion } from './bind.ts';
+export {
+  createBinder,
+  createTransactionRunner,
+  type RunTransaction,
+  withErrorConversion,
+} from './bind.ts';
 export {
   deploymentsReadingKey,
   deploymentsUnreadSince,

@@ -8,11 +8,11 @@ import {
 import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { databasesPath } from '../answer.ts';
 import { requireBackupDriver } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireSource } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
+import { databasesPath } from './respond.ts';
 
 export const backupRoutes = [listBackupsRoute];
 
@@ -35,7 +35,7 @@ function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const database = await requireSource(deps, request, request.params.id);
+      const database = await requireSource(deps, request.caller, request.params.id);
       const backups = requireBackupDriver(database);
       const labelSelector = backups.backupSelector(database.resourceName);
       const { namespace } = database;

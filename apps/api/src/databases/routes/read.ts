@@ -20,12 +20,12 @@ import {
   problemResponses,
   tagHeader,
 } from '../../http/schemas/responses.ts';
-import { databasesPath } from '../answer.ts';
 import { readCatalogue } from '../catalogue.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireDatabase } from '../find.ts';
 import { databaseTag, presentDatabase } from '../schemas/database.ts';
 import { databaseParams } from '../schemas/parameters.ts';
+import { databasesPath } from './respond.ts';
 
 export const readDatabaseRoutes = [listDatabasesRoute, listEnginesRoute, getDatabaseRoute];
 
@@ -104,7 +104,7 @@ function getDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
       },
     },
     handler: async (request, reply) => {
-      const database = await requireDatabase(deps, request, request.params.id);
+      const database = await requireDatabase(deps, request.caller, request.params.id);
       const tag = databaseTag(database);
       reply.header('etag', tag);
       if (matchesNone(request.headers['if-none-match'], tag)) return reply.code(304).send();

@@ -1,5 +1,5 @@
 /** Query and path parameters that several endpoints of databases share. */
-import { type Static, Type } from 'typebox';
+import { Type } from 'typebox';
 import { timeoutSecondsSchema } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
 
@@ -14,15 +14,14 @@ export const databaseParams = Type.Object({
   }),
 });
 
-/** Delays the response until an operation has ended. */
+/** Delays the response until an operation has finished. */
 export const operationWaitQuery = Type.Object(
   {
-    wait: Type.Optional(oneOf('ended: wait until the operation has ended.', ['ended'])),
+    wait: Type.Optional(oneOf('ended: wait until the operation has finished.', ['ended'])),
     timeoutSeconds: timeoutSecondsSchema,
   },
   { additionalProperties: false },
 );
-export type OperationWaitQuery = Static<typeof operationWaitQuery>;
 
 export const operationParams = Type.Object({
   id: Type.String({ format: 'uuid', description: 'ID of the operation.' }),

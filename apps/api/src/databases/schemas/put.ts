@@ -2,7 +2,6 @@
 import { OperationType } from '@windlass/database-model';
 import { type Static, Type } from 'typebox';
 import { dryRunProperties } from '../../http/dry-run.ts';
-import { changeHeaders } from '../../http/schemas/parameters.ts';
 import { oneOf, reference } from '../../http/schemas/primitives.ts';
 import { type CreateDatabaseBody, createDatabaseSchema, type Database } from './database.ts';
 import { databaseNameSchema } from './fields.ts';
@@ -14,22 +13,11 @@ export const putParams = Type.Object({ id: databaseNameSchema });
 export const putQuery = Type.Object(
   {
     ...operationWaitQuery.properties,
-    wait: Type.Optional(oneOf('ended: wait until all listed operations have ended.', ['ended'])),
+    wait: Type.Optional(oneOf('ended: wait until all listed operations have finished.', ['ended'])),
     dryRun: Type.Optional(oneOf('server: lists the changes, but accepts none.', ['server'])),
   },
   { additionalProperties: false },
 );
-export type PutQuery = Static<typeof putQuery>;
-
-export const putHeaders = Type.Object({
-  ...changeHeaders.properties,
-  'If-None-Match': Type.Optional(
-    Type.String({
-      description: '`*`: only create. If it exists, the response is 412.',
-      maxLength: 1_024,
-    }),
-  ),
-});
 
 const { name: _name, ...withoutName } = createDatabaseSchema.properties;
 
@@ -37,7 +25,7 @@ export const putDatabaseSchema = Type.Object(withoutName, {
   $id: 'PutDatabase',
   additionalProperties: false,
   description:
-    'The database as it should be. Fields that are left out stay; a new database gets the defaults.',
+    'The desired state of a database. Omitted fields keep their value; a new database gets the defaults.',
   examples: [
     { engine: 'postgres' },
     { engine: 'postgres', version: '17', replicas: 3, storage: '20Gi', deletionProtection: true },
@@ -50,7 +38,7 @@ export const acceptedPutSchema = Type.Object(
     database: reference<Database>('Database'),
     operations: Type.Array(reference<Operation>('DatabaseOperation'), {
       description:
-        'The operations that were open already, then the new ones. When all are `done`, the database matches the request.',
+        'The operations that were already open, then the new ones. When all are `done`, the database matches the request.',
     }),
   },
   { $id: 'DatabaseWithOperations', description: 'The database, and its operations in order.' },

@@ -1,13 +1,15 @@
 /** POST /api/v1/deployments/requests/create */
+
 import type { ApiServer } from '../../http/api-server.ts';
+import { parseCommand } from '../../http/parse-command.ts';
 import { createHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { requestsPath } from '../answer.ts';
 import { createDeployment } from '../create.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { changeQuery } from '../schemas/parameters.ts';
 import { createBodyReference } from '../schemas/request.ts';
 import { acceptedHeaders, requestOrDryRun } from '../schemas/responses.ts';
+import { requestsPath, sendResult } from './respond.ts';
 
 export function createRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
@@ -18,7 +20,7 @@ export function createRequestRoute(server: ApiServer, deps: DeploymentDeps): voi
       operationId: 'createDeploymentRequest',
       summary: 'Create a deployment',
       description:
-        'Accepts the request and responds at once. A worker then carries it out. A retry with the same X-Request-ID and payload returns the same request (200), or 409 if the deployment was deleted since. With dryRun=server, nothing is changed.',
+        'Accepts the request and responds immediately. A worker then applies it. A retry with the same X-Request-ID and payload returns the same request (200), or 409 if the deployment was deleted since. With dryRun=server, nothing is changed.',
       tags: ['requests'],
       querystring: changeQuery,
       headers: createHeaders,
@@ -39,7 +41,9 @@ export function createRequestRoute(server: ApiServer, deps: DeploymentDeps): voi
         ),
       },
     },
-    handler: (request, reply) =>
-      createDeployment(deps, request, reply, request.query, request.body),
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      return sendResult(reply, await createDeployment(deps, command, request.body));
+    },
   });
 }

@@ -9,7 +9,7 @@ const environmentMax = 256;
 const argumentsMax = 128;
 const capabilitiesMax = 64;
 export const volumesMax = 32;
-/** Longest variable, argument or annotation, in bytes. A process's environment fits many. */
+/** Longest variable, argument or annotation, in bytes. Many of these fit into an environment. */
 export const valueLengthMax = 32_768;
 export const pathLengthMax = 1_024;
 /** Kubernetes' own limit. */
@@ -67,8 +67,8 @@ const environmentVariable = Type.Object(
     database: Type.Optional(
       Type.Object(
         {
-          name: label('Name of a database of Windlass.'),
-          key: oneOf('What the variable gets.', databaseKeys),
+          name: label('Name of a database that Windlass manages.'),
+          key: oneOf('The connection detail that the variable gets.', databaseKeys),
         },
         {
           ...closed,
@@ -81,7 +81,7 @@ const environmentVariable = Type.Object(
   {
     ...closed,
     description:
-      'Exactly one of value, secretKeyRef, configMapKeyRef and database. In responses, database stands beside what was filled in.',
+      'Exactly one of value, secretKeyRef, configMapKeyRef and database. Responses have both database and the field that was filled in.',
   },
 );
 
@@ -196,7 +196,7 @@ const objectReference = (kind: string) =>
 
 const environmentSource = Type.Object(
   {
-    prefix: Type.Optional(text('Put in front of the name of each variable.', 253, 1)),
+    prefix: Type.Optional(text('Prefix for the name of each variable.', 253, 1)),
     secretRef: Type.Optional(objectReference('Secret')),
     configMapRef: Type.Optional(objectReference('ConfigMap')),
   },

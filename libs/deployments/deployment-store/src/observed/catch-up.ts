@@ -1,6 +1,7 @@
 /**
  * Updates the records of a deployment whose object is newer, because PostgreSQL has lost revisions.
- * Fails the open revisions, which are based on an outdated spec, and adopts what runs as the next one.
+ * Fails the open revisions, which are based on an outdated spec, and adopts the live state as the
+ * next revision.
  */
 import { isDeleted, Operation, RequestType, withDatabasesOf } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
@@ -21,7 +22,8 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
   const everything = { userId: null };
   const locked = await lockRequest(client, everything, { identifier });
   if (locked?.record.id !== newer.requestId) return false;
-  const { record, base, adopted } = locked;
+  const { record } = locked;
+  const { spec: base, adopted } = locked.current;
   const isBehind =
     claim === null
       ? record.revision < revision && !(isDeleted(record) && record.status === 'SUCCESS')
@@ -47,7 +49,9 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
   return true;
 }
 
-/** While a revision is open, no later one is applied. So a later one in the cluster is a lost one. */
+/**
+ * While a revision is open, no later one is applied. So a later one in the cluster was lost here.
+ */
 async function holdsClaim(
   client: Queryable,
   identifier: string,
@@ -62,11 +66,11 @@ WITH failed AS (
   UPDATE revisions
      SET status = 'FAILURE', ended_at = now(), claimed_by = NULL, claimed_until = NULL,
          not_before = NULL, error_code = 'records-outdated',
-         error_message = 'The database of Windlass was restored, and the cluster is newer. ' ||
-           'Windlass has kept what runs. If this change is missing there, send it again.'
+         error_message = 'Windlass was restored from a backup, and the cluster is newer. ' ||
+           'The live state was kept. If this change is missing there, send it again.'
    WHERE identifier = $1 AND status = 'OPEN'
   RETURNING *
-), told AS (
+), announced AS (
   INSERT INTO activity (user_id, namespace, identifier, request_id, type, data)
   SELECT x.user_id, x.namespace, f.identifier, f.request_id, 'request.failed',
          jsonb_build_object('operation', f.operation, 'status', f.status, 'revision', f.revision,

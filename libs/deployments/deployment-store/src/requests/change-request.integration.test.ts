@@ -1,3 +1,4 @@
+import { required } from '@windlass/base';
 import {
   nextRequestState,
   Operation,
@@ -17,10 +18,12 @@ import {
   openTestStore,
   reopen,
   scaling,
+  type TestChange,
   type TestStore,
   updating,
 } from '../testing/test-store.ts';
-import type { ChangeInput } from './requests.ts';
+import { addRevision } from './change-request.ts';
+import { lockRequest } from './locked-request.ts';
 
 let db: TestStore;
 beforeAll(async () => {
@@ -28,9 +31,7 @@ beforeAll(async () => {
 });
 afterAll(() => db.close());
 
-const changeRequest = (input: ChangeInput) => db.store.changeRequest(input);
-
-const rejectingPlan: ChangeInput['plan'] = () => ({ ok: false, error: 'because' });
+const changeRequest = (input: TestChange) => db.store.changeRequest(input);
 
 describe('changeRequest', () => {
   it('makes a new revision, by the id, the request id or the identifier', async () => {
@@ -72,15 +73,15 @@ describe('changeRequest', () => {
     ).toEqual([{ outbox: 4, audit: 4, activity: 3, replicas: 9 }]);
   });
 
-  it('returns the same request for the same key, operation and payload, and refuses others', async () => {
+  it('returns the same request for the same key, operation and payload, and rejects others', async () => {
     await accept(db.store, 'keys');
     const input = scaling('keys', 2, { key: 'k1' });
     const first = await change(db.store, input);
-    expect(await changeRequest({ ...input, ifVersion: 1 })).toEqual({
+    expect(await changeRequest(input)).toEqual({
       kind: 'replayed',
       request: first,
     });
-    const mismatches: Partial<ChangeInput>[] = [
+    const mismatches: Partial<TestChange>[] = [
       { payloadHash: 'c'.repeat(64) },
       { operation: 'RESTART' },
       { operation: 'DELETE' },
@@ -109,7 +110,7 @@ describe('changeRequest', () => {
     expect(kinds.filter((kind) => kind === 'replayed')).toHaveLength(19);
   });
 
-  it('gives one key to one request when two are changed with it at once', async () => {
+  it('gives a key to only one of two requests that are changed with it concurrently', async () => {
     await Promise.all([accept(db.store, 'two-a'), accept(db.store, 'two-b')]);
     const outcomes = await Promise.all([
       changeRequest(scaling('two-a', 2, { key: 'two' })),
@@ -127,26 +128,13 @@ describe('changeRequest', () => {
           changing('counter', {
             operation: 'SCALE',
             openRevisionsMax: 100,
-            plan: ({ spec }) => ({
-              ok: true,
-              value: operationChange('SCALE', spec, { replicas: spec.replicas + 1 }),
-            }),
+            plan: (spec) => operationChange('SCALE', spec, { replicas: spec.replicas + 1 }),
           }),
         ),
       ),
     );
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-counter');
     expect(request).toMatchObject({ revision: 21, version: 21, spec: { replicas: 20 } });
-  });
-
-  it('refuses a version that is not the current one', async () => {
-    await accept(db.store, 'version');
-    expect(await changeRequest(scaling('version', 2, { ifVersion: 2 }))).toEqual({
-      kind: 'version-mismatch',
-      version: 1,
-    });
-    const changed = await change(db.store, scaling('version', 2, { ifVersion: 1 }));
-    expect(changed.version).toBe(2);
   });
 
   it('limits the queue', async () => {
@@ -160,12 +148,15 @@ describe('changeRequest', () => {
     await change(db.store, scaling('queue', 3, { openRevisionsMax: 2 }));
   });
 
-  it('does nothing when the plan refuses', async () => {
+  it('writes nothing if the transaction throws', async () => {
     const created = await accept(db.store, 'plan');
-    expect(await changeRequest(changing('plan', { plan: rejectingPlan, key: 'plan' }))).toEqual({
-      kind: 'refused',
-      error: 'because',
+    const input = changing('plan', { key: 'plan' });
+    const transaction = db.store.transaction(async (tx) => {
+      const locked = required(await lockRequest(tx, input.scope, input.target), 'the request');
+      await addRevision(tx, locked, input, input.plan(created.spec));
+      throw new Error('rejected');
     });
+    await expect(transaction).rejects.toThrow('rejected');
     expect(await db.store.getRequest({ userId: 'alice' }, created.id)).toEqual(created);
     expect(await db.rows(`SELECT 1 FROM idempotency_keys WHERE key = 'plan'`)).toEqual([]);
   });
@@ -210,14 +201,14 @@ describe('changeRequest', () => {
     expect(raced.map(({ kind }) => kind).sort()).toEqual(['accepted', 'quota-exceeded']);
   });
 
-  it('keeps the revisions behind a refused change, but without that change', async () => {
-    await accept(db.store, 'refused', { spec: { image: 'good', replicas: 1 } });
-    await finish(db.store, 'refused');
-    await change(db.store, updating('refused', { image: 'bad', args: ['-x'] }));
-    const waiting = await change(db.store, scaling('refused', 5));
+  it('keeps the revisions queued behind a failed change, but removes that change from them', async () => {
+    await accept(db.store, 'rebased', { spec: { image: 'good', replicas: 1 } });
+    await finish(db.store, 'rebased');
+    await change(db.store, updating('rebased', { image: 'bad', args: ['-x'] }));
+    const waiting = await change(db.store, scaling('rebased', 5));
     expect(waiting.spec).toEqual({ image: 'bad', args: ['-x'], replicas: 5 });
-    await finish(db.store, 'refused', 'failure');
-    expect(await db.store.claimRevision(claiming('refused'))).toMatchObject({
+    await finish(db.store, 'rebased', 'failure');
+    expect(await db.store.claimRevision(claiming('rebased'))).toMatchObject({
       kind: 'claimed',
       revision: {
         spec: { image: 'good', replicas: 5 },
@@ -227,7 +218,7 @@ describe('changeRequest', () => {
     });
   });
 
-  it('starts from the newest spec that was not refused, and counts no more than that', async () => {
+  it('starts from the newest spec that did not fail, and only counts that for the quota', async () => {
     await accept(db.store, 'poison', { spec: { image: 'good', replicas: 1 } });
     await finish(db.store, 'poison');
     await change(db.store, updating('poison', { image: 'bad', replicas: 900 }));
@@ -256,10 +247,10 @@ describe('changeRequest', () => {
     await change(db.store, changing('never', { ...his, operation: 'DELETE' }));
   });
 
-  it('decides a dry run, but changes nothing', async () => {
+  it('plans a dry run, but changes nothing', async () => {
     const created = await accept(db.store, 'tried');
     await finish(db.store, 'tried');
-    expect(await changeRequest(scaling('tried', 3, { dryRun: true }))).toMatchObject({
+    expect(await changeRequest(scaling('tried', 3, { isDryRun: true }))).toMatchObject({
       kind: 'planned',
       change: { spec: { replicas: 3 }, patch: { replicas: 3 } },
       applied: { revision: 1 },
@@ -293,8 +284,8 @@ describe('changeRequest', () => {
 const openRevisionsMax = 2;
 const eventTypes = { success: 'revision-succeeded', failure: 'revision-failed' } as const;
 
-/** Compares the SQL of changes and ends with the pure state machine, for every state and event. */
-describe('the request machine', () => {
+/** Compares the SQL with the pure state machine, for every state and event. */
+describe('the state machine of requests', () => {
   let count = 0;
 
   /** Each state, as the events that lead to it: `CREATE UPDATE success` … */
@@ -366,17 +357,12 @@ async function apply(identifier: string, event: string): Promise<boolean> {
       if (letter === undefined) return false;
       const who = [{ userId: 'alice' }, letter.id, admin] as const;
       if (event === 'drop') return store.dropDeadLetter(...who);
-      return (await store.replayDeadLetter(...who, async () => null)).kind === 'replayed';
+      return (await store.replayDeadLetter(...who)).kind === 'replayed';
     }
     default: {
       const operation = Object.values(Operation).find((each) => each === event);
       if (operation === undefined) throw new Error(event);
-      const input = changing(identifier, {
-        operation,
-        openRevisionsMax,
-        rollbackTo: 1,
-        plan: ({ spec }) => ({ ok: true, value: { spec, patch: {} } }),
-      });
+      const input = changing(identifier, { operation, openRevisionsMax });
       return (await store.changeRequest(input)).kind === 'accepted';
     }
   }

@@ -1,12 +1,10 @@
 /** What the API stores and reads: requests, their revisions, and the deployments that resulted. */
-import type { Result } from '@windlass/base';
 import type {
   Adopted,
   AwaitedRevision,
   DeploymentSpec,
   Health,
   Operation,
-  PutSpec,
   PutState,
   RequestStatus,
   RequestType,
@@ -14,14 +12,13 @@ import type {
   ShownHealth,
   SpecChange,
 } from '@windlass/deployment-model';
-import type { Actor, Failure, Page, PageInput, Scope } from '@windlass/postgres';
-import type { Queryable } from '@windlass/postgres/sql';
+import type { Actor, Failure, Page, PageInput, Scope, WriteContext } from '@windlass/postgres';
+import type { RunTransaction } from '@windlass/postgres/sql';
 
 export type RequestStore = {
   readonly acceptRequest: (input: AcceptInput) => Promise<AcceptOutcome>;
-  readonly changeRequest: (input: ChangeInput) => Promise<ChangeOutcome>;
-  /** Updates a deployment if it differs from the spec. `not-found` also if it was deleted. */
-  readonly putRequest: (input: PutInput) => Promise<PutOutcome>;
+  /** For the steps in change-request.ts and ../dead-letters/replay-dead-letter.ts. */
+  readonly transaction: RunTransaction;
   /** By the request's ID, or by the caller's own request ID. */
   readonly getRequest: (scope: Scope, idOrRequestId: string) => Promise<RequestRecord | null>;
   readonly listRequests: (
@@ -41,19 +38,25 @@ export type RequestStore = {
     identifier: string,
     page: PageInput,
   ) => Promise<Page<ListedRevision>>;
-  /** A revision of the request, and the Deployment since its newest one. Null if it has no such revision. */
+  /**
+   * A revision of the request, and the Deployment as last observed. Null if there is no such
+   * revision.
+   */
   readonly getAwaited: (
     request: RequestRecord,
     revision: number,
   ) => Promise<(ListedRevision & AwaitedRevision & Pick<PutState, 'seen'>) | null>;
-  /** The revision that the first call with this idempotency key has returned. Null if there was none. */
+  /** The revision of the first attempt with this idempotency key. Null if there was none. */
   readonly findRevisionByKey: (
     request: RequestRecord,
     call: Pick<ChangeInput, 'actor' | 'key'>,
   ) => Promise<number | null>;
-  /** Null if Windlass has created the Deployment. For identifiers that the caller has found in the scope. */
+  /**
+   * Null if Windlass created the Deployment. The caller must have found the identifier in its
+   * scope.
+   */
   readonly getAdopted: (identifier: string) => Promise<Adopted | null>;
-  /** Who holds the name of this Deployment. Null if nobody does. */
+  /** The request that holds the name of this Deployment. Null if the name is free. */
   readonly findManaging: (
     scope: Scope,
     namespace: string,
@@ -65,7 +68,7 @@ export type RequestStore = {
     requestId: string,
     spec: DeploymentSpec,
   ) => Promise<AddressTaken | null>;
-  /** What the user has now. */
+  /** The user's current usage, for quotas. */
   readonly countUsage: (
     userId: string,
   ) => Promise<{ readonly deployments: number; readonly replicas: number }>;
@@ -89,13 +92,13 @@ export type RequestRecord = {
   readonly spec: DeploymentSpec;
   readonly error: Failure | null;
   readonly deadLettered: boolean;
-  /** Tries of the newest revision. */
+  /** Attempts to apply the newest revision. */
   readonly attempts: number;
   /** Increases with every change of this row. Used as the ETag. */
   readonly version: number;
   readonly createdAt: Date;
   readonly updatedAt: Date;
-  /** When the newest revision ended; null while the status is CREATED. */
+  /** When the newest revision finished; null while the status is CREATED. */
   readonly completedAt: Date | null;
 };
 
@@ -131,7 +134,7 @@ export type DeploymentRecord = {
   readonly observedGeneration: number;
   /** The windlass.dev/revision annotation. 0 if it is absent. */
   readonly revision: number;
-  /** Who asked for `revision`, and when. Null if there is no such revision. */
+  /** Who requested `revision`, and when. Null if there is no such revision. */
   readonly changedBy: string | null;
   readonly changedAt: Date | null;
   readonly userId: string;
@@ -193,7 +196,7 @@ export type Quota = {
 export type AcceptInput = {
   readonly id: string;
   readonly requestId: string;
-  /** Limits what a refusal or a retry tells about existing requests. */
+  /** Limits what a rejection or a retry reveals about existing requests. */
   readonly scope: Scope;
   readonly actor: Actor;
   /** SHA-256 of the canonical body, in hex. Shows whether a repeated ID has the same payload. */
@@ -233,7 +236,7 @@ export type ObjectHolder = {
   readonly isInScope: boolean;
 };
 
-/** The same ID with the same payload, but the deployment of that call is deleted or being deleted. */
+/** The same ID with the same payload, but that request's deployment is deleted or being deleted. */
 type DeletedSince = { readonly kind: 'deleted-since'; readonly oldRequest: string };
 
 /** Another deployment has the host and path of the spec's ingress. */
@@ -244,57 +247,29 @@ export type AddressTaken = {
   readonly identifier: string | null;
 };
 
-/** A request before a change. Its spec is the newest one that wasn't refused. */
+/** A request before a change. Its spec is that of the newest revision that hasn't failed. */
 export type CurrentRequest = RequestRecord & {
-  /** What the pods run with, also if somebody has set it with kubectl. Empty without a Deployment. */
+  /** What the pods run with, including changes with kubectl. Empty without a Deployment. */
   readonly running: Partial<DeploymentSpec>;
   readonly adopted: Adopted | null;
-  /** False if the next change creates the Deployment: all revisions have failed, or somebody has deleted it. */
+  /** False if the next change creates the Deployment: all revisions failed, or it was deleted. */
   readonly isDeployed: boolean;
   /** Whether it counts towards the quota, because it has pods or may get them. */
   readonly isCounted: boolean;
 };
 
-export type ChangeInput = {
-  /** The request by its ID or request ID, or by the deployment's identifier. */
-  readonly target: { readonly request: string } | { readonly identifier: string };
-  readonly scope: Scope;
-  readonly actor: Actor;
-  /** The caller's idempotency key for this change. Null if the caller sent none. */
-  readonly key: string | null;
-  readonly payloadHash: string;
+/** A request by its ID or request ID, or by the identifier of its deployment. */
+export type RequestTarget = { readonly request: string } | { readonly identifier: string };
+
+export type ChangeInput = WriteContext & {
   readonly operation: Operation;
-  /** From If-Match. Null if the header is absent. Must be the row's version. */
-  readonly ifVersion: number | null;
-  /** For ROLLBACK: the target. Null = the last revision that worked and ran something else. */
-  readonly rollbackTo?: number | null;
   /** For ADOPT: replaces the object of an earlier adoption. */
   readonly adopted?: Adopted;
   readonly quota: Quota;
   /** Maximum number of open revisions of one deployment. */
   readonly openRevisionsMax: number;
-  readonly traceparent: string | null;
-  /**
-   * Reads the `owners` for `plan`: the users of the databases that the change refers to, by the name
-   * of the Secret or account. It must use the transaction, because the pool may have no other
-   * connection.
-   */
-  readonly readOwners?: (
-    transaction: Queryable,
-    rollbackSpec: DeploymentSpec | null,
-    current: CurrentRequest,
-  ) => Promise<ReadonlyMap<string, readonly string[]>>;
-  /**
-   * Calculates the change from the newest spec that wasn't refused. For ROLLBACK, it also gets the
-   * spec to return to. Pure, and called while the row is locked. An error is returned as `refused`.
-   */
-  readonly plan: (
-    current: CurrentRequest,
-    rollbackSpec: DeploymentSpec | null,
-    owners: ReadonlyMap<string, readonly string[]>,
-  ) => Result<SpecChange, unknown>;
-  /** Makes all decisions, but changes nothing. */
-  readonly dryRun?: boolean;
+  /** Makes all checks, but changes nothing. */
+  readonly isDryRun: boolean;
 };
 
 /** A revision whose spec was applied to the cluster. */
@@ -306,41 +281,18 @@ export type ChangeOutcome =
   | {
       readonly kind: 'planned';
       readonly request: RequestRecord;
+      readonly input: ChangeInput;
       readonly change: SpecChange;
       readonly applied: AppliedRevision | null;
     }
   | { readonly kind: 'replayed'; readonly request: RequestRecord }
   | { readonly kind: 'payload-mismatch' }
-  | { readonly kind: 'not-found' }
-  | { readonly kind: 'version-mismatch'; readonly version: number }
+  | DeletedSince
   /** The deployment is deleted or being deleted. A DELETE returns `replayed` instead. */
   | { readonly kind: 'deleting' }
-  | { readonly kind: 'revision-not-found' }
-  /** A rollback without a revision has found nothing to return to. */
-  | { readonly kind: 'no-earlier-version'; readonly isAdopted: boolean }
   | AddressTaken
   | { readonly kind: 'queue-full'; readonly limit: number }
-  | { readonly kind: 'quota-exceeded'; readonly quota: keyof Quota; readonly limit: number }
-  | { readonly kind: 'refused'; readonly error: unknown };
-
-export type PutInput = Omit<ChangeInput, 'operation' | 'rollbackTo' | 'adopted' | 'plan'> & {
-  readonly spec: PutSpec;
-  /** Null if the caller has named none. */
-  readonly namespace: string | null;
-  /** Checks the change, if there is one. Pure. An error is returned as `refused`. */
-  readonly admit: (
-    current: CurrentRequest,
-    change: SpecChange,
-    owners: ReadonlyMap<string, readonly string[]>,
-  ) => Error | null;
-};
-
-export type PutOutcome =
-  | ChangeOutcome
-  | DeletedSince
-  /** The deployment already is as wanted, or will be after its open revisions. */
-  | { readonly kind: 'unchanged'; readonly request: RequestRecord }
-  | { readonly kind: 'other-namespace'; readonly namespace: string };
+  | { readonly kind: 'quota-exceeded'; readonly quota: keyof Quota; readonly limit: number };
 
 export type RequestFilter = {
   readonly status?: RequestStatus;

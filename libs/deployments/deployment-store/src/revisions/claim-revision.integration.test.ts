@@ -96,18 +96,18 @@ describe('claimRevision', () => {
     const first = await claim(db.store, 'order');
     expect(await db.store.claimRevision(claiming('order'))).toMatchObject({ kind: 'waiting' });
     expect(await db.store.finishRevision({ claim: first, outcome: success })).toEqual({
-      kind: 'ended',
+      kind: 'finished',
       more: true,
     });
     const second = await claim(db.store, 'order');
     expect(second).toMatchObject({ revision: 2, operation: 'SCALE' });
     expect(await db.store.finishRevision({ claim: second, outcome: success })).toEqual({
-      kind: 'ended',
+      kind: 'finished',
       more: false,
     });
   });
 
-  it('gives the revision to another when the lease has ended, and the first claim is lost', async () => {
+  it('gives the revision to another worker when the lease has expired, and the first claim is lost', async () => {
     await accept(db.store, 'lease');
     const first = await claim(db.store, 'lease', { leaseMs: 50 });
     const second = await eventually(() => claim(db.store, 'lease', { workerId: 'second' }));
@@ -119,7 +119,9 @@ describe('claimRevision', () => {
     });
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-lease');
     expect(request).toMatchObject({ status: 'CREATED', attempts: 2 });
-    expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe('ended');
+    expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe(
+      'finished',
+    );
     expect((await db.store.finishRevision({ claim: second, outcome: success })).kind).toBe('lost');
   });
 
@@ -133,7 +135,7 @@ describe('claimRevision', () => {
     expect(delayMs).toBeLessThanOrEqual(60_000);
   });
 
-  it('waits after a released try, and does not show its error in the request', async () => {
+  it('waits after a released attempt, and does not show its error in the request', async () => {
     await accept(db.store, 'rest');
     const first = await claim(db.store, 'rest');
     expect(await db.store.releaseRevision(first, broken, 60_000, true)).toBe(true);
@@ -148,7 +150,7 @@ describe('claimRevision', () => {
     expect((await claim(db.store, 'rest')).attempt).toBe(2);
   });
 
-  it('does not count tries without an answer, and gives up by age', async () => {
+  it('does not count attempts without a response, and gives up by age', async () => {
     await accept(db.store, 'outage');
     for (let attempt = 1; attempt <= 5; attempt += 1) {
       const held = await claim(db.store, 'outage');
@@ -162,7 +164,7 @@ describe('claimRevision', () => {
     expect(await db.store.claimRevision(claiming('outage'))).toMatchObject({ kind: 'exhausted' });
   });
 
-  it('tries a revision at least once, however long no worker was running', async () => {
+  it('attempts a revision at least once, however long no worker was running', async () => {
     await accept(db.store, 'late');
     await change(db.store, scaling('late', 2));
     await db.rows(
@@ -172,7 +174,7 @@ describe('claimRevision', () => {
     expect(await claim(db.store, 'late')).toMatchObject({ revision: 2, attempt: 1 });
   });
 
-  it('is exhausted once all tries are used up, for one worker at a time', async () => {
+  it('is exhausted once all attempts are used up, for one worker at a time', async () => {
     await accept(db.store, 'exhausted');
     for (let attempt = 1; attempt <= 3; attempt += 1) {
       const held = await claim(db.store, 'exhausted');
@@ -183,11 +185,11 @@ describe('claimRevision', () => {
       Array.from({ length: 4 }, () => db.store.claimRevision(claiming('exhausted'))),
     );
     const exhausted = outcomes.filter(({ kind }) => kind === 'exhausted');
-    expect(exhausted).toMatchObject([{ revision: { attempt: 4 }, tries: 3, lastError: broken }]);
+    expect(exhausted).toMatchObject([{ revision: { attempt: 4 }, attempts: 3, lastError: broken }]);
     expect(outcomes.filter(({ kind }) => kind === 'waiting')).toHaveLength(3);
     await expire('exhausted');
     const again = await db.store.claimRevision(claiming('exhausted'));
-    expect(again).toMatchObject({ kind: 'exhausted', revision: { attempt: 5 }, tries: 3 });
+    expect(again).toMatchObject({ kind: 'exhausted', revision: { attempt: 5 }, attempts: 3 });
     const request = await db.store.getRequest({ userId: 'alice' }, 'request-exhausted');
     expect(request?.attempts).toBe(3);
   });
@@ -223,12 +225,12 @@ const finishClaim = (revision: ClaimedRevision, how: 'success' | 'failure' | 'de
           },
   });
 
-describe('endRevision', () => {
-  it('shows in the request how the newest revision ended', async () => {
+describe('finishRevision', () => {
+  it('shows the result of the newest revision in the request', async () => {
     for (const how of ['success', 'failure', 'dead'] as const) {
       const created = await accept(db.store, `end-${how}`);
       const finished = await finishClaim(await claim(db.store, `end-${how}`), how);
-      expect(finished).toEqual({ kind: 'ended', more: false });
+      expect(finished).toEqual({ kind: 'finished', more: false });
       const request = await db.store.getRequest({ userId: 'alice' }, created.id);
       expect(request).toMatchObject({
         status: how === 'success' ? 'SUCCESS' : 'FAILURE',
@@ -247,11 +249,11 @@ describe('endRevision', () => {
     }
   });
 
-  it('leaves the request CREATED when an older revision ends, and reports this', async () => {
+  it('leaves the request CREATED when an older revision finishes, and reports this', async () => {
     const created = await accept(db.store, 'older');
     await change(db.store, scaling('older', 2));
     expect(await finishClaim(await claim(db.store, 'older'), 'dead')).toEqual({
-      kind: 'ended',
+      kind: 'finished',
       more: true,
     });
     const request = await db.store.getRequest({ userId: 'alice' }, created.id);
@@ -276,12 +278,12 @@ describe('endRevision', () => {
       ]);
       const request = await db.store.getRequest({ userId: 'alice' }, changed.id);
       expect(request?.status).toBe('CREATED');
-      // If the end was first, the change saw version 2. Otherwise, the end saw the change.
-      expect(finished).toEqual({ kind: 'ended', more: changed.version === 2 });
+      // If the revision finished first, the change saw version 2. Otherwise, `more` must be true.
+      expect(finished).toEqual({ kind: 'finished', more: changed.version === 2 });
     }
   });
 
-  it('ends many at once, but only those whose claim is valid', async () => {
+  it('finishes many concurrently, but only those whose claim is valid', async () => {
     const names = Array.from({ length: 20 }, (_, index) => `many-${index}`);
     const claims = await Promise.all(
       names.map(async (each) => {
@@ -298,7 +300,7 @@ describe('endRevision', () => {
       ),
     );
     expect(outcomes.map(({ kind }) => kind)).toEqual(
-      names.map((_, index) => (index % 2 === 0 ? 'ended' : 'lost')),
+      names.map((_, index) => (index % 2 === 0 ? 'finished' : 'lost')),
     );
   });
 
@@ -328,7 +330,7 @@ describe('endRevision', () => {
     );
   });
 
-  it('replaces characters that can not be stored in messages of the cluster, and limits their length', async () => {
+  it('replaces characters that cannot be stored in messages of the cluster, and limits their length', async () => {
     await accept(db.store, 'message');
     const held = await claim(db.store, 'message');
     const message = `nul \0 and \ud800 ${'x'.repeat(10_000)}`;
@@ -408,7 +410,7 @@ describe('reopenRevision', () => {
     expect(await db.rows(`SELECT 1 FROM outbox WHERE identifier = 'reopen'`)).toHaveLength(3);
   });
 
-  it('deletes a deployment again that came back, unless somebody has taken the name', async () => {
+  it('deletes a deployment again that has reappeared, unless the name was taken', async () => {
     for (const identifier of ['back', 'taken']) {
       await accept(db.store, identifier);
       await finish(db.store, identifier);

@@ -1,0 +1,32 @@
+import { required } from '@windlass/base';
+import type { DatabaseOperation } from '@windlass/database-store';
+import { WindlassError } from '@windlass/errors';
+import { expect, it } from 'vitest';
+import { testCaller } from '../testing/teams.ts';
+import { createWaitSlots } from '../use-cases/wait-slots.ts';
+import { waitForOperations } from './complete.ts';
+
+it('survives a failover of PostgreSQL: an accepted operation never gets a 503', async () => {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is read
+  const accepted = { id: '1', database: 'orders', endedAt: null } as DatabaseOperation;
+  const finished = { ...accepted, endedAt: new Date(0) };
+  let reads = 0;
+  const getOperation = async () => {
+    reads += 1;
+    if (reads === 1) throw new WindlassError('unavailable', 'a failover');
+    return finished;
+  };
+  const { signal } = new AbortController();
+  const waits = createWaitSlots({
+    feed: { listen: () => () => undefined },
+    waitsMax: 1,
+    timeoutMaxMs: 20_000,
+    stopping: signal,
+    monotonicMs: () => performance.now(),
+    nowMs: Date.now,
+  });
+  const caller = testCaller('alice');
+  const wait = { until: 'ended', timeoutSeconds: 20, signal } as const;
+  using slot = required(waits.reserve({ caller, wait }), 'a slot');
+  expect(await waitForOperations({ getOperation }, caller, slot, [accepted])).toEqual([finished]);
+});

@@ -1,0 +1,83 @@
+/** The errors that the use cases of databases throw. */
+import { unreachable } from '@windlass/base';
+import {
+  type AcceptedPut,
+  type DatabaseRecord,
+  DatabaseStatus,
+  type PutDatabaseOutcome,
+} from '@windlass/database-store';
+import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { payloadMismatch } from '../use-cases/errors.ts';
+
+type Rejection = Exclude<PutDatabaseOutcome, AcceptedPut>;
+
+export function toError(outcome: Rejection, name: string): WindlassError {
+  switch (outcome.kind) {
+    case 'payload-mismatch':
+      return payloadMismatch();
+    case 'queue-full': {
+      const detail = `${outcome.limit} operations on this database are already waiting.`;
+      return new WindlassError('queue-full', detail);
+    }
+    case 'quota-exceeded': {
+      const [field, message] =
+        outcome.quota === 'databasesMax'
+          ? ['name', `would exceed your limit of ${outcome.limit} databases`]
+          : ['storage', `would exceed your limit of ${outcome.limit} bytes in total`];
+      return new WindlassError('quota-exceeded', 'This would exceed your quota.', {
+        fields: [{ field, message, limit: outcome.limit }],
+      });
+    }
+    case 'name-taken':
+      return new WindlassError('identifier-taken', describeNameTaken(outcome.own), {
+        fields: [{ field: 'name', message: 'is taken' }],
+      });
+    case 'busy': {
+      const detail = `${outcome.name} is still being deleted. Try again when the deletion has finished.`;
+      return new WindlassError('conflict', detail);
+    }
+    case 'deleting': {
+      const detail = `${name} is being deleted. Try again when the deletion has finished.`;
+      return new WindlassError('deletion-in-progress', detail);
+    }
+    case 'deleted-since': {
+      const detail = `${name} was deleted after this request. To create it again, send a new X-Request-ID.`;
+      return new WindlassError('conflict', detail);
+    }
+    default:
+      return unreachable(outcome);
+  }
+}
+
+export function adviseRecreate(name: string): string {
+  return `\`windlass db recreate ${name}\` creates it again, with the remaining data.`;
+}
+
+/** For a deleted database whose data is kept. */
+export function adviseCreateAgain({ name, engine, namespace }: DatabaseRecord): string {
+  return `To use its data, run \`windlass db create ${name} --engine ${engine} --namespace ${namespace}\`.`;
+}
+
+function describeNameTaken(own: DatabaseRecord | null): string {
+  if (own === null) return 'The name is taken.';
+  if (own.status === DatabaseStatus.Present) {
+    const present = `The database ${own.name} already exists.`;
+    return own.health === 'missing'
+      ? `${present} Its resource is missing in the cluster. ${adviseRecreate(own.name)}`
+      : present;
+  }
+  return `The database ${own.name} is deleted, but its data is kept. ${adviseCreateAgain(own)} For a new database, choose another name.`;
+}
+
+export function invalidChange(fields: readonly FieldProblem[]): WindlassError {
+  const detail = 'This change to the database is not possible.';
+  return new WindlassError('validation-failed', detail, { fields });
+}
+
+export function noDatabase(name: string): WindlassError {
+  return new WindlassError('not-found', `There is no database ${name}.`);
+}
+
+export function noOperation(id: string): WindlassError {
+  return new WindlassError('not-found', `There is no operation ${id}.`);
+}

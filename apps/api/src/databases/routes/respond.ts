@@ -1,0 +1,37 @@
+/** Converts the result of a use case into a response: status, headers and body. */
+import { required } from '@windlass/base';
+import type { FastifyReply } from 'fastify';
+import { toRelativeUrl } from '../../http/relative-url.ts';
+import { type ChangeResult, isOpen } from '../complete.ts';
+import { databaseTag, presentDatabase } from '../schemas/database.ts';
+import { presentOperation } from '../schemas/operation.ts';
+
+export const databasesPath = '/api/v1/databases';
+export const operationsPath = '/api/v1/operations';
+
+/** Operations take at least a few seconds. */
+const retryAfterSeconds = '2';
+
+export function sendOperation(reply: FastifyReply, result: ChangeResult): FastifyReply {
+  const operation = required(result.operations[0], 'the accepted operation');
+  return setStatus(reply, result)
+    .header('location', toRelativeUrl(reply.request, `${operationsPath}/${operation.id}`))
+    .send({
+      database: presentDatabase(result.database, reply.request.caller.teams),
+      operation: presentOperation(operation),
+    });
+}
+
+export function sendPut(reply: FastifyReply, result: ChangeResult): FastifyReply {
+  return setStatus(reply, result)
+    .header('etag', databaseTag(result.database))
+    .send({
+      database: presentDatabase(result.database, reply.request.caller.teams),
+      operations: result.operations.map(presentOperation),
+    });
+}
+
+function setStatus(reply: FastifyReply, { isAccepted, operations }: ChangeResult): FastifyReply {
+  if (operations.some(isOpen)) reply.header('retry-after', retryAfterSeconds);
+  return reply.code(isAccepted ? 202 : 200);
+}

@@ -1,0 +1,119 @@
+/** The errors that the use cases of deployments throw. */
+import type {
+  AcceptOutcome,
+  AddressTaken,
+  ChangeOutcome,
+  CurrentRequest,
+  ObjectHolder,
+  Quota,
+  RequestRecord,
+  RequestTarget,
+} from '@windlass/deployment-store';
+import { WindlassError } from '@windlass/errors';
+import { payloadMismatch } from '../use-cases/errors.ts';
+
+/** What the transaction of a use case returns. */
+export type Outcome =
+  | AcceptOutcome
+  | ChangeOutcome
+  /** A PUT found no difference. */
+  | { readonly kind: 'unchanged'; readonly request: RequestRecord }
+  /** The change is invalid or not allowed. It isn't thrown, because a dry run lists it. */
+  | { readonly kind: 'rejected'; readonly error: WindlassError };
+
+export function toError(outcome: Exclude<Outcome, { readonly request: unknown }>): WindlassError {
+  switch (outcome.kind) {
+    case 'payload-mismatch':
+      return payloadMismatch();
+    case 'deleted-since':
+      return new WindlassError(
+        'conflict',
+        `This request ID belongs to request ${outcome.oldRequest}, whose deployment was deleted. To create it again, send a new X-Request-ID.`,
+        { extra: { request: outcome.oldRequest } },
+      );
+    case 'identifier-taken':
+      return identifierTaken(outcome.ownRequest);
+    case 'object-taken':
+      return objectTaken(outcome.holder);
+    case 'address-taken':
+      return addressTaken(outcome);
+    case 'deleting':
+      return new WindlassError(
+        'deletion-in-progress',
+        'The deployment is deleted or being deleted.',
+      );
+    case 'queue-full':
+      return new WindlassError(
+        'queue-full',
+        `${outcome.limit} changes to this deployment are already waiting.`,
+      );
+    case 'quota-exceeded':
+      return quotaExceeded(outcome.quota, outcome.limit);
+    case 'rejected':
+      return outcome.error;
+    default:
+      return outcome satisfies never;
+  }
+}
+
+export function notFound(target: RequestTarget): WindlassError {
+  const what =
+    'request' in target ? `request ${target.request}` : `deployment ${target.identifier}`;
+  return new WindlassError('not-found', `There is no ${what}.`);
+}
+
+export function noDeadLetter(): WindlassError {
+  return new WindlassError('not-found', 'There is no such dead letter.');
+}
+
+export function noRollbackTarget(
+  { adopted }: CurrentRequest,
+  revision: number | null,
+): WindlassError {
+  if (revision !== null) return new WindlassError('not-found', 'There is no such revision.');
+  const note = adopted === null ? '' : ' Versions from before an adoption are not kept.';
+  return new WindlassError('not-found', `No earlier version has run with ready pods.${note}`);
+}
+
+export function quotaExceeded(quota: keyof Quota, limit: number): WindlassError {
+  const field = quota === 'deploymentsMax' ? 'identifier' : 'replicas';
+  const message =
+    quota === 'deploymentsMax'
+      ? `would exceed your limit of ${limit} deployments`
+      : `would exceed your limit of ${limit} replicas in total`;
+  return new WindlassError('quota-exceeded', 'This would exceed your quota.', {
+    fields: [{ field, message, limit }],
+  });
+}
+
+/** It doesn't say that Windlass manages the Deployment, because the holder's request may have failed. */
+export function objectTaken({ identifier, request, isInScope }: ObjectHolder): WindlassError {
+  if (!isInScope) {
+    const detail =
+      "Another user's request holds the name of this Deployment in this namespace. Choose another identifier.";
+    return new WindlassError('conflict', detail);
+  }
+  const detail =
+    `The identifier ${identifier} (request ${request}) holds the name of this Deployment in this namespace. ` +
+    `Use that identifier, or free the name with \`windlass unadopt ${identifier}\`, which leaves the Deployment running. If Windlass created the Deployment, only an admin can do that.`;
+  return new WindlassError('conflict', detail, { extra: { request } });
+}
+
+export function addressTaken({ address, identifier }: AddressTaken): WindlassError {
+  const other = identifier === null ? 'another deployment' : `the deployment ${identifier}`;
+  const detail = `The address ${address} belongs to ${other}. Choose another host or path.`;
+  return new WindlassError('conflict', detail, {
+    fields: [{ field: 'ingress.host', message: `is used with the same path by ${other}` }],
+  });
+}
+
+export function identifierTaken(ownRequest: string | null): WindlassError {
+  const detail =
+    ownRequest === null
+      ? 'The identifier is taken by another user or team. Choose another one.'
+      : `The identifier belongs to request ${ownRequest}. Change that deployment, or choose another identifier: they are unique across namespaces.`;
+  return new WindlassError('identifier-taken', detail, {
+    fields: [{ field: 'identifier', message: 'is taken' }],
+    extra: ownRequest === null ? {} : { request: ownRequest },
+  });
+}

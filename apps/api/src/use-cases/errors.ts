@@ -1,0 +1,29 @@
+/** The errors that are the same for deployments and databases. */
+import { type FieldProblem, WindlassError } from '@windlass/errors';
+
+export function payloadMismatch(): WindlassError {
+  const detail = 'This request ID was already used with a different payload.';
+  return new WindlassError('idempotency-payload-mismatch', detail);
+}
+
+export function accessLost(): WindlassError {
+  const detail =
+    'You lost access to this resource while waiting. A change that was already accepted is still applied.';
+  return new WindlassError('not-found', detail);
+}
+
+/** Null if there are no violations. */
+export function toPolicyError(fields: readonly FieldProblem[]): WindlassError | null {
+  if (fields.length === 0) return null;
+  const detail = 'The policy of this installation does not allow this.';
+  return new WindlassError('policy-violation', detail, { fields });
+}
+
+/** Adds the name of the broken rule to the message. */
+export function violationProblem({
+  field,
+  message,
+  rule,
+}: FieldProblem & { readonly rule: string }): FieldProblem {
+  return { field, message: `${message} (rule: ${rule})` };
+}

@@ -1,0 +1,142 @@
+/**
+ * `?wait` for deployments and databases: limits the number of waiting requests, and checks again
+ * after each change. The use case decides what to wait for.
+ */
+import { pause } from '@windlass/base';
+import { isTransient, WindlassError } from '@windlass/errors';
+import { createSlots } from '../http/slots.ts';
+import type { Command, Wait } from './command.ts';
+
+/** The state is checked at least this often, because the feed may have missed a change. */
+const pollMs = 1_000;
+/** Pause between checks, so that a busy rollout doesn't cause one query per pod. */
+const spacingMs = 10;
+
+type WaitCommand = Pick<Command, 'caller' | 'wait'>;
+
+/** Both methods return null if the command doesn't wait. Declare the slot with `using`. */
+export type WaitSlots = {
+  /**
+   * Call this before saving a change, so that a request that can't wait has no side effects.
+   *
+   * @throws WindlassError `rate-limited` if no slot is free for this user
+   */
+  readonly reserve: (command: WaitCommand) => WaitSlot | null;
+  /** For a change that is already saved. Returns null instead of throwing. */
+  readonly tryReserve: (command: WaitCommand) => WaitSlot | null;
+};
+
+export type WaitSlot = Disposable & {
+  readonly until: Wait['until'];
+  /** Calls `isDone` now, and after each change of the deployment or database with this name. */
+  readonly wait: (identifier: string, isDone: () => Promise<boolean>) => Promise<WaitResult>;
+};
+
+/** `interrupted`: the client has disconnected, or the process is stopping. */
+type WaitResult = 'done' | 'timeout' | 'interrupted';
+
+/** The part of the activity feed that waits need. An empty list: changes may have been missed. */
+type Feed = {
+  readonly listen: (
+    listener: (changes: readonly { readonly identifier: string }[]) => void,
+  ) => () => void;
+};
+
+export function createWaitSlots(options: {
+  readonly feed: Feed;
+  readonly waitsMax: number;
+  readonly timeoutMaxMs: number;
+  /** Aborts when the process stops. Waits are then interrupted, and the responses are sent. */
+  readonly stopping: AbortSignal;
+  readonly monotonicMs: () => number;
+  readonly nowMs: () => number;
+}): WaitSlots {
+  const { feed, monotonicMs, waitsMax } = options;
+  // A single user can't take all slots.
+  const slots = createSlots({ max: waitsMax, perUserMax: Math.ceil(waitsMax / 4) });
+
+  return { reserve, tryReserve };
+
+  function reserve(command: WaitCommand): WaitSlot | null {
+    const slot = tryReserve(command);
+    if (slot !== null || command.wait === null) return slot;
+    throw new WindlassError('rate-limited', 'Too many requests are already waiting.', {
+      retryAfterMs: 1_000,
+    });
+  }
+
+  function tryReserve({ caller, wait }: WaitCommand): WaitSlot | null {
+    if (wait === null) return null;
+    const slot = slots.take(caller.userId);
+    if (!slot.ok) return null;
+    return {
+      until: wait.until,
+      wait: (identifier, isDone) => poll(wait, caller.expiresAtMs, identifier, isDone),
+      [Symbol.dispose]: slot.value,
+    };
+  }
+
+  /** The wait also times out when the caller's credentials expire. */
+  async function poll(
+    { timeoutSeconds, signal }: Wait,
+    expiresAtMs: number | null,
+    identifier: string,
+    isDone: () => Promise<boolean>,
+  ): Promise<WaitResult> {
+    const validMs = (expiresAtMs ?? Number.POSITIVE_INFINITY) - options.nowMs();
+    const deadlineAtMs =
+      monotonicMs() + Math.min(timeoutSeconds * 1_000, options.timeoutMaxMs, validMs);
+    using changes = watchChanges(feed, identifier, [signal, options.stopping]);
+    while (!(await isDone())) {
+      const leftMs = deadlineAtMs - monotonicMs();
+      if (changes.isAborted()) return 'interrupted';
+      if (leftMs <= 0) return 'timeout';
+      await changes.next(Math.min(leftMs, pollMs));
+    }
+    return 'done';
+  }
+}
+
+/** For reads after a change was accepted. An error would make the client send the change again. */
+export function nullIfUnavailable<Value>(read: Promise<Value>): Promise<Value | null> {
+  return read.catch((error: unknown) => {
+    if (isTransient(error)) return null;
+    throw error;
+  });
+}
+
+/** Waits for changes of one deployment or database. Aborting any of the signals ends the wait. */
+function watchChanges(feed: Feed, identifier: string, signals: readonly AbortSignal[]) {
+  let hasChanged = false;
+  let wakeUp: (() => void) | null = null;
+  const wake = () => {
+    hasChanged = true;
+    wakeUp?.();
+  };
+  const unsubscribe = feed.listen((records) => {
+    const isAffected = records.some((record) => record.identifier === identifier);
+    if (records.length === 0 || isAffected) wake();
+  });
+  for (const signal of signals) signal.addEventListener('abort', wake);
+  return {
+    isAborted: () => signals.some((signal) => signal.aborted),
+    next: async (timeoutMs: number): Promise<void> => {
+      if (!hasChanged) {
+        await new Promise<void>((resolve) => {
+          const timer = setTimeout(resolve, timeoutMs);
+          wakeUp = () => {
+            clearTimeout(timer);
+            resolve();
+          };
+        });
+        wakeUp = null;
+      }
+      hasChanged = false;
+      await pause(spacingMs);
+    },
+    [Symbol.dispose]: () => {
+      unsubscribe();
+      for (const signal of signals) signal.removeEventListener('abort', wake);
+    },
+  };
+}

@@ -1,0 +1,81 @@
+/** Idempotency keys of databases: finds the result of an earlier request with the same key. */
+import { isInScope } from '@windlass/postgres';
+import { type Model, type Queryable } from '@windlass/postgres/sql';
+import {
+  type AcceptContext,
+  type DatabaseOperation,
+  type DatabaseRecord,
+  DatabaseStatus,
+  type PutDatabaseOutcome,
+} from './contract.ts';
+import { databaseById, operationById } from './read-databases.ts';
+import { toOperationRecord, withDatabase } from './records.ts';
+
+type Retry =
+  | {
+      readonly kind: 'replayed';
+      readonly database: DatabaseRecord;
+      readonly operation: DatabaseOperation;
+    }
+  | { readonly kind: 'payload-mismatch' };
+
+/** Null if the key is new, or there is none. */
+export async function findRetry(
+  client: Queryable,
+  { scope, actor, key, payloadHash }: AcceptContext,
+): Promise<Retry | null> {
+  if (key === null) return null;
+  const used = await findKey(client, actor.userId, key);
+  if (used === null) return null;
+  if (used.payloadHash !== payloadHash) return { kind: 'payload-mismatch' };
+  const operation = await operationById(client, used.requestId);
+  const database = await databaseById(client, operation.databaseId);
+  // A user who has left the team must not read the database with an old key.
+  if (!isInScope(scope, database)) return { kind: 'payload-mismatch' };
+  return { kind: 'replayed', operation, database };
+}
+
+/** The same for a PUT. Its key names the database, because a PUT adds any number of operations. */
+export async function findPutRetry(
+  client: Queryable,
+  { scope, actor, key, payloadHash }: AcceptContext,
+): Promise<PutDatabaseOutcome | null> {
+  if (key === null) return null;
+  const used = await findKey(client, actor.userId, key);
+  if (used === null) return null;
+  if (used.payloadHash !== payloadHash) return { kind: 'payload-mismatch' };
+  const database = await databaseById(client, used.requestId);
+  if (!isInScope(scope, database)) return { kind: 'payload-mismatch' };
+  if (database.status !== DatabaseStatus.Present) return { kind: 'deleted-since' };
+  // The operations of a PUT have the same `createdAt` as its key: the start of their transaction.
+  const rows = await client.databaseOperation.findMany({
+    where: { databaseId: database.id, OR: [{ createdAt: used.createdAt }, { settled: false }] },
+    include: withDatabase,
+    orderBy: { id: 'asc' },
+  });
+  const earlier = rows.map(toOperationRecord);
+  return { kind: 'replayed', database, earlier, added: [], settings: {} };
+}
+
+/** Also for a PUT that changes nothing. Without its key, a late retry would undo a later change. */
+export async function recordPutKey(
+  client: Queryable,
+  { actor: { userId }, key, payloadHash }: AcceptContext,
+  { id: requestId }: DatabaseRecord,
+): Promise<void> {
+  if (key === null) return;
+  await client.idempotencyKey.create({
+    data: { userId, key, kind: 'database', requestId, revision: 0, operation: 'put', payloadHash },
+  });
+}
+
+/** `requestId` is the ID of the operation, or of the database after a PUT. Their hashes never match. */
+function findKey(
+  client: Queryable,
+  userId: string,
+  key: string,
+): Promise<Model.IdempotencyKey | null> {
+  return client.idempotencyKey.findUnique({
+    where: { userId_key_kind: { userId, key, kind: 'database' } },
+  });
+}

@@ -1,0 +1,71 @@
+/** Finds the reason why a new request wasn't accepted. */
+import { isDeleted, Operation } from '@windlass/deployment-model';
+import { isInScope } from '@windlass/postgres';
+import { type Model, type OuterJoined, type Queryable, queryOne } from '@windlass/postgres/sql';
+import { checkAddress } from './addresses.ts';
+import { readHolder, selectAdopter, selectCreator } from './adopted.ts';
+import { exceededQuota } from './quotas.ts';
+import { requestById } from './read-requests.ts';
+import type { AcceptInput, AcceptOutcome } from './requests.ts';
+
+export function firstOperation({ adopted }: AcceptInput): Operation {
+  return adopted === undefined ? Operation.Create : Operation.Adopt;
+}
+
+/** The outcome, or null if there is no conflict any more. */
+export async function explainRejection(
+  target: Queryable,
+  input: AcceptInput,
+): Promise<Exclude<AcceptOutcome, { readonly kind: 'accepted' }> | null> {
+  const name = input.adopted?.name ?? input.identifier;
+  const found = await queryOne<RejectionRow>(
+    target,
+    rejectionStatement,
+    input.actor.userId,
+    input.requestId,
+    input.identifier,
+    input.namespace,
+    name,
+  );
+  if (found !== null && found.keyRequest !== null) {
+    // Compare only the hash, not the operation: the first attempt of a PUT may have been an update.
+    if (found.payloadHash !== input.payloadHash) return { kind: 'payload-mismatch' };
+    const request = await requestById(target, found.keyRequest);
+    // A user who has left the team must not read the request with an old key.
+    if (!isInScope(input.scope, request)) return { kind: 'payload-mismatch' };
+    if (isDeleted(request)) return { kind: 'deleted-since', oldRequest: request.id };
+    return { kind: 'replayed', request };
+  }
+  const managing = found?.managing ?? null;
+  if (managing !== null && (input.adopted !== undefined || managing !== input.identifier)) {
+    const holder = await readHolder(target, input.scope, input.namespace, name);
+    return holder === null ? null : { kind: 'object-taken', holder };
+  }
+  if (found !== null && found.userId !== null) {
+    const own = isInScope(input.scope, { userId: found.userId, namespace: found.namespace });
+    return { kind: 'identifier-taken', ownRequest: own ? found.requestId : null };
+  }
+  const taken = await checkAddress(target, input.scope, input.id, input.spec);
+  if (taken !== null) return taken;
+  const exceeded = await exceededQuota(target, input.actor.userId, input.quota, {
+    deployments: 1,
+    replicas: input.spec.replicas,
+  });
+  return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded };
+}
+
+type RejectionRow = OuterJoined<
+  Pick<Model.IdempotencyKey, 'payloadHash'> &
+    Pick<Model.Identifier, 'userId' | 'namespace' | 'requestId'> & {
+      readonly keyRequest: string;
+      readonly managing: string;
+    }
+>;
+
+const rejectionStatement = `
+SELECT k.request_id AS "keyRequest", k.payload_hash AS "payloadHash",
+       coalesce(${selectAdopter('$4', '$5')}, ${selectCreator('$4', '$5')}) AS managing,
+       x.user_id AS "userId", x.namespace, x.request_id AS "requestId"
+  FROM (VALUES (true)) AS one(present)
+  LEFT JOIN idempotency_keys k ON k.user_id = $1 AND k.key = $2 AND k.kind = 'deployment'
+  LEFT JOIN identifiers x ON x.identifier = $3 AND x.released_at IS NULL`;

@@ -1,0 +1,45 @@
+/** Reads the queue of revisions without claiming one. */
+import type { Postgres } from '@windlass/postgres';
+import type { Model } from '@windlass/postgres/sql';
+
+/**
+ * Identifiers whose oldest open revision hasn't been touched for this time, longest first. Touched
+ * means accepted, claimed, renewed or due.
+ */
+export async function findStalled(
+  { prisma }: Postgres,
+  idleMs: number,
+  limit: number,
+): Promise<readonly string[]> {
+  const rows = await prisma.$queryRawUnsafe<Pick<Model.Revision, 'identifier'>[]>(
+    stalledStatement,
+    idleMs,
+    limit,
+  );
+  return rows.map(({ identifier }) => identifier);
+}
+
+const stalledStatement = `
+WITH oldest AS (
+  SELECT DISTINCT ON (identifier)
+         identifier, greatest(created_at, claimed_until, not_before) AS touched_at
+    FROM revisions
+   WHERE status = 'OPEN'
+   ORDER BY identifier, revision
+)
+SELECT identifier FROM oldest
+ WHERE touched_at < now() - $1::double precision * interval '1 millisecond'
+ ORDER BY touched_at, identifier
+ LIMIT $2`;
+
+/** Finds the namespace of a deployment without claiming a revision. */
+export async function findNamespace(
+  { prisma }: Postgres,
+  identifier: string,
+): Promise<string | null> {
+  const row = await prisma.identifier.findUnique({
+    where: { identifier },
+    select: { namespace: true },
+  });
+  return row?.namespace ?? null;
+}
