@@ -2,7 +2,7 @@
 import { eventually } from '@windlass/testkit';
 import axe from 'axe-core';
 import type { Browser, Locator, Page } from 'playwright-core';
-import { patience } from './stack.ts';
+import { waitOptions } from './stack.ts';
 
 export const phone = { width: 360, height: 740 };
 export const desktop = { width: 1_440, height: 900 };
@@ -12,7 +12,7 @@ const tabsMax = 150;
 /** A new browser profile. @param user null: not signed in */
 export async function newPage(browser: Browser, user: string | null, viewport = desktop) {
   const context = await browser.newContext({ viewport });
-  context.setDefaultTimeout(patience.deadlineMs);
+  context.setDefaultTimeout(waitOptions.deadlineMs);
   if (user !== null)
     await context.addInitScript((name) => localStorage.setItem('windlass.user', name), user);
   const page = await context.newPage();
@@ -39,7 +39,7 @@ export function sees(where: Page | Locator, text: RegExp): Promise<void> {
   return eventually(async () => {
     const shown = await locator.innerText();
     if (!text.test(shown)) throw new Error(`${text} isn't in:\n${shown}`);
-  }, patience);
+  }, waitOptions);
 }
 
 /** Like `sees`, but triggers a refetch instead of waiting 5 s for each poll. */
@@ -58,7 +58,7 @@ export function byPointer(target: Locator): Promise<void> {
 
 /** Presses Tab until the target has the focus, and then Enter. */
 export async function byKeyboard(target: Locator): Promise<void> {
-  await eventually(() => target.isEnabled(), patience);
+  await eventually(() => target.isEnabled(), waitOptions);
   const { keyboard } = target.page();
   for (let tabs = 0; tabs < tabsMax; tabs += 1) {
     if (await target.evaluate((element) => element === document.activeElement)) {
