@@ -2,7 +2,7 @@
 
 export { newestPods } from './newest-pods.ts';
 export type { RolloutInput } from './objects.ts';
-export { findUnstablePods } from './pod-trouble.ts';
+export { findUnstablePods } from './pod-problem.ts';
 export { isCrash, progressReasons } from './reasons.ts';
 export { isComplete, needsPods, rolloutHealth } from './rollout-health.ts';
 export * from './types.ts';

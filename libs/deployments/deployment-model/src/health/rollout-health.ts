@@ -13,7 +13,7 @@
  * | Progressing | its controller hasn't seen the newest generation | `NotObserved` |
  * | Healthy | all replicas are new, available and stable (container.ts), and no old one is left | `ScaledToZero`, `RolloutComplete` |
  * | Progressing, Degraded after a grace period | pods can't be created (a quota, an admission webhook …) | from the condition, such as `FailedCreate` |
- * | Progressing, Degraded after a grace period | a new pod has a problem that probably won't go away by itself | from the pod, in the order of trouble.ts |
+ * | Progressing, Degraded after a grace period | a new pod has a problem that probably won't go away by itself | from the pod, in the order of problem.ts |
  * | Progressing, Degraded after the deadline | a new pod has a problem that may go away | from the pod, such as `Starting`, `NotReady`, `Evicted` |
  * | Progressing, Degraded after the deadline | new pods are missing, and there is a warning about it | from the event |
  * | Degraded | the deadline for progress has passed | `ProgressDeadlineExceeded` |
@@ -26,8 +26,8 @@ import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube
 import { findNewestWarning } from './events.ts';
 import { getName, type NewestPods, newestPods } from './newest-pods.ts';
 import type { RolloutInput } from './objects.ts';
-import { findEvictionLoop, findPodProblem, findRecheckMs, isTerminated } from './pod-trouble.ts';
-import { getGracePeriodEndMs, getProblemRank, type PodProblem } from './trouble.ts';
+import { findEvictionLoop, findPodProblem, findRecheckMs, isTerminated } from './pod-problem.ts';
+import { getGracePeriodEndMs, getProblemRank, type PodProblem } from './problem.ts';
 import { Health, type RolloutHealth, stoppedMessage } from './types.ts';
 
 /** Limit of RolloutHealth.message, because the kubelet can write long messages. */

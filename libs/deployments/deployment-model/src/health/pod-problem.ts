@@ -1,9 +1,9 @@
 import type { KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import { findWatchEnd, getContainers, longRunMs } from './container.ts';
-import { findContainerProblem } from './container-trouble.ts';
+import { findContainerProblem } from './container-problem.ts';
 import { findNewestWarning } from './events.ts';
 import { compareText } from './newest-pods.ts';
-import { getProblemRank, type PodProblem } from './trouble.ts';
+import { getProblemRank, type PodProblem } from './problem.ts';
 
 /** In the events of a volume whose ConfigMap, Secret or key doesn't exist. */
 const missingSource = /(?:configmap|secret) "[^"]*" not found|references non-existent/;

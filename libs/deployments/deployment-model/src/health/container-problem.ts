@@ -12,7 +12,7 @@ import {
   longRunMs,
 } from './container.ts';
 import { findNewestEvent, seenAtMs } from './events.ts';
-import type { PodProblem } from './trouble.ts';
+import type { PodProblem } from './problem.ts';
 
 /** Reasons for waiting that are part of a normal start. */
 const startingReasons: ReadonlySet<string> = new Set(['ContainerCreating', 'PodInitializing']);
