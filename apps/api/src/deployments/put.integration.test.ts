@@ -392,7 +392,7 @@ it('shows a deployment without pods as stopped, and not as healthy', async () =>
   await showDeployment(api, body);
   const get = async (path: string) => (await api.call('sleeper', 'GET', `/api/v1/${path}`)).body;
   expect((await get('deployments?health=Stopped')).items).toMatchObject([
-    { health: 'Stopped', healthMessage: '0 pods: not verified' },
+    { health: 'Stopped', healthMessage: expect.stringContaining('not verified') },
   ]);
   expect((await get('why/idle')).items).toMatchObject([{ state: 'stopped' }]);
   expect(JSON.stringify(await get('overview'))).toContain('1 in total, 1 stopped');

@@ -45,6 +45,7 @@ export function toObservedDeployment(
     health: health.health,
     healthReason: health.reason,
     healthMessage: health.message,
+    exitCode: health.exitCode,
     healthVersion: podsVersion ?? required(metadata.resourceVersion, 'metadata.resourceVersion'),
     conditions: (status?.conditions ?? []).map((condition) => ({
       type: condition.type,

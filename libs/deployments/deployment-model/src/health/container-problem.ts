@@ -1,3 +1,4 @@
+import { formatCount } from '@windlass/base';
 import type { ContainerStateTerminated } from '@windlass/kube-types';
 import {
   type Container,
@@ -20,13 +21,13 @@ const startingReasons: ReadonlySet<string> = new Set(['ContainerCreating', 'PodI
 /** The first exit is ignored, because many programs exit once if a dependency isn't ready yet. */
 const exitsIgnored = 1;
 
-/** Most programs are ready after this time. Until then, it is normal not to be. */
+/** Most programs are ready after this time. Until then, not being ready is normal. */
 const startingMs = 60_000;
 
 /** How programs exit when the kubelet stops them: cleanly, by SIGKILL, or by SIGTERM. */
 const stopCodes: ReadonlySet<number | undefined> = new Set([0, 137, 143]);
 
-/** Why the kubelet stops a container. The status doesn't say so. The events `stop` and `detail` do. */
+/** Why the kubelet stops a container. Only events report this, with messages that match these patterns. */
 const stopCauses = [
   {
     reason: 'LivenessProbeFailed',
@@ -80,7 +81,7 @@ function findRunningContainerProblem(container: Container, nowMs: number): PodPr
   const detail = probe === null ? '' : `: ${probe.message}`;
   const untilMs = findPeriodEnd(startMs, startingMs, nowMs) ?? undefined;
   const reason = untilMs === undefined ? 'NotReady' : 'Starting';
-  const message = `container ${name} runs but isn't ready${detail}`;
+  const message = `container ${name} is running but not ready${detail}`;
   return { reason, message, stuck: false, untilMs };
 }
 
@@ -103,7 +104,7 @@ function findReadyContainerProblem(container: Container, nowMs: number): PodProb
   }
   const untilMs = findPeriodEnd(getSeenMs(container), getObservationMs(container), nowMs);
   if (untilMs === null) return null;
-  const message = `container ${name} has no readiness probe, so it must keep running for a few seconds`;
+  const message = `container ${name} has no readiness probe, so Windlass waits a few seconds to verify that it stays up`;
   return { ...starting, message, untilMs };
 }
 
@@ -113,27 +114,33 @@ function toExitProblem(container: Container, exit: ContainerStateTerminated): Po
   const exits = restartCount + (state?.terminated === undefined ? 0 : 1);
   const isBackOff = state?.waiting?.reason === 'CrashLoopBackOff';
   const isRepeated = isBackOff || (exits > exitsIgnored && getRunMs(exit) < longRunMs);
-  const restarts = `${restartCount} restart${restartCount === 1 ? '' : 's'}`;
+  const restarts = formatCount(restartCount, 'restart');
   const { reason = 'Error', exitCode } = exit;
   // The next attempt would fail in the same way.
   const isPermanent = reason === 'OOMKilled' || reason === 'StartError';
   const stop = isPermanent ? null : findStopCause(container, exit);
   if (stop !== null) {
-    const message = `container ${name} was stopped because its ${stop.check} failed, ${restarts}${stop.detail}`;
+    const message = `container ${name} was stopped because its ${stop.check} failed (${restarts})${stop.detail}`;
     return { reason: stop.reason, message, stuck: isRepeated };
   }
-  const code = exitCode === undefined ? '' : `, exit code ${exitCode}`;
+  const isPlainExit = reason === 'Error' || reason === 'Completed';
+  const facts = [
+    isPlainExit ? [] : reason,
+    exitCode === undefined ? [] : `exit code ${exitCode}`,
+    restarts,
+  ];
   const detail = exit.message === undefined ? guessCause(container, exit) : `: ${exit.message}`;
   const verb = isBackOff ? 'keeps exiting' : 'exited';
-  const plain = reason === 'Error' || reason === 'Completed' ? 'ContainerExited' : reason;
+  const exitReason = isPlainExit ? 'ContainerExited' : reason;
   return {
-    reason: isBackOff && !isPermanent ? 'CrashLoopBackOff' : plain,
-    message: `container ${name} ${verb}: ${reason}${code}, ${restarts}${detail}`,
+    reason: isBackOff && !isPermanent ? 'CrashLoopBackOff' : exitReason,
+    message: `container ${name} ${verb} (${facts.flat().join(', ')})${detail}`,
+    exitCode,
     stuck: isPermanent || isRepeated,
   };
 }
 
-/** The kubelet drops most events of a pod that keeps failing. So an older one counts too, if the exit code fits. */
+/** The kubelet drops most events of a failing pod, so an older event counts if the exit code fits. */
 function findStopCause({ events }: Container, exit: ContainerStateTerminated) {
   const stop = findNewestEvent(
     events,
@@ -152,9 +159,9 @@ function findStopCause({ events }: Container, exit: ContainerStateTerminated) {
   return { ...cause, detail: text === '' ? '' : `: ${text}` };
 }
 
-/** Events expire after an hour. */
+/** Events expire after an hour. After that, only the exit code hints at a failed probe. */
 function guessCause({ spec }: Container, { reason, exitCode }: ContainerStateTerminated): string {
   const isProbed = spec.livenessProbe !== undefined || spec.startupProbe !== undefined;
   const isStop = reason !== 'OOMKilled' && stopCodes.has(exitCode);
-  return isProbed && isStop ? '; a failed probe may have stopped it' : '';
+  return isProbed && isStop ? ', possibly because a probe failed' : '';
 }

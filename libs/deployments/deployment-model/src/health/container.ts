@@ -22,12 +22,12 @@ export type Container = {
 export const longRunMs = 600_000;
 
 /**
- * Without a probe, a container is ready as soon as it starts. Times are cut to full seconds, and the kubelet
+ * Without a probe, a container is ready as soon as it starts. Times are truncated to seconds, and the kubelet
  * reports an exit about a second late, so this catches programs that exit within 3 s. Each such rollout waits for it.
  */
 const firstRunMs = 5_000;
 
-/** A later status is about something else than the start. */
+/** A status that is reported later than this isn't about the start. */
 const reportDelayMsMax = 30_000;
 
 /** Enough for the first liveness probe with default settings. A rollout doesn't wait for a later one. */
@@ -78,7 +78,7 @@ export function getRunMs({ startedAt, finishedAt }: ContainerStateTerminated): n
   return startMs > 0 ? Date.parse(finishedAt ?? '') - startMs : 0;
 }
 
-/** The end of a period; null if it is over, or has no start. */
+/** The end of a period; null if it has passed, or has no start. */
 export function findPeriodEnd(startMs: number, periodMs: number, nowMs: number): number | null {
   // The start is in the future if the node's clock is wrong. That must not block a rollout for long.
   return Math.abs(nowMs - startMs) < periodMs ? startMs + periodMs : null;
@@ -92,7 +92,7 @@ export function getRecoveryMs({ status: { lastState, restartCount } }: Container
   return Math.min(2 * runMs + restartCount * restartMarginMs, limitMs);
 }
 
-/** How long it must run until being ready means something. */
+/** How long it must run before its readiness can be trusted. */
 export function getObservationMs(container: Container): number {
   const { readinessProbe, startupProbe, livenessProbe } = container.spec;
   if (readinessProbe !== undefined || startupProbe !== undefined) return 0;
@@ -101,7 +101,7 @@ export function getObservationMs(container: Container): number {
   return probedMs > firstProbeMsMax ? firstRunMs : Math.max(firstRunMs, probedMs);
 }
 
-/** A liveness probe that keeps failing causes an event at least this often. Times are cut to full seconds. */
+/** A liveness probe that keeps failing causes an event at least this often. Times are truncated to seconds. */
 export function getProbeCycleMs({ spec: { livenessProbe } }: Container): number {
   const { periodSeconds = 10, timeoutSeconds = 1 } = livenessProbe ?? {};
   return (periodSeconds + timeoutSeconds + 2) * 1_000;

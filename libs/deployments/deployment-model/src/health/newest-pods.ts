@@ -1,4 +1,4 @@
-/** Finds the pods with the newest template. Older replica sets say nothing about the current rollout. */
+/** Finds the pods with the newest template. Older replica sets don't affect the rollout's health. */
 import type { Deployment, KubeObject, Pod, ReplicaSet } from '@windlass/kube-types';
 import type { RolloutInput } from './objects.ts';
 

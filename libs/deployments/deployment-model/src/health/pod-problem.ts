@@ -45,7 +45,7 @@ export function findRecheckMs(pods: readonly Pod[], nowMs: number): number | und
   return ends.length === 0 ? undefined : Math.max(...ends);
 }
 
-/** Such a pod was replaced. Kubernetes keeps it until somebody deletes it. */
+/** Such a pod was replaced. Kubernetes keeps it until it is deleted or garbage-collected. */
 export function isTerminated({ status }: Pod): boolean {
   return status?.phase === 'Failed' || status?.phase === 'Succeeded';
 }
@@ -63,13 +63,13 @@ export function findEvictionLoop(pods: readonly Pod[], nowMs: number): PodProble
     .filter(({ untilMs }) => nowMs < untilMs)
     .toSorted((left, right) => right.untilMs - left.untilMs);
   if (newest === undefined || before === undefined) return null;
-  const message = `pods keep being evicted: ${newest.message}`;
+  const message = `Pods keep being evicted: ${newest.message}`;
   return { reason: 'Evicted', message, stuck: true, untilMs: before.untilMs };
 }
 
 /**
- * If the pod was evicted, or refused by its node, another pod replaces it, and may work. If it failed
- * without such a reason, its containers have failed, and nothing starts them again.
+ * If the pod was evicted, or rejected by its node, another pod replaces it, and may work. If it failed
+ * without such a reason, its containers have failed, and won't be restarted.
  */
 function toFailedPodProblem(
   status: NonNullable<Pod['status']>,
@@ -91,14 +91,14 @@ function listConditionProblems(pod: Pod): readonly PodProblem[] {
   if (condition(pod, 'ContainersReady')?.status === 'True') {
     const ready = condition(pod, 'Ready');
     if (ready?.status === 'False') {
-      const message = ready.message ?? "a readiness gate isn't ready";
+      const message = ready.message ?? 'a readiness gate is not ready';
       problems.push({ reason: 'NotReady', message, stuck: false });
     }
   }
   return problems;
 }
 
-/** If a pod doesn't start, only its events say why, such as FailedMount. */
+/** If a pod doesn't start, only its events have the reason, such as FailedMount. */
 function listStartProblems(pod: Pod, events: readonly KubeEvent[]): readonly PodProblem[] {
   const started = (pod.status?.containerStatuses ?? []).some(
     (status) => status.state?.running !== undefined || status.state?.terminated !== undefined,

@@ -4,13 +4,14 @@ export type PodProblem = {
   /** The name that Kubernetes uses, if it has one. */
   readonly reason: string;
   readonly message: string;
-  /** It probably won't go away by itself: Degraded after a grace period. Otherwise after the rollout's deadline. */
+  readonly exitCode?: number | undefined;
+  /** It probably needs action, so it is Degraded after a grace period, not only at the deadline. */
   readonly stuck: boolean;
   /** When it started (RFC 3339). If unknown, the grace period is over. */
   readonly since?: string | undefined;
   /** When the container started again. It may work this time, so the grace period doesn't end while it runs. */
   readonly runningSinceMs?: number | undefined;
-  /** When it ends by itself if nothing else happens. Always in the future. */
+  /** When it expires, if nothing else happens. Always in the future. */
   readonly untilMs?: number | undefined;
 };
 
@@ -33,7 +34,7 @@ const gracePeriodSeconds: Readonly<Record<string, number>> = {
   FailedMount: 30,
 };
 
-/** When the grace period ends. Never, for a problem that may go away by itself. */
+/** When the grace period ends. Never, for a problem that may be transient. */
 export function getGracePeriodEndMs({ stuck, reason, since, runningSinceMs }: PodProblem): number {
   if (!stuck) return Number.POSITIVE_INFINITY;
   const endMs = (Date.parse(since ?? '') || 0) + (gracePeriodSeconds[reason] ?? 0) * 1_000;
@@ -43,7 +44,7 @@ export function getGracePeriodEndMs({ stuck, reason, since, runningSinceMs }: Po
 /**
  * The order in which reasons are reported: first what can never work, then what keeps failing, then
  * what waits for the cluster. Then come all other reasons: Kubernetes has more, and can add new ones.
- * Problems that may go away by themselves come last.
+ * Problems that may be transient come last.
  */
 const order = [
   'InvalidImageName',
@@ -68,7 +69,7 @@ export function getProblemRank(problem: PodProblem): number {
   const known = (order as readonly string[]).indexOf(problem.reason);
   const position = known >= 0 ? known : order.length;
   if (problem.stuck) return position;
-  // These only say that a container isn't ready yet, so they come last.
+  // These only mean that a container isn't ready yet, so they come last.
   const last = ['NotReady', 'Starting'].indexOf(problem.reason) + 1;
   return order.length + 1 + position + last;
 }

@@ -13,8 +13,8 @@
  * | Progressing | its controller hasn't seen the newest generation | `NotObserved` |
  * | Healthy | all replicas are new, available and stable (container.ts), and no old one is left | `ScaledToZero`, `RolloutComplete` |
  * | Progressing, Degraded after a grace period | pods can't be created (a quota, an admission webhook …) | from the condition, such as `FailedCreate` |
- * | Progressing, Degraded after a grace period | a new pod has a problem that probably won't go away by itself | from the pod, in the order of problem.ts |
- * | Progressing, Degraded after the deadline | a new pod has a problem that may go away | from the pod, such as `Starting`, `NotReady`, `Evicted` |
+ * | Progressing, Degraded after a grace period | a new pod has a problem that probably needs action | from the pod, in the order of problem.ts |
+ * | Progressing, Degraded after the deadline | a new pod has a problem that may be transient | from the pod, such as `Starting`, `NotReady`, `Evicted` |
  * | Progressing, Degraded after the deadline | new pods are missing, and there is a warning about it | from the event |
  * | Degraded | the deadline for progress has passed | `ProgressDeadlineExceeded` |
  * | Progressing, Degraded after the deadline | not all replicas are new and available yet | `UpdatingReplicas`, `TerminatingOldReplicas`, `WaitingForReplicas` |
@@ -22,6 +22,7 @@
  * Pods of older replica sets are ignored. The deadline is the Deployment's `progressDeadlineSeconds`. Kubernetes only
  * applies it to rollouts. After a complete one, it counts from when too few pods are available.
  */
+import { formatCount } from '@windlass/base';
 import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import { findNewestWarning } from './events.ts';
 import { getName, type NewestPods, newestPods } from './newest-pods.ts';
@@ -58,7 +59,7 @@ export function rolloutHealth(input: RolloutInput, nowMs: number): RolloutHealth
   const isOutage = isLongUnavailable(deployment, newest, nowMs);
   if (problem !== null) return toHealth(problem, pastDeadline !== null || isOutage, nowMs);
   if (pastDeadline !== null) {
-    const message = truncate(pastDeadline.message ?? 'no progress within the deadline');
+    const message = truncate(pastDeadline.message ?? 'The rollout exceeded its progress deadline');
     return { health: Health.Degraded, reason: 'ProgressDeadlineExceeded', message };
   }
   const rollout = progress(deployment);
@@ -76,7 +77,7 @@ export function needsPods(deployment: Deployment | null): boolean {
 const missing: RolloutHealth = {
   health: Health.Missing,
   reason: 'NotFound',
-  message: "the deployment doesn't exist in the cluster",
+  message: 'The deployment does not exist in the cluster',
 };
 
 /** The health, if the Deployment alone determines it; null if the pods are needed too. */
@@ -84,16 +85,17 @@ function getHealthWithoutPods(deployment: Deployment): RolloutHealth | null {
   const { metadata, spec } = deployment;
   if (metadata?.deletionTimestamp !== undefined) {
     const { finalizers = [] } = metadata;
-    const held = finalizers.length === 0 ? '' : `; finalizers block this: ${finalizers.join(', ')}`;
-    const message = truncate(`the deployment is being deleted${held}`);
+    const blocked =
+      finalizers.length === 0 ? '' : ` (waiting for finalizers: ${finalizers.join(', ')})`;
+    const message = truncate(`The deployment is being deleted${blocked}`);
     return { health: Health.Deleting, reason: 'Terminating', message };
   }
   if (spec?.paused === true) {
-    return { health: Health.Suspended, reason: 'Paused', message: 'the rollout is paused' };
+    return { health: Health.Suspended, reason: 'Paused', message: 'The rollout is paused' };
   }
   if (findCreationFailure(deployment) !== null) return null;
   if (!isObserved(deployment)) {
-    const message = `the deployment controller hasn't processed generation ${metadata?.generation} yet`;
+    const message = `Kubernetes has not observed generation ${metadata?.generation} yet`;
     return { health: Health.Progressing, reason: 'NotObserved', message };
   }
   if (!isComplete(deployment) || getReplicaCounts(deployment).desired > 0) return null;
@@ -137,6 +139,7 @@ function toHealth(problem: PodProblem, isPastDeadline: boolean, nowMs: number): 
     health: isDegraded ? Health.Degraded : Health.Progressing,
     reason: problem.reason,
     message: truncate(problem.message),
+    exitCode: problem.exitCode,
     recheckAtMs: isWaiting ? gracePeriodEndMs : problem.untilMs,
   };
 }
@@ -145,14 +148,14 @@ function progress(deployment: Deployment): RolloutHealth {
   const { desired, current, updated, available, ready } = getReplicaCounts(deployment);
   const health = Health.Progressing;
   if (updated < desired) {
-    const message = `${updated} of ${desired} replicas are new, ${ready} are ready`;
+    const message = `${updated} of ${desired} replicas updated, ${ready} ready`;
     return { health, reason: 'UpdatingReplicas', message };
   }
   if (current > updated) {
-    const message = `old replicas that are still terminating: ${current - updated}`;
+    const message = `${formatCount(current - updated, 'old replica is', 'old replicas are')} still terminating`;
     return { health, reason: 'TerminatingOldReplicas', message };
   }
-  const message = `${available} of ${updated} new replicas are available, ${ready} are ready`;
+  const message = `${available} of ${updated} updated replicas available, ${ready} ready`;
   return { health, reason: 'WaitingForReplicas', message };
 }
 
@@ -180,7 +183,7 @@ function deadlineCondition(deployment: Deployment): ObjectCondition | null {
   return past ? progressing : null;
 }
 
-/** The passed deadline of the newest replica set. */
+/** Ignores an exceeded deadline of an older replica set. */
 function findExceededDeadline(newest: NewestPods, deployment: Deployment): ObjectCondition | null {
   const past = deadlineCondition(deployment);
   return isAboutOlderReplicaSet(past, newest) ? null : past;
@@ -220,7 +223,7 @@ function isLongUnavailable(deployment: Deployment, newest: NewestPods, nowMs: nu
   return available?.status === 'False' && nowMs - sinceMs >= progressDeadlineSeconds * 1_000;
 }
 
-/** This failure leaves observedGeneration as it was. If the generation was observed, the condition is outdated. */
+/** This failure doesn't update observedGeneration. If the generation was observed, the condition is outdated. */
 function findCreationFailure(deployment: Deployment): PodProblem | null {
   const failure = condition(deployment, 'Progressing');
   const failed = failure?.status === 'False' && failure.reason === 'ReplicaSetCreateError';
@@ -242,7 +245,7 @@ function condition(deployment: Deployment, type: string): ObjectCondition | unde
   return deployment.status?.conditions?.find((candidate) => candidate.type === type);
 }
 
-/** The worst problem of the new pods. If several pods have it, it names the first one. */
+/** The worst problem of the new pods. If several pods have it, the message names the first. */
 function findWorstPodProblem(
   pods: readonly Pod[],
   events: readonly KubeEvent[],
@@ -254,23 +257,23 @@ function findWorstPodProblem(
       const problem = findPodProblem(pod, events, nowMs);
       if (problem === null) return [];
       return [
-        { name: getName(pod), trouble: { since: pod.metadata.creationTimestamp, ...problem } },
+        { name: getName(pod), problem: { since: pod.metadata.creationTimestamp, ...problem } },
       ];
     })
     // The sort is stable, so pods with the same rank stay sorted by name.
     .toSorted(
       (left, right) =>
-        isInGracePeriod(left.trouble) - isInGracePeriod(right.trouble) ||
-        getProblemRank(left.trouble) - getProblemRank(right.trouble),
+        isInGracePeriod(left.problem) - isInGracePeriod(right.problem) ||
+        getProblemRank(left.problem) - getProblemRank(right.problem),
     );
   const first = unhealthy[0];
   if (first === undefined) return null;
-  const alike = unhealthy.filter(({ trouble }) => trouble.reason === first.trouble.reason);
+  const alike = unhealthy.filter(({ problem }) => problem.reason === first.problem.reason);
   const more = alike.length === 1 ? '' : ` (and ${alike.length - 1} more)`;
-  const ends = alike.flatMap(({ trouble }) => trouble.untilMs ?? []);
+  const ends = alike.flatMap(({ problem }) => problem.untilMs ?? []);
   return {
-    ...first.trouble,
-    message: `pod ${first.name}: ${first.trouble.message}${more}`,
+    ...first.problem,
+    message: `Pod ${first.name}${more}: ${first.problem.message}`,
     untilMs: ends.length === 0 ? undefined : Math.max(...ends),
   };
 }

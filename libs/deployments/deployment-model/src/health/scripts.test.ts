@@ -22,10 +22,11 @@ function run(directive: Directive): string {
   const alone = { ...input, replicaSets: [], pods: [], events: [] };
   const needs = needsPods(input.deployment);
   if (!needs) expect(rolloutHealth(alone, nowMs)).toEqual(reported);
-  const { recheckAtMs } = reported;
+  const { recheckAtMs, exitCode } = reported;
+  const exit = exitCode === undefined ? '' : `, exit code ${exitCode}`;
   const recheck =
     recheckAtMs === undefined ? '' : `, recheck in ${(recheckAtMs - nowMs) / 1_000} s`;
-  return `${reported.health} ${reported.reason}${recheck}${needs ? '' : ' (by the deployment alone)'}\n${reported.message}`;
+  return `${reported.health} ${reported.reason}${exit}${recheck}${needs ? '' : ' (by the deployment alone)'}\n${reported.message}`;
 }
 
 /** The same objects in another order: lists of the cluster, of conditions and of containers. */

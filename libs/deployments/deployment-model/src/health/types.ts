@@ -15,11 +15,11 @@ export const Health = {
 } as const;
 export type Health = (typeof Health)[keyof typeof Health];
 
-/** What users see. Stopped: it has 0 replicas. Unknown: nobody has read the cluster for too long. */
+/** What users see. Stopped: it has 0 replicas. Unknown: the cluster data is out of date. */
 export const ShownHealth = { ...Health, Stopped: 'Stopped', Unknown: 'Unknown' } as const;
 export type ShownHealth = (typeof ShownHealth)[keyof typeof ShownHealth];
 
-export const stoppedMessage = '0 pods: not verified';
+export const stoppedMessage = 'Scaled to 0 replicas, so the rollout was not verified';
 
 /** A rollout without pods is complete, but that doesn't show that it works. */
 export function getShownHealth({
@@ -36,8 +36,10 @@ export type RolloutHealth = {
   readonly health: Health;
   /** Machine-readable, UpperCamelCase, such as CrashLoopBackOff or ProgressDeadlineExceeded. */
   readonly reason: string;
-  /** For people, at most 1,024 characters. */
+  /** Human-readable, at most 1,024 characters. */
   readonly message: string;
+  /** Of the container that the reason refers to, if it has exited. */
+  readonly exitCode?: number | undefined;
   /** When the result may change although the Deployment doesn't, on the wall clock. Always in the future. */
   readonly recheckAtMs?: number | undefined;
 };

@@ -31,6 +31,7 @@ export const readingColumns = [
   ...shownColumns,
   'running',
   'pod_hash',
+  'exit_code',
   'resource_version',
   'health_version',
   'created_at',

@@ -73,6 +73,8 @@ export type ObservedDeployment = Omit<
   readonly running: RunningFields & Partial<RolloutFields>;
   /** Hash of the whole pod spec. */
   readonly podHash: string;
+  /** Of the container that the health refers to, if it has exited. */
+  readonly exitCode?: number | undefined;
   /** If false, the deployment is read again soon, because pods change without their Deployment. */
   readonly isSettled: boolean;
   /** If it isn't settled: the next reading is due after this time at the latest. */

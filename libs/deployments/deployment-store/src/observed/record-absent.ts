@@ -31,7 +31,8 @@ WITH written AS (
   INSERT INTO deployments AS d (${readingColumns.join(', ')}, ${holderColumns})
   SELECT x.identifier, x.namespace, x.request_id::text, '', 0, 0, 0, r.spec ->> 'image',
          x.replicas, 0, 0, 0, coalesce((r.spec ->> 'paused')::boolean, false), 'Missing', $4::text,
-         'The cluster has no Deployment with this name and the labels of Windlass.', '[]', '{}', '[]', NULL, NULL, $3::numeric(20, 0),
+         'The cluster has no Deployment with this name and the labels of Windlass.', '[]', '{}', '[]',
+         NULL, NULL, NULL, $3::numeric(20, 0),
          $3::numeric(20, 0), q.created_at,
          x.user_id, x.first_revision, q.type = 'DELETE',
          CASE WHEN q.type = 'DELETE' THEN '0' ELSE pg_current_xact_id() END, NULL

@@ -90,6 +90,7 @@ function toInputRow(observed: ObservedDeployment) {
     outside_changes: observed.outsideChanges,
     running: observed.running,
     pod_hash: observed.podHash,
+    exit_code: observed.exitCode,
     settled: observed.isSettled,
     recheck_in_ms: observed.recheckInMs,
     crashed: isCrash(observed.healthReason),
@@ -106,7 +107,7 @@ WITH input AS MATERIALIZED (
     ready_replicas integer, updated_replicas integer, available_replicas integer, paused boolean,
     health text, health_reason text, health_message text, conditions jsonb, labels jsonb,
     outside_changes jsonb, running jsonb, pod_hash text, settled boolean, recheck_in_ms float8,
-    crashed boolean, created_at timestamptz)
+    crashed boolean, exit_code integer, created_at timestamptz)
   ${fewItems}
 ), written AS (
   INSERT INTO deployments AS d (${readingColumns.join(', ')}, ${holderColumns})

@@ -10,6 +10,7 @@ export type DeploymentRow = Omit<
   | 'running'
   | 'runningBeforeEdits'
   | 'podHash'
+  | 'exitCode'
   | 'lookAgainAt'
   | 'looks'
 > &
