@@ -247,7 +247,7 @@ describe.concurrent('advice about deployments', () => {
     await succeed('ada', 'pause paused');
     await followWhy('paused', /windlass resume/);
     await kubectl('delete deployment paused');
-    expect(await followWhy('paused', /missing/)).toEqual(['restart paused']);
+    expect(await followWhy('paused', /Missing/)).toEqual(['restart paused']);
   });
 
   it('does not restart an adopted one that was deleted', async () => {
@@ -255,7 +255,7 @@ describe.concurrent('advice about deployments', () => {
     await kubectl(create);
     await succeed('ada', `adopt ${shop}/cart --as basket`);
     await kubectl('delete deployment cart');
-    expect(await why('ada', 'basket', /missing/)).not.toContain('windlass restart');
+    expect(await why('ada', 'basket', /Missing/)).not.toContain('windlass restart');
     await kubectl(create);
     await followWhy('basket', /windlass adopt/);
   });
@@ -269,11 +269,11 @@ describe.concurrent('advice about deployments', () => {
       WITH failed AS (UPDATE deployment_requests SET dead_lettered = true WHERE identifier IN ('${names.join("', '")}') RETURNING *)
       INSERT INTO dead_letters (id, deduplication_id, user_id, identifier, request_id, revision, stream, subject, payload, reason, attempts)
       SELECT id, id, user_id, identifier, id, revision, '', '', '', 'timeout', 5 FROM failed`);
-    await followWhy('dead-letters', /3 changes were given up/);
+    await followWhy('dead-letters', /3 changes failed after all retries/);
     await followWhy('replayed', /windlass replay/, /^(?!drop)/);
     await followWhy('dropped', /windlass drop/, /^(?!replay)/);
     await succeed('ada', 'delete obsolete --yes');
-    expect(await run('ada', 'status')).not.toContain('given up');
+    expect(await run('ada', 'status')).not.toContain('after all retries');
   });
 
   it('lets an admin take over those of a lost installation', async () => {
@@ -309,7 +309,9 @@ describe.concurrent('advice about databases', () => {
     const failure = await run('ada', 'db restart failing');
     await kubectl(`${annotate}-`);
     await succeed('ada', 'db halt failing');
-    expect(await followWhy('failing', /restart failed/)).toEqual(['get events database/failing']);
+    expect(await followWhy('failing', /restart operation failed/)).toEqual([
+      'get events database/failing',
+    ]);
     await follow('ada', await run('ada', 'db restart failing'));
     await follow('ada', failure);
   });
@@ -317,7 +319,7 @@ describe.concurrent('advice about databases', () => {
   it('recreates one, and makes a missing backup', async () => {
     const resource = await createDatabase('lost');
     await kubectl(`delete postgres ${resource}`);
-    await why('ada', 'lost', /missing/);
+    await why('ada', 'lost', /Missing/);
     expect(await run('ada', 'get drift lost')).toContain('`windlass db recreate lost`');
     await followWhy('lost', /windlass db recreate/);
     await eventually(async () => {
@@ -325,7 +327,7 @@ describe.concurrent('advice about databases', () => {
                    backup_schedule_since = now() - interval '5 days' WHERE name = 'lost'`);
       expect(await run('ada', 'why lost')).toContain('windlass db backup');
     }, patiently);
-    await followWhy('lost', /no good backup/);
+    await followWhy('lost', /backups are missing/);
   });
 
   it('keeps the data of one that is deleted', async () => {
@@ -335,7 +337,7 @@ describe.concurrent('advice about databases', () => {
     await succeed('ada', 'db delete kept --yes');
     const taken = await run('ada', `db create kept --engine mysql -n ${doomed}`);
     expect(taken).not.toContain('--delete-data');
-    expect(await follow('ada', taken, /^$/)).toEqual(await followWhy('kept', /deleted/));
+    expect(await follow('ada', taken, /^$/)).toEqual(await followWhy('kept', /Deleted/));
   });
 
   it('offers to halt one whose operator removes the data', async () => {
@@ -397,8 +399,11 @@ describe.concurrent('other advice', () => {
         for (const task of tasks)
           await (client === clients[0] ? task() : void task().catch(() => null));
       }
-      await why('viewer', 'leader', /1 client waits/);
-      await follow('viewer', await why('viewer', 'db/migration', /held by holder.*1 client waits/));
+      await why('viewer', 'leader', /1 client waiting/);
+      await follow(
+        'viewer',
+        await why('viewer', 'db/migration', /1 client waiting.*Held by holder/s),
+      );
       await eventually(async () => {
         expect(await run('viewer', 'status')).toMatch(
           /longest contended: db\/migration \(holder #/,
@@ -409,7 +414,7 @@ describe.concurrent('other advice', () => {
       await Promise.all(clients.map((client) => client.close()));
     }
     await nodes[2]?.kill();
-    await follow('viewer', await why('viewer', nodes[2]?.name ?? '', /has not answered/));
+    await follow('viewer', await why('viewer', nodes[2]?.name ?? '', /has not responded/));
   });
 
   it('shows the workers of a stream that is missing', async () => {

@@ -135,7 +135,7 @@ describe.concurrent('windlass', () => {
     expect(await failing('resume crash')).toMatch(
       /^1 .*failed: .*last lines of container crash.*KWOK.*next: windlass logs/s,
     );
-    expect(await failing('status')).toMatch(/^1 .*!! deployment crash: degraded/s);
+    expect(await failing('status')).toMatch(/^1 .*!! deployment crash: New pods crash on startup/s);
     expect(await windlass('why crash --context local')).toMatch(
       /windlass logs crash.* --context local/,
     );
@@ -249,7 +249,7 @@ describe.concurrent('windlass', () => {
     try {
       await locks.acquire('invoice-42');
       expect(await windlass('get locks')).toMatch(/invoice-42 +exclusive +billing #/);
-      expect(await windlass('get lock-nodes')).toContain('leads');
+      expect(await windlass('get lock-nodes')).toContain('leader');
       expect(await windlass('lock release invoice-42 --reason hangs -o name')).toBe('invoice-42\n');
       expect(await failing('get lock invoice-42')).toMatch(/^3 .*Nobody holds/);
     } finally {

@@ -115,7 +115,7 @@ function firstVisit(): void {
     await page.goto(stack.api.url);
     await page.getByLabel('Name').fill('admin');
     await page.keyboard.press('Enter');
-    await sees(page, /admin, admin.*reconciles/s);
+    await sees(page, /admin, admin.*Control plane/s);
     const files = await page.evaluate(async () => {
       await document.fonts.ready;
       return performance.getEntries().map((entry) => entry.toJSON());
@@ -133,7 +133,7 @@ function firstVisit(): void {
 
   it('has all pages in the single pod, without locks and streams', async () => {
     const page = await open(`${stack.pod.url}/console/`);
-    await sees(page, /Locks\s+not connected\s+Streams\s+not connected/);
+    await sees(page, /Locks\s+Not connected\s+Streams\s+Not connected/);
     for (const name of ['Deployments', 'Databases', 'Dead letters', 'Locks', 'Streams', 'Audit']) {
       await link(page.getByRole('navigation'), name).click();
       await page.getByRole('heading', { name, level: 1 }).waitFor();
@@ -258,12 +258,12 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
   it('leads from a crash to its log and to a healthy rollback in four steps', async () => {
     const page = await open('', 'admin', viewport);
     const row = problem(page, `checkout-${hand}`);
-    await sees(row, /degraded.*(?:CrashLoopBackOff|exited).*1\.9\.2 -> 1\.9\.3/s);
-    await press(link(row, 'log before the crash'));
+    await sees(row, /New pods crash on startup \(exit code \d+\).*Degraded.*1\.9\.2 -> 1\.9\.3/s);
+    await press(link(row, 'View logs before the crash'));
     // The simulated cluster answers with a line of its own.
     await sees(page.getByRole('region', { name: 'Log' }), /KWOK/);
     await seesSoon(page, /rev 2: 0 of 1 ready.*rev 1: 1 ready, serves/s);
-    await press(button(page, 'roll back to 1'));
+    await press(button(page, 'Roll back to revision 1'));
     await sees(page.getByRole('dialog'), /1\.9\.3 -> \S+1\.9\.2.*would accept/s);
     await confirm(page, 'Roll back');
     await seesSoon(page.getByRole('main'), /^checkout-\w+\s+healthy for/i);
@@ -277,7 +277,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     const page = await open('', 'admin', viewport);
     const row = problem(page, `orders-${hand}`);
     await sees(row, /restart.*failed/s);
-    await press(button(row, 'retry the restart'));
+    await press(button(row, 'Retry restart'));
     await confirm(page, 'Retry');
     await sees(page, /Before.*failed.*restart accepted/s);
     expect(await button(page, 'Retry…').count()).toBe(0);
@@ -286,7 +286,7 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
 
   it('replays a dead letter', async () => {
     const page = await open('', 'admin', viewport);
-    await press(link(problem(page, 'dead letters'), 'dead letters'));
+    await press(link(problem(page, 'dead letters'), 'View dead letters'));
     await press(button(page, `Replay… cart-${hand}`));
     await sees(page.getByRole('dialog'), /failed after 4 tries.*webhook/s);
     await confirm(page, 'Replay');
@@ -311,9 +311,12 @@ function journeys({ hand, press, viewport }: (typeof hands)[number]): void {
     const shard = await laggingShard(stack);
     onTestFinished(shard.close);
     const page = await open('', 'admin', viewport);
-    await seesSoon(problem(page, 'kds-consumer'), /shard 17.* 41 min behind and growing/);
+    await seesSoon(
+      problem(page, 'kds-consumer'),
+      /Shard 17 is 41 min behind, and its lag is growing/,
+    );
     await press(link(problem(page, 'kds-consumer'), 'kds-consumer'));
-    await sees(page, /Behind\s+kds-consumer-1\s+shard 17/);
+    await sees(page, /Behind\s+kds-consumer-1\s+Shard 17/);
     const runbook = await page.getByRole('link', { name: 'runbook' }).first().getAttribute('href');
     expect((await fetch(runbook ?? '')).status).toBe(200);
     await page.goBack();
@@ -342,17 +345,17 @@ function outages(): void {
     const { nats, lockmgr, postgres, api } = stack;
     const page = await open('');
     const working =
-      /^(?!.*(?:unavailable|no answer|doesn't answer| old\b)).*1 of 1 node.*outbox empty/s;
+      /^(?!.*(?:[Uu]navailable|as of|doesn't answer| old\b)).*1 of 1 node.*Control plane/s;
     await seesSoon(page, working);
     await Promise.all([nats.current().process.kill(), lockmgr.nodes[0]?.kill()]);
     await seesSoon(
       page.getByRole('list', { name: 'Problems' }),
-      /(?=.*NATS\s+unavailable)(?=.*lock[^\n]*\s+(?:unavailable|none granted))/s,
+      /(?=.*NATS\s+Unavailable)(?=.*lock[^\n]*\s+Unavailable)/s,
     );
     await postgres.current().process.kill();
     const [late, developer] = await Promise.all([open(''), open('', 'ada')]);
     await Promise.all([
-      ...[page, late].map((each) => seesSoon(each, /PostgreSQL\s+unavailable/)),
+      ...[page, late].map((each) => seesSoon(each, /PostgreSQL\s+Unavailable/)),
       sees(developer, /PostgreSQL|database.*not (?:available|reachable)/i),
     ]);
     await late.close();
@@ -367,7 +370,7 @@ function outages(): void {
     ]);
     await api.start();
     await sees(page, working);
-    await sees(developer, /ada.*reconciles/s);
+    await sees(developer, /ada.*Control plane/s);
     expect(await page.getByRole('status').innerText()).toBe('');
   });
 }

@@ -73,7 +73,7 @@ async function expectProblem(name: string, text: RegExp): Promise<void> {
     expect(summary).toMatch(text);
     expect(`${severity}: ${summary}`).not.toMatch(/^none/);
   });
-  const line = new RegExp(`deployment ${name}: .*(?:${text.source})`);
+  const line = new RegExp(`deployment ${name}: .*\\n.*(?:${text.source})`);
   await poll(async () => expect(await print('status')).toMatch(line));
   await poll(async () => expect(await print('why', name)).toMatch(line));
 }
@@ -132,7 +132,9 @@ describe.concurrent('a deployment', () => {
     expect(await print('logs', 'web', '--previous')).toContain("hasn't restarted");
 
     const output = await deploy('web', { ...web, command: ['sh', '-c', 'echo broken; exit 1'] }, 1);
-    expect(output).toMatch(/\| broken.*2 pods of revision 1 serve.*windlass rollback web/s);
+    expect(output).toMatch(
+      /\| broken.*2 pods of revision 1 are serving traffic.*windlass rollback web/s,
+    );
     expect(await fetchPage()).toContain('nginx');
     expect(await windlass.succeed('rollback', 'web')).toContain('revision 3 is healthy');
     expect(await fetchPage()).toContain('nginx');

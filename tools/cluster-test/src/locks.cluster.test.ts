@@ -64,7 +64,9 @@ it('serves new clients before and after the new nodes are added', async () => {
 
     await runWithCall('docs/regions.md', 'eu/lockmgr-0', { 'eu/lockmgr-0': 'us-east/lockmgr-3' });
     await poll(async () => {
-      expect((await windlass.run('status')).stdout).toMatch(/lockmgr-3.*half joined/);
+      expect((await windlass.run('status')).stdout).toMatch(
+        /lockmgr-3: Membership change is incomplete/,
+      );
     });
     await runWithCall(runbook, 'call AddMember');
     await expectNodes(5);
@@ -172,7 +174,7 @@ async function expectNodes(count: number): Promise<void> {
   await poll(async () => {
     expect(await readVoters('REGIONAL')).toEqual(Array(count).fill(true));
     expect(await readVoters('GLOBAL')).toEqual(Array(count + 3).fill(true));
-    expect((await windlass.run('status')).stdout).toContain('No problems');
+    expect((await windlass.run('status')).stdout).toContain('No issues found');
   });
 }
 

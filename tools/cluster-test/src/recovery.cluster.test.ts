@@ -61,7 +61,7 @@ it('keeps what the cluster has after a restore, and says so', async () => {
   await runbook('pg_restore');
   await migrate();
   expect.soft(await alice.succeed('export', 'web')).toContain(images.nginx);
-  expect.soft((await admin.run('status')).stdout).toContain('newer in the cluster: deployment web');
+  expect.soft((await admin.run('status')).stdout).toContain('Updated: deployment web');
   await alice.succeed('scale', 'web', '1');
   expect(await podsAndServices()).toBe(before);
 
@@ -93,7 +93,7 @@ it('takes over the deployments of a lost installation, and restarts no pod', asy
   expect(message).toContain('windlass takeover');
   await runbook('takeover', await findUnknown('default/later, default/web'));
 
-  expect(await admin.succeed('status')).toContain('No problems');
+  expect(await admin.succeed('status')).toContain('No issues found');
   expect(await applyAsAlice(web)).toContain('unchanged');
   await alice.succeed('scale', 'web', '1');
   expect(await podsAndServices()).toBe(before);

@@ -23,7 +23,7 @@ beforeAll(async () => {
 
 it('passes helm test, and reports no problems', async () => {
   await helm('test', 'windlass', '-n', 'windlass');
-  expect(await eventually(() => windlass.succeed('status'))).toContain('No problems');
+  expect(await eventually(() => windlass.succeed('status'))).toContain('No issues found');
 });
 
 it("fails no request during a rolling restart, and restarts no user's pod", async () => {

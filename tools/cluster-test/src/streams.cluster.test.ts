@@ -85,7 +85,7 @@ it('stores each record once and in order, while pods come and go', async () => {
     expect(problems).toEqual({ missing: 0, doubled: 0, outOfOrder: 0, early: [] });
   });
   console.log(`${written.length} records, none missing, repeated or out of order`);
-  expect(await eventually(() => windlass.succeed('status'))).toContain('No problems');
+  expect(await eventually(() => windlass.succeed('status'))).toContain('No issues found');
 });
 
 function expectShardsPerWorker(counts: readonly number[]): Promise<void> {

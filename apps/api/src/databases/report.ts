@@ -1,14 +1,14 @@
-/** What databases add to /overview and /why. Read next: diagnose.ts. */
-import { formatNumber } from '@windlass/base';
-import type { DatabaseStore } from '@windlass/database-store';
-import type { Scope } from '@windlass/postgres';
+/** Reads what databases contribute to /overview and /why. The model diagnoses it. */
 import {
-  formatCounts,
-  type JobReports,
-  namespaceDeletedState,
-  problemThresholds,
-} from '../overview/diagnosis.ts';
-import { describeOperation, diagnoseDatabase } from './diagnose.ts';
+  describeOperation,
+  diagnoseDatabase,
+  summarizeDatabases,
+} from '@windlass/database-model/diagnosis';
+import type { DatabaseStore, DatabaseWithOperations } from '@windlass/database-store';
+import { problemThresholds } from '@windlass/diagnosis';
+import type { Scope } from '@windlass/postgres';
+import type { JobReports } from '../overview/sources.ts';
+import { canRetry } from './plan.ts';
 
 export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): JobReports {
   return {
@@ -17,7 +17,7 @@ export function createDatabaseReports(store: DatabaseStore, nowMs: () => number)
       const database = await store.getDatabase(scope, name);
       if (database === null) return [];
       const found = await store.withOperations([database], problemThresholds.failureMs);
-      return found.map((each) => diagnoseDatabase(each, nowMs()));
+      return found.map((each) => diagnose(each, nowMs()));
     },
     changes: async (scope, ageMs, limit) =>
       (await store.listRecentOperations(scope, ageMs, limit)).map((each) => ({
@@ -30,38 +30,23 @@ export function createDatabaseReports(store: DatabaseStore, nowMs: () => number)
   };
 }
 
-/** The states of a diagnosis that the line of the overview counts, and their words there. */
-const countedStates = [
-  ['unhealthy', 'unhealthy', 'unhealthy'],
-  ['missing', 'missing', 'missing'],
-  [namespaceDeletedState, 'namespaceDeleted', 'in a deleted namespace'],
-  ['degraded', 'degraded', 'degraded'],
-  ['unknown', 'unknown', 'unknown'],
-  ['operation-stuck', 'operationStuck', 'with a stuck operation'],
-  ['operation-failed', 'operationFailed', 'with a failed operation'],
-  ['backups-missing', 'backupsMissing', 'without a fresh backup'],
-  ['repairs-held-back', 'repairsHeldBack', 'repaired too often'],
-] as const;
-
 async function report(store: DatabaseStore, scope: Scope, nowMs: number) {
-  const [total, suspects] = await Promise.all([
+  const [total, candidates] = await Promise.all([
     store.countDatabases(scope),
-    store.listSuspects(scope, problemThresholds.failureMs),
+    store.listCandidates(scope, problemThresholds.failureMs),
   ]);
-  const diagnoses = suspects.map((each) => diagnoseDatabase(each, nowMs));
-  const counted = countedStates.map(([state, key, words]) => ({
-    key,
-    words,
-    count: diagnoses.filter((each) => each.state === state).length,
-  }));
-  const words = formatCounts(counted.map((each) => [each.words, each.count])) ?? 'no problems';
+  const diagnoses = candidates.map((each) => diagnose(each, nowMs));
   return {
-    summary: total === 0 ? 'none' : `${formatNumber(total)} in total, ${words}`,
-    counts: { total, ...Object.fromEntries(counted.map(({ key, count }) => [key, count])) },
+    ...summarizeDatabases(total, diagnoses),
     problems: diagnoses.filter(({ severity }) => severity !== 'none'),
-    readAtMs: suspects.reduce(
+    readAtMs: candidates.reduce(
       (oldest, { database }) => Math.min(oldest, database.unreadSince?.getTime() ?? oldest),
       nowMs,
     ),
   };
+}
+
+function diagnose({ database, operations }: DatabaseWithOperations, nowMs: number) {
+  const withRetry = operations.map((each) => ({ ...each, canRetry: canRetry(each, database) }));
+  return diagnoseDatabase({ database, operations: withRetry }, nowMs);
 }

@@ -1,20 +1,19 @@
-/** What deployments add to /overview and /why. Read next: diagnose.ts. */
-import { formatNumber } from '@windlass/base';
+/** Reads what deployments contribute to /overview and /why. The model diagnoses it. */
 import { describeRevision } from '@windlass/deployment-model';
+import {
+  diagnoseDeployment,
+  selectUnhealthy,
+  summarizeDeployments,
+} from '@windlass/deployment-model/diagnosis';
 import type { DeploymentRecord, StatusStore } from '@windlass/deployment-store';
+import { problemsShownMax } from '@windlass/diagnosis';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Scope } from '@windlass/postgres';
 import type { Pod } from '../cluster/schemas.ts';
-import {
-  formatCounts,
-  type JobReports,
-  problemsShownMax,
-  problemThresholds,
-} from '../overview/diagnosis.ts';
+import type { JobReports } from '../overview/sources.ts';
 import { readPods } from './cluster.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { diagnoseDeployment } from './diagnose.ts';
 
 type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'nowMs'> & {
   readonly status: StatusStore;
@@ -30,17 +29,18 @@ export function createDeploymentReports(deps: Deps): JobReports {
     diagnose: async (scope, name) => {
       const [found] = await status.readStatuses(scope, [name]);
       if (found === undefined) return [];
-      return [diagnoseDeployment(found, await tryReadPods(deps, found.deployment), nowMs())];
+      const pods = await tryReadPods(deps, found.deployment);
+      return [diagnoseDeployment({ ...found, pods }, nowMs())];
     },
     changes: async (scope, ageMs, limit) =>
       (await status.listRecentRevisions(scope, ageMs, limit)).map((each) => {
-        const what = describeRevision(each.operation, each.previousSpec, each.spec);
+        const change = describeRevision(each.operation, each.previousSpec, each.spec);
         return {
           kind: 'deployment',
           name: each.identifier,
           at: each.createdAt.toISOString(),
           userId: each.createdBy,
-          summary: `revision ${each.revision}: ${what}${each.status === 'FAILURE' ? ' (failed)' : ''}`,
+          summary: `revision ${each.revision}: ${change}${each.status === 'FAILURE' ? ' (failed)' : ''}`,
         };
       }),
   };
@@ -48,34 +48,24 @@ export function createDeploymentReports(deps: Deps): JobReports {
 
 async function report({ status, nowMs }: Deps, scope: Scope) {
   const readAtMs = nowMs();
-  const [{ byHealth, unreadSince }, unhealthy] = await Promise.all([
+  const [{ byHealth, unreadSince }, candidates] = await Promise.all([
     status.countDeployments(scope),
-    status.listCandidates(scope, problemThresholds, problemsShownMax),
+    status.listCandidates(scope),
   ]);
-  const statuses = await status.readStatuses(scope, unhealthy.identifiers);
-  const total = Object.values(byHealth).reduce((sum, count) => sum + count, 0);
-  const unusual = {
-    degraded: byHealth.Degraded ?? 0,
-    missing: byHealth.Missing ?? 0,
-    rolling: byHealth.Progressing ?? 0,
-    paused: byHealth.Suspended ?? 0,
-    deleting: byHealth.Deleting ?? 0,
-    stopped: byHealth.Stopped ?? 0,
-    unknown: byHealth.Unknown ?? 0,
-  };
-  const words = formatCounts(Object.entries(unusual)) ?? 'all healthy';
+  const unhealthy = selectUnhealthy(candidates, nowMs());
+  const statuses = await status.readStatuses(scope, unhealthy.slice(0, problemsShownMax));
   return {
-    summary: total === 0 ? 'none' : `${formatNumber(total)} in total, ${words}`,
-    counts: { total, healthy: byHealth.Healthy ?? 0, ...unusual },
+    ...summarizeDeployments(byHealth),
     problems: statuses
-      .map((each) => diagnoseDeployment(each, null, nowMs()))
+      .map((each) => diagnoseDeployment({ ...each, pods: null }, nowMs()))
+      // It may have recovered between the two reads.
       .filter(({ severity }) => severity !== 'none'),
-    problemsOmitted: unhealthy.total - unhealthy.identifiers.length,
+    problemsOmitted: Math.max(0, unhealthy.length - problemsShownMax),
     readAtMs: unreadSince?.getTime() ?? readAtMs,
   };
 }
 
-/** Null if the cluster doesn't answer in time. The row then says how many pods serve. */
+/** Null if the cluster doesn't respond in time. The diagnosis then uses the stored replica count. */
 async function tryReadPods(
   deps: Deps,
   deployment: DeploymentRecord | null,

@@ -1,24 +1,30 @@
-/** Reads the state of the nodes: when somebody asks, and regularly, to know since when it is so. */
+/** Reads the state of the nodes on demand. It also polls them, to know when a state began. */
 
 import { pause, systemClock } from '@windlass/base';
-import type { PartReport } from '../overview/diagnosis.ts';
-import { toClusterView } from './cluster-view.ts';
+import type { PartReport } from '@windlass/diagnosis';
+import {
+  diagnoseCluster,
+  type History,
+  type LockCluster,
+  reportLocks,
+  type ScopeName,
+  toClusterView,
+  updateHistory,
+} from '@windlass/lock-status';
 import type { LockNodes } from './nodes.ts';
-import { diagnoseCluster, type History, reportLocks, updateHistory } from './problems.ts';
-import type { LockCluster, ScopeName } from './schemas.ts';
 import { createSharedCalls } from './shared-calls.ts';
 
 /** Also keeps the connections open, and the list of nodes up to date. */
 const watchIntervalMs = 10_000;
 /** Each part of the overview has 500 ms. */
 const reportWaitMs = 300;
-/** A busy machine causes elections, which end within this time. */
+/** A busy machine causes elections, which finish within this time. */
 const confirmMs = 1_000;
 
 export type ClusterWatch = {
   readonly read: (scope: ScopeName) => Promise<LockCluster>;
   readonly report: () => Promise<PartReport>;
-  /** Makes the next read ask the nodes. */
+  /** Clears the cache, so that the next read queries the nodes. */
   readonly clear: () => void;
 };
 
@@ -28,7 +34,7 @@ export function watchCluster(
 ): ClusterWatch {
   const calls = createSharedCalls<LockCluster>(systemClock.monotonicMs);
   const histories = new Map<ScopeName, History>();
-  /** The newest read that has ended, also if it has failed. */
+  /** The last completed read, even if it failed. */
   const lastReads = new Map<ScopeName, Promise<LockCluster>>();
 
   async function fetchCluster(scope: ScopeName): Promise<LockCluster> {
@@ -60,9 +66,9 @@ export function watchCluster(
     const responded = new AbortController();
     void readBoth().then(() => responded.abort());
     await pause(reportWaitMs, responded.signal);
-    // An earlier failure may be over by now.
+    // An earlier failure may be resolved by now.
     const regional = await (lastReads.get('REGIONAL')?.catch(() => null) ?? null);
-    // The same nodes answer for both scopes, so one failure says enough.
+    // The same nodes serve both scopes, so it is enough to report one failure.
     const global = await lastReads.get('GLOBAL')?.catch(() => null);
     return reportLocks(regional ?? (await read('REGIONAL')), global ?? null);
   }

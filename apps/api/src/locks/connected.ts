@@ -2,27 +2,33 @@
  * The calls to the lock manager. Only a force-release sends LOCKS_TOKEN. So the API reads like any
  * client, and never gets the ID of a session.
  *
- * Read next: nodes.ts (which node is asked), cluster-view.ts and lock-view.ts (the sentences).
+ * Read next: nodes.ts (which node is called), and @windlass/lock-status (what users see).
  */
 import { pause, systemClock } from '@windlass/base';
+import type { Diagnosis, PartReport } from '@windlass/diagnosis';
 import { getErrorCode, WindlassError } from '@windlass/errors';
 import { GrpcError, renewedClientCredentials } from '@windlass/grpc';
+import {
+  describeLongestContended,
+  diagnoseLock,
+  type LockState,
+  type Mode,
+  presentLock,
+  type ScopedLock,
+  type ScopeName,
+} from '@windlass/lock-status';
 import type { Actor } from '@windlass/postgres';
-import { LockScope } from '@windlass/proto/lock/v1';
-import type { Diagnosis, PartReport } from '../overview/diagnosis.ts';
-import { noRegions } from './cluster-view.ts';
+import { type Lock, LockMode, LockScope } from '@windlass/proto/lock/v1';
 import { type ClusterWatch, watchCluster } from './cluster-watch.ts';
-import { describeLongestContended, diagnoseLock, type ScopedLock } from './contention.ts';
+import { isTransient, LockNodes } from './nodes.ts';
+import { type ForceRelease, keyBytesMax, type LockList } from './schemas.ts';
+import { createSharedCalls } from './shared-calls.ts';
 import {
   forceReleaseAction,
   type LockConnectionDeps,
   type LockDeps,
   type LocksQuery,
-} from './dependencies.ts';
-import { presentLock } from './lock-view.ts';
-import { isTransient, LockNodes } from './nodes.ts';
-import { type ForceRelease, keyBytesMax, type LockList, type ScopeName } from './schemas.ts';
-import { createSharedCalls } from './shared-calls.ts';
+} from './start.ts';
 
 /** A node waits for up to 3 s for an election. */
 const callDeadlineMs = 4_000;
@@ -71,7 +77,7 @@ function createReporter(connection: Connection): () => Promise<PartReport> {
   const searches = createSharedCalls<void>(systemClock.monotonicMs);
   let last: { readonly text: string | null; readonly atMs: number } | null = null;
   const search = async () => {
-    // The report itself says if the nodes don't respond.
+    // The cluster's report already covers an outage.
     const lists = scopes.map((scope) => listContended(connection, scope).catch(ignoreOutage));
     const text = describeLongestContended((await Promise.all(lists)).flat());
     last = { text, atMs: systemClock.nowMs() };
@@ -107,7 +113,7 @@ async function listContended({ nodes, cluster }: Connection, scope: ScopeName) {
       pageToken,
     };
     const page = await nodes.call((calls) => calls.list(request, { deadlineMs: callDeadlineMs }));
-    found.push(...page.locks.map((lock) => ({ scope, lock })));
+    found.push(...page.locks.map((lock) => ({ scope, lock: toLockState(lock) })));
     pageToken = page.nextPageToken;
     if (pageToken === '') break;
   }
@@ -125,7 +131,8 @@ async function diagnose({ nodes, cluster }: Connection, key: string): Promise<Di
       const { lock } = await nodes.call((calls) =>
         calls.get(request, { deadlineMs: callDeadlineMs }),
       );
-      return lock?.holderCount ? [diagnoseLock({ scope, lock }, systemClock.nowMs())] : [];
+      if (!lock?.holderCount) return [];
+      return [diagnoseLock({ scope, lock: toLockState(lock) }, systemClock.nowMs())];
     }),
   );
   const found = results.flatMap((result) => (result.status === 'fulfilled' ? result.value : []));
@@ -148,13 +155,23 @@ async function readPage({ nodes, cluster }: Connection, query: LocksQuery): Prom
     // Nodes of older versions don't filter.
     items: page.locks
       .filter(({ waiterCount }) => !waitedOnly || waiterCount > 0)
-      .map((lock) => presentLock(lock, readAtMs)),
+      .map((lock) => presentLock(toLockState(lock), readAtMs)),
     nextCursor: page.nextPageToken === '' ? null : page.nextPageToken,
     readAt: new Date(readAtMs).toISOString(),
   };
 }
 
-/** Audits it first, so that no lock is ever released without an entry. */
+function toLockState(lock: Lock): LockState {
+  const waiters = lock.waiters.map((waiter) => ({ ...waiter, mode: toMode(waiter.mode) }));
+  return { ...lock, mode: toMode(lock.mode), waiters };
+}
+
+function toMode(mode: LockMode): Mode {
+  if (mode === LockMode.SHARED) return 'shared';
+  return mode === LockMode.SEMAPHORE ? 'semaphore' : 'exclusive';
+}
+
+/** Writes the audit entry first, so that no lock is ever released without one. */
 async function forceRelease(connection: Connection, request: ForceRelease, actor: Actor) {
   const { nodes, cluster, journal, log, settings } = connection;
   const { scope, key, token, reason } = request;
@@ -192,7 +209,7 @@ async function forceRelease(connection: Connection, request: ForceRelease, actor
   }
 }
 
-/** Otherwise, the audit trail would name somebody who came too late. */
+/** Without this check, the audit trail would record the release of a lock that was already free. */
 async function requireHeld(nodes: LockNodes, request: ForceRelease): Promise<void> {
   const message = {
     scope: LockScope[request.scope],
@@ -209,16 +226,16 @@ async function requireHeld(nodes: LockNodes, request: ForceRelease): Promise<voi
 }
 
 function toNotHeldError({ key, token }: ForceRelease): WindlassError {
-  const detail = `Nothing was released: ${key} is not held with token ${token}. That hold has already ended, or the key, scope or token is wrong.`;
+  const detail = `Nothing was released: ${key} is not held with token ${token}. It was already released, or the key, scope or token is wrong.`;
   return new WindlassError('conflict', detail);
 }
 
-/** Says at once what a call would only find out after seconds. */
+/** Fails fast, where a call to the lock manager would only time out after seconds. */
 async function requireWorking(cluster: ClusterWatch, scope: ScopeName): Promise<void> {
   const { state, summary } = await cluster.read(scope);
-  if (state === 'off') throw new WindlassError('conflict', `There are ${noRegions}.`);
+  if (state === 'off') throw new WindlassError('conflict', summary);
   if (state !== 'working') {
-    throw new WindlassError('unavailable', `${scope} locks are not available (${summary}).`);
+    throw new WindlassError('unavailable', `${scope} locks are unavailable. ${summary}`);
   }
 }
 
@@ -229,7 +246,7 @@ function toListError(cause: unknown): unknown {
       fields: [{ field: 'query.cursor', message: 'must be the nextCursor of an earlier page' }],
     });
   }
-  const detail = `The lock manager did not list its locks: ${cause.message}`;
+  const detail = `The lock manager could not list its locks: ${cause.message}`;
   return new WindlassError('unavailable', detail, { cause });
 }
 
@@ -238,11 +255,11 @@ function toReleaseError(cause: unknown, request: ForceRelease, hasToken: boolean
   const { codeName, message } = cause;
   if (isTransient(cause)) {
     const detail =
-      'The lock manager did not answer. The lock may have been released. It is safe to try again.';
+      'The lock manager did not respond. The lock may have been released. It is safe to retry.';
     return new WindlassError('deadline', detail, { cause });
   }
   if (codeName === 'NOT_FOUND') return toNotHeldError(request);
-  const problem = hasToken ? 'the lock manager rejects LOCKS_TOKEN' : 'LOCKS_TOKEN is not set';
+  const problem = hasToken ? 'the lock manager rejected LOCKS_TOKEN' : 'LOCKS_TOKEN is not set';
   const why =
     codeName === 'PERMISSION_DENIED' || codeName === 'UNAUTHENTICATED'
       ? `${problem}. In the API's settings, set it to the lock manager's ADMIN_TOKEN.`

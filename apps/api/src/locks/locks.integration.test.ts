@@ -17,7 +17,7 @@ const forceRelease = '/api/v1/locks/force-release';
 let regions: LockmgrRegions<'east' | 'west'>;
 let clients: ReturnType<typeof nodeClients>;
 let api: TestApi;
-/** The only node that the API is told about. */
+/** The only node in LOCKS_ADDRESS. */
 let address: string;
 
 beforeAll(async () => {
@@ -41,7 +41,7 @@ async function otherApi(env: Readonly<Record<string, string>>): Promise<TestApi>
   return other;
 }
 
-/** Opens a session, and asks for the lock. `granted` is its token. */
+/** Opens a session, and requests the lock. `granted` is its token. */
 async function acquire(clientName: string, key: string, scope: LockScope = LockScope.REGIONAL) {
   const { locks } = clients;
   const open = () => locks.openSession({ clientName, ttlMs: 300_000, scope }, soon);
@@ -51,7 +51,7 @@ async function acquire(clientName: string, key: string, scope: LockScope = LockS
   return { sessionId, granted: granted.then(({ grant }) => Number(grant?.token)) };
 }
 
-/** Waits until a viewer gets such an answer. */
+/** Waits until a viewer gets a matching response. */
 function shown(path: string, expected: object, at = api) {
   return eventually(async () => {
     const { body } = await at.call('viewer', 'GET', `/api/v1/locks${path}`);
@@ -60,13 +60,13 @@ function shown(path: string, expected: object, at = api) {
   }, patiently);
 }
 
-/** Repeats the call during an election. */
+/** Retries during an election. */
 function release(body: object, at = api) {
   return eventually(async () => {
     const response = await at.call('root', 'POST', forceRelease, {
       body: { scope: 'REGIONAL', reason: 'it hangs', ...body },
     });
-    expect(response.body.detail ?? '').not.toMatch(/no leader|did not answer/);
+    expect(response.body.detail ?? '').not.toMatch(/locks are unavailable|did not respond/);
     return response;
   }, patiently);
 }
@@ -96,7 +96,7 @@ it('lets viewers and admins read, and only admins force-release', async () => {
   );
 });
 
-it('shows holder and queue, and a force-release passes the lock on', async () => {
+it('shows holder and queue, and a force-release grants the lock to the next waiter', async () => {
   const key = 'invoice-42';
   const holder = await acquire('billing-7', key);
   const token = await holder.granted;
@@ -139,7 +139,7 @@ it('releases nothing without the exact token of a current hold', async () => {
   await eventually(() => clients.locks.closeSession({ sessionId }, soon), patiently);
   expect((await release({ key, token })).body).toMatchObject({
     status: 409,
-    detail: expect.stringContaining('That hold has already ended'),
+    detail: expect.stringContaining('It was already released'),
   });
   await eventually(async () =>
     (await readAuditEntries(key)).includes('root lock.force-release conflict'),
@@ -152,7 +152,7 @@ it('keeps GLOBAL locks apart, and shows the regions', async () => {
   await shown('?prefix=schema', { items: [] });
   expect((await release({ scope: 'GLOBAL', key: 'schema', token })).status).toBe(200);
   await shown('/cluster?scope=GLOBAL', {
-    summary: 'no region may fail',
+    summary: '2 of 2 regions are up. Any failure would lose the quorum.',
     nodes: Array.from({ length: 4 }, () => ({ entriesBehind: 0 })),
     regions: ['east', 'west'].map((name) => ({ name, summary: 'available' })),
   });
@@ -162,27 +162,26 @@ it('names the setting that is missing or wrong, and is ready without a lock mana
   const withWrongToken = await otherApi({ LOCKS_ADDRESS: address, LOCKS_TOKEN: `${adminToken}!` });
   const token = await (await acquire('billing-7', 'refused')).granted;
   const { body } = await release({ key: 'refused', token }, withWrongToken);
-  expect(body.detail).toContain('the lock manager rejects LOCKS_TOKEN');
+  expect(body.detail).toContain('the lock manager rejected LOCKS_TOKEN');
   expect(await readAuditEntries('refused')).toEqual([
     'root lock.force-release unavailable',
     'root lock.force-release accepted',
   ]);
   await shown('', { detail: expect.stringContaining('Set LOCKS_ADDRESS') }, await otherApi({}));
   const lonely = await otherApi({ LOCKS_ADDRESS: '127.0.0.1:1' });
-  await shown(
-    '/cluster',
-    { detail: 'No node of the lock manager answers at 127.0.0.1:1.' },
-    lonely,
-  );
+  await shown('/cluster', { detail: 'The lock manager is unreachable at 127.0.0.1:1.' }, lonely);
   await eventually(async () => (await lonely.call(null, 'GET', '/ready')).status === 200);
 });
 
-it('says which nodes answer: while the configured one hangs, and without a leader', async () => {
+it('reports which nodes are up while the configured one hangs, and without a leader', async () => {
   const [first, configured] = regions.clusters.east.nodes;
-  await shown('/cluster', { summary: '3 of 3 answer, 1 may fail', problems: [] });
+  await shown('/cluster', {
+    summary: '3 of 3 nodes are up. The cluster can tolerate 1 failure.',
+    problems: [],
+  });
   await configured?.pause();
   await shown('/cluster', {
-    summary: '2 of 3 answer, no other may fail',
+    summary: '2 of 3 nodes are up. One more failure would lose the quorum.',
     problems: [{ name: 'lockmgr-1', state: 'node-lost' }],
   });
   await eventually(async () => {
@@ -195,5 +194,5 @@ it('says which nodes answer: while the configured one hangs, and without a leade
     nodes: [{ state: 'lost' }, { state: 'lost' }, { name: 'lockmgr-2', state: 'waiting' }],
     problems: [{ severity: 'critical', state: 'no-leader' }],
   });
-  await shown('', { status: 503, detail: expect.stringContaining('1 of 3 answers') });
+  await shown('', { status: 503, detail: expect.stringContaining('1 of 3 nodes is up') });
 });

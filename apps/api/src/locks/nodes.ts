@@ -1,15 +1,14 @@
 /**
- * The connections to the nodes of this region's lock manager. LOCKS_ADDRESS is only where to begin:
- * each status names all nodes. So the API can still ask the others if one hangs, and can say which
- * of them answer if there is no leader.
+ * The connections to the nodes of this region's lock manager. LOCKS_ADDRESS is only the seed: each
+ * status lists all nodes. So the API can use another node if one hangs, and can report which nodes
+ * are up if there is no leader.
  */
 import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { type GrpcClientOptions, GrpcError, grpcClient } from '@windlass/grpc';
+import { isConclusive, type NodeStatus, type ScopeName } from '@windlass/lock-status';
 import { LockService } from '@windlass/proto/lock/v1';
-import { ClusterService, type StatusResponse } from '@windlass/proto/lock/v1/cluster';
-import { isConclusive } from './cluster-view.ts';
-import type { ScopeName } from './schemas.ts';
+import { ClusterService, MemberRole, type StatusResponse } from '@windlass/proto/lock/v1/cluster';
 
 /** A node waits for up to 1 s for its leader's status. */
 const statusDeadlineMs = 2_000;
@@ -34,15 +33,15 @@ export class LockNodes {
   }
 
   /**
-   * Asks all nodes at once. Ends as soon as one answer says everything, so a node that hangs only
-   * delays it if there is no leader.
+   * Queries all nodes in parallel. Resolves as soon as one response is conclusive, so a node that
+   * hangs only causes a delay if there is no leader.
    *
    * @returns at least one status; rejects with `unavailable` otherwise
    */
-  statuses(scope: ScopeName): Promise<readonly StatusResponse[]> {
-    const { promise, resolve, reject } = Promise.withResolvers<readonly StatusResponse[]>();
+  statuses(scope: ScopeName): Promise<readonly NodeStatus[]> {
+    const { promise, resolve, reject } = Promise.withResolvers<readonly NodeStatus[]>();
     const requested = new Set<string>();
-    const responses: StatusResponse[] = [];
+    const responses: NodeStatus[] = [];
     const failures: unknown[] = [];
     const requestFromNewNodes = () => {
       for (const address of this.#addresses())
@@ -68,7 +67,7 @@ export class LockNodes {
   }
 
   /**
-   * Calls the node that has answered last, which forwards the call to the leader. Call `statuses`
+   * Calls the node that responded last, which forwards the call to the leader. Call `statuses`
    * first. The call must be safe to repeat.
    */
   async call<Value>(work: (calls: Node['locks']['calls']) => Promise<Value>): Promise<Value> {
@@ -97,7 +96,7 @@ export class LockNodes {
     return [...this.#configured, ...this.#members];
   }
 
-  async #status(address: string, scope: ScopeName): Promise<StatusResponse> {
+  async #status(address: string, scope: ScopeName): Promise<NodeStatus> {
     if (this.#isClosed) throw new WindlassError('unavailable', 'The server is shutting down.');
     const node = this.#nodes.get(address) ?? connect(address, this.#options);
     this.#nodes.set(address, node);
@@ -109,7 +108,7 @@ export class LockNodes {
     if (scope === 'REGIONAL' && members.length > 0) {
       this.#members = members.map((member) => member.address);
     }
-    return status;
+    return toNodeStatus(status);
   }
 
   #forgetOldMembers(): void {
@@ -122,7 +121,15 @@ export class LockNodes {
   }
 }
 
-/** True if the node or its leader is away. The call may have been carried out. */
+export function toNodeStatus(status: StatusResponse): NodeStatus {
+  const members = status.members.map((each) => ({
+    ...each,
+    isVoter: each.role === MemberRole.VOTER,
+  }));
+  return { ...status, members, leader: status.leader && toNodeStatus(status.leader) };
+}
+
+/** True if the node or its leader is unavailable. The call may still have taken effect. */
 export function isTransient(error: unknown): error is GrpcError {
   const codes = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'CANCELLED'];
   return error instanceof GrpcError && codes.includes(error.codeName);
@@ -141,7 +148,7 @@ function connect(address: string, options: GrpcClientOptions) {
 function toUnreachableError(addresses: readonly string[], cause: unknown): WindlassError {
   // grpc-js only passes on the text of a failed handshake.
   const isTls = cause instanceof GrpcError && /certificate|TLS|SSL routines/.test(cause.message);
-  const hint = isTls ? ' The TLS handshake fails: check LOCKS_CA_FILE.' : '';
-  const detail = `No node of the lock manager answers at ${addresses.join(', ')}.${hint}`;
+  const hint = isTls ? ' The TLS handshake failed. Check LOCKS_CA_FILE.' : '';
+  const detail = `The lock manager is unreachable at ${addresses.join(', ')}.${hint}`;
   return new WindlassError('unavailable', detail, { cause });
 }

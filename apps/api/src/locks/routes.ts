@@ -1,4 +1,4 @@
-/** The endpoints for locks. Locks belong to nobody, so the role alone decides on access. */
+/** The endpoints for locks. Locks have no owner, so only the role determines access. */
 import { WindlassError } from '@windlass/errors';
 import { requireRole } from '../auth/roles.ts';
 import type { ApiServer } from '../http/api-server.ts';
@@ -7,7 +7,6 @@ import { pageLimitDefault } from '../http/page.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { reference } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
-import { forceReleaseAction, type LockDeps } from './dependencies.ts';
 import {
   clusterQuery,
   type ForceRelease,
@@ -15,6 +14,7 @@ import {
   locksQuery,
   reasonBytesMax,
 } from './schemas.ts';
+import { forceReleaseAction, type LockDeps } from './start.ts';
 
 export const lockRoutes = [listLocksRoute, lockClusterRoute, forceReleaseRoute];
 
@@ -26,7 +26,7 @@ function listLocksRoute(server: ApiServer, locks: LockDeps): void {
     schema: {
       operationId: 'listLocks',
       summary: 'List held locks',
-      description: 'Who holds each lock, since when, and who waits. For viewers and admins.',
+      description: 'Returns the holders and the queue of each lock. For viewers and admins.',
       tags: ['locks'],
       querystring: locksQuery,
       response: {
@@ -49,9 +49,9 @@ function lockClusterRoute(server: ApiServer, locks: LockDeps): void {
     config: { worksWithoutPostgres: true },
     schema: {
       operationId: 'getLockCluster',
-      summary: 'Look at the nodes of the lock manager',
+      summary: 'Get the status of the lock nodes',
       description:
-        'Which nodes and regions answer, which node leads, and how far the others are behind. Also works without a leader. For viewers and admins.',
+        'Returns which nodes and regions are up, the leader, and the lag of each follower. Also works without a leader. For viewers and admins.',
       tags: ['locks'],
       querystring: clusterQuery,
       response: {
@@ -73,14 +73,14 @@ function forceReleaseRoute(server: ApiServer, locks: LockDeps): void {
     config: { action: forceReleaseAction },
     schema: {
       operationId: 'forceReleaseLock',
-      summary: 'Take a lock away from its holder',
+      summary: 'Force-release a lock',
       description:
-        'Ends the hold with this token, and no other, so it is safe to repeat. The holder may keep working: only fencing protects your data. For admins.',
+        'Releases the lock only if it is held with this token, so it is safe to retry. The holder may keep working: only fencing protects your data. For admins.',
       tags: ['locks'],
       querystring: noQuery,
       body: reference<ForceRelease>('ForceRelease'),
       response: {
-        200: jsonResponse('The hold has ended.', 'ForceReleased'),
+        200: jsonResponse('The lock was released.', 'ForceReleased'),
         ...problemResponses('forbidden', 'conflict', 'deadline'),
       },
     },

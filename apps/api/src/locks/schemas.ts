@@ -1,4 +1,12 @@
-/** What the endpoints for locks take and return. No answer has the ID of a session: it is a secret. */
+/** The requests and responses for locks. No response contains a session ID, which is a secret. */
+import type { Diagnosis } from '@windlass/diagnosis';
+import {
+  holdersShownMax,
+  type Lock,
+  type LockCluster,
+  type ScopeName,
+  waitersShownMax,
+} from '@windlass/lock-status';
 import { type Static, Type } from 'typebox';
 import { listQuery } from '../http/page.ts';
 import {
@@ -11,21 +19,16 @@ import {
   text,
   timestamp,
 } from '../http/schemas/primitives.ts';
-import type { Diagnosis } from '../overview/diagnosis.ts';
+import { schemaFor } from '../overview/schemas.ts';
 
 /** The lock manager's limit. */
 export const keyBytesMax = 1_024;
-/** The lock manager takes 1,024 bytes, which must also hold the user's ID. */
+/** The lock manager accepts 1,024 bytes, including the user's ID. */
 export const reasonBytesMax = 750;
 /** A cursor is a key in base64. */
 const cursorLengthMax = Math.ceil((keyBytesMax * 4) / 3);
 
-/** A page of 200 locks stays below a few MB. */
-export const holdersShownMax = 100;
-export const waitersShownMax = 10;
-
 const scopes = ['REGIONAL', 'GLOBAL'] as const;
-export type ScopeName = (typeof scopes)[number];
 
 const scopeSchema = oneOf(
   'REGIONAL: the locks of this region. GLOBAL: those of all regions.',
@@ -36,7 +39,7 @@ const scopeParameter = Type.Optional(
 );
 const modes = ['exclusive', 'shared', 'semaphore'] as const;
 const clientName = Type.String({ description: 'Chosen by the client. Can be empty.' });
-const readAt = timestamp('When the lock manager answered. Answers are reused for 2 s.');
+const readAt = timestamp('When the lock manager responded. Responses are cached for 2 s.');
 
 const { limit, cursor } = listQuery({}).properties;
 
@@ -65,33 +68,33 @@ const holderSchema = Type.Object(
   },
   { $id: 'LockHolder', description: 'A client that holds a lock.' },
 );
-export type LockHolder = Static<typeof holderSchema>;
 
-const lockSchema = Type.Object(
-  {
-    key: Type.String(),
-    mode: oneOf('How it is held.', modes),
-    summary: Type.String({
-      description: 'Such as `billing-7 #8841, 4 h 12 min`, `shared by 3` or `5 of 5 permits`.',
-    }),
-    permitsMax: nullableInteger('For a semaphore: all its permits.'),
-    holderCount: Type.Integer(),
-    holders: Type.Array(reference<LockHolder>('LockHolder'), {
-      description: `The ${holdersShownMax} oldest holds.`,
-    }),
-    waiterCount: Type.Integer(),
-    waiters: Type.Array(
-      Type.Object({
-        clientName,
-        mode: oneOf('How it wants to hold the lock.', modes),
-        permits: nullableInteger('For a semaphore: the permits that it asks for.'),
+const lockSchema = schemaFor<Lock>()(
+  Type.Object(
+    {
+      key: Type.String(),
+      mode: oneOf('How it is held.', modes),
+      summary: Type.String({
+        description: 'Such as `billing-7 #8841, 4 h 12 min`, `shared by 3` or `5 of 5 permits`.',
       }),
-      { description: `The first ${waitersShownMax} of the queue.` },
-    ),
-  },
-  { $id: 'Lock', description: 'A held lock, with its queue.' },
+      permitsMax: nullableInteger('For a semaphore: the total number of permits.'),
+      holderCount: Type.Integer(),
+      holders: Type.Array(reference<Static<typeof holderSchema>>('LockHolder'), {
+        description: `The ${holdersShownMax} oldest holds.`,
+      }),
+      waiterCount: Type.Integer(),
+      waiters: Type.Array(
+        Type.Object({
+          clientName,
+          mode: oneOf('The requested mode.', modes),
+          permits: nullableInteger('For a semaphore: the requested permits.'),
+        }),
+        { description: `The first ${waitersShownMax} of the queue.` },
+      ),
+    },
+    { $id: 'Lock', description: 'A held lock, with its queue.' },
+  ),
 );
-export type Lock = Static<typeof lockSchema>;
 
 const lockListSchema = Type.Object(
   {
@@ -109,19 +112,18 @@ const nodeSchema = Type.Object(
   {
     name: Type.String({ description: 'Such as `lockmgr-0`; for GLOBAL, `us-east/lockmgr-0`.' }),
     state: oneOf(
-      'behind: it lacks 1,000 entries or more. lost: it does not answer the leader, or without a leader, the API. waiting: it answers, but there is no leader. unknown: it is in another region, and no leader has told about it.',
+      'behind: it lags by 1,000 entries or more. lost: the leader cannot reach it (without a leader: the API). waiting: it is up, but there is no leader. unknown: it is in another region, and no leader has reported on it.',
       ['leading', 'following', 'behind', 'waiting', 'lost', 'unknown'],
     ),
-    isVoter: Type.Boolean({ description: 'False while a new node gets the data.' }),
+    isVoter: Type.Boolean({ description: 'False while a new node is catching up.' }),
     logIndex: nullableInteger(
-      'Up to which entry it has the log, which does not start at 0. Null: unknown.',
+      'The index of its last log entry. The log does not start at 0. Null: unknown.',
     ),
     entriesBehind: nullableInteger('Committed entries that it lacks; null: unknown.'),
-    summary: Type.String({ description: 'Such as `leads` or `4,211 entries behind`.' }),
+    summary: Type.String({ description: 'Such as `leader` or `4,211 entries behind`.' }),
   },
   { $id: 'LockNode', description: 'A node of the lock manager.' },
 );
-export type LockNode = Static<typeof nodeSchema>;
 
 const regionSchema = Type.Object(
   {
@@ -131,46 +133,50 @@ const regionSchema = Type.Object(
       'lost',
       'unknown',
     ]),
-    summary: Type.String({ description: 'Such as `no answer: no other region may fail`.' }),
+    summary: Type.String({ description: 'Such as `unreachable`.' }),
   },
   { $id: 'LockRegion', description: 'A region that takes part in GLOBAL locks.' },
 );
-export type LockRegion = Static<typeof regionSchema>;
 
-const clusterSchema = Type.Object(
-  {
-    scope: scopeSchema,
-    region: Type.String({ description: 'The region of the nodes that the API asks.' }),
-    state: oneOf(
-      'Only `working` grants locks. stopped: there are two groups for GLOBAL locks. off: there are no GLOBAL locks, because there are no other regions.',
-      ['working', 'no-leader', 'stopped', 'off'],
-    ),
-    summary: Type.String({
-      description: 'Such as `3 of 3 answer, 1 may fail`; for GLOBAL, `any region may fail`.',
-    }),
-    leader: nullableText('The name of the node that leads.'),
-    mayFail: Type.Integer({ description: 'How many more nodes may fail; for GLOBAL, regions.' }),
-    commitIndex: Type.Integer({ description: 'The newest entry that is known to be committed.' }),
-    lockCount: Type.Integer({ description: 'Held locks.' }),
-    waiterCount: Type.Integer({ description: 'Requests in all queues.' }),
-    nodes: Type.Array(reference<LockNode>('LockNode'), {
-      description: 'The leader, then by name.',
-    }),
-    regions: Type.Array(reference<LockRegion>('LockRegion'), { description: 'Only for GLOBAL.' }),
-    problems: Type.Array(reference<Diagnosis>('Diagnosis')),
-    readAt,
-  },
-  { $id: 'LockCluster', description: 'The nodes that keep the locks of one scope.' },
+const clusterSchema = schemaFor<LockCluster>()(
+  Type.Object(
+    {
+      scope: scopeSchema,
+      region: Type.String({ description: 'The region of the nodes that the API is connected to.' }),
+      state: oneOf(
+        'Only `working` grants locks. stopped: there are two groups for GLOBAL locks. off: there are no GLOBAL locks, because there are no other regions.',
+        ['working', 'no-leader', 'stopped', 'off'],
+      ),
+      summary: Type.String({
+        description: 'Such as `3 of 3 nodes are up. The cluster can tolerate 1 failure.`',
+      }),
+      leader: nullableText('The name of the leader.'),
+      mayFail: Type.Integer({
+        description: 'How many more node failures it can tolerate. For GLOBAL: region failures.',
+      }),
+      commitIndex: Type.Integer({ description: 'The newest entry that is known to be committed.' }),
+      lockCount: Type.Integer({ description: 'Held locks.' }),
+      waiterCount: Type.Integer({ description: 'Requests in all queues.' }),
+      nodes: Type.Array(reference<Static<typeof nodeSchema>>('LockNode'), {
+        description: 'The leader, then by name.',
+      }),
+      regions: Type.Array(reference<Static<typeof regionSchema>>('LockRegion'), {
+        description: 'Only for GLOBAL.',
+      }),
+      problems: Type.Array(reference<Diagnosis>('Diagnosis')),
+      readAt,
+    },
+    { $id: 'LockCluster', description: 'The nodes that manage the locks of one scope.' },
+  ),
 );
-export type LockCluster = Static<typeof clusterSchema>;
 
 const forceReleaseSchema = Type.Object(
   {
     scope: scopeSchema,
     key: text('The key of the lock.', keyBytesMax, 1),
-    token: integer('The token of the hold to end.', 1, Number.MAX_SAFE_INTEGER),
+    token: integer('The fencing token of the holder.', 1, Number.MAX_SAFE_INTEGER),
     reason: Type.String({
-      description: "Why. It is written to the audit trail, and to the lock manager's log.",
+      description: "The reason. It is written to the audit trail, and to the lock manager's log.",
       maxLength: reasonBytesMax,
       pattern: '\\S',
       'x-form': 'a few words, such as billing-7 hangs',

@@ -1,17 +1,21 @@
-/** Lets all who ask the same question share one call: while it runs, and its result or failure. */
+/** Deduplicates calls by key. Callers share a call in progress, and then its result or failure. */
 import { WindlassError } from '@windlass/errors';
 
-/** The same question is asked at most once in this time. */
+/** The same call is made at most once in this time. */
 const sharedMs = 2_000;
-/** Different questions in this time. For each page, the leader reads all its keys. */
+/** Different keys in this time. For each page, the leader reads all its keys. */
 const keysMax = 50;
 
-type Call<Value> = { readonly result: Promise<Value>; readonly startMs: number; isOver: boolean };
+type Call<Value> = {
+  readonly result: Promise<Value>;
+  readonly startMs: number;
+  isSettled: boolean;
+};
 
 export type SharedCalls<Value> = {
-  /** Rejects with `rate-limited` if there are too many different questions. */
+  /** Rejects with `rate-limited` if there are too many different keys. */
   readonly get: (key: string, load: () => Promise<Value>) => Promise<Value>;
-  /** After a change. Calls in flight are no longer shared either. */
+  /** Use this after a change. Calls in flight are no longer shared either. */
   readonly clear: () => void;
 };
 
@@ -20,8 +24,8 @@ export function createSharedCalls<Value>(monotonicMs: () => number): SharedCalls
   return {
     get: (key, load) => {
       const nowMs = monotonicMs();
-      for (const [each, { isOver, startMs }] of calls) {
-        if (isOver && nowMs - startMs >= sharedMs) calls.delete(each);
+      for (const [each, { isSettled, startMs }] of calls) {
+        if (isSettled && nowMs - startMs >= sharedMs) calls.delete(each);
       }
       const known = calls.get(key);
       if (known !== undefined) return known.result;
@@ -32,9 +36,9 @@ export function createSharedCalls<Value>(monotonicMs: () => number): SharedCalls
         );
       }
       const result = load().finally(() => {
-        call.isOver = true;
+        call.isSettled = true;
       });
-      const call: Call<Value> = { result, startMs: nowMs, isOver: false };
+      const call: Call<Value> = { result, startMs: nowMs, isSettled: false };
       calls.set(key, call);
       return result;
     },

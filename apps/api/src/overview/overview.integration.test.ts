@@ -1,4 +1,5 @@
 import { Operator } from '@windlass/database-model';
+import type { Diagnosis, Overview } from '@windlass/diagnosis';
 import { eventually, isPooled, queryOnce } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
@@ -7,8 +8,6 @@ import {
   finishOldestRevision,
   showDeployment,
 } from '../testing/worker-stand-in.ts';
-import type { Diagnosis } from './diagnosis.ts';
-import type { Overview } from './schemas.ts';
 
 let api: TestApi;
 beforeAll(async () => {
@@ -20,8 +19,9 @@ beforeAll(async () => {
     health: 'Degraded',
     healthReason: 'CrashLoopBackOff',
     healthMessage: 'container app keeps exiting',
+    exitCode: 1,
   });
-  await deploy('refused', 'shop/refused:1', { kind: 'failure' });
+  await deploy('rejected', 'shop/rejected:1', { kind: 'failure' });
   await deploy('cart', 'shop/cart:1', { kind: 'failure', deadLetter: true });
   await failOperation('checkout');
 });
@@ -60,7 +60,9 @@ function fetchOverview(user: string, from = api): Promise<Overview> {
   return eventually(async () => {
     const headers = { prefer: 'wait=10' };
     const overview: Overview = (await from.call(user, 'GET', '/api/v1/overview', { headers })).body;
-    expect(overview.problems.flatMap(({ causes }) => causes)).not.toContain('no answer in time');
+    expect(overview.problems.flatMap(({ causes }) => causes)).not.toContain(
+      'The health check timed out',
+    );
     expect(overview.changes.state).toBe('current');
     return overview;
   });
@@ -70,26 +72,32 @@ const listNames = (problems: readonly Diagnosis[]) =>
   problems.map(({ kind, name }) => `${kind} ${name}`);
 
 it.each(['owner', 'member', 'viewer', 'root'])(
-  '%s sees all problems, worst first',
+  '%s sees all problems, most severe first',
   async (user) => {
     const { problems, parts, changes } = await fetchOverview(user);
     expect(listNames(problems)).toEqual([
       'deployment checkout',
       'windlass reconciler',
       'database checkout',
-      'deployment refused',
+      'deployment rejected',
       'dead-letters dead letters',
     ]);
-    expect(problems[0]).toMatchObject({ userId: 'owner', team: 'shop' });
+    expect(problems[0]).toMatchObject({
+      title: 'New pods crash on startup (exit code 1)',
+      userId: 'owner',
+      team: 'shop',
+    });
     expect(problems[0]?.next.filter(({ action }) => action === 'rollback')).toEqual(
-      user === 'viewer' ? [] : [{ action: 'rollback', label: 'roll back to 1', revision: 1 }],
+      user === 'viewer'
+        ? []
+        : [{ action: 'rollback', label: 'Roll back to revision 1', revision: 1 }],
     );
-    const others = user === 'viewer' || user === 'root' ? ['not connected', 'not connected'] : [];
+    const others = user === 'viewer' || user === 'root' ? ['Not connected', 'Not connected'] : [];
     expect(parts.map(({ summary }) => summary)).toEqual([
       '2 in total, 1 degraded',
       '1 in total, 1 with a failed operation',
       ...others,
-      expect.stringMatching(/^nobody reconciles; .*; 1 dead letter$/),
+      'Control plane has 2 issues',
     ]);
     expect(changes.items).toHaveLength(7);
     expect(changes.items[0]).toMatchObject({ userId: 'owner', summary: 'restart: failed' });
@@ -99,12 +107,12 @@ it.each(['owner', 'member', 'viewer', 'root'])(
   },
 );
 
-it('a stranger sees none of them, not even as a number', async () => {
+it('a user outside the team sees none of them, not even in the counts', async () => {
   const overview = await fetchOverview('stranger');
   expect(overview).toMatchObject({ problemCount: 0, problems: [], changes: { items: [] } });
   expect(overview.parts).toMatchObject([
-    { summary: 'none' },
-    { summary: 'none' },
+    { summary: 'None' },
+    { summary: 'None' },
     { counts: { deadLetters: 0 } },
   ]);
   const why = (name: string) => api.call('stranger', 'GET', `/api/v1/why/${name}`);
@@ -120,7 +128,7 @@ it('explains the other names of the overview too', async () => {
   expect(body.items).toMatchObject([{ state: 'no-leader' }]);
 });
 
-it('without NATS, names it first', async () => {
+it('lists a NATS outage first', async () => {
   const alone = await startTestApi({ databaseUrl: api.databaseUrl, nats: null });
   try {
     const [first] = (await fetchOverview('owner', alone)).problems;
@@ -131,7 +139,7 @@ it('without NATS, names it first', async () => {
 });
 
 // PgBouncer would reject the option.
-it.skipIf(isPooled)('names a PostgreSQL that can be read but not written', async () => {
+it.skipIf(isPooled)('reports a read-only PostgreSQL', async () => {
   const databaseUrl = `${api.databaseUrl}?options=-c%20default_transaction_read_only%3Don`;
   const standby = await startTestApi({ databaseUrl, nats: null });
   try {
@@ -151,7 +159,7 @@ it.skipIf(isPooled)('names a PostgreSQL that can be read but not written', async
   }
 });
 
-it('names a paused deployment only if too few of its pods serve', async () => {
+it('lists a paused deployment only if too few of its pods are ready', async () => {
   const request = await deploy('paused', 'shop/paused:1');
   const namesWith = async (readyReplicas: number) => {
     await showDeployment(api, request, { health: 'Suspended', replicas: 2, readyReplicas });
@@ -161,7 +169,7 @@ it('names a paused deployment only if too few of its pods serve', async () => {
   expect(await namesWith(2)).not.toContain('deployment paused');
 });
 
-it('the next steps end the problems', async () => {
+it('the next steps resolve the problems', async () => {
   const fetchStep = async (name: string, action: string) => {
     const items: Diagnosis[] = (await api.call('member', 'GET', `/api/v1/why/${name}`)).body.items;
     return items.flatMap(({ next }) => next).find((step) => step.action === action)?.id;
@@ -172,12 +180,12 @@ it('the next steps end the problems', async () => {
     `/api/v1/operations/${await fetchStep('checkout', 'retry')}/retry`,
   );
   await api.call('member', 'DELETE', `/api/v1/dead-letters/${await fetchStep('cart', 'drop')}`);
-  await showDeployment(api, await deploy('refused', 'shop/refused:2'));
+  await showDeployment(api, await deploy('rejected', 'shop/rejected:2'));
   const { problems } = await fetchOverview('member');
   expect(listNames(problems)).toEqual(['deployment checkout', 'windlass reconciler']);
 });
 
-it('names the changes that no worker takes, but not those that wait for a retry', async () => {
+it('reports the changes that no worker claims, but not those that wait for a retry', async () => {
   await api.call('owner', 'PUT', '/api/v1/deployments/fine', {
     body: { namespace: 'shop', image: 'shop/fine:2' },
   });
@@ -192,7 +200,7 @@ it('names the changes that no worker takes, but not those that wait for a retry'
     await summaryAfter(`
       UPDATE revisions SET created_at = ${ago}, ended_at = ended_at - interval '1 h';
       UPDATE database_operations SET next_look_at = ${ago}, ended_at = ended_at - interval '1 h'`),
-  ).toMatch(/^2 changes are not applied, the oldest for /);
+  ).toMatch(/^2 changes have been waiting for up to /);
   expect(
     await summaryAfter(`
       UPDATE revisions SET not_before = now() + interval '1 h' WHERE status = 'OPEN';

@@ -1,4 +1,5 @@
 /** GET /api/v1/overview and /api/v1/why/:name. Read next: sources.ts. */
+import { type Diagnosis, restrictToAccess } from '@windlass/diagnosis';
 import { isInScope } from '@windlass/postgres';
 import { Type } from 'typebox';
 import type { ApiServer } from '../http/api-server.ts';
@@ -6,7 +7,6 @@ import { type Caller, toScope } from '../http/caller.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { text } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
-import { type Diagnosis, withoutChanges } from './diagnosis.ts';
 import type { OverviewReader } from './sources.ts';
 import { waitMsDefault } from './timed-reader.ts';
 
@@ -28,9 +28,9 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
     config: { worksWithoutPostgres: true },
     schema: {
       operationId: 'getOverview',
-      summary: 'See what is wrong',
+      summary: 'Get the status overview',
       description:
-        'The problems of this region, worst first, a line for each job, and the changes of the last hour. Each part has 500 ms to answer by default, and says how old it is.',
+        'Returns the problems of this region by severity, a summary for each job, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data.',
       tags: ['overview'],
       querystring: noQuery,
       headers: waitHeaders,
@@ -38,7 +38,7 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
     },
     handler: async ({ caller, headers }) => {
       const overview = await reader.overview(toScope(caller), parseWaitMs(headers));
-      return { ...overview, problems: forCaller(overview.problems, caller) };
+      return { ...overview, problems: presentToCaller(overview.problems, caller) };
     },
   });
   server.route({
@@ -47,21 +47,21 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
     config: { worksWithoutPostgres: true },
     schema: {
       operationId: 'explain',
-      summary: 'See why something is in its state',
+      summary: 'Explain the state of a resource',
       description:
-        'For each deployment, database, stream application and held lock with this name: its state, since when, the cause, what still works, and the next steps.',
+        'Returns a diagnosis for each deployment, database, stream application and held lock with this name: its state, the cause, the impact, and the next steps.',
       tags: ['overview'],
       params: Type.Object({ name: text('The name, or the key of a lock.', 512, 1) }),
       querystring: noQuery,
       headers: waitHeaders,
       response: {
-        200: jsonResponse('All things with this name.', 'DiagnosisList'),
+        200: jsonResponse('All resources with this name.', 'DiagnosisList'),
         ...problemResponses('not-found'),
       },
     },
     handler: async ({ caller, params, headers }) => {
       const { items, note } = await reader.why(toScope(caller), params.name, parseWaitMs(headers));
-      return { items: forCaller(items, caller), note };
+      return { items: presentToCaller(items, caller), note };
     },
   });
 }
@@ -73,12 +73,12 @@ function parseWaitMs({ prefer }: Readonly<Record<string, unknown>>): number {
 }
 
 /** Adds the teams, and removes the advice that a viewer isn't allowed to follow. */
-function forCaller(diagnoses: readonly Diagnosis[], caller: Caller): Diagnosis[] {
+function presentToCaller(diagnoses: readonly Diagnosis[], caller: Caller): Diagnosis[] {
   const writable = toScope({ ...caller, role: caller.role === 'admin' ? 'admin' : 'user' });
   return diagnoses.map((each) => {
     const { namespace, userId = null } = each;
     if (namespace === null) return each;
-    const shown = isInScope(writable, { namespace, userId }) ? each : withoutChanges(each);
-    return { ...shown, team: caller.teams.findTeam(namespace) };
+    const access = isInScope(writable, { namespace, userId }) ? 'write' : 'read';
+    return { ...restrictToAccess(each, access), team: caller.teams.findTeam(namespace) };
   });
 }

@@ -1,5 +1,6 @@
 /** The responses of /overview and /why. */
-import { type Static, Type } from 'typebox';
+import type { Diagnosis, NextStep, Overview } from '@windlass/diagnosis';
+import { type Static, type TSchema, Type } from 'typebox';
 import {
   nullableText,
   nullableTimestamp,
@@ -7,15 +8,121 @@ import {
   reference,
   timestamp,
 } from '../http/schemas/primitives.ts';
-import { changeSchema, type Diagnosis, diagnosisSchemas } from './diagnosis.ts';
+
+type DeepReadonly<Value> = { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
+type IfSame<Left, Right> = [Left, Right] extends [Right, Left] ? unknown : never;
+
+/** Returns the schema. It only compiles if the schema describes this type of a pure package. */
+export function schemaFor<Model>() {
+  return <Schema extends TSchema>(
+    schema: Schema & IfSame<DeepReadonly<Static<Schema>>, DeepReadonly<Model>>,
+  ): Schema => schema;
+}
+
+const stepSchema = schemaFor<NextStep>()(
+  Type.Object(
+    {
+      action: oneOf('What to do with the resource. Clients should ignore unknown actions.', [
+        'logs',
+        'events',
+        'compare',
+        'rollback',
+        'restart',
+        'resume',
+        'recreate',
+        'retry',
+        'backups',
+        'backup',
+        'dead-letters',
+        'replay',
+        'drop',
+        'delete',
+        'lock',
+        'locks',
+        'streams',
+        'runbook',
+      ]),
+      label: Type.String({
+        description: 'A label for a link or button, such as `Roll back to revision 40`.',
+      }),
+      revision: Type.Optional(
+        Type.Integer({
+          description:
+            'For `compare` and `rollback`. A rollback without it only restores the pods.',
+        }),
+      ),
+      previous: Type.Optional(
+        Type.Boolean({ description: 'For `logs`: read the logs of the crashed container.' }),
+      ),
+      id: Type.Optional(Type.String({ description: 'The ID of the operation or dead letter.' })),
+      path: Type.Optional(Type.String({ description: 'For `runbook`: its path on this server.' })),
+    },
+    { $id: 'NextStep', description: 'A suggested action.' },
+  ),
+);
+
+const diagnosisSchema = schemaFor<Diagnosis>()(
+  Type.Object(
+    {
+      kind: oneOf('The kind of resource.', [
+        'deployment',
+        'database',
+        'dead-letters',
+        'locks',
+        'stream',
+        'windlass',
+      ]),
+      name: Type.String({ description: 'Such as `checkout`. For a stream, the application.' }),
+      namespace: nullableText('For deployments and databases.'),
+      userId: Type.Optional(
+        Type.String({ description: 'For deployments and databases: the creator.' }),
+      ),
+      team: Type.Optional(
+        nullableText('For deployments and databases: the team. Null in a shared namespace.'),
+      ),
+      scope: Type.Optional(oneOf('For locks.', ['REGIONAL', 'GLOBAL'])),
+      severity: oneOf(
+        'critical: something is failing now. warning: it will get worse without action. none: no problem.',
+        ['critical', 'warning', 'none'],
+      ),
+      state: Type.String({ description: 'For programs, such as `degraded` or `backups-missing`.' }),
+      since: nullableTimestamp('When this state began; null: unknown.'),
+      title: Type.String({
+        description: 'A short headline, such as `New pods crash on startup (exit code 1)`.',
+      }),
+      summary: Type.String({
+        description:
+          "The details, including Kubernetes' own reason. Same as `title` if there are none.",
+      }),
+      causes: Type.Array(Type.String(), {
+        description: 'Causes and further notes, one line each.',
+      }),
+      stillWorks: nullableText('What is not affected, such as `3 pods are serving traffic`.'),
+      next: Type.Array(Type.Unsafe<NextStep>({ $ref: 'NextStep#' }), {
+        description: 'In the recommended order.',
+      }),
+    },
+    { $id: 'Diagnosis', description: 'The state of one resource, its cause, and what to do next.' },
+  ),
+);
+
+export const diagnosisSchemas = [stepSchema, diagnosisSchema];
+
+const changeSchema = Type.Object({
+  kind: oneOf('What was changed.', ['deployment', 'database']),
+  name: Type.String(),
+  at: timestamp('When the change was accepted.'),
+  userId: Type.String({ description: 'Who requested it. `windlass` for an automatic repair.' }),
+  summary: Type.String({ description: 'Such as `revision 41: image 1.9.2 -> 1.9.3`.' }),
+});
 
 const freshness = {
   state: oneOf(
-    'outdated: this is the last that is known. unavailable: nothing is known. not-connected: this region does not use the job.',
+    'outdated: the last known data. unavailable: there is no data. not-connected: this region does not use the job.',
     ['current', 'outdated', 'unavailable', 'not-connected'],
   ),
   readAt: nullableTimestamp('When the data was read; null if there is none.'),
-  note: nullableText('For outdated data, such as `40 s old`.'),
+  note: nullableText('For outdated data, such as `as of 40 s ago`.'),
 };
 
 const partSchema = Type.Object({
@@ -26,7 +133,7 @@ const partSchema = Type.Object({
     'streams',
     'windlass',
   ]),
-  summary: Type.String({ description: 'Such as `1,204 in total, 1 degraded, 3 rolling`.' }),
+  summary: Type.String({ description: 'Such as `1,204 in total, 1 degraded, 3 rolling out`.' }),
   counts: Type.Unsafe<Readonly<Record<string, number>>>({
     type: 'object',
     additionalProperties: { type: 'number' },
@@ -34,38 +141,39 @@ const partSchema = Type.Object({
   }),
   ...freshness,
 });
-export type Part = Static<typeof partSchema>;
-export type Freshness = Pick<Part, keyof typeof freshness>;
 
-const overviewSchema = Type.Object(
-  {
-    at: timestamp('When this was written. Ages in the sentences count from here.'),
-    summary: Type.String({ description: 'Such as `3 things need somebody`.' }),
-    problemCount: Type.Integer({ description: 'Also those that are left out of `problems`.' }),
-    problems: Type.Array(reference<Diagnosis>('Diagnosis'), {
-      description: 'Worst first; at most 50.',
-    }),
-    parts: Type.Array(partSchema, {
-      description: 'Only viewers and admins get locks and streams.',
-    }),
-    changes: Type.Object(
-      { items: Type.Array(changeSchema), ...freshness },
-      { description: 'Of the last hour, newest first; at most 20, and 3 of each thing.' },
-    ),
-  },
-  {
-    $id: 'Overview',
-    description: 'What is wrong in this region, as far as the caller may see it.',
-  },
+const overviewSchema = schemaFor<Overview>()(
+  Type.Object(
+    {
+      at: timestamp('When the overview was generated. Ages in its texts are relative to this.'),
+      summary: Type.String({ description: 'Such as `3 issues need attention`.' }),
+      problemCount: Type.Integer({
+        description: 'Includes those that are omitted from `problems`.',
+      }),
+      problems: Type.Array(reference<Diagnosis>('Diagnosis'), {
+        description: 'Most severe first; at most 50.',
+      }),
+      parts: Type.Array(partSchema, {
+        description: 'Only viewers and admins get locks and streams.',
+      }),
+      changes: Type.Object(
+        { items: Type.Array(changeSchema), ...freshness },
+        { description: 'Of the last hour, newest first; at most 20, and 3 per resource.' },
+      ),
+    },
+    {
+      $id: 'Overview',
+      description: 'The status of this region, limited to what the caller may see.',
+    },
+  ),
 );
-export type Overview = Static<typeof overviewSchema>;
 
 const diagnosisListSchema = Type.Object(
   {
-    items: Type.Array(reference<Diagnosis>('Diagnosis'), { description: 'Worst first.' }),
-    note: nullableText('Says so if a part could not be asked.'),
+    items: Type.Array(reference<Diagnosis>('Diagnosis'), { description: 'Most severe first.' }),
+    note: nullableText('Set if the result may be incomplete because of an outage.'),
   },
-  { $id: 'DiagnosisList', description: 'All things with one name.' },
+  { $id: 'DiagnosisList', description: 'All resources with the same name.' },
 );
 
 export const overviewSchemas = [...diagnosisSchemas, overviewSchema, diagnosisListSchema];

@@ -1,17 +1,37 @@
-/** Asks all parts at the same time. Read next: timed-reader.ts, assemble.ts. */
+/** Reads all parts of the overview in parallel. Read next: timed-reader.ts, @windlass/diagnosis. */
 import type { DatabaseStore } from '@windlass/database-store';
 import type { StatusStore } from '@windlass/deployment-store';
+import {
+  assembleOverview,
+  type Change,
+  chooseChanges,
+  type Diagnosis,
+  diagnoseReplication,
+  diagnoseRestore,
+  diagnoseUnknownObjects,
+  type Overview,
+  type PartName,
+  type PartReport,
+  type Reading,
+  reportControlPlane,
+  restoreShownMs,
+  sortBySeverity,
+} from '@windlass/diagnosis';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Replication } from '@windlass/nats';
-import type { Journal, Scope } from '@windlass/postgres';
+import type { Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
-import { assembleOverview, chooseChanges, sortBySeverity } from './assemble.ts';
-import type { Diagnosis, JobReports, PartReport } from './diagnosis.ts';
-import { type RecoverySource, readRecoveryProblems } from './recovery.ts';
-import type { Overview, Part } from './schemas.ts';
-import { createTimedReader, type Reading, waitMsDefault } from './timed-reader.ts';
-import { replicationProblems, reportWindlass } from './windlass.ts';
+import { createTimedReader, waitMsDefault } from './timed-reader.ts';
+
+/** What deployments and databases provide. Each returns only what is in the scope. */
+export type JobReports = {
+  readonly report: (scope: Scope) => Promise<PartReport>;
+  /** Empty if there is nothing with this name. */
+  readonly diagnose: (scope: Scope, name: string) => Promise<readonly Diagnosis[]>;
+  /** Newest first. */
+  readonly changes: (scope: Scope, ageMs: number, limit: number) => Promise<readonly Change[]>;
+};
 
 export type OverviewSources = {
   readonly deployments: JobReports;
@@ -30,7 +50,9 @@ export type OverviewSources = {
     Pick<StatusStore, 'countDeadLetters' | 'readStalledRevisions'> &
     Pick<DatabaseStore, 'countDatabases' | 'readLeader' | 'readStalledOperations'>;
   readonly inspectNats: () => Promise<Replication>;
-  readonly recovery: RecoverySource;
+  readonly recovery: Pick<RecoveryStore, 'listUnknown' | 'listCatchUps'> & {
+    readonly installation: () => Promise<string>;
+  };
   /** Also resolves if the API has no access to a cluster. */
   readonly pingKubernetes: () => Promise<void>;
   readonly nowMs: () => number;
@@ -40,17 +62,17 @@ export type OverviewSources = {
 export type OverviewReader = {
   /** @param waitMs how long each part may take */
   readonly overview: (scope: Scope, waitMs: number) => Promise<Overview>;
-  /** @throws WindlassError `not-found`; `unavailable` if a part that may know the name doesn't answer */
+  /** @throws WindlassError `not-found`; `unavailable` if a part that may have the name is down */
   readonly why: (
     scope: Scope,
     name: string,
     waitMs: number,
   ) => Promise<{ items: Diagnosis[]; note: string | null }>;
-  readonly connectedJobs: () => Exclude<Part['name'], 'windlass'>[];
+  readonly connectedJobs: () => Exclude<PartName, 'windlass'>[];
 };
 
 const changesAgeMs = 3_600_000;
-/** Of each job. More than are shown, because `chooseChanges` skips some. */
+/** Per job. More than are shown, because `chooseChanges` skips some. */
 const changesReadMax = 60;
 /** For /why. It includes the time for the pods. */
 const diagnoseDeadlineMs = 2_000;
@@ -63,7 +85,7 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     databases: createTimedReader(sources.databases.report, sources),
     locks: createTimedReader(locks.report, sources),
     streams: createTimedReader(streams.report, sources),
-    windlass: createTimedReader((scope) => readWithRecovery(sources, scope), sources),
+    windlass: createTimedReader((scope) => readControlPlane(sources, scope), sources),
   };
   const readChanges = createTimedReader((scope) => readRecentChanges(sources, scope), sources);
   const inspectNats = createTimedReader(sources.inspectNats, sources);
@@ -76,14 +98,12 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
   ];
 
   const overview = async (scope: Scope, waitMs: number) => {
-    const names: readonly Part['name'][] =
+    const names: readonly PartName[] =
       scope.userId === null
         ? ['deployments', 'databases', 'locks', 'streams', 'windlass']
         : ['deployments', 'databases', 'windlass'];
     const connected = [...connectedJobs(), 'windlass'];
-    const readPart = async (
-      name: Part['name'],
-    ): Promise<[Part['name'], Reading<PartReport> | null]> => [
+    const readPart = async (name: PartName): Promise<[PartName, Reading<PartReport> | null]> => [
       name,
       connected.includes(name) ? await readers[name](scope, waitMs) : null,
     ];
@@ -95,16 +115,18 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     ]);
     const pings = { nats: nats.failure, kubernetes: kubernetes.failure };
     const replication = nats.failure === null ? nats.value : null;
-    const warnings = replication === null ? [] : replicationProblems(replication);
+    const warnings = replication === null ? [] : diagnoseReplication(replication);
     return assembleOverview({ parts: new Map(parts), changes, pings, warnings }, nowMs());
   };
-  return { overview, why: (...call) => why(sources, overview, ...call), connectedJobs };
+  return { overview, why: (...args) => why(sources, overview, ...args), connectedJobs };
 }
 
-async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): Promise<PartReport> {
-  // The reads below also work on a server that can't save changes.
+async function readControlPlane(sources: OverviewSources, scope: Scope): Promise<PartReport> {
+  const { stores, nowMs } = sources;
+  // The reads below would also succeed on a read-only server.
   await stores.ping();
-  const [outbox, leader, databases, deadLetters, ...stalled] = await Promise.all([
+  const [recovery, outbox, leader, databases, deadLetters, ...stalled] = await Promise.all([
+    scope.userId === null ? readRecoveryProblems(sources) : [],
     stores.outboxLag(),
     stores.readLeader(),
     stores.countDatabases(scope),
@@ -112,18 +134,18 @@ async function readWindlass({ stores, nowMs }: OverviewSources, scope: Scope): P
     stores.readStalledRevisions(),
     stores.readStalledOperations(),
   ]);
-  return reportWindlass(
-    { outbox, leader, hasDatabases: databases > 0, deadLetters, stalled },
-    nowMs(),
-  );
+  const facts = { outbox, leader, hasDatabases: databases > 0, deadLetters, stalled };
+  const report = reportControlPlane(facts, nowMs());
+  return { ...report, problems: [...report.problems, ...recovery] };
 }
 
-async function readWithRecovery(sources: OverviewSources, scope: Scope): Promise<PartReport> {
-  const [report, problems] = await Promise.all([
-    readWindlass(sources, scope),
-    scope.userId === null ? readRecoveryProblems(sources.recovery, sources.nowMs()) : [],
+async function readRecoveryProblems({ recovery, nowMs }: OverviewSources) {
+  const [unknown, catchUps] = await Promise.all([
+    recovery.listUnknown(),
+    recovery.listCatchUps(restoreShownMs),
   ]);
-  return { ...report, problems: [...report.problems, ...problems] };
+  const installation = unknown.length === 0 ? null : await recovery.installation();
+  return [...diagnoseRestore(catchUps, nowMs()), ...diagnoseUnknownObjects(unknown, installation)];
 }
 
 async function readRecentChanges({ deployments, databases, nowMs }: OverviewSources, scope: Scope) {
@@ -137,7 +159,7 @@ function toSlug(name: string): string {
   return name.toLowerCase().replaceAll(' ', '-');
 }
 
-/** Other names of the overview, such as a lock node, have the answer that the overview has. */
+/** Any other name, such as that of a lock node, is looked up among the problems of the overview. */
 async function why(
   { deployments, databases, locks, streams }: OverviewSources,
   overview: OverviewReader['overview'],
@@ -149,18 +171,19 @@ async function why(
   const stored = await readWithin(diagnoses, Math.max(waitMs, diagnoseDeadlineMs));
   const seesAll = scope.userId === null;
   const named = [...(stored ?? []).flat(), ...(seesAll ? streams.diagnose(name) : [])];
-  // An outage of the lock manager must not delay the answer about something else.
+  // An outage of the lock manager must not delay the diagnosis of another resource.
   const lockWaitMs = named.length > 0 ? waitMsDefault : Math.max(waitMs, diagnoseDeadlineMs);
   const held = seesAll ? await readWithin(locks.diagnose(name), lockWaitMs) : [];
   const found = [...named, ...(held ?? [])];
   const isNamed = (each: Diagnosis) => toSlug(each.name) === toSlug(name);
   const items = found.length > 0 ? found : (await overview(scope, waitMs)).problems.filter(isNamed);
-  const outage = 'PostgreSQL does not answer, so deployments and databases cannot be looked up.';
+  const outage = 'PostgreSQL is unavailable, so deployments and databases cannot be looked up.';
   if (items.length > 0)
     return { items: sortBySeverity(items), note: stored === null ? outage : null };
   if (stored === null) throw new WindlassError('unavailable', outage);
   if (held === null) {
-    const detail = "Nothing else has this name, and the lock manager doesn't respond.";
+    const detail =
+      'No deployment, database or stream application has this name. Locks could not be checked, because the lock manager is unavailable.';
     throw new WindlassError('unavailable', detail);
   }
   const kinds = seesAll

@@ -1,32 +1,21 @@
-/** Gives each part of the overview its own time, and keeps its last answer for when it has none. */
+/** Gives each part of the overview its own timeout, and caches its last result as a fallback. */
 import { pause } from '@windlass/base';
+import type { Reading } from '@windlass/diagnosis';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 
-/** For a page that polls. A caller who only asks once can wait longer. */
+/** For a page that polls. A caller that sends a single request can wait longer. */
 export const waitMsDefault = 500;
-/** A part that has been silent for this long isn't just slow. */
+/** A part that hasn't responded for this long isn't just slow. */
 const outageAfterMs = 5_000;
-/** If nobody has asked for longer, the part may have worked between two failures. */
+/** If two failed reads are further apart, the part may have recovered between them. */
 const sameOutageMs = 300_000;
 
-export type Failure = {
-  /** Such as `no answer in time`. */
-  readonly reason: string;
-  /** False if it may only be slow at the moment. */
-  readonly isCertain: boolean;
-  /** The first failure after its last answer, as far as somebody has asked. */
-  readonly sinceMs: number;
-};
-
-/** With a failure, `value` is from an earlier call, or null. */
-export type Reading<Value> = { readonly value: Value | null; readonly failure: Failure | null };
-
 /**
- * Admins and viewers all see the same. They share a call that is under way, so a part that hangs
- * gets one call, and they share the last answer. Nothing is kept for other users.
+ * Admins and viewers all see the same data. They share a read in progress, so a part that hangs is
+ * only called once, and they share the last result. Nothing is cached for other users.
  *
  * @returns a function that never rejects
  */
@@ -41,7 +30,7 @@ export function createTimedReader<Value>(
   const start = (scope: Scope) => ({
     value: Promise.resolve(scope).then(async () => {
       const value = await read(scope);
-      // Also if it comes too late for its caller: a part that responds is slow, not down.
+      // Even if it is too late for its caller: a part that responds is slow, not down.
       failing = null;
       return value;
     }),
@@ -50,9 +39,9 @@ export function createTimedReader<Value>(
   const startShared = (scope: Scope) => {
     const call = start(scope);
     const value = call.value
-      .then((value) => {
-        last = value;
-        return value;
+      .then((result) => {
+        last = result;
+        return result;
       })
       .finally(() => {
         shared = null;
@@ -90,8 +79,8 @@ export function createTimedReader<Value>(
 }
 
 function describeFailure(error: unknown, isLate: boolean): string {
-  if (isLate) return 'no answer in time';
+  if (isLate) return 'The health check timed out';
   return error instanceof WindlassError
     ? error.detail
-    : 'an internal error; see the log of the API';
+    : "An internal error occurred. See the API's logs.";
 }

@@ -1,28 +1,33 @@
 /**
- * Listens to the lease consumers over core NATS. Each process of the API listens for itself, and
- * keeps what it hears in memory. It needs neither AWS nor PostgreSQL.
+ * Listens to the lease consumers over core NATS. Each process of the API has its own
+ * subscription, and keeps the state in memory. It needs neither AWS nor PostgreSQL.
  *
- * Read next: application.ts (what is remembered), findings.ts (what is a problem).
+ * Read next: src/status in @windlass/stream-model.
  */
 import { type Clock, pause } from '@windlass/base';
+import type { Diagnosis, PartReport } from '@windlass/diagnosis';
 import { type Bus, type CoreMessage, patterns, subscribeCore } from '@windlass/nats';
+import {
+  diagnoseStreams,
+  presentStreams,
+  reportStreams,
+  type Streams,
+  WorkerRegistry,
+} from '@windlass/stream-model/status';
 import type { Log, Metrics } from '@windlass/telemetry';
-import type { Diagnosis, PartReport } from '../overview/diagnosis.ts';
-import { diagnoseStreams, presentStreams, reportStreams } from './present.ts';
-import { WorkerRegistry } from './roster.ts';
-import type { Streams } from './schemas.ts';
+import { parseStatus } from './parse-status.ts';
 
-/** The client needs up to 20 s to notice a dead connection. By then, all workers would seem silent. */
+/** The client needs up to 20 s to notice a dead connection. By then, all workers would time out. */
 const pingMs = 1_000;
-/** A sender repeats its bad message every few seconds. */
-const warnEachMs = 60_000;
+/** A sender repeats its invalid message every few seconds. */
+const warnIntervalMs = 60_000;
 
 export type StreamDeps = {
-  /** Whether a consumer has been heard of. */
+  /** Whether any consumer has reported its status. */
   readonly isConnected: () => boolean;
   readonly read: () => Streams;
   readonly report: () => PartReport;
-  /** The applications with this name, also healthy ones. */
+  /** The applications with this name, including healthy ones. */
   readonly diagnose: (name: string) => readonly Diagnosis[];
 };
 
@@ -45,17 +50,18 @@ export function createStreamMonitor(options: {
   const { signal } = controller;
   const rejected = metrics.counter(
     'stream_statuses_refused_total',
-    'Messages of lease consumers that were malformed, or above a limit.',
+    'Status messages from lease consumers that were malformed or exceeded a limit.',
     [],
   );
   let warnedMs = -Infinity;
 
   function onMessage(message: CoreMessage): void {
     const nowMs = clock.monotonicMs();
-    const reason = registry.receive(message, nowMs);
+    const status = parseStatus(message);
+    const reason = status.ok ? registry.receive(status.value, nowMs) : status.error;
     if (reason === null) return;
     rejected.inc();
-    if (nowMs - warnedMs < warnEachMs) return;
+    if (nowMs - warnedMs < warnIntervalMs) return;
     warnedMs = nowMs;
     log.warn('stream_status_refused', { subject: message.subject, reason });
   }

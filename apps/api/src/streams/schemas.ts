@@ -1,4 +1,6 @@
 /** The response of GET /streams. */
+import type { Diagnosis } from '@windlass/diagnosis';
+import { type Streams, workerStates } from '@windlass/stream-model/status';
 import { type Static, Type } from 'typebox';
 import {
   nullableInteger,
@@ -8,8 +10,7 @@ import {
   reference,
   timestamp,
 } from '../http/schemas/primitives.ts';
-import { type Diagnosis, diagnosisSchemas } from '../overview/diagnosis.ts';
-import { workerStates } from './application.ts';
+import { diagnosisSchemas, schemaFor } from '../overview/schemas.ts';
 
 const shardFields = {
   id: Type.String({ description: 'Such as `shardId-000000000017`.' }),
@@ -26,10 +27,10 @@ const lagFields = {
 const workerSchema = Type.Object({
   name: Type.String(),
   state: oneOf(
-    "unable: it runs, but can't read. failed: it ended with an error. silent: no message for 12 s.",
+    "unable: it is running, but can't read. failed: it exited with an error. silent: it hasn't reported for 12 s.",
     workerStates,
   ),
-  summary: Type.String({ description: 'Such as `silent for 12 s: its 10 shards are taken over`.' }),
+  summary: Type.String({ description: 'Such as `unresponsive for 12 s (10 shards reassigned)`.' }),
   heardAt: timestamp('When its last message arrived.'),
   shards: Type.Array(
     Type.Object({
@@ -54,7 +55,7 @@ const behindSchema = Type.Object({
   ),
   error: nullableText('Why the last attempt to read or store it failed.'),
   summary: Type.String({
-    description: 'Such as `shard 17 is 41 min behind and growing; records will be lost in 23 h`.',
+    description: 'Such as `Shard 17 is 41 min behind, but catching up`.',
   }),
 });
 
@@ -70,41 +71,46 @@ const applicationSchema = Type.Object(
   {
     name: Type.String(),
     stream: Type.String({ description: 'The Kinesis stream that it reads.' }),
-    summary: Type.String({ description: 'Such as `30 shards, 3 workers, at most 10 each`.' }),
+    summary: Type.String({ description: 'Such as `30 shards, 3 workers, at most 10 per worker`.' }),
     diagnosis: reference<Diagnosis>('Diagnosis'),
-    shardCount: nullableInteger('Shards that can be read now; null: no worker knows yet.'),
+    shardCount: nullableInteger('Shards that can be read now; null: not reported yet.'),
     workerCount: Type.Integer({ description: 'Workers that send messages.' }),
     shardsPerWorkerMax: nullableInteger('The maximum that the workers have agreed on.'),
     retentionSeconds: nullableInteger('How long the stream keeps its records; null: unknown.'),
     workers: Type.Array(workerSchema, { description: 'Sorted by name.' }),
     otherWorkers: Type.Array(Type.String(), {
-      description: "Workers that have leases, but that the API hasn't heard of, such as KCL's.",
+      description: "Workers that hold leases, but don't report to the API, such as KCL workers.",
     }),
-    unread: Type.Array(Type.Object({ ...shardFields, since: timestamp('At least since then.') }), {
-      description: 'Shards that nobody reads, sorted by ID.',
-    }),
+    unread: Type.Array(
+      Type.Object({ ...shardFields, since: timestamp('Unread since at least this time.') }),
+      {
+        description: 'Shards that no worker reads, sorted by ID.',
+      },
+    ),
     behindCount: Type.Integer({ description: 'Shards that are more than a minute behind.' }),
-    behind: Type.Array(behindSchema, { description: 'The worst 20 of them, the worst first.' }),
+    behind: Type.Array(behindSchema, {
+      description: 'The 20 with the most lag, in descending order.',
+    }),
     moves: Type.Array(moveSchema, { description: 'The last 20, newest first.' }),
   },
   { $id: 'StreamApplication', description: 'The workers that read one stream together.' },
 );
-export type StreamApplication = Static<typeof applicationSchema>;
 
-const streamsSchema = Type.Object(
-  {
-    state: oneOf(
-      'starting: the API has only listened for some seconds, so workers can be missing. stale: it has no connection to NATS.',
-      ['current', 'starting', 'stale'],
-    ),
-    summary: Type.String({ description: 'Such as `30 shards on 3 workers, 1 behind`.' }),
-    asOf: nullableTimestamp('The time that all this describes; null: NATS was never reached.'),
-    applications: Type.Array(reference<StreamApplication>('StreamApplication'), {
-      description: 'Sorted by name.',
-    }),
-  },
-  { $id: 'Streams', description: 'What the lease consumers of this region report.' },
+const streamsSchema = schemaFor<Streams>()(
+  Type.Object(
+    {
+      state: oneOf(
+        'starting: the API has just started, so some workers may be missing. stale: the API is not connected to NATS.',
+        ['current', 'starting', 'stale'],
+      ),
+      summary: Type.String({ description: 'Such as `30 shards on 3 workers, 1 behind`.' }),
+      asOf: nullableTimestamp('The time of this status; null: NATS was never reached.'),
+      applications: Type.Array(reference<Static<typeof applicationSchema>>('StreamApplication'), {
+        description: 'Sorted by name.',
+      }),
+    },
+    { $id: 'Streams', description: 'What the lease consumers of this region report.' },
+  ),
 );
-export type Streams = Static<typeof streamsSchema>;
 
 export const streamSchemas = [...diagnosisSchemas, applicationSchema, streamsSchema];

@@ -12,7 +12,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { startTestApi } from '../testing/test-api.ts';
 
 /** A consumer starts in a second, and takes far longer on a busy machine. */
-const patience = { deadlineMs: 120_000 };
+const slowStart = { deadlineMs: 120_000 };
 
 it('shows viewers and admins what consumers read, why they cannot, and that they stopped', async () => {
   const [nats, kinesis, dynamodb] = await Promise.all([
@@ -52,14 +52,14 @@ it('shows viewers and admins what consumers read, why they cannot, and that they
     eventually(async () => {
       const { body } = await api.call(user, 'GET', '/api/v1/streams');
       expect(body.applications).toMatchObject(applications);
-    }, patience);
+    }, slowStart);
 
   const taken = { from: null, to: 'reader-0', reason: 'unowned' };
   await expectApplications('viewer', [
     {
       name: 'reads',
       stream: 'a.b',
-      summary: '2 shards, 1 worker, at most 2 each',
+      summary: '2 shards, 1 worker, at most 2 per worker',
       retentionSeconds: 86_400,
       diagnosis: { severity: 'none', state: 'healthy' },
       workers: [{ name: 'reader-0', shards: [{ name: 'shard 0' }, { name: 'shard 1' }] }],

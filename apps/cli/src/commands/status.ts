@@ -41,7 +41,7 @@ export async function why({ api, out, endpoint }: Session, text: string): Promis
   }
   if (all instanceof Error) throw all;
   const { items } = all;
-  if (items.length === 0 && all.note === null) throw notFound(kind ?? 'thing named', name);
+  if (items.length === 0 && all.note === null) throw notFound(kind ?? 'resource named', name);
   out.print({
     data: all,
     names: items.map(fullName),

@@ -25,7 +25,10 @@ function listStepCommands(): string[] {
 function listSentenceCommands(): string[] {
   const exclude = (file: string) => /node_modules|\.test\.ts$|\/(gen|testing|testkit)$/.test(file);
   const files = globSync(
-    ['apps/{api,worker,reconciler}/src/**/*.ts', 'libs/{deployments,databases}/**/*.ts'],
+    [
+      'apps/{api,worker,reconciler}/src/**/*.ts',
+      'libs/{deployments,databases,shared/diagnosis}/**/*.ts',
+    ],
     { cwd: root, exclude },
   );
   return files

@@ -1,6 +1,7 @@
 /** The tables of `windlass get`. The longest text of each is its last column. */
 import type { Schemas } from '@windlass/api-client';
 import { formatAge } from '@windlass/base';
+import { getTitle } from './diagnosis.ts';
 import { ago, type Columns, formatFields, formatValue, type Tone } from './lines.ts';
 
 export type Table<Item> = {
@@ -204,7 +205,7 @@ export const streams: Table<Application> = {
     STREAM: (it) => it.stream,
     SHARDS: (it) => it.shardCount,
     WORKERS: (it) => it.workerCount,
-    STATE: (it) => it.diagnosis.summary,
+    STATE: (it) => getTitle(it.diagnosis),
   },
 };
 

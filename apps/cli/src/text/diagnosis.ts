@@ -1,5 +1,6 @@
-/** The overview and diagnoses as text. The API writes the sentences; this only arranges them. */
+/** The overview and diagnoses as text. The API provides the wording, and this file the layout. */
 import type { Schemas } from '@windlass/api-client';
+import { formatNumber } from '@windlass/base';
 import { ago, aligned, type Line, toned } from './lines.ts';
 import { addContext, type Endpoint, nextSteps } from './next-steps.ts';
 
@@ -7,7 +8,7 @@ type Diagnosis = Schemas['Diagnosis'];
 
 const marks = { critical: '!!', warning: '! ', none: '  ' };
 
-/** What led to it, what still works, and what to do. One command per line, so it can be copied. */
+/** The causes, the impact and the next steps. One command per line, so it can be copied. */
 export function explanation(diagnosis: Diagnosis, endpoint: Endpoint): string[] {
   const { causes, stillWorks } = diagnosis;
   const steps = nextSteps(diagnosis, endpoint);
@@ -18,14 +19,22 @@ export function explanation(diagnosis: Diagnosis, endpoint: Endpoint): string[] 
   ];
 }
 
-function headline({ kind, name, summary }: Diagnosis): string {
-  const hasKind = kind === 'deployment' || kind === 'database' || kind === 'stream';
-  return `${hasKind ? `${kind} ` : ''}${name}: ${summary}`;
+/** Older APIs send no title. */
+export function getTitle({ title, summary }: { title?: string; summary: string }): string {
+  return title ?? summary;
 }
 
-export function diagnosisLines(diagnosis: Diagnosis, endpoint: Endpoint): Line[] {
-  const lines = explanation(diagnosis, endpoint).map((line) => `  ${line}`);
-  return [toned(addContext(headline(diagnosis), endpoint), diagnosis.severity), ...lines];
+/** @param prefix precedes the headline */
+export function diagnosisLines(diagnosis: Diagnosis, endpoint: Endpoint, prefix = ''): Line[] {
+  const { kind, name, summary, severity } = diagnosis;
+  const subject = ['deployment', 'database', 'stream'].includes(kind) ? `${kind} ${name}` : name;
+  const title = getTitle(diagnosis);
+  const details = summary === title ? [] : [addContext(summary, endpoint)];
+  const indent = ' '.repeat(prefix.length + 2);
+  return [
+    toned(`${prefix}${subject}: ${addContext(title, endpoint)}`, severity),
+    ...[...details, ...explanation(diagnosis, endpoint)].map((line) => indent + line),
+  ];
 }
 
 export function overviewLines(overview: Schemas['Overview'], endpoint: Endpoint): Line[] {
@@ -41,24 +50,18 @@ export function overviewLines(overview: Schemas['Overview'], endpoint: Endpoint)
   return [
     toned(summary, 'heading'),
     ...problems.flatMap((problem) => [
-      toned(
-        `${marks[problem.severity]} ${addContext(headline(problem), endpoint)}`,
-        problem.severity,
-      ),
-      ...explanation(problem, endpoint).map((line) => `     ${line}`),
+      '',
+      ...diagnosisLines(problem, endpoint, `${marks[problem.severity]} `),
     ]),
-    ...(hidden > 0 ? [`   and ${hidden} more`] : []),
+    ...(hidden > 0 ? ['', `   ... and ${formatNumber(hidden)} more`] : []),
     '',
     ...aligned(
-      parts.map(({ name, summary, note }) => [
-        name,
-        note === null || note === summary ? summary : `${summary} (${note})`,
-      ]),
+      parts.map(({ name, summary, note }) => [name, note ? `${summary} (${note})` : summary]),
     ),
     ...(changed.length > 0 || changes.note
-      ? ['', toned('Changed in the last hour', 'heading')]
+      ? ['', toned('Changes in the last hour', 'heading')]
       : []),
     ...aligned(changed),
-    ...(changes.note ? [`  ${changes.note}`] : []),
+    ...(changes.note ? [`  (${changes.note})`] : []),
   ];
 }

@@ -24,7 +24,7 @@ const part = (name: Part['name'], summary: string): Part => ({
   ...current,
 });
 const absent = (name: Part['name']): Part => ({
-  ...part(name, 'not connected'),
+  ...part(name, 'Not connected'),
   state: 'not-connected',
 });
 
@@ -49,19 +49,19 @@ const me: Schemas['Me'] = {
 };
 
 /** The overview doesn't read pods, so it doesn't know their revision. */
-const checkoutProblem = { ...app.checkoutDiagnosis, stillWorks: '3 pods serve' };
+const checkoutProblem = { ...app.checkoutDiagnosis, stillWorks: '3 pods are serving traffic' };
 
 const overview: Schemas['Overview'] = {
   at: app.ago(0),
-  summary: '3 things need somebody',
+  summary: '3 issues need attention',
   problemCount: 3,
   problems: [checkoutProblem, db.ordersDiagnosis, rest.streamDiagnosis],
   parts: [
-    part('deployments', '1,204 in total, 1 degraded, 3 rolling'),
+    part('deployments', '1,204 in total, 1 degraded, 3 rolling out'),
     part('databases', '88 in total, 1 with a failed operation'),
-    part('locks', '3 of 3 nodes, 35 clients wait; GLOBAL: any region may fail'),
+    part('locks', '3 of 3 nodes are up, 35 clients waiting; GLOBAL: 3 of 3 regions are up'),
     part('streams', '30 shards on 3 workers, 2 behind'),
-    part('windlass', 'windlass-7f reconciles; outbox empty; 0 dead letters'),
+    part('windlass', 'Control plane is healthy'),
   ],
   changes: {
     ...current,
@@ -78,7 +78,7 @@ const overview: Schemas['Overview'] = {
         name: 'orders',
         at: app.ago(32),
         userId: 'windlass',
-        summary: 'scale (replicas 3), to undo a direct edit: done',
+        summary: 'scale (replicas 3, drift repair): done',
       },
     ],
   },
@@ -128,12 +128,12 @@ export const empty: Responses = {
   '/dead-letters': list([]),
   '/overview': {
     ...overview,
-    summary: 'No problems',
+    summary: 'No issues found',
     problemCount: 0,
     problems: [],
     parts: [
-      part('deployments', 'none'),
-      part('databases', 'none'),
+      part('deployments', 'None'),
+      part('databases', 'None'),
       absent('locks'),
       absent('streams'),
       ...overview.parts.slice(-1),
@@ -147,7 +147,7 @@ export const large: Responses = {
   '/deployments': list(many, 'next'),
   '/overview': {
     ...overview,
-    summary: '312 things need somebody',
+    summary: '312 issues need attention',
     problemCount: 312,
     problems: many.slice(0, 50).map(({ identifier }) => ({ ...checkoutProblem, name: identifier })),
     parts: [part('deployments', '10,000 in total, 312 degraded'), ...overview.parts.slice(1)],
@@ -187,9 +187,10 @@ export const paused: Responses = {
       ...app.checkoutDiagnosis,
       severity: 'none',
       state: 'suspended',
-      summary: "paused for 14 min: changes don't reach the pods",
-      causes: ["1 pod doesn't run: CrashLoopBackOff"],
-      next: [{ action: 'resume', label: 'resume' }],
+      title: 'Paused',
+      summary: 'The rollout was paused 14 min ago, so changes do not reach the pods',
+      causes: ['1 pod is not running (CrashLoopBackOff)'],
+      next: [{ action: 'resume', label: 'Resume' }],
     },
   ]),
 };
@@ -211,7 +212,8 @@ export const halted: Responses = {
       ...db.ordersDiagnosis,
       severity: 'none',
       state: 'halted',
-      summary: 'halted for 2 d 2 h',
+      title: 'Halted for 2 d 2 h',
+      summary: 'Halted for 2 d 2 h',
       causes: [],
       stillWorks: null,
       next: [],

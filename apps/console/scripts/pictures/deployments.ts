@@ -8,7 +8,7 @@ export function ago(minutes: number): string {
 }
 
 export function runbook(page: string): Schemas['NextStep'] {
-  return { action: 'runbook', label: 'runbook', path: `/runbooks/${page}` };
+  return { action: 'runbook', label: 'Runbook', path: `/runbooks/${page}` };
 }
 
 const names = 'search payments gateway mailer thumbs billing stock reviews login feed'.split(' ');
@@ -53,7 +53,7 @@ export function deployment(
   };
 }
 
-const crash = 'container app keeps exiting: Error, exit code 1, 9 restarts';
+const crash = 'Pod checkout-7f9c6d-x2k4p: container app keeps exiting (exit code 1, 9 restarts)';
 
 export const checkout = deployment(1, {
   identifier: 'checkout',
@@ -64,7 +64,7 @@ export const checkout = deployment(1, {
   updatedReplicas: 1,
   health: 'Degraded',
   healthReason: 'CrashLoopBackOff',
-  healthMessage: `pod checkout-7f9c6d-x2k4p: ${crash}`,
+  healthMessage: crash,
   outsideChanges: [{ manager: 'kubectl-edit', at: ago(23), fields: ['spec.minReadySeconds'] }],
 });
 
@@ -78,7 +78,7 @@ export const deployments = [
     readyReplicas: 9,
     updatedReplicas: 3,
     health: 'Progressing',
-    healthMessage: '3 of 10 replicas are new, 9 are ready',
+    healthMessage: '3 of 10 replicas updated, 9 ready',
   }),
   ...Array.from({ length: 10 }, (_, index) => deployment(index)),
 ];
@@ -90,13 +90,16 @@ export const checkoutDiagnosis: Schemas['Diagnosis'] = {
   severity: 'critical',
   state: 'degraded',
   since: ago(14),
-  summary: `degraded for 14 min: CrashLoopBackOff, ${crash}`,
-  causes: ['since revision 41 by alice, 15 min ago: image 1.9.2 -> 1.9.3, env DB_URL removed'],
-  stillWorks: '3 pods of revision 40 serve',
+  title: 'New pods crash on startup (exit code 1)',
+  summary: `Degraded for 14 min (CrashLoopBackOff). ${crash}`,
+  causes: [
+    'This started with revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3, env DB_URL removed)',
+  ],
+  stillWorks: '3 pods of revision 40 are serving traffic',
   next: [
-    { action: 'logs', label: 'log before the crash', previous: true },
-    { action: 'compare', label: 'what revision 41 changed', revision: 41 },
-    { action: 'rollback', label: 'roll back to 40', revision: 40 },
+    { action: 'logs', label: 'View logs before the crash', previous: true },
+    { action: 'compare', label: 'View changes in revision 41', revision: 41 },
+    { action: 'rollback', label: 'Roll back to revision 40', revision: 40 },
     runbook('crash-loop'),
   ],
 };

@@ -68,20 +68,22 @@ function node(
   };
 }
 
-const showLocks = { action: 'locks', label: 'nodes' } as const;
+const allNodesUp = '3 of 3 nodes are up. The cluster can tolerate 1 failure.';
+const oneRegionDown = '2 of 3 regions are up. One more failure would lose the quorum.';
+const showLocks = { action: 'locks', label: 'View nodes' } as const;
 
 export const cluster: Schemas['LockCluster'] = {
   scope: 'REGIONAL',
   region: 'us-east',
   state: 'working',
-  summary: '3 of 3 answer, 1 may fail',
+  summary: allNodesUp,
   leader: 'lockmgr-1',
   mayFail: 1,
   commitIndex,
   lockCount: 3,
   waiterCount: 35,
   nodes: [
-    node('lockmgr-1', 'leading', 0, 'leads'),
+    node('lockmgr-1', 'leading', 0, 'leader'),
     node('lockmgr-0', 'following', 0, 'up to date'),
     node('lockmgr-2', 'behind', 4_211, '4,211 entries behind'),
   ],
@@ -94,9 +96,10 @@ export const cluster: Schemas['LockCluster'] = {
       severity: 'warning',
       state: 'node-behind',
       since: ago(2),
-      summary: 'lock node has lagged for 2 min: 4,211 entries behind',
+      title: 'Lock node has been lagging for 2 min (4,211 entries behind)',
+      summary: allNodesUp,
       causes: [],
-      stillWorks: 'locks work: 3 of 3 answer, 1 may fail',
+      stillWorks: 'REGIONAL locks are still available',
       next: [showLocks, runbook('lock-node-lost')],
     },
   ],
@@ -106,16 +109,16 @@ export const cluster: Schemas['LockCluster'] = {
 export const globalCluster: Schemas['LockCluster'] = {
   ...cluster,
   scope: 'GLOBAL',
-  summary: '2 of 3 regions answer, no other region may fail',
+  summary: oneRegionDown,
   nodes: [
-    node('us-east/lockmgr-0', 'leading', 0, 'leads'),
+    node('us-east/lockmgr-0', 'leading', 0, 'leader'),
     node('us-west/lockmgr-0', 'following', 0, 'up to date'),
-    { ...node('eu/lockmgr-0', 'lost', 0, 'no answer'), entriesBehind: null },
+    { ...node('eu/lockmgr-0', 'lost', 0, 'unreachable'), entriesBehind: null },
   ],
   regions: [
     { name: 'us-east', state: 'available', summary: 'available' },
     { name: 'us-west', state: 'available', summary: 'available' },
-    { name: 'eu', state: 'lost', summary: 'no answer: no other region may fail' },
+    { name: 'eu', state: 'lost', summary: 'unreachable' },
   ],
   problems: [
     {
@@ -125,15 +128,17 @@ export const globalCluster: Schemas['LockCluster'] = {
       severity: 'warning',
       state: 'region-lost',
       since: ago(14),
-      summary: 'its lock nodes have not answered for 14 min',
+      title: 'Lock nodes in this region have not responded for 14 min',
+      summary: oneRegionDown,
       causes: [],
-      stillWorks: 'GLOBAL locks work: 2 of 3 regions answer, no other region may fail',
+      stillWorks: 'GLOBAL locks are still available',
       next: [showLocks, runbook('region-lost')],
     },
   ],
 };
 
-const lag = 'shard 17 is 41 min behind and growing; records will be lost in 23 h';
+const lag =
+  'Shard 17 is 41 min behind, and its lag is growing. Unread records will be lost in 23 h.';
 
 export const streamDiagnosis: Schemas['Diagnosis'] = {
   kind: 'stream',
@@ -142,10 +147,11 @@ export const streamDiagnosis: Schemas['Diagnosis'] = {
   severity: 'warning',
   state: 'behind',
   since: null,
+  title: '1 shard is lagging',
   summary: lag,
   causes: [],
   stillWorks: '28 of 30 shards are up to date',
-  next: [{ action: 'streams', label: 'workers and shards' }, runbook('stream-lag-grows')],
+  next: [{ action: 'streams', label: 'View workers and shards' }, runbook('stream-lag-grows')],
 };
 
 const shard = (number: number) => ({ id: `shardId-${number}`, name: `shard ${number}` });
@@ -165,13 +171,13 @@ function worker(index: number, count: number): Schemas['StreamApplication']['wor
   return {
     name: `kds-consumer-${index}`,
     state: 'running',
-    summary: `reads ${count} shards`,
+    summary: `reading ${count} shards`,
     heardAt: ago(0),
     shards,
   };
 }
 
-const silence = 'silent for 12 s: 8 shards are not taken over yet';
+const silence = 'unresponsive for 12 s (8 shards not reassigned yet)';
 
 /** A little later than the overview: a worker has crashed. */
 export const streams: Schemas['Streams'] = {
@@ -182,10 +188,10 @@ export const streams: Schemas['Streams'] = {
     {
       name: 'kds-consumer',
       stream: 'test-stream',
-      summary: '30 shards, 2 workers, at most 10 each',
+      summary: '30 shards, 2 workers, at most 10 per worker',
       diagnosis: {
         ...streamDiagnosis,
-        causes: [`also: kds-consumer-2 is ${silence}`],
+        causes: [`Also: 1 worker is unhealthy. Worker kds-consumer-2 has been ${silence}`],
         stillWorks: '18 of 30 shards are up to date',
       },
       shardCount: 30,
@@ -217,7 +223,7 @@ export const streams: Schemas['Streams'] = {
           worker: 'kds-consumer-0',
           lostInSeconds: null,
           error: null,
-          summary: 'shard 3 is 3 min behind',
+          summary: 'Shard 3 is 3 min behind',
         },
       ],
       moves: [

@@ -1,4 +1,4 @@
-/** The first page: what needs somebody, a line for each job, and what has changed. */
+/** The first page: the problems, a summary of each job, and the recent changes. */
 import { Title } from '@mantine/core';
 import { type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
@@ -34,9 +34,7 @@ const partColumns: readonly Column<Part>[] = [
   {
     title: 'State',
     cell: ({ summary, note, state }) => (
-      <span data-tone={partTones[state]}>
-        {note === null || note === summary ? summary : `${summary} (${note})`}
-      </span>
+      <span data-tone={partTones[state]}>{note ? `${summary} (${note})` : summary}</span>
     ),
   },
 ];
@@ -68,10 +66,10 @@ export function OverviewPage() {
           <>
             <Problems of={problems} />
             {problemCount > problems.length && (
-              <Note>and {formatNumber(problemCount - problems.length)} more</Note>
+              <Note>… and {formatNumber(problemCount - problems.length)} more</Note>
             )}
             <Title order={2} className="heading">
-              Now
+              Status
             </Title>
             <DataTable
               headless
@@ -81,15 +79,15 @@ export function OverviewPage() {
               getKey={(it) => it.name}
             />
             <Title order={2} className="heading">
-              Changed in the last hour
+              Changes in the last hour
             </Title>
             <DataTable
               headless
-              label="Changed in the last hour"
+              label="Changes in the last hour"
               items={changes.items}
               columns={changeColumns}
               getKey={(it) => [it.kind, it.name, it.at, it.summary].join(' ')}
-              empty={changes.note === null ? 'Nothing has changed.' : ''}
+              empty={changes.note === null ? 'No recent changes.' : ''}
             />
             {changes.note && <Note>{changes.note}</Note>}
           </>

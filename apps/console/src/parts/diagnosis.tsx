@@ -1,4 +1,4 @@
-/** What is wrong, why, and what to do. The API writes the sentences; this only arranges them. */
+/** What is wrong, why, and what to do. The API provides the wording, and this file the layout. */
 import type { Schemas } from '@windlass/api-client';
 import { useReturnToRow } from '../data/place.ts';
 import { mayChange } from '../data/rights.ts';
@@ -14,13 +14,22 @@ type ExplanationProps = {
   readonly diagnosis: Diagnosis;
   /** The action that leads to the page that is already open. */
   readonly here?: Schemas['NextStep']['action'] | undefined;
-  /** Names a warning, because the heading above it may say "healthy". */
+  /** Labels a warning, because the heading above it may show "healthy". */
   readonly warns?: boolean;
 };
+
+/** Older APIs send no title. */
+function getTitle({ title, summary }: { title?: string; summary: string }): string {
+  return title ?? summary;
+}
 
 export function Explanation({ diagnosis, here, warns }: ExplanationProps) {
   const { me } = useSession();
   const { summary, causes, stillWorks, next } = diagnosis;
+  const title = getTitle(diagnosis);
+  const details = [summary, ...causes, stillWorks].filter(
+    (line) => line !== null && line !== title,
+  );
   const steps = next.map((step) => {
     const { label, action } = step;
     const target = getStepTarget(diagnosis, step);
@@ -48,10 +57,10 @@ export function Explanation({ diagnosis, here, warns }: ExplanationProps) {
   return (
     <div className="prose">
       <div>
-        {warns && diagnosis.severity === 'warning' && <b data-tone="warning">warning: </b>}
-        {summary}
+        {warns && diagnosis.severity === 'warning' && <b data-tone="warning">Warning: </b>}
+        {title}
       </div>
-      {[...causes, ...(stillWorks === null ? [] : [stillWorks])].map((line) => (
+      {details.map((line) => (
         <div key={line} data-tone="quiet">
           {line}
         </div>

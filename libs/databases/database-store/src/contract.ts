@@ -379,7 +379,7 @@ export type DatabaseStore = {
   /** Those that aren't deleted. */
   readonly countDatabases: (scope: Scope) => Promise<number>;
   /** All that may have a problem: by their health, their recent operations, or a backup schedule. */
-  readonly listSuspects: (
+  readonly listCandidates: (
     scope: Scope,
     recentMs: number,
   ) => Promise<readonly DatabaseWithOperations[]>;

@@ -26,17 +26,17 @@ export async function countDatabases({ prisma }: Postgres, scope: Scope): Promis
 
 const countStatement = `SELECT count(*)::int FROM databases d WHERE d.status = 'present' AND ${inScope('d')}`;
 
-export async function listSuspects(
+export async function listCandidates(
   postgres: Postgres,
   scope: Scope,
   recentMs: number,
 ): Promise<readonly DatabaseWithOperations[]> {
   const values = [...scopeValues(scope), recentMs];
-  const rows = await postgres.prisma.$queryRawUnsafe<DatabaseRow[]>(suspectsStatement, ...values);
+  const rows = await postgres.prisma.$queryRawUnsafe<DatabaseRow[]>(candidatesStatement, ...values);
   return withOperations(postgres, rows.map(toDatabaseRecord), recentMs);
 }
 
-const suspectsStatement = `
+const candidatesStatement = `
 SELECT ${databaseColumns}
   FROM databases d
  WHERE d.status <> 'gone' AND ${inScope('d')}

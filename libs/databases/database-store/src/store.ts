@@ -25,8 +25,8 @@ import { createReadResourceOwners } from './read-owners.ts';
 import { readStalledOperations } from './read-stalled.ts';
 import {
   countDatabases,
+  listCandidates,
   listRecentOperations,
-  listSuspects,
   withOperations,
 } from './read-statuses.ts';
 import { recordAndRelease } from './record-and-release.ts';
@@ -44,7 +44,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     getOperation: bound(getOperation),
     listOperations: bound(listOperations),
     countDatabases: bound(countDatabases),
-    listSuspects: bound(listSuspects),
+    listCandidates: bound(listCandidates),
     withOperations: bound(withOperations),
     listRecentOperations: bound(listRecentOperations),
     readLeader: bound(readLeader),

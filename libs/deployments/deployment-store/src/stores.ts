@@ -44,9 +44,8 @@ import { findStalled } from './revisions/find-stalled.ts';
 import { releaseRevision } from './revisions/release-revision.ts';
 import { renewClaim } from './revisions/renew-claim.ts';
 import type { RevisionQueue } from './revisions/revisions.ts';
-import { countDeadLetters, countDeployments } from './status/count.ts';
-import { listCandidates } from './status/find-troubled.ts';
-import { readStalledRevisions } from './status/read-stalled.ts';
+import { countDeadLetters, countDeployments, readStalledRevisions } from './status/count.ts';
+import { listCandidates } from './status/list-candidates.ts';
 import { listRecentRevisions, readStatuses } from './status/read-statuses.ts';
 import type { StatusStore } from './status/status.ts';
 

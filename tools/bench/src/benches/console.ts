@@ -16,7 +16,7 @@ const network = {
 };
 const cpuSlowdown = 4;
 /** Part of the API's answer. */
-const filledText = 'outbox empty';
+const filledText = 'Control plane';
 
 export async function benchConsole(): Promise<void> {
   const executablePath = required(findChromium(), 'Chromium on the PATH, or in CHROMIUM');

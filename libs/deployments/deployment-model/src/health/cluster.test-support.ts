@@ -27,7 +27,7 @@ import type {
   Pod,
   ReplicaSet,
 } from '@windlass/kube-types';
-import type { RolloutInput } from './objects.ts';
+import type { RolloutInput } from './types.ts';
 
 /** Has only the fields that matter for the health. */
 type Sketch<Type> = Type extends object

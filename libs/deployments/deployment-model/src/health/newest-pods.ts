@@ -1,6 +1,6 @@
 /** Finds the pods with the newest template. Older replica sets don't affect the rollout's health. */
 import type { Deployment, KubeObject, Pod, ReplicaSet } from '@windlass/kube-types';
-import type { RolloutInput } from './objects.ts';
+import type { RolloutInput } from './types.ts';
 
 const revisionAnnotation = 'deployment.kubernetes.io/revision';
 

@@ -73,3 +73,17 @@ export function getProblemRank(problem: PodProblem): number {
   const last = ['NotReady', 'Starting'].indexOf(problem.reason) + 1;
   return order.length + 1 + position + last;
 }
+
+const crashReasons: ReadonlySet<string> = new Set([
+  'ContainerExited',
+  'CrashLoopBackOff',
+  'LivenessProbeFailed',
+  'OOMKilled',
+  'PostStartHookError',
+  'StartupProbeFailed',
+]);
+
+/** Whether a container of the new pods has exited, and hasn't run for long enough since. */
+export function isCrash(reason: string): boolean {
+  return crashReasons.has(reason);
+}

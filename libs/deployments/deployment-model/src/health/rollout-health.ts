@@ -26,10 +26,9 @@ import { formatCount } from '@windlass/base';
 import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import { findNewestWarning } from './events.ts';
 import { getName, type NewestPods, newestPods } from './newest-pods.ts';
-import type { RolloutInput } from './objects.ts';
 import { findEvictionLoop, findPodProblem, findRecheckMs, isTerminated } from './pod-problem.ts';
 import { getGracePeriodEndMs, getProblemRank, type PodProblem } from './problem.ts';
-import { Health, type RolloutHealth, stoppedMessage } from './types.ts';
+import { Health, type RolloutHealth, type RolloutInput, stoppedMessage } from './types.ts';
 
 /** Limit of RolloutHealth.message, because the kubelet can write long messages. */
 const messageLengthMax = 1024;

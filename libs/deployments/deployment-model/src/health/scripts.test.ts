@@ -2,8 +2,8 @@ import { seededRandom } from '@windlass/base';
 import { type Directive, runScripts } from '@windlass/testkit';
 import { expect } from 'vitest';
 import { readCluster } from './cluster.test-support.ts';
-import type { RolloutInput } from './objects.ts';
 import { needsPods, rolloutHealth } from './rollout-health.ts';
+import type { RolloutInput } from './types.ts';
 
 const shufflesPerStep = 20;
 

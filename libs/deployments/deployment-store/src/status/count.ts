@@ -1,4 +1,4 @@
-/** Counts deployments and dead letters. */
+/** Counts deployments, dead letters and stalled revisions. */
 import { required } from '@windlass/base';
 import type { Postgres, Scope } from '@windlass/postgres';
 import { deploymentsUnreadSince, inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
@@ -32,3 +32,20 @@ SELECT count(*)::int AS open, min(created_at) AS "oldestAt",
        (SELECT jsonb_build_object('identifier', identifier, 'reason', reason)
           FROM open ORDER BY id DESC LIMIT 1) AS newest
   FROM open`;
+
+export async function readStalledRevisions({ prisma }: Postgres) {
+  const row = await queryOne<{ count: number; oldestMs: number }>(prisma, stalledStatement);
+  return row ?? { count: 0, oldestMs: 0 };
+}
+
+/** A revision is due when the one before it has finished, and its claim or delay has expired. */
+const stalledStatement = `
+SELECT count(*)::int AS count,
+       coalesce(extract(epoch FROM now() - min(due_at)) * 1000, 0)::float8 AS "oldestMs"
+  FROM (SELECT greatest(o.created_at, o.claimed_until, o.not_before,
+                        (SELECT ended_at FROM revisions
+                          WHERE identifier = o.identifier AND revision = o.revision - 1)) AS due_at
+          FROM (SELECT DISTINCT ON (identifier)
+                       identifier, revision, created_at, claimed_until, not_before
+                  FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision) o) due
+ WHERE due_at < now()`;

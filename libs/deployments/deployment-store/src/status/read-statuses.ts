@@ -1,4 +1,4 @@
-/** Reads all that is known about some deployments, and what has changed lately. */
+/** Reads the details of selected deployments, and the recent revisions. */
 import type { Postgres, Scope } from '@windlass/postgres';
 import { inScope, type Model, scopeValues } from '@windlass/postgres/sql';
 import {
@@ -15,7 +15,7 @@ import {
 } from '../requests/records.ts';
 import type { DeploymentStatus } from './status.ts';
 
-/** Enough to find the last one that worked, even after some tries to repair it. */
+/** Enough to find the last one that worked, even after several attempts to fix it. */
 const revisionsMax = 20;
 
 export async function readStatuses(
@@ -31,7 +31,8 @@ export async function readStatuses(
     identifiers,
   );
   const keys = [requests.map(({ identifier }) => identifier), requests.map(({ id }) => id)];
-  const deployments = await prisma.$queryRawUnsafe<DeploymentRow[]>(deploymentsStatement, ...keys);
+  type ObservedRow = DeploymentRow & Pick<DeploymentStatus, 'exitCode'>;
+  const deployments = await prisma.$queryRawUnsafe<ObservedRow[]>(deploymentsStatement, ...keys);
   const revisions = await prisma.$queryRawUnsafe<ListedRevisionRow[]>(revisionsStatement, ...keys);
   return requests.map((request) => {
     const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
@@ -41,6 +42,7 @@ export async function readStatuses(
       revisions: revisions.filter(isOwn).map(toListedRevision),
       deadLetter: request.deadLetter,
       adopted: request.adopted,
+      exitCode: deployments.find(isOwn)?.exitCode ?? null,
     };
   });
 }
@@ -58,14 +60,14 @@ SELECT ${requestColumns},
    AND ${inScope('q')}`;
 
 const deploymentsStatement = `
-SELECT ${deploymentColumns} FROM deployments d
+SELECT ${deploymentColumns}, d.exit_code AS "exitCode" FROM deployments d
  WHERE d.identifier = ANY($1) AND d.request_id = ANY($2) AND NOT d.tombstone`;
 
 const revisionsStatement = `
 SELECT newest.*
-  FROM unnest($1::text[], $2::uuid[]) AS wanted (identifier, request_id),
+  FROM unnest($1::text[], $2::uuid[]) AS selected (identifier, request_id),
        LATERAL (SELECT ${listedRevisionColumns} FROM revisions r
-                 WHERE r.identifier = wanted.identifier AND r.request_id = wanted.request_id
+                 WHERE r.identifier = selected.identifier AND r.request_id = selected.request_id
                  ORDER BY r.revision DESC
                  LIMIT ${revisionsMax}) newest
  ORDER BY newest.revision DESC`;

@@ -1,17 +1,14 @@
-/** What the API reads to say what is wrong with deployments. Nothing here writes. */
+/** The read-only queries for /overview and /why. */
 import type { Adopted, ShownHealth } from '@windlass/deployment-model';
+import type { DeploymentFacts } from '@windlass/deployment-model/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { DeploymentRecord, ListedRevision, RequestRecord } from '../requests/requests.ts';
 
 export type StatusStore = {
   readonly countDeployments: (scope: Scope) => Promise<DeploymentCounts>;
-  /** The identifiers with a problem: the worst and newest ones first. */
-  readonly listCandidates: (
-    scope: Scope,
-    limits: ProblemThresholds,
-    limit: number,
-  ) => Promise<{ readonly identifiers: readonly string[]; readonly total: number }>;
-  /** Leaves out identifiers that are free, or outside the scope. */
+  /** All that may have a problem, with the few fields that the model needs to decide. */
+  readonly listCandidates: (scope: Scope) => Promise<readonly DeploymentFacts[]>;
+  /** Omits identifiers that are free, or outside the scope. */
   readonly readStatuses: (
     scope: Scope,
     identifiers: readonly string[],
@@ -33,18 +30,9 @@ export type DeploymentCounts = {
   readonly unreadSince: Date | null;
 };
 
-export type ProblemThresholds = {
-  /** A change that isn't applied after this time is a problem. So is a deletion. */
-  readonly waitingMs: number;
-  /** A failed change is a problem for this time, unless another change follows. */
-  readonly failureMs: number;
-  /** A deployment whose namespace was deleted is a problem for this time. */
-  readonly namespaceDeletedMs: number;
-};
-
 export type DeploymentStatus = {
   readonly request: RequestRecord;
-  /** Null until it was seen in the cluster. */
+  /** Null until it is observed in the cluster. */
   readonly deployment: DeploymentRecord | null;
   /** The newest revisions of the request, newest first. */
   readonly revisions: readonly ListedRevision[];
@@ -52,6 +40,8 @@ export type DeploymentStatus = {
   readonly deadLetter: string | null;
   /** Null if Windlass has created the Deployment. */
   readonly adopted: Adopted | null;
+  /** Of the container that the health refers to. Null if it hasn't exited, or that is unknown. */
+  readonly exitCode: number | null;
 };
 
 /** Of the dead letters that are neither replayed, dropped nor obsolete. */

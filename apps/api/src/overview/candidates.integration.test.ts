@@ -1,0 +1,204 @@
+/**
+ * SQL preselects the candidates for the overview, and the models decide. For a matrix of states,
+ * these tests compare the overview with the diagnoses of all rows.
+ */
+import { namespaceDeletedReason, newUuid } from '@windlass/base';
+import { DatabaseHealth, defaultSpec } from '@windlass/database-model';
+import { diagnoseDatabase } from '@windlass/database-model/diagnosis';
+import { createDatabaseStore } from '@windlass/database-store';
+import { Health } from '@windlass/deployment-model';
+import { diagnoseDeployment, selectUnhealthy } from '@windlass/deployment-model/diagnosis';
+import { createDeploymentStores } from '@windlass/deployment-store';
+import { problemThresholds } from '@windlass/diagnosis';
+import { openTestDatabase, type TestDatabase } from '@windlass/postgres/testing';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+
+const scope = { userId: null };
+const nowMs = Date.now();
+const ago = (minutes: number) => new Date(nowMs - minutes * 60_000);
+/** One time on each side of every threshold. */
+const times = [ago(1), ago(10), ago(120), ago(10 * 24 * 60)];
+const owner = { namespace: 'shop', user_id: 'alice' };
+
+let database: TestDatabase;
+beforeAll(async () => {
+  database = await openTestDatabase();
+  await insert('users', [{ id: 'alice' }]);
+});
+afterAll(() => database.close());
+
+function cross<Left, Right>(left: readonly Left[], right: readonly Right[]): [Left, Right][] {
+  return left.flatMap((one) => right.map((other): [Left, Right] => [one, other]));
+}
+
+async function insert(table: string, rows: readonly object[]): Promise<void> {
+  const columns = Object.keys(rows[0] ?? {}).join(', ');
+  await database.postgres.prisma.$executeRawUnsafe(
+    `INSERT INTO ${table} (${columns}) SELECT ${columns} FROM jsonb_populate_recordset(NULL::${table}, $1::jsonb)`,
+    JSON.stringify(rows),
+  );
+}
+
+it('misses no deployment with a problem', async () => {
+  const healths = [
+    ...Object.values(Health).map((health) => ({ health, health_reason: 'Starting' })),
+    { health: Health.Progressing, health_reason: 'NotReady' },
+    { health: Health.Missing, health_reason: namespaceDeletedReason },
+  ];
+  const observations = [
+    null,
+    ...cross(healths, [0, 2]).map(([health, ready]) => ({ ...health, ready_replicas: ready })),
+  ];
+  const changes = [
+    { status: 'SUCCESS', letter: null },
+    { status: 'OPEN', letter: null },
+    ...[null, 'open', 'dropped'].map((letter) => ({ status: 'FAILURE', letter })),
+  ];
+  const cases = cross(cross(observations, changes), cross(['UPDATE', 'DELETE'], times)).map(
+    ([[observed, change], [type, at]], index) => {
+      const key = { identifier: `d${index}`, request_id: newUuid(), revision: 1 };
+      return { key, observed, ...change, type, at };
+    },
+  );
+  await insert(
+    'identifiers',
+    cases.map(({ key: { identifier, request_id } }) => ({
+      ...{ ...owner, identifier, request_id, first_revision: 1, last_revision: 1, replicas: 2 },
+    })),
+  );
+  await insert(
+    'deployment_requests',
+    cases.map(({ key, type, status, letter, at }) => ({
+      ...{ ...owner, ...key, id: key.request_id, type, updated_at: at },
+      ...{ status: status === 'OPEN' ? 'CREATED' : status, dead_lettered: letter === 'open' },
+    })),
+  );
+  await insert(
+    'revisions',
+    cases.map(({ key, type, status, at }) => ({
+      ...{ ...key, operation: type, status, spec: { image: 'a:1', replicas: 2 } },
+      ...{ created_by: 'alice', created_at: at, ended_at: status === 'OPEN' ? null : at },
+    })),
+  );
+  await insert(
+    'dead_letters',
+    cases
+      .filter(({ letter }) => letter !== null)
+      .map(({ key, letter, at }) => ({
+        ...{ ...key, id: key.request_id, deduplication_id: key.identifier, user_id: 'alice' },
+        ...{ stream: '', subject: '', payload: '', reason: '', attempts: 1 },
+        dropped_at: letter === 'dropped' ? at : null,
+      })),
+  );
+  await insert(
+    'deployments',
+    cases
+      .filter(({ observed }) => observed !== null)
+      .map(({ key, observed, at }) => ({
+        ...{ ...owner, ...key, ...observed, health_since: at, health_message: '', created_at: at },
+        ...{
+          uid: '',
+          resource_version: 1,
+          generation: 1,
+          observed_generation: 1,
+          first_revision: 1,
+        },
+        ...{ image: 'a:1', replicas: 2, updated_replicas: 2, available_replicas: 2, paused: false },
+        ...{ conditions: [], labels: {}, tombstone: false },
+      })),
+  );
+
+  const { status } = createDeploymentStores(database.postgres);
+  const all = await status.readStatuses(
+    scope,
+    cases.map(({ key }) => key.identifier),
+  );
+  const expected = all.flatMap((each) => {
+    const { name, severity, state } = diagnoseDeployment({ ...each, pods: null }, nowMs);
+    // The overview shows all dead letters together, as one problem.
+    const isDeadLetter = state === 'change-failed' && each.deadLetter !== null;
+    return severity === 'none' || isDeadLetter ? [] : name;
+  });
+  const selected = selectUnhealthy(await status.listCandidates(scope), nowMs);
+  expect(all).toHaveLength(cases.length);
+  expect(expected.length).toBeGreaterThan(100);
+  expect(selected.toSorted()).toEqual(expected.toSorted());
+});
+
+it('misses no database with a problem', async () => {
+  const healths = [
+    ...Object.values(DatabaseHealth).map((health) => ({ health, health_reason: '' })),
+    { health: DatabaseHealth.Missing, health_reason: namespaceDeletedReason },
+  ];
+  const states = [
+    ...healths.map((health) => ({ ...health, status: 'present', backupSchedule: null })),
+    { health: 'healthy', health_reason: '', status: 'present', backupSchedule: '0 1 * * *' },
+    { health: 'missing', health_reason: '', status: 'deleted', backupSchedule: null },
+  ];
+  const operation = { type: 'scale', origin: 'user', settled: true };
+  const histories = [
+    [],
+    ...['done', 'failed', 'cancelled', 'superseded', 'deadline'].map((status) => [
+      { ...operation, status },
+    ]),
+    ...['queued', 'running', 'deadline'].map((status) => [
+      { ...operation, status, settled: false },
+    ]),
+    [{ ...operation, type: 'delete', status: 'failed' }],
+    Array.from({ length: 5 }, () => ({ ...operation, origin: 'drift', status: 'done' })),
+  ];
+  const cases = cross(cross(states, histories), times).map(([[state, operations], at], index) => {
+    return { id: newUuid(), name: `db${index}`, state, operations, at };
+  });
+  await insert(
+    'databases',
+    cases.map(({ id, name, state: { backupSchedule, ...state }, at }) => ({
+      ...{
+        ...owner,
+        ...state,
+        id,
+        name,
+        resource_name: name,
+        engine: 'postgres',
+        storage_bytes: 0,
+      },
+      ...{ spec: { ...defaultSpec, backupSchedule }, health_since: at, read_at: ago(0) },
+      ...{ backup_schedule_since: at, backups_read_at: ago(0) },
+    })),
+  );
+  await insert(
+    'database_operations',
+    cases.flatMap(({ id, operations, at }) =>
+      operations.map((each) => ({
+        ...{
+          ...each,
+          id: newUuid(),
+          database_id: id,
+          change: { replicas: 9 },
+          created_by: 'alice',
+        },
+        ...{ created_at: at, deadline: at, next_look_at: at },
+        started_at: each.status === 'queued' ? null : at,
+        ended_at: each.status === 'queued' || each.status === 'running' ? null : at,
+      })),
+    ),
+  );
+
+  const store = createDatabaseStore(database.postgres);
+  const listUnhealthy = (found: Awaited<ReturnType<typeof store.withOperations>>) =>
+    found.flatMap((each) => {
+      const operations = each.operations.map((one) => ({ ...one, canRetry: false }));
+      const { name, severity } = diagnoseDatabase({ ...each, operations }, nowMs);
+      return severity === 'none' ? [] : name;
+    });
+  const records = await Promise.all(cases.map(({ name }) => store.getDatabase(scope, name)));
+  const all = await store.withOperations(
+    records.filter((each) => each !== null),
+    problemThresholds.failureMs,
+  );
+  const expected = listUnhealthy(all);
+  const candidates = await store.listCandidates(scope, problemThresholds.failureMs);
+  expect(all).toHaveLength(cases.length);
+  expect(expected.length).toBeGreaterThan(100);
+  expect(listUnhealthy(candidates).toSorted()).toEqual(expected.toSorted());
+});

@@ -1,0 +1,286 @@
+/** The only rule for what counts as a problem of a database. The store only preselects candidates. */
+import { canonicalJson, formatCount, namespaceDeletedReason } from '@windlass/base';
+import {
+  capitalize,
+  type Diagnosis,
+  describeDeletedNamespace,
+  describeUnknownHealth,
+  type Finding,
+  formatSince,
+  formatTotals,
+  type NextStep,
+  namespaceDeletedState,
+  problemThresholds,
+  runbook,
+  showEvents,
+  showLogs,
+  toDiagnosis,
+} from '@windlass/diagnosis';
+import { repairsPerHourMax } from '../drift/index.ts';
+import {
+  countMissedBackups,
+  describeSchedule,
+  isCreation,
+  missedBackupsMax,
+} from '../spec/index.ts';
+import type { Database, DatabaseFacts, Operation } from './types.ts';
+
+type Context = DatabaseFacts & { readonly nowMs: number };
+
+const hourMs = 3_600_000;
+/** One missed backup can be bad luck, such as a restart at that moment. */
+const missedBackupsMin = 2;
+
+export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis {
+  const { database } = facts;
+  const context = { ...facts, nowMs };
+  const health = checkHealth(context);
+  const [main = health, ...others] = [
+    health.severity === 'none' ? null : health,
+    checkStuckOperation(context),
+    // Without its namespace, nothing else can be repaired.
+    ...(database.healthReason === namespaceDeletedReason
+      ? []
+      : [...listFailedOperations(context), checkBackups(context), checkDrift(context)]),
+  ].filter((finding) => finding !== null);
+  const { name, namespace, userId } = database;
+  const stillWorks = main.severity === 'none' ? null : describeAvailability(database);
+  return toDiagnosis({ kind: 'database', name, namespace, userId, stillWorks }, main, others);
+}
+
+/** The states that the overview counts, each with its key in `counts` and its label. */
+const countedStates = [
+  ['unhealthy', 'unhealthy', 'unhealthy'],
+  ['missing', 'missing', 'missing'],
+  [namespaceDeletedState, 'namespaceDeleted', 'in a deleted namespace'],
+  ['degraded', 'degraded', 'degraded'],
+  ['unknown', 'unknown', 'unknown'],
+  ['operation-stuck', 'operationStuck', 'with a stuck operation'],
+  ['operation-failed', 'operationFailed', 'with a failed operation'],
+  ['backups-missing', 'backupsMissing', 'without a recent backup'],
+  ['repairs-held-back', 'repairsHeldBack', 'with repeated drift'],
+] as const;
+
+/** The line of the overview. */
+export function summarizeDatabases(total: number, diagnoses: readonly Diagnosis[]) {
+  const count = (state: string) => diagnoses.filter((each) => each.state === state).length;
+  const byLabel = countedStates.map(([state, , label]) => [label, count(state)] as const);
+  const byKey = countedStates.map(([state, key]) => [key, count(state)] as const);
+  return {
+    summary: formatTotals(total, byLabel, 'no issues'),
+    counts: { total, ...Object.fromEntries(byKey) },
+  };
+}
+
+/** Such as `resize (cpu 4)`, or `restart`. It omits the values of the engine's configuration. */
+export function describeOperation(
+  operation: Pick<Operation, 'type' | 'change' | 'origin'>,
+): string {
+  const { type, change, origin } = operation;
+  const details = Object.entries(change)
+    .filter(([field]) => field !== 'config' && field !== 'halted')
+    .map(
+      ([field, value]) => `${field} ${typeof value === 'string' ? value : JSON.stringify(value)}`,
+    )
+    .concat(origin === 'drift' ? ['drift repair'] : []);
+  return details.length === 0 ? type : `${type} (${details.join(', ')})`;
+}
+
+function describeAvailability({ health, status, unreadSince }: Database): string | null {
+  if (status !== 'present' || unreadSince !== null) return null;
+  if (health === 'degraded') return 'The database still accepts connections';
+  return health === 'healthy' ? 'The database is healthy' : null;
+}
+
+function checkHealth({ database, operations, nowMs }: Context): Finding {
+  const { name, namespace, engine, health, healthSince: since, unreadSince } = database;
+  if (database.status === 'deleted') {
+    return {
+      severity: 'none',
+      state: 'deleted',
+      since: null,
+      title: 'Deleted',
+      summary: 'Its data is retained, and is reused if you create the database again',
+      advice: `To use its data, run \`windlass db create ${name} --engine ${engine} --namespace ${namespace}\``,
+    };
+  }
+  if (unreadSince !== null) return describeUnknownHealth(health, unreadSince, nowMs);
+  const ageMs = nowMs - since.getTime();
+  if (database.healthReason === namespaceDeletedReason) {
+    return {
+      ...describeDeletedNamespace(namespace, since, nowMs),
+      severity: ageMs < problemThresholds.namespaceDeletedMs ? 'warning' : 'none',
+      causes: [
+        'Its volumes were in that namespace. Backups that are stored elsewhere are retained.',
+        'If you have restored the namespace with its volumes, recreate the database instead of deleting it',
+      ],
+      ...(database.deletionProtection && { next: [] }),
+    };
+  }
+  const running = operations.find(({ status }) => status === 'running');
+  const finding = {
+    state: health,
+    since,
+    title: `${capitalize(health)} for ${formatSince(since, nowMs)}`,
+    ...(database.healthMessage !== '' && { summary: database.healthMessage }),
+    causes: running === undefined ? [] : [describeRunning(running, nowMs)],
+  };
+  // An operation restarts the pods one by one. Its deadline detects if that takes too long.
+  const isExpected = running !== undefined && health !== 'unhealthy';
+  const isLongUnknown = health === 'unknown' && ageMs >= problemThresholds.pendingMs;
+  const isDown = health === 'unhealthy' || health === 'missing';
+  if (isExpected || !(isDown || isLongUnknown || health === 'degraded')) {
+    return { ...finding, severity: 'none' };
+  }
+  // After a failed creation, the finding about that operation has the next steps.
+  const [newest] = operations;
+  const recreate: NextStep[] =
+    newest !== undefined && isCreation(newest.type) && newest.status !== 'done'
+      ? []
+      : [{ action: 'recreate', label: 'Recreate with existing data' }];
+  const next = [
+    ...suggestEvents(database),
+    ...(health === 'missing' ? recreate : [showLogs]),
+    runbook('database-unhealthy'),
+  ];
+  return { ...finding, severity: isDown ? 'critical' : 'warning', next };
+}
+
+/** Without an operator, it has no objects in the cluster. */
+function suggestEvents({ operator }: Database): readonly NextStep[] {
+  return operator === null ? [] : [showEvents];
+}
+
+/** An operation that doesn't start, or that is past its deadline and blocks later ones. */
+function checkStuckOperation({ database, operations, nowMs }: Context): Finding | null {
+  const open = operations.filter(({ isSettled }) => !isSettled);
+  const oldest = open.at(-1);
+  if (oldest === undefined) return null;
+  const hasStarted = oldest.startedAt !== null;
+  const since = hasStarted ? oldest.deadline : oldest.createdAt;
+  if (nowMs - since.getTime() < (hasStarted ? 0 : problemThresholds.pendingMs)) return null;
+  const age = formatSince(since, nowMs);
+  const delay = hasStarted ? `is ${age} past its deadline` : `has been waiting to start for ${age}`;
+  const reason = oldest.reason === '' ? '' : `: ${oldest.reason}`;
+  const queued = formatCount(open.length - 1, 'operation is', 'operations are');
+  return {
+    severity: 'warning',
+    state: 'operation-stuck',
+    since,
+    title: `The ${oldest.type} operation is stuck`,
+    summary: `Operation ${describeOperation(oldest)} ${delay}${reason}`,
+    causes: [
+      describeRequester(oldest, nowMs),
+      ...(open.length > 1 ? [`${queued} queued behind it`] : []),
+    ],
+    next: [...suggestEvents(database), runbook('operation-stuck')],
+  };
+}
+
+/** A later operation of the same type resolves a failure. So does a successful `recreate`. */
+function listFailedOperations({ database, operations, nowMs }: Context): readonly Finding[] {
+  const recreated = operations.findIndex(
+    ({ type, status }) => type === 'recreate' && status === 'done',
+  );
+  const byType = Map.groupBy(
+    operations
+      .slice(0, recreated < 0 ? undefined : recreated)
+      .filter(({ status }) => status !== 'cancelled'),
+    ({ type }) => type,
+  );
+  return [...byType.values()]
+    .flatMap((ofType) => ofType.slice(0, 1))
+    .filter((operation) => hasFailed(operation, database))
+    .map((operation) => {
+      const { type, id, reason, canRetry } = operation;
+      const since = operation.endedAt ?? operation.createdAt;
+      const hasTarget = database.health !== 'missing' || isCreation(type) || type === 'delete';
+      const retry = { action: 'retry', label: `Retry ${type}`, id } as const;
+      return {
+        severity: 'warning',
+        state: 'operation-failed',
+        since,
+        title: `The ${type} operation failed`,
+        summary: `Operation ${describeOperation(operation)} failed ${formatSince(since, nowMs)} ago: ${reason}`,
+        causes: [describeRequester(operation, nowMs)],
+        next: [
+          ...suggestEvents(database),
+          ...(hasTarget && canRetry ? [retry] : []),
+          runbook('operation-failed'),
+        ],
+      };
+    });
+}
+
+function hasFailed({ status, type, isSettled, change }: Operation, database: Database): boolean {
+  if (database.status === 'deleted' && type !== 'delete') return false;
+  if (status !== 'deadline') return status === 'failed';
+  // It may have succeeded after its deadline. Then its change is in the spec.
+  return (
+    isSettled && canonicalJson({ ...database.spec, ...change }) !== canonicalJson(database.spec)
+  );
+}
+
+function checkBackups({ database, operations, nowMs }: Context): Finding | null {
+  const { spec, status, health, backupsReadAt, backupScheduleSince } = database;
+  const schedule = spec.backupSchedule;
+  if (schedule === null || backupsReadAt === null || backupScheduleSince === null) return null;
+  if (status !== 'present' || spec.halted || health === 'provisioning') return null;
+  // The reconciler only sees a new backup in its next run.
+  const manualAt = operations.find(
+    (each) => each.type === 'backup' && each.status === 'done',
+  )?.endedAt;
+  const lastAt = manualAt && manualAt > backupsReadAt ? manualAt : database.lastBackupAt;
+  const since = lastAt !== null && lastAt > backupScheduleSince ? lastAt : backupScheduleSince;
+  const missed = countMissedBackups({
+    schedule,
+    sinceMs: since.getTime(),
+    nowMs: backupsReadAt.getTime(),
+  });
+  if (missed < missedBackupsMin) return null;
+  const last =
+    lastAt === null
+      ? 'No backup has succeeded yet'
+      : `The last successful backup was ${formatSince(lastAt, nowMs)} ago`;
+  const count = missed === missedBackupsMax ? `${missed} or more` : missed;
+  const backUp = { action: 'backup', label: 'Back up now' } as const;
+  return {
+    severity: 'warning',
+    state: 'backups-missing',
+    since,
+    title: 'Scheduled backups are missing',
+    summary: `${last} (scheduled ${describeSchedule(schedule)})`,
+    causes: [`${count} backups in a row failed or did not start`],
+    next: [
+      { action: 'backups', label: 'View backups' },
+      ...(describeAvailability(database) === null ? [] : [backUp]),
+      runbook('backups-missing'),
+    ],
+  };
+}
+
+function checkDrift({ operations, nowMs }: Context): Finding | null {
+  const repairs = operations.filter(
+    ({ origin, createdAt }) => origin === 'drift' && nowMs - createdAt.getTime() < hourMs,
+  );
+  const [newest] = repairs;
+  if (newest === undefined || repairs.length < repairsPerHourMax) return null;
+  return {
+    severity: 'warning',
+    state: 'repairs-held-back',
+    since: newest.createdAt,
+    title: 'Another tool keeps changing the database',
+    summary: `Windlass has repaired drift ${repairs.length} times in the last hour, so further repairs are paused`,
+    causes: [`Last repair: ${describeOperation({ ...newest, origin: 'user' })}`],
+    next: [runbook('drift-storm')],
+  };
+}
+
+function describeRunning(operation: Operation, nowMs: number): string {
+  const age = formatSince(operation.startedAt ?? operation.createdAt, nowMs);
+  return `Operation ${describeOperation(operation)} by ${operation.createdBy} has been running for ${age}`;
+}
+
+function describeRequester({ createdBy, createdAt }: Operation, nowMs: number): string {
+  return `Requested by ${createdBy} ${formatSince(createdAt, nowMs)} ago`;
+}

@@ -1,0 +1,2 @@
+/** What is wrong with a database. Read next: diagnose.ts. */
+export { describeOperation, diagnoseDatabase, summarizeDatabases } from './diagnose.ts';

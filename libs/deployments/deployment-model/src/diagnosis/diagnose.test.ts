@@ -1,0 +1,177 @@
+import { expect, it } from 'vitest';
+import { diagnoseDeployment } from './diagnose.ts';
+import { selectUnhealthy } from './problems.ts';
+import type { DeploymentDetails, Observed, Revision } from './types.ts';
+
+const nowMs = Date.parse('2026-12-26T03:12:00Z');
+const ago = (minutes: number) => new Date(nowMs - minutes * 60_000);
+
+const good = { image: 'shop/co:1.9.2', replicas: 3 };
+const bad = { ...good, image: 'shop/co:1.9.3' };
+const revision = (number: number, minutes: number, fields: Partial<Revision>): Revision => ({
+  revision: number,
+  operation: 'UPDATE',
+  status: 'SUCCESS',
+  createdBy: 'alice',
+  createdAt: ago(minutes),
+  spec: bad,
+  previousSpec: good,
+  healthy: false,
+  error: null,
+  ...fields,
+});
+const worked = revision(40, 9_000, { spec: good, previousSpec: null, healthy: true });
+const broke = revision(41, 15, {});
+
+/** By default, a deployment whose new pods crash. */
+const createDetails = (
+  revisions: readonly Revision[],
+  observed: Partial<Observed> = {},
+  request: Partial<DeploymentDetails['request']> = {},
+): DeploymentDetails => ({
+  request: {
+    ...{ identifier: 'web', namespace: 'shop', userId: 'alice', type: 'UPDATE', status: 'SUCCESS' },
+    ...{ deadLettered: false, error: null, createdAt: ago(9_000), updatedAt: ago(15), ...request },
+  },
+  deployment: {
+    health: 'Degraded',
+    healthSince: ago(14),
+    healthReason: 'CrashLoopBackOff',
+    healthMessage: 'Pod web-7f9: container app keeps exiting',
+    revision: 41,
+    replicas: 3,
+    readyReplicas: 3,
+    unreadSince: null,
+    outsideChanges: [],
+    ...observed,
+  },
+  revisions,
+  deadLetter: null,
+  adopted: null,
+  exitCode: 1,
+  pods: null,
+});
+
+function render(details: DeploymentDetails): readonly string[] {
+  const { severity, title, summary, causes, stillWorks, next } = diagnoseDeployment(details, nowMs);
+  const steps = next.map(({ label, path }) => path ?? label).join('; ');
+  return [`${severity}: ${title}`, summary, ...causes, stillWorks ?? '', steps].filter(Boolean);
+}
+
+const diagnose = (...input: Parameters<typeof createDetails>) => render(createDetails(...input));
+
+it('blames the revision that introduced the pods, not a later one that kept them', () => {
+  const scaled = revision(42, 2, { spec: { ...bad, replicas: 5 }, previousSpec: bad });
+  expect(diagnose([scaled, broke, worked])).toEqual([
+    'critical: New pods crash on startup (exit code 1)',
+    'Degraded for 14 min (CrashLoopBackOff). Pod web-7f9: container app keeps exiting',
+    'This started with revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3)',
+    '3 pods are serving traffic',
+    'View logs before the crash; View changes in revision 41; Roll back the pods; /runbooks/crash-loop',
+  ]);
+});
+
+it('has a title without the exit code, which older workers do not record', () => {
+  const [title] = render({ ...createDetails([broke]), exitCode: null });
+  expect(title).toBe('critical: New pods crash on startup');
+});
+
+it('warns about a rollout whose pods have had a problem for 2 minutes', () => {
+  const progressing = (healthReason: string, minutes: number, readyReplicas = 3) => {
+    const health = { health: 'Progressing', healthReason, readyReplicas } as const;
+    return diagnose([broke, worked], { ...health, healthSince: ago(minutes) })[0];
+  };
+  expect(progressing('NotReady', 2)).toBe('warning: New pods are not ready');
+  expect(progressing('NotReady', 2, 0)).toBe('critical: New pods are not ready');
+  expect(progressing('NotReady', 1)).toBe('none: Progressing for 60 s');
+  expect(progressing('Starting', 9)).toBe('none: Progressing for 9 min');
+});
+
+it('offers no rollback if the same pods were healthy before', () => {
+  expect(diagnose([{ ...broke, healthy: true }, worked], { readyReplicas: 0 })).toEqual([
+    'critical: Pods keep crashing (exit code 1)',
+    expect.stringContaining('with no pods serving traffic'),
+    'These pods were healthy before. They are from revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3).',
+    'View logs before the crash; /runbooks/crash-loop',
+  ]);
+});
+
+it('does not suggest a rollback of the pods twice', () => {
+  const smaller = { ...worked, spec: { ...worked.spec, replicas: 1 } };
+  const steps = diagnose([{ ...broke, operation: 'ROLLBACK' }, smaller]).at(-1);
+  expect(steps).not.toContain('Roll back');
+});
+
+it('blames an edit with kubectl that came after the revision', () => {
+  const fields = [
+    'spec.template.spec.containers[name=app].image',
+    'spec.template.metadata.labels.a.io/b',
+  ];
+  const outsideChanges = [{ manager: 'kubectl-set', at: ago(15).toISOString(), fields }];
+  expect(diagnose([worked], { outsideChanges, healthReason: 'ErrImagePull' }).slice(2)).toEqual([
+    'kubectl-set changed image, labels.a.io/b outside of Windlass 15 min ago',
+    '3 pods are serving traffic',
+    'View events; Roll back the pods; /runbooks/image-pull',
+  ]);
+});
+
+it('reports pods that crash while the rollout is paused, and offers a rollback', () => {
+  const pods = [{ ready: false, reason: 'CrashLoopBackOff', revision: 41, deletedAt: null }];
+  const paused = (readyReplicas: number) =>
+    render({ ...createDetails([broke, worked], { health: 'Suspended', readyReplicas }), pods });
+  expect(paused(3)).toEqual([
+    'none: Paused',
+    'The rollout was paused 14 min ago, so changes do not reach the pods',
+    '1 pod is not running (CrashLoopBackOff)',
+    'This started with revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3)',
+    'View events; View logs; View changes in revision 41; Roll back to revision 40; Resume',
+  ]);
+  expect(paused(1)[0]).toBe('warning: Paused with 1 of 3 pods ready');
+  expect(paused(0)[0]).toBe('critical: Paused with 0 of 3 pods ready');
+});
+
+it('reports outside edits of the replicas or the image since the adoption', () => {
+  const image = 'spec.template.spec.containers[name=app].image';
+  const outsideChanges = [
+    { manager: 'kubectl-set', at: ago(5).toISOString(), fields: [image] },
+    { manager: 'helm', at: ago(90).toISOString(), fields: [image] },
+  ];
+  const observed = { health: 'Healthy', revision: 40, replicas: 0, outsideChanges } as const;
+  expect(diagnose([worked], observed, { createdAt: ago(60) }).slice(2, 5)).toEqual([
+    'It was scaled from 3 to 0 outside of Windlass',
+    'kubectl-set changed an image outside of Windlass 5 min ago',
+    expect.stringMatching(/^The last change was revision 40/),
+  ]);
+});
+
+const healthy = { health: 'Healthy' } as const;
+const open = (minutes: number) => [revision(41, minutes, { status: 'OPEN' }), worked];
+const failed = (minutes: number) => ({ status: 'FAILURE', updatedAt: ago(minutes) }) as const;
+const deleting = (minutes: number) => ({ health: 'Deleting', healthSince: ago(minutes) }) as const;
+
+it('mentions a pending change of a healthy deployment', () => {
+  expect(diagnose(open(1), healthy)).toContain('Revision 41 is waiting for a worker');
+});
+
+it.each([
+  ['none: Healthy for 14 min', diagnose(open(1), healthy)],
+  ['warning: A change has been pending for 3 min', diagnose(open(3), healthy)],
+  ['warning: The last change failed', diagnose([broke], healthy, failed(5))],
+  ['none: Healthy for 14 min', diagnose([broke], healthy, failed(5_000))],
+  ['none: Deleting for 60 s', diagnose([broke], deleting(1))],
+  ['warning: Deletion has been stuck for 3 min', diagnose([broke], deleting(3))],
+  ['none: Health is unknown', diagnose([broke], { ...healthy, unreadSince: ago(5) })],
+])('applies the thresholds to changes and deletions (%s)', (expected, [title]) => {
+  expect(title).toBe(expected);
+});
+
+it('selects outages first, and leaves dead letters to their own entry in the overview', () => {
+  const deadLettered = { ...failed(1), deadLettered: true };
+  const candidates = [
+    createDetails([broke], healthy, { identifier: 'failed', ...failed(1) }),
+    { ...createDetails([broke], healthy, deadLettered), deadLetter: '7' },
+    createDetails([broke], {}, { identifier: 'degraded' }),
+    createDetails([broke], { readyReplicas: 0 }, { identifier: 'down' }),
+  ];
+  expect(selectUnhealthy(candidates, nowMs)).toEqual(['down', 'degraded', 'failed']);
+});

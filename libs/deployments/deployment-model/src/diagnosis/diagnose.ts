@@ -1,0 +1,269 @@
+/** Explains the state of a deployment. Every severity comes from problems.ts. */
+import { formatCount } from '@windlass/base';
+import {
+  addCause,
+  type Diagnosis,
+  describeDeletedNamespace,
+  describeUnknownHealth,
+  type Finding,
+  formatSince,
+  formatTotals,
+  runbook,
+  showEvents,
+  showLogs,
+  toDiagnosis,
+} from '@windlass/diagnosis';
+import { getShownHealth, ShownHealth, stoppedMessage } from '../health/index.ts';
+import {
+  compareRevision,
+  describeLastChange,
+  findCause,
+  formatRevision,
+  listEditsSince,
+} from './find-cause.ts';
+import { findChangeProblem, getHealthSeverity, isNamespaceDeleted } from './problems.ts';
+import { getSteps, getTitle, isQuotaError } from './reasons.ts';
+import type { DeploymentDetails, Observed, Revision } from './types.ts';
+
+type Context = DeploymentDetails & { readonly nowMs: number };
+type Explanation = Omit<Finding, 'severity' | 'state' | 'since'>;
+
+export function diagnoseDeployment(details: DeploymentDetails, nowMs: number): Diagnosis {
+  const { request, deployment } = details;
+  const context = { ...details, nowMs };
+  const { identifier: name, namespace, userId } = request;
+  const stillWorks = describeReadyPods(details);
+  const subject = { kind: 'deployment', name, namespace, userId, stillWorks } as const;
+  if (deployment !== null && isNamespaceDeleted(details)) {
+    return toDiagnosis(subject, {
+      ...describeDeletedNamespace(namespace, deployment.healthSince, nowMs),
+      severity: getHealthSeverity(details, nowMs),
+      causes: ['To restore the deployment, create the namespace again, then restart or adopt it'],
+    });
+  }
+  const health = deployment === null ? explainAbsence(context) : explainHealth(deployment, context);
+  const change = explainChange(context);
+  if (change === null) return toDiagnosis(subject, addPendingRevision(health, details));
+  return health.severity === 'none'
+    ? toDiagnosis(subject, change)
+    : toDiagnosis(subject, health, [change]);
+}
+
+/** The line of the overview. */
+export function summarizeDeployments(byHealth: Readonly<Partial<Record<ShownHealth, number>>>) {
+  const total = Object.values(byHealth).reduce((sum, count) => sum + count, 0);
+  const counts = {
+    degraded: byHealth.Degraded ?? 0,
+    missing: byHealth.Missing ?? 0,
+    rolling: byHealth.Progressing ?? 0,
+    paused: byHealth.Suspended ?? 0,
+    deleting: byHealth.Deleting ?? 0,
+    stopped: byHealth.Stopped ?? 0,
+    unknown: byHealth.Unknown ?? 0,
+  };
+  const byLabel = Object.entries(counts).map(
+    ([key, count]) => [key === 'rolling' ? 'rolling out' : key, count] as const,
+  );
+  return {
+    summary: formatTotals(total, byLabel, 'all healthy'),
+    counts: { total, healthy: byHealth.Healthy ?? 0, ...counts },
+  };
+}
+
+/** Without this, the health would seem to apply to a revision that isn't applied yet. */
+function addPendingRevision(health: Finding, { deployment, revisions }: DeploymentDetails) {
+  const open = revisions.findLast(({ status }) => status === 'OPEN');
+  if (open === undefined || open.operation === 'DELETE' || deployment === null) return health;
+  return addCause(health, describePending(open));
+}
+
+function describePending({ revision, error }: Revision): string {
+  return error === null
+    ? `Revision ${revision} is waiting for a worker`
+    : `Revision ${revision} is being retried: ${error.message}`;
+}
+
+function explainAbsence({ request, revisions: [newest], nowMs }: Context): Finding {
+  const isDeletion = request.type === 'DELETE';
+  const finding = {
+    severity: 'none',
+    state: 'pending',
+    since: request.updatedAt,
+    title: isDeletion ? 'Removed from the cluster' : 'Not in the cluster yet',
+    summary: `The last request was ${formatSince(request.updatedAt, nowMs)} ago`,
+  } as const;
+  if (newest?.status !== 'OPEN' || isDeletion) return finding;
+  return { ...finding, causes: [describePending(newest)], next: [runbook('changes-not-applied')] };
+}
+
+function explainHealth(observed: Observed, context: Context): Finding {
+  const { healthSince: since, unreadSince } = observed;
+  const { nowMs } = context;
+  const severity = getHealthSeverity(context, nowMs);
+  const state = getShownHealth(observed).toLowerCase();
+  const explanation = explainLastKnownHealth(observed, context, severity !== 'none');
+  const finding = { severity, state, since, ...explanation };
+  if (severity === 'none') {
+    const shown = unreadSince === null ? finding : describeUnknownHealth(state, unreadSince, nowMs);
+    // The explanation of a problem already includes the edits that caused it.
+    return { ...shown, causes: [...listOutsideEdits(observed, context), ...(shown.causes ?? [])] };
+  }
+  if (unreadSince === null) return finding;
+  const age = formatSince(unreadSince, nowMs);
+  return addCause(finding, `This was last checked ${age} ago and may be out of date`);
+}
+
+function explainLastKnownHealth(
+  observed: Observed,
+  context: Context,
+  isProblem: boolean,
+): Explanation {
+  const { revisions, nowMs } = context;
+  const health = getShownHealth(observed);
+  const age = formatSince(observed.healthSince, nowMs);
+  if (health === ShownHealth.Suspended) return explainPause(observed, context, isProblem);
+  if (health === ShownHealth.Missing) {
+    return {
+      title: 'Missing from the cluster',
+      summary: `The Kubernetes Deployment was deleted or relabelled ${age} ago`,
+      ...adviseOnMissing(context),
+    };
+  }
+  if (health === ShownHealth.Deleting) {
+    const title = isProblem ? `Deletion has been stuck for ${age}` : `Deleting for ${age}`;
+    return { title, summary: observed.healthMessage, next: [runbook('deletion-blocked')] };
+  }
+  if (isProblem) return explainFailure(observed, context);
+  return {
+    title: `${health} for ${age}`,
+    summary: health === ShownHealth.Stopped ? stoppedMessage : observed.healthMessage,
+    causes: revisions.slice(0, 1).map((each) => describeLastChange(each, nowMs)),
+  };
+}
+
+function explainFailure(observed: Observed, { revisions, exitCode, nowMs }: Context): Explanation {
+  const { health, healthSince, healthReason, healthMessage, readyReplicas } = observed;
+  const { causes, next, hasWorked = false } = findCause(observed, revisions, nowMs);
+  const outage = readyReplicas === 0 ? ', with no pods serving traffic' : '';
+  return {
+    title: getTitle(observed, exitCode, hasWorked),
+    summary: `${health} for ${formatSince(healthSince, nowMs)}${outage} (${healthReason}). ${healthMessage}`,
+    causes,
+    next: [...getSteps(observed), ...next],
+  };
+}
+
+function explainPause(observed: Observed, context: Context, isProblem: boolean): Explanation {
+  const { healthSince, replicas, readyReplicas } = observed;
+  const { pods, revisions, nowMs } = context;
+  const paused = {
+    title: isProblem ? `Paused with ${readyReplicas} of ${replicas} pods ready` : 'Paused',
+    summary: `The rollout was paused ${formatSince(healthSince, nowMs)} ago, so changes do not reach the pods`,
+  };
+  const resume = { action: 'resume', label: 'Resume' } as const;
+  // The health of a paused deployment doesn't reflect its pods.
+  const failing = pods?.filter((pod) => pod.reason !== null && pod.deletedAt === null) ?? [];
+  if (!isProblem && failing.length === 0) return { ...paused, next: [resume] };
+  const count = formatCount(failing.length, 'pod is', 'pods are');
+  const { causes, next } = findCause(observed, revisions, nowMs);
+  return {
+    ...paused,
+    causes: [
+      ...failing.slice(0, 1).map((pod) => `${count} not running (${pod.reason})`),
+      ...causes,
+    ],
+    next: [showEvents, showLogs, ...next, resume],
+  };
+}
+
+/** A restart recreates the Deployment from the spec, but the spec of an adopted one is incomplete. */
+function adviseOnMissing({ request, adopted }: Context): Partial<Explanation> {
+  const { identifier, namespace, type, error } = request;
+  // It accepts no other change, and the finding about its deletion has the next steps.
+  if (type === 'DELETE') return {};
+  const ifIntended =
+    'If this was intended, or a restore of Windlass brought the record back, delete or unadopt it';
+  if (adopted === null) {
+    // A relabelled Deployment blocks the name, and the error explains what to do.
+    if (error?.code === 'foreign-object') return { causes: [ifIntended] };
+    return { causes: [ifIntended], next: [{ action: 'restart', label: 'Restart to recreate it' }] };
+  }
+  const from = adopted.managedBy === 'Helm' ? ' --from helm' : '';
+  const adopt = `windlass adopt ${namespace}/${adopted.name} --as ${identifier} --container ${adopted.container}${from}`;
+  return {
+    causes: ['Windlass cannot recreate it, because it was adopted', ifIntended],
+    advice: `To restore it, apply its manifest with kubectl, then run \`${adopt}\``,
+  };
+}
+
+/** A healthy deployment can differ from its revision. */
+function listOutsideEdits(observed: Observed, { request, revisions, nowMs }: Context): string[] {
+  const { replicas, revision } = observed;
+  // Edits from before an adoption are part of its revision.
+  const images = listEditsSince(observed, request.createdAt)
+    .filter(({ fields }) => fields.some((field) => field.endsWith('].image')))
+    .map(
+      ({ manager, at }) =>
+        `${manager} changed an image outside of Windlass ${formatSince(at, nowMs)} ago`,
+    );
+  // Kubernetes doesn't record who has scaled to 0.
+  const desired = revisions.find((each) => each.revision === revision)?.spec.replicas ?? replicas;
+  if (desired === replicas) return images;
+  return [`It was scaled from ${desired} to ${replicas} outside of Windlass`, ...images];
+}
+
+function explainChange(context: Context): Finding | null {
+  const { request, revisions, deadLetter, deployment, nowMs } = context;
+  const problem = findChangeProblem(context, nowMs);
+  const revision = revisions.findLast(({ status }) => status === 'OPEN') ?? revisions[0];
+  // An old failure is no longer a problem, but it still explains why nothing is running.
+  const explainsAbsence = request.status === 'FAILURE' && deployment === null;
+  if (revision === undefined || (problem === null && !explainsAbsence)) return null;
+  const since = problem?.since ?? request.updatedAt;
+  const age = formatSince(since, nowMs);
+  const finding = {
+    severity: problem === null ? 'none' : 'warning',
+    since,
+    causes: [`The change is ${formatRevision(revision, nowMs)}`],
+  } as const;
+  if (problem?.kind === 'overdue') {
+    return {
+      ...finding,
+      state: 'change-waits',
+      title: `A change has been pending for ${age}`,
+      summary: describePending(revision),
+      next: [runbook(revision.error === null ? 'changes-not-applied' : 'dead-letters')],
+    };
+  }
+  const reason = request.error?.message ?? 'the reason is unknown';
+  const replay =
+    deadLetter !== null && problem !== null
+      ? ([
+          { action: 'replay', label: 'Replay', id: deadLetter },
+          { action: 'drop', label: 'Drop', id: deadLetter },
+          runbook('dead-letters'),
+        ] as const)
+      : [];
+  return {
+    ...finding,
+    state: 'change-failed',
+    title: 'The last change failed',
+    summary: `Revision ${revision.revision} failed ${age} ago: ${reason}`,
+    next: [
+      compareRevision(revision),
+      ...replay,
+      ...(isQuotaError(reason) ? [runbook('quota')] : []),
+    ],
+  };
+}
+
+/** Such as `3 pods of revision 40 are serving traffic`. Null if none is, or if that is unknown. */
+function describeReadyPods({ deployment, pods }: DeploymentDetails): string | null {
+  if (deployment === null || (pods === null && deployment.unreadSince !== null)) return null;
+  const ready = pods?.filter((pod) => pod.ready && pod.deletedAt === null);
+  const count = ready?.length ?? deployment.readyReplicas;
+  if (count === 0) return null;
+  const [revision = null, ...others] = new Set(ready?.map((pod) => pod.revision));
+  const which = revision === null || others.length > 0 ? '' : ` of revision ${revision}`;
+  return `${formatCount(count, 'pod')}${which} ${count === 1 ? 'is' : 'are'} serving traffic`;
+}

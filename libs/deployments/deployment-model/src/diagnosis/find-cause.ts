@@ -1,0 +1,87 @@
+/** Finds the change that introduced the failing pods, and the steps that undo it. */
+import { canonicalJson } from '@windlass/base';
+import { formatSince, type NextStep } from '@windlass/diagnosis';
+import { describeRevision, runsTheSame } from '../spec/index.ts';
+import type { Observed, Revision } from './types.ts';
+
+type Cause = {
+  readonly causes: readonly string[];
+  readonly next: readonly NextStep[];
+  /** The same pods have been healthy, so a change of the deployment is probably not the cause. */
+  readonly hasWorked?: true;
+};
+
+/** Removed from paths for readability. Label keys contain dots, so the last segment isn't enough. */
+const podPathPrefix = /^spec\.template\.(?:spec\.|metadata\.)?(?:containers\[[^\]]*\]\.)?/;
+
+const rollBackPods: NextStep = { action: 'rollback', label: 'Roll back the pods' };
+
+export function findCause(
+  observed: Observed,
+  revisions: readonly Revision[],
+  nowMs: number,
+): Cause {
+  const applied = revisions.filter(({ status }) => status === 'SUCCESS');
+  const [current] = applied;
+  if (current === undefined) return { causes: [], next: [] };
+  const end = applied.findIndex(({ spec }) => !runsTheSame(spec, current.spec));
+  const samePods = end < 0 ? applied : applied.slice(0, end);
+  const first = samePods.at(-1) ?? current;
+  const hasWorked = samePods.some(({ healthy }) => healthy);
+  const edit = listEditsSince(observed, first.createdAt).find(({ fields }) =>
+    fields.some(isPodField),
+  );
+  if (edit !== undefined) {
+    const fields = edit.fields.filter(isPodField).map((field) => field.replace(podPathPrefix, ''));
+    const cause = `${edit.manager} changed ${[...new Set(fields)].join(', ')} outside of Windlass ${formatSince(edit.at, nowMs)} ago`;
+    // The revision's own spec would also undo earlier edits that have worked, such as a hotfix.
+    return { causes: [cause], next: hasWorked ? [rollBackPods] : [] };
+  }
+  if (hasWorked) {
+    const cause = `These pods were healthy before. They are from ${formatRevision(first, nowMs)}.`;
+    const later = current === first ? [] : [describeLastChange(current, nowMs)];
+    return { causes: [cause, ...later], next: [], hasWorked };
+  }
+  const cause = `This started with ${formatRevision(first, nowMs)}`;
+  const target = applied.slice(samePods.length).find(({ healthy }) => healthy);
+  return target === undefined
+    ? { causes: [cause, 'No earlier revision is known to be healthy'], next: [] }
+    : { causes: [cause], next: [compareRevision(first), ...suggestRollback(target, current)] };
+}
+
+/** Kubernetes truncates the time of an edit to full seconds. */
+export function listEditsSince({ outsideChanges }: Observed, since: Date) {
+  return outsideChanges
+    .map((edit) => ({ ...edit, at: new Date(edit.at ?? 0) }))
+    .filter(({ at }) => at.getTime() >= since.getTime() - 1_000);
+}
+
+function isPodField(field: string): boolean {
+  return field.startsWith('spec.template.');
+}
+
+/** A rollback to a revision restores its whole spec. It must not undo a later scaling or address. */
+function suggestRollback({ revision, spec }: Revision, current: Revision): NextStep[] {
+  const [before, now] = [spec, current.spec].map(({ replicas, service = null, ingress = null }) =>
+    canonicalJson({ replicas, service, ingress }),
+  );
+  if (before === now) {
+    return [{ action: 'rollback', label: `Roll back to revision ${revision}`, revision }];
+  }
+  // A second rollback in a row changes nothing.
+  return current.operation === 'ROLLBACK' ? [] : [rollBackPods];
+}
+
+export function compareRevision({ revision }: Revision): NextStep {
+  return { action: 'compare', label: `View changes in revision ${revision}`, revision };
+}
+
+export function describeLastChange(revision: Revision, nowMs: number): string {
+  return `The last change was ${formatRevision(revision, nowMs)}`;
+}
+
+/** Such as `revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3)`. */
+export function formatRevision(each: Revision, nowMs: number): string {
+  const change = describeRevision(each.operation, each.previousSpec, each.spec);
+  return `revision ${each.revision} by ${each.createdBy}, ${formatSince(each.createdAt, nowMs)} ago (${change})`;
+}

@@ -1,0 +1,3 @@
+/** What is wrong with a deployment. problems.ts decides, and diagnose.ts explains. */
+export { diagnoseDeployment, summarizeDeployments } from './diagnose.ts';
+export { type DeploymentFacts, selectUnhealthy } from './problems.ts';

@@ -1,0 +1,135 @@
+/**
+ * The only rule for what counts as a problem of a deployment. It needs few fields, so the overview
+ * can apply it to thousands of candidates, and read the details only for those that it shows.
+ */
+import { namespaceDeletedReason } from '@windlass/base';
+import { problemThresholds } from '@windlass/diagnosis';
+import type { Health } from '../health/index.ts';
+import type { Operation, RequestStatus, RequestType, RevisionStatus } from '../requests/index.ts';
+
+export type DeploymentFacts = {
+  readonly request: {
+    readonly identifier: string;
+    readonly type: RequestType;
+    readonly status: RequestStatus;
+    readonly deadLettered: boolean;
+    readonly updatedAt: Date;
+  };
+  /** Null if it hasn't been observed in the cluster. */
+  readonly deployment: {
+    readonly health: Health;
+    readonly healthReason: string;
+    readonly healthSince: Date;
+    readonly replicas: number;
+    readonly readyReplicas: number;
+  } | null;
+  /** Newest first. Only the oldest open one is required. */
+  readonly revisions: readonly {
+    readonly operation: Operation;
+    readonly status: RevisionStatus;
+    readonly createdAt: Date;
+  }[];
+  /** The ID of the newest revision's dead letter. It is open while the request is `deadLettered`. */
+  readonly deadLetter: string | null;
+};
+
+type Severity = 'critical' | 'warning' | 'none';
+
+/** The reasons for Progressing that every rollout has. All others indicate a problem. */
+const normalProgressReasons: ReadonlySet<string> = new Set([
+  'NotObserved',
+  'Starting',
+  'TerminatingOldReplicas',
+  'UpdatingReplicas',
+  'WaitingForReplicas',
+]);
+
+/** No change can succeed without the namespace, so this hides all other problems. */
+export function isNamespaceDeleted({ deployment, request }: DeploymentFacts): boolean {
+  return deployment?.healthReason === namespaceDeletedReason && request.type !== 'DELETE';
+}
+
+/** How serious the observed state is. */
+export function getHealthSeverity(facts: DeploymentFacts, nowMs: number): Severity {
+  if (facts.deployment === null) return 'none';
+  const { health, healthReason, healthSince, replicas, readyReplicas } = facts.deployment;
+  const ageMs = nowMs - healthSince.getTime();
+  if (isNamespaceDeleted(facts)) {
+    return ageMs < problemThresholds.namespaceDeletedMs ? 'warning' : 'none';
+  }
+  const isOverdue = ageMs >= problemThresholds.pendingMs;
+  const byReadyPods = readyReplicas === 0 ? 'critical' : 'warning';
+  switch (health) {
+    case 'Healthy':
+      return 'none';
+    case 'Degraded':
+    case 'Missing':
+      return 'critical';
+    case 'Deleting':
+      return isOverdue ? 'warning' : 'none';
+    // Users pause a failing rollout. That is only a problem if too few pods are ready.
+    case 'Suspended':
+      return readyReplicas < replicas ? byReadyPods : 'none';
+    // It may still recover, but users should know before the rollout's deadline.
+    case 'Progressing':
+      return isOverdue && !normalProgressReasons.has(healthReason) ? byReadyPods : 'none';
+    default:
+      return health satisfies never;
+  }
+}
+
+type ChangeProblem = {
+  readonly kind: 'overdue' | 'failed' | 'dead-lettered';
+  readonly since: Date;
+};
+
+/** A change that is pending for too long, or that has failed and wasn't followed by another one. */
+export function findChangeProblem(facts: DeploymentFacts, nowMs: number): ChangeProblem | null {
+  const { request, revisions, deadLetter, deployment } = facts;
+  if (isNamespaceDeleted(facts)) return null;
+  const open = revisions.findLast(({ status }) => status === 'OPEN');
+  if (open !== undefined) {
+    // The health explains a slow deletion. Once the object is gone, the worker's retry finishes it.
+    const isDeleting =
+      open.operation === 'DELETE' && (deployment?.health ?? 'Deleting') === 'Deleting';
+    const isOverdue = nowMs - open.createdAt.getTime() >= problemThresholds.pendingMs;
+    return isOverdue && !isDeleting ? { kind: 'overdue', since: open.createdAt } : null;
+  }
+  if (request.status !== 'FAILURE') return null;
+  const since = request.updatedAt;
+  if (deadLetter !== null) return request.deadLettered ? { kind: 'dead-lettered', since } : null;
+  return nowMs - since.getTime() < problemThresholds.failureMs ? { kind: 'failed', since } : null;
+}
+
+/** The identifiers that the overview lists: the most urgent first, then the newest. */
+export function selectUnhealthy(candidates: readonly DeploymentFacts[], nowMs: number): string[] {
+  return candidates
+    .flatMap((facts) => {
+      const priority = getPriority(facts, nowMs);
+      return priority === null ? [] : { identifier: facts.request.identifier, ...priority };
+    })
+    .toSorted(
+      (left, right) =>
+        left.rank - right.rank ||
+        right.since.getTime() - left.since.getTime() ||
+        (left.identifier < right.identifier ? -1 : 1),
+    )
+    .map(({ identifier }) => identifier);
+}
+
+const ranks = { outage: 0, critical: 1, warning: 2, namespaceDeleted: 3 };
+
+function getPriority(facts: DeploymentFacts, nowMs: number) {
+  const { deployment } = facts;
+  const severity = getHealthSeverity(facts, nowMs);
+  if (deployment !== null && severity !== 'none') {
+    const since = deployment.healthSince;
+    if (isNamespaceDeleted(facts)) return { rank: ranks.namespaceDeleted, since };
+    const isOutage = severity === 'critical' && deployment.readyReplicas === 0;
+    return { rank: isOutage ? ranks.outage : ranks[severity], since };
+  }
+  const change = findChangeProblem(facts, nowMs);
+  // The overview shows all dead letters together, as one problem.
+  if (change === null || change.kind === 'dead-lettered') return null;
+  return { rank: ranks.warning, since: change.since };
+}

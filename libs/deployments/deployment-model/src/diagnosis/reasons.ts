@@ -1,0 +1,53 @@
+/** The title and the next steps for each reason why a rollout fails. */
+import { type NextStep, runbook, showEvents, showLogs } from '@windlass/diagnosis';
+import { isCrash } from '../health/index.ts';
+import type { Observed } from './types.ts';
+
+const imageReasons = ['ErrImageNeverPull', 'ErrImagePull', 'ImagePullBackOff', 'InvalidImageName'];
+
+/** Each follows `Pods` or `New pods`. */
+const symptoms: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(imageReasons.map((reason) => [reason, 'cannot pull their image'])),
+  CreateContainerConfigError: 'cannot start because their configuration is invalid or missing',
+  CreateContainerError: 'cannot start their container',
+  RunContainerError: 'cannot start their container',
+  StartError: 'cannot start their container',
+  OOMKilled: 'run out of memory',
+  PostStartHookError: 'fail their postStart hook',
+  StartupProbeFailed: 'fail their startup probe',
+  LivenessProbeFailed: 'fail their liveness probe',
+  NotReady: 'are not ready',
+  Unschedulable: 'cannot be scheduled',
+  FailedMount: 'cannot mount a volume',
+  FailedCreate: 'cannot be created',
+  ReplicaSetCreateError: 'cannot be created',
+  Evicted: 'are being evicted',
+};
+
+/** @param hasWorked whether the same pods have been healthy before */
+export function getTitle(observed: Observed, exitCode: number | null, hasWorked: boolean): string {
+  const { healthReason, healthMessage } = observed;
+  if (healthReason === 'CrashLoopBackOff' || healthReason === 'ContainerExited') {
+    const title = hasWorked ? 'Pods keep crashing' : 'New pods crash on startup';
+    return exitCode === null ? title : `${title} (exit code ${exitCode})`;
+  }
+  const symptom = isQuotaError(healthMessage) ? 'exceed a resource quota' : symptoms[healthReason];
+  if (symptom === undefined) return hasWorked ? 'Pods are unavailable' : 'Rollout is stuck';
+  return `${hasWorked ? 'Pods' : 'New pods'} ${symptom}`;
+}
+
+/** Where to start investigating, and the runbook. */
+export function getSteps({ healthReason, healthMessage }: Observed): readonly NextStep[] {
+  if (isCrash(healthReason)) {
+    const logs = { action: 'logs', label: 'View logs before the crash', previous: true } as const;
+    return [logs, runbook('crash-loop')];
+  }
+  if (imageReasons.includes(healthReason)) return [showEvents, runbook('image-pull')];
+  const page = isQuotaError(healthMessage) ? 'quota' : 'rollout-stuck';
+  return [healthReason === 'NotReady' ? showLogs : showEvents, runbook(page)];
+}
+
+/** Kubernetes has no reason for this. Only the text of its quota admission plugin identifies it. */
+export function isQuotaError(message: string): boolean {
+  return /(?:exceeded|failed) quota/.test(message);
+}

@@ -1,0 +1,53 @@
+import type { Adopted, DeploymentSpec } from '../spec/index.ts';
+import type { DeploymentFacts } from './problems.ts';
+
+type Failure = { readonly code: string; readonly message: string };
+
+export type Revision = DeploymentFacts['revisions'][number] & {
+  readonly revision: number;
+  readonly spec: DeploymentSpec;
+  readonly previousSpec: DeploymentSpec | null;
+  /** Whether its pods have been ready. */
+  readonly healthy: boolean;
+  readonly error: Failure | null;
+  readonly createdBy: string;
+};
+
+export type Observed = NonNullable<DeploymentFacts['deployment']> & {
+  readonly revision: number;
+  readonly healthMessage: string;
+  /** Edits with other tools, such as kubectl. */
+  readonly outsideChanges: readonly {
+    readonly manager: string;
+    readonly at: string | null;
+    readonly fields: readonly string[];
+  }[];
+  /** When the cluster was last read, if that is too long ago. Otherwise null. */
+  readonly unreadSince: Date | null;
+};
+
+/** The facts that decide whether a deployment has a problem, plus the details that explain it. */
+export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter'> & {
+  readonly request: DeploymentFacts['request'] & {
+    readonly namespace: string;
+    readonly userId: string;
+    readonly error: Failure | null;
+    readonly createdAt: Date;
+  };
+  readonly deployment: Observed | null;
+  /** Newest first. */
+  readonly revisions: readonly Revision[];
+  /** Null if Windlass has created the Deployment. */
+  readonly adopted: Adopted | null;
+  /** Of the container that the health is about. Null if it hasn't exited, or if that is unknown. */
+  readonly exitCode: number | null;
+  /** Null if they weren't read from the cluster. */
+  readonly pods:
+    | readonly {
+        readonly ready: boolean;
+        readonly reason: string | null;
+        readonly revision: number | null;
+        readonly deletedAt: string | null;
+      }[]
+    | null;
+};

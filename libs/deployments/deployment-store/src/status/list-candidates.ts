@@ -1,0 +1,55 @@
+/**
+ * Preselects the deployments that may have a problem. It has no thresholds: `selectUnhealthy` of
+ * the model decides. candidates.integration.test.ts in the API checks that it misses none.
+ */
+import type { DeploymentFacts } from '@windlass/deployment-model/diagnosis';
+import type { Postgres, Scope } from '@windlass/postgres';
+import { inScope, scopeValues } from '@windlass/postgres/sql';
+
+type Observed = NonNullable<DeploymentFacts['deployment']>;
+type Row = DeploymentFacts['request'] &
+  Pick<DeploymentFacts, 'deadLetter'> &
+  (Observed | { readonly health: null }) &
+  (Omit<DeploymentFacts['revisions'][number], 'status'> | { readonly createdAt: null });
+
+export async function listCandidates(
+  { prisma }: Postgres,
+  scope: Scope,
+): Promise<readonly DeploymentFacts[]> {
+  const rows = await prisma.$queryRawUnsafe<Row[]>(statement, ...scopeValues(scope));
+  return rows.map((row) => ({
+    request: row,
+    deployment: row.health === null ? null : row,
+    revisions:
+      row.createdAt === null
+        ? []
+        : [{ operation: row.operation, status: 'OPEN', createdAt: row.createdAt }],
+    deadLetter: row.deadLetter,
+  }));
+}
+
+const statement = `
+WITH oldest_open AS (
+  SELECT DISTINCT ON (identifier) identifier, operation, created_at
+    FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision
+), candidates AS (
+  SELECT identifier FROM deployments d WHERE NOT tombstone AND health <> 'Healthy' AND ${inScope('d')}
+  UNION
+  SELECT identifier FROM deployment_requests q WHERE status = 'FAILURE' AND ${inScope('q')}
+  UNION
+  SELECT identifier FROM oldest_open
+)
+SELECT DISTINCT ON (q.identifier)
+       q.identifier, q.type, q.status, q.dead_lettered AS "deadLettered", q.updated_at AS "updatedAt",
+       d.health, d.health_reason AS "healthReason", d.health_since AS "healthSince", d.replicas,
+       d.ready_replicas AS "readyReplicas", o.operation, o.created_at AS "createdAt",
+       l.id AS "deadLetter"
+  FROM candidates c
+  JOIN identifiers x ON x.identifier = c.identifier AND x.released_at IS NULL
+  JOIN deployment_requests q ON q.id = x.request_id
+  LEFT JOIN deployments d
+         ON d.identifier = c.identifier AND d.request_id = q.id::text AND NOT d.tombstone
+  LEFT JOIN oldest_open o ON o.identifier = c.identifier
+  LEFT JOIN dead_letters l
+         ON q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
+ WHERE ${inScope('q')}`;

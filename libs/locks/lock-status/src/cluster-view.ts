@@ -1,0 +1,231 @@
+/**
+ * Combines the statuses of the nodes into one view of the cluster.
+ *
+ * The leader knows best which nodes are up, and how much of the log they have. Without a leader, a
+ * node counts as up if it has responded to the API.
+ */
+import { formatCount, required } from '@windlass/base';
+
+export type ScopeName = 'REGIONAL' | 'GLOBAL';
+
+/** A node's `StatusResponse`. cluster.proto documents the fields. */
+export type NodeStatus = Readonly<
+  Record<'name' | 'region' | 'role', string> &
+    Record<'memberId' | 'leaderId' | 'term' | 'commitIndex' | 'lastIndex', bigint> &
+    Record<'lockCount' | 'waiterCount', bigint>
+> & {
+  readonly suspended: boolean;
+  readonly members: readonly Member[];
+  readonly regions: readonly { readonly id: string; readonly available: boolean }[];
+  readonly leader?: NodeStatus | undefined;
+};
+
+type Member = {
+  readonly id: bigint;
+  readonly name: string;
+  readonly isVoter: boolean;
+  readonly matchIndex: bigint;
+  readonly active?: boolean | undefined;
+};
+
+/** The API's schemas document the fields of these three types. */
+export type LockNode = {
+  readonly name: string;
+  readonly state: 'leading' | 'following' | 'behind' | 'waiting' | 'lost' | 'unknown';
+  readonly isVoter: boolean;
+  readonly logIndex: number | null;
+  readonly entriesBehind: number | null;
+  readonly summary: string;
+};
+
+export type LockRegion = {
+  readonly name: string;
+  readonly state: 'available' | 'lost' | 'unknown';
+  readonly summary: string;
+};
+
+export type ClusterView = {
+  readonly scope: ScopeName;
+  readonly region: string;
+  readonly state: 'working' | 'no-leader' | 'stopped' | 'off';
+  readonly summary: string;
+  readonly leader: string | null;
+  readonly mayFail: number;
+  readonly commitIndex: number;
+  readonly lockCount: number;
+  readonly waiterCount: number;
+  readonly nodes: readonly LockNode[];
+  readonly regions: readonly LockRegion[];
+};
+
+/** Under load, this many entries are in flight. */
+const upToDateEntriesMax = 100;
+/** A few seconds of a busy cluster. If another node fails, locks wait until this one catches up. */
+const farBehindEntriesMin = 1_000;
+
+/** True if the statuses of the other nodes would add nothing. */
+export function isConclusive(scope: ScopeName, status: NodeStatus): boolean {
+  if (isOff(scope, status) || status.suspended) return true;
+  return (status.leader ?? status).members.some(({ active }) => active !== undefined);
+}
+
+/** @param statuses at least one */
+export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[]): ClusterView {
+  const { region } = required(statuses[0], 'a status');
+  const all = statuses
+    .filter((status) => !isOff(scope, status))
+    .flatMap((status) => (status.leader === undefined ? [status] : [status, status.leader]));
+  const [best] = all.toSorted(compareFreshness);
+  if (best === undefined) {
+    const summary = 'GLOBAL locks are disabled, because the lock manager has no other regions.';
+    const nothing = { leader: null, mayFail: 0, commitIndex: 0, lockCount: 0, waiterCount: 0 };
+    return { scope, region, state: 'off', summary, ...nothing, nodes: [], regions: [] };
+  }
+  const isStopped = all.some(({ suspended }) => suspended);
+  // A learner never starts an election, so it doesn't notice that its leader is gone.
+  const isDeposed = best.role === 'learner' || (scope === 'REGIONAL' && lacksQuorum(best));
+  const leaderId = isStopped || isDeposed ? 0n : best.leaderId;
+  const state = isStopped ? 'stopped' : leaderId === 0n ? 'no-leader' : 'working';
+  const isLeader = ({ id }: Member) => Number(id === leaderId);
+  const nodes = best.members
+    .toSorted((left, right) => isLeader(right) - isLeader(left) || compare(left.name, right.name))
+    .map((member) => toLockNode(member, { scope, region, all, best, leaderId }));
+  return {
+    scope,
+    region,
+    state,
+    leader: best.members.find(isLeader)?.name ?? null,
+    commitIndex: Number(best.commitIndex),
+    lockCount: Number(best.lockCount),
+    waiterCount: Number(best.waiterCount),
+    nodes,
+    ...(scope === 'REGIONAL'
+      ? describeNodeQuorum(state, nodes)
+      : describeRegionQuorum(state, best)),
+  };
+}
+
+/** Such a leader grants no locks, and is about to step down. */
+function lacksQuorum({ members }: NodeStatus): boolean {
+  const voters = members.filter(({ isVoter }) => isVoter);
+  return voters.filter(({ active }) => active !== false).length < getQuorumSize(voters.length);
+}
+
+export function countVoters(nodes: readonly LockNode[]) {
+  const voters = nodes.filter(({ isVoter }) => isVoter);
+  return { up: voters.filter(({ state }) => state !== 'lost').length, total: voters.length };
+}
+
+/** A node without regions responds for its own group, whose names have no region. */
+function isOff(scope: ScopeName, { name }: NodeStatus): boolean {
+  return scope === 'GLOBAL' && !name.includes('/');
+}
+
+/** Sorts the most up-to-date status first. */
+function compareFreshness(left: NodeStatus, right: NodeStatus): number {
+  const roles = ['candidate', 'follower', 'leader'];
+  return (
+    Number(right.term - left.term) ||
+    roles.indexOf(right.role) - roles.indexOf(left.role) ||
+    Number(right.commitIndex - left.commitIndex)
+  );
+}
+
+type ClusterFacts = Pick<ClusterView, 'scope' | 'region'> & {
+  readonly all: readonly NodeStatus[];
+  /** The leader's status, if there is one. */
+  readonly best: NodeStatus;
+  /** 0: none. */
+  readonly leaderId: bigint;
+};
+
+function toLockNode(
+  member: Member,
+  { scope, region, all, best, leaderId }: ClusterFacts,
+): LockNode {
+  const { id, name, isVoter, matchIndex } = member;
+  const own = all.find(({ memberId }) => memberId === id);
+  // Only a leader has match indexes. 0 also means that the node has no data yet.
+  const index = matchIndex > 0n ? matchIndex : (own?.lastIndex ?? 0n);
+  const logIndex = index === 0n ? null : Number(index);
+  const entriesBehind = logIndex === null ? null : Math.max(0, Number(best.commitIndex) - logIndex);
+  const node = { name, isVoter, logIndex, entriesBehind };
+  const isInRegion = scope === 'REGIONAL' || name.startsWith(`${region}/`);
+  const isUp = member.active ?? (own !== undefined || (isInRegion ? false : null));
+
+  if (id === leaderId) return { ...node, state: 'leading', summary: 'leader' };
+  if (isUp === null) return { ...node, state: 'unknown', summary: 'unknown' };
+  if (!isUp) return { ...node, state: 'lost', summary: 'unreachable' };
+  if (leaderId === 0n) return { ...node, state: 'waiting', summary: 'waiting for a leader' };
+  if (entriesBehind === null) return { ...node, state: 'behind', summary: 'catching up' };
+  return {
+    ...node,
+    state: entriesBehind >= farBehindEntriesMin ? 'behind' : 'following',
+    summary:
+      entriesBehind > upToDateEntriesMax
+        ? `${formatCount(entriesBehind, 'entry', 'entries')} behind`
+        : 'up to date',
+  };
+}
+
+type Quorum = Pick<ClusterView, 'summary' | 'mayFail' | 'regions'>;
+
+function describeNodeQuorum(state: ClusterView['state'], nodes: readonly LockNode[]): Quorum {
+  const none = { mayFail: 0, regions: [] };
+  if (nodes.length === 0) return { ...none, summary: 'The nodes have not formed a cluster yet.' };
+  const { up, total } = countVoters(nodes);
+  if (state === 'working') return { ...describeTolerance(up, total, 'node'), regions: [] };
+  const quorum = getQuorumSize(total);
+  const reason = up < quorum ? `a quorum needs ${quorum}` : 'they have not elected a leader';
+  return { ...none, summary: `${formatUp(up, total, 'node')}, but ${reason}.` };
+}
+
+function describeRegionQuorum(state: ClusterView['state'], status: NodeStatus): Quorum {
+  const { members, regions } = status;
+  if (state !== 'working' || regions.length === 0) {
+    const names = new Set(members.map(({ name }) => name.slice(0, name.indexOf('/'))));
+    const unknown = [...names]
+      .toSorted(compare)
+      .map((name): LockRegion => ({ name, state: 'unknown', summary: 'unknown' }));
+    return { summary: describeUnknownRegions(state, names.size), mayFail: 0, regions: unknown };
+  }
+  const up = regions.filter(({ available }) => available).length;
+  return {
+    ...describeTolerance(up, regions.length, 'region'),
+    regions: regions.map(({ id: name, available }) =>
+      available
+        ? { name, state: 'available', summary: 'available' }
+        : { name, state: 'lost', summary: 'unreachable' },
+    ),
+  };
+}
+
+function describeUnknownRegions(state: ClusterView['state'], total: number): string {
+  if (state === 'stopped')
+    return 'This group has stopped, because another one would grant the same locks.';
+  if (state === 'working') return 'The leader has not reported which regions are up.';
+  if (total === 0) return 'The regions have not formed a cluster yet.';
+  return `There is no leader: ${getQuorumSize(total)} of ${total} regions must be able to reach each other.`;
+}
+
+function describeTolerance(up: number, total: number, noun: string) {
+  const mayFail = Math.max(0, up - getQuorumSize(total));
+  const tolerance =
+    mayFail > 0
+      ? `The cluster can tolerate ${formatCount(mayFail, 'failure')}.`
+      : `${up < total ? 'One more' : 'Any'} failure would lose the quorum.`;
+  return { summary: `${formatUp(up, total, noun)}. ${tolerance}`, mayFail };
+}
+
+/** Such as `2 of 3 nodes are up`. */
+export function formatUp(up: number, total: number, noun: string): string {
+  return `${up} of ${formatCount(total, noun)} ${up === 1 ? 'is' : 'are'} up`;
+}
+
+function getQuorumSize(count: number): number {
+  return Math.floor(count / 2) + 1;
+}
+
+function compare(left: string, right: string): number {
+  return Number(left > right) - Number(left < right);
+}

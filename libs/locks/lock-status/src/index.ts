@@ -1,0 +1,11 @@
+/** The status of the lock manager, for users. Pure. Read next: cluster-view.ts, problems.ts. */
+export * from './cluster-view.ts';
+export { describeLongestContended, diagnoseLock, type ScopedLock } from './contention.ts';
+export * from './lock-view.ts';
+export {
+  diagnoseCluster,
+  type History,
+  type LockCluster,
+  reportLocks,
+  updateHistory,
+} from './problems.ts';

@@ -1,0 +1,167 @@
+/**
+ * What is wrong with the lock manager, and since when. A long queue isn't a problem: elections
+ * always have one.
+ */
+import { formatAge } from '@windlass/base';
+import { type Diagnosis, type PartReport, runbook, toDiagnosis } from '@windlass/diagnosis';
+import { type ClusterView, countVoters, formatUp } from './cluster-view.ts';
+import { describeQueue } from './contention.ts';
+
+export type LockCluster = ClusterView & {
+  readonly problems: readonly Diagnosis[];
+  readonly readAt: string;
+};
+
+/** The API polls every 10 s. After a longer gap, it can't know when a new state began. */
+const gapMsMax = 30_000;
+
+const showNodes = { action: 'locks', label: 'View nodes' } as const;
+
+/** When the API first saw the current state of the cluster, of each node and of each region. */
+export type History = {
+  readonly readAtMs: number;
+  readonly since: ReadonlyMap<string, { readonly atMs: number; readonly isExact: boolean }>;
+};
+
+type NamedState = { readonly name: string; readonly state: string };
+
+const toHistoryKey = ({ name, state }: NamedState) => `${name} ${state}`;
+
+/** @param earlier null for the first reading */
+export function updateHistory(
+  earlier: History | null,
+  view: ClusterView,
+  readAtMs: number,
+): History {
+  const isExact = earlier !== null && readAtMs - earlier.readAtMs <= gapMsMax;
+  const since = [{ name: view.scope, state: view.state }, ...view.nodes, ...view.regions]
+    .map(toHistoryKey)
+    .map((key) => [key, earlier?.since.get(key) ?? { atMs: readAtMs, isExact }] as const);
+  return { readAtMs, since: new Map(since) };
+}
+
+/** `duration` is such as ` for 14 min`. It is empty if the API has only just seen the state. */
+function getStateAge({ readAtMs, since }: History, subject: NamedState) {
+  const { atMs, isExact } = since.get(toHistoryKey(subject)) ?? { atMs: readAtMs, isExact: false };
+  const ageMs = readAtMs - atMs;
+  return {
+    since: new Date(atMs),
+    duration: ageMs < 1_000 ? '' : ` for ${isExact ? '' : 'at least '}${formatAge(ageMs)}`,
+  };
+}
+
+/** @param history includes this view */
+export function diagnoseCluster(view: ClusterView, history: History): Diagnosis[] {
+  const { scope } = view;
+  if (view.state === 'off') return [];
+  if (view.state !== 'working') return [diagnoseOutage(view, history)];
+  // For GLOBAL, only whole regions count. Each region's own API reports its nodes.
+  const [type, members] = scope === 'GLOBAL' ? ['region', view.regions] : ['node', view.nodes];
+  const stillWorks = `${scope} locks are still available`;
+  return members
+    .filter(({ state }) => state === 'lost' || state === 'behind')
+    .map((member) => {
+      const { name, state, summary } = member;
+      const { since, duration } = getStateAge(history, member);
+      const noun = scope === 'GLOBAL' ? 'Lock nodes in this region have' : 'Lock node has';
+      return toDiagnosis(
+        { kind: 'locks', scope, name, stillWorks },
+        {
+          severity: 'warning',
+          state: `${type}-${state}`,
+          since,
+          title: `${noun} ${state === 'lost' ? `not responded${duration}` : `been lagging${duration} (${summary})`}`,
+          summary: view.summary,
+          next: [showNodes, runbook(scope === 'GLOBAL' ? 'region-lost' : 'lock-node-lost')],
+        },
+      );
+    });
+}
+
+function diagnoseOutage(
+  { scope, state, summary, nodes }: ClusterView,
+  history: History,
+): Diagnosis {
+  const { since, duration } = getStateAge(history, { name: scope, state });
+  const globalPage = state === 'stopped' ? 'two-groups' : 'region-lost';
+  const stillWorks = scope === 'GLOBAL' ? 'REGIONAL locks are not affected' : null;
+  return toDiagnosis(
+    { kind: 'locks', scope, name: `${scope} locks`, stillWorks },
+    {
+      severity: 'critical',
+      state,
+      since,
+      title: `Unavailable${duration}`,
+      summary: `Locks cannot be acquired or renewed. ${summary}`,
+      causes: nodes.flatMap((node) => (node.state === 'lost' ? `${node.name} is unreachable` : [])),
+      next: [showNodes, runbook(scope === 'GLOBAL' ? globalPage : 'lock-quorum-lost')],
+    },
+  );
+}
+
+/** @param global null if it is unknown */
+export function reportLocks(regional: LockCluster, global: LockCluster | null): PartReport {
+  const { up, total } = countVoters(regional.nodes);
+  const { lockCount: locks, waiterCount: waiters } = regional;
+  const regions = global?.regions ?? [];
+  const regionsAvailable = regions.filter(({ state }) => state === 'available').length;
+  const ownLine =
+    regional.state === 'working'
+      ? `${formatUp(up, total, 'node')}, ${describeQueue(waiters)}`
+      : 'Unavailable';
+  const globalLine =
+    regionsAvailable > 0
+      ? formatUp(regionsAvailable, regions.length, 'region')
+      : global?.state === 'working'
+        ? 'available'
+        : 'unavailable';
+  return {
+    summary:
+      global === null || global.state === 'off' ? ownLine : `${ownLine}; GLOBAL: ${globalLine}`,
+    counts: {
+      nodes: total,
+      nodesAnswering: up,
+      locks,
+      waiters,
+      regions: regions.length,
+      regionsAvailable,
+    },
+    problems: [
+      ...regional.problems,
+      ...(global?.problems ?? []),
+      ...findPartialMembers(regional, global),
+    ],
+    readAtMs: Math.min(Date.parse(regional.readAt), Date.parse((global ?? regional).readAt)),
+  };
+}
+
+/** The nodes of this region that are members of only one of the two Raft groups. */
+function findPartialMembers(regional: LockCluster, global: LockCluster | null): Diagnosis[] {
+  if (regional.state !== 'working' || global?.state !== 'working') return [];
+  const prefix = `${regional.region}/`;
+  const inRegion = new Set(regional.nodes.map(({ name }) => name));
+  const inGlobal = new Set(
+    global.nodes.flatMap(({ name }) => (name.startsWith(prefix) ? name.slice(prefix.length) : [])),
+  );
+  const names = [...inRegion, ...inGlobal].filter(
+    (name) => inRegion.has(name) !== inGlobal.has(name),
+  );
+  const stillWorks = 'Locks are still available, but tolerate fewer failures';
+  return names.toSorted().map((name) => {
+    const [joined, missing] = inRegion.has(name)
+      ? (['REGIONAL', 'GLOBAL'] as const)
+      : (['GLOBAL', 'REGIONAL'] as const);
+    return toDiagnosis(
+      { kind: 'locks', scope: missing, name, stillWorks },
+      {
+        severity: 'warning',
+        state: 'node-half-joined',
+        since: null,
+        title: 'Membership change is incomplete',
+        summary: `This lock node is a member for ${joined} locks, but not for ${missing} locks`,
+        causes: ['An AddMember or RemoveMember call did not finish. Repeat it.'],
+        next: [showNodes, runbook('lock-members')],
+      },
+    );
+  });
+}

@@ -1,0 +1,180 @@
+/**
+ * What /overview and /why report about one resource. The texts have ages, such as `14 min`, and no
+ * time of day, because the API doesn't know the reader's time zone.
+ */
+import { formatAge, formatNumber } from '@windlass/base';
+
+const readActions = ['logs', 'events', 'compare', 'backups', 'runbook'] as const;
+
+export type NextStep = {
+  readonly action:
+    | (typeof readActions)[number]
+    | ('rollback' | 'restart' | 'resume' | 'recreate' | 'retry' | 'backup' | 'delete')
+    | ('dead-letters' | 'replay' | 'drop' | 'lock' | 'locks' | 'streams');
+  readonly label: string;
+  readonly revision?: number;
+  readonly previous?: boolean;
+  readonly id?: string;
+  readonly path?: string;
+};
+
+/** The API's schema documents the public fields. */
+export type Diagnosis = {
+  readonly kind: 'deployment' | 'database' | 'dead-letters' | 'locks' | 'stream' | 'windlass';
+  readonly name: string;
+  readonly namespace: string | null;
+  readonly userId?: string;
+  readonly team?: string | null;
+  readonly scope?: 'REGIONAL' | 'GLOBAL';
+  readonly severity: 'critical' | 'warning' | 'none';
+  readonly state: string;
+  readonly since: string | null;
+  readonly title: string;
+  readonly summary: string;
+  readonly causes: readonly string[];
+  readonly stillWorks: string | null;
+  readonly next: readonly NextStep[];
+  /** Not public. Instructions for callers who may change the resource: see `restrictToAccess`. */
+  readonly advice?: string;
+  /** Not public. Ranks a stream as an outage. */
+  readonly isLosingData?: boolean;
+};
+
+/** One observation about a resource. A resource can have several. */
+export type Finding = Pick<Diagnosis, 'severity' | 'state' | 'title' | 'advice' | 'isLosingData'> &
+  Partial<Pick<Diagnosis, 'summary' | 'causes' | 'next'>> & { readonly since: Date | null };
+
+type Subject = Pick<Diagnosis, 'kind' | 'name'> &
+  Partial<Pick<Diagnosis, 'namespace' | 'userId' | 'scope' | 'stillWorks'>>;
+
+/** The main finding provides the title. The others are appended to its causes. */
+export function toDiagnosis(
+  subject: Subject,
+  main: Finding,
+  others: readonly Finding[] = [],
+): Diagnosis {
+  const steps = [main, ...others].flatMap(({ next = [] }) => next);
+  const actions = new Map(
+    steps.filter(({ action }) => action !== 'runbook').map((step) => [step.label, step]),
+  );
+  const runbooks = steps.filter(({ action }) => action === 'runbook');
+  return {
+    namespace: null,
+    stillWorks: null,
+    ...subject,
+    ...main,
+    since: main.since?.toISOString() ?? null,
+    summary: main.summary ?? main.title,
+    causes: [...(main.causes ?? []), ...others.map(describeOther)],
+    next: [...actions.values(), ...runbooks.slice(0, 1)],
+  };
+}
+
+function describeOther({ title, summary }: Finding): string {
+  return summary === undefined ? `Also: ${title}` : `Also: ${title}. ${summary}`;
+}
+
+/** Offers only what the caller is allowed to do. */
+export function restrictToAccess(
+  { advice, ...diagnosis }: Diagnosis,
+  access: 'read' | 'write',
+): Diagnosis {
+  if (access === 'write') {
+    return advice === undefined ? diagnosis : addCause(diagnosis, advice);
+  }
+  const next = diagnosis.next.filter(({ action }) => readActions.some((each) => each === action));
+  return { ...diagnosis, next };
+}
+
+export function addCause<Value extends Pick<Finding, 'causes'>>(
+  value: Value,
+  cause: string,
+): Value {
+  return { ...value, causes: [...(value.causes ?? []), cause] };
+}
+
+/** @param page a file in docs/runbooks, without `.md` */
+export function runbook(page: string): NextStep {
+  return { action: 'runbook', label: 'Runbook', path: `/runbooks/${page}` };
+}
+
+export const showEvents: NextStep = { action: 'events', label: 'View events' };
+export const showLogs: NextStep = { action: 'logs', label: 'View logs' };
+
+/** These apply to both deployments and databases. */
+export const problemThresholds = {
+  /** A change or deletion that is pending for this long is a problem. */
+  pendingMs: 120_000,
+  /** A failure stays a problem for this long, so that it is still visible after a weekend. */
+  failureMs: 3 * 86_400_000,
+  /** Short, because the deletion is usually intended, and the team can no longer resolve it. */
+  namespaceDeletedMs: 3_600_000,
+} as const;
+
+export const namespaceDeletedState = 'namespace-deleted';
+
+export function describeDeletedNamespace(namespace: string, since: Date, nowMs: number) {
+  return {
+    state: namespaceDeletedState,
+    since,
+    title: 'Namespace was deleted',
+    summary: `The namespace ${namespace} was deleted ${formatSince(since, nowMs)} ago`,
+    next: [{ action: 'delete', label: 'Delete the record to free its name' }],
+  } as const;
+}
+
+/** For a resource whose health is out of date. */
+export function describeUnknownHealth(lastHealth: string, since: Date, nowMs: number): Finding {
+  return {
+    severity: 'none',
+    state: 'unknown',
+    since,
+    title: 'Health is unknown',
+    summary: `Windlass last read the cluster ${formatSince(since, nowMs)} ago. The last known health is ${lastHealth}.`,
+    next: [runbook('watcher-stale')],
+  };
+}
+
+/** Such as `14 min`. */
+export function formatSince(since: Date, nowMs: number): string {
+  return formatAge(nowMs - since.getTime());
+}
+
+/** Such as `1,204 in total, 1 degraded, 3 paused`. Omits the labels whose count is 0. */
+export function formatTotals(
+  total: number,
+  countsByLabel: readonly (readonly [string, number])[],
+  ifAllZero: string,
+): string {
+  if (total === 0) return 'None';
+  const counts = countsByLabel
+    .filter(([, count]) => count > 0)
+    .map(([label, count]) => `${formatNumber(count)} ${label}`);
+  return `${formatNumber(total)} in total, ${counts.join(', ') || ifAllZero}`;
+}
+
+/** What one job, or the control plane, contributes to the overview. */
+export type PartReport = {
+  /** One line, such as `30 shards on 3 workers, 1 behind`. */
+  readonly summary: string;
+  /** The numbers of that line, for programs. */
+  readonly counts: Readonly<Record<string, number>>;
+  readonly problems: readonly Diagnosis[];
+  /** Further problems that are only counted. */
+  readonly problemsOmitted?: number;
+  /** When the data was read, in milliseconds since 1970. In the past if it was cached. */
+  readonly readAtMs: number;
+};
+
+/** Why a server or a part of the overview couldn't be read. */
+export type ReadFailure = {
+  readonly reason: string;
+  /** False if it may only be slow. */
+  readonly isCertain: boolean;
+  /** The first failure since its last response. */
+  readonly sinceMs: number;
+};
+
+export function capitalize(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+}

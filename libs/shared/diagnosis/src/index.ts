@@ -1,0 +1,5 @@
+/** Diagnoses, and the overview of all jobs. Pure. Read next: diagnosis.ts, overview.ts. */
+export { diagnoseReplication, reportControlPlane } from './control-plane.ts';
+export * from './diagnosis.ts';
+export * from './overview.ts';
+export { diagnoseRestore, diagnoseUnknownObjects, restoreShownMs } from './recovery.ts';

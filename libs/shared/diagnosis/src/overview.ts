@@ -1,0 +1,179 @@
+/** Combines the reports of all jobs and of the control plane into the overview. */
+import { formatAge, formatCount } from '@windlass/base';
+import { diagnoseOutage, diagnoseStaleCluster } from './control-plane.ts';
+import {
+  addCause,
+  type Diagnosis,
+  namespaceDeletedState,
+  type PartReport,
+  type ReadFailure,
+} from './diagnosis.ts';
+
+export type PartName = 'deployments' | 'databases' | 'locks' | 'streams' | 'windlass';
+
+export type Change = {
+  readonly kind: 'deployment' | 'database';
+  readonly name: string;
+  readonly at: string;
+  readonly userId: string;
+  readonly summary: string;
+};
+
+/** After a failure, `value` is the last successful result, or null. */
+export type Reading<Value> = { readonly value: Value | null; readonly failure: ReadFailure | null };
+
+type Readings = {
+  /** Null: the job isn't connected. Parts that the caller may not see are omitted. */
+  readonly parts: ReadonlyMap<PartName, Reading<PartReport> | null>;
+  readonly changes: Reading<{ readonly items: readonly Change[]; readonly readAtMs: number }>;
+  readonly pings: { readonly nats: ReadFailure | null; readonly kubernetes: ReadFailure | null };
+  /** About servers that are up. */
+  readonly warnings?: readonly Diagnosis[];
+};
+
+export type Overview = ReturnType<typeof assembleOverview>;
+
+/** The overview explains this many problems, and only counts the rest. */
+export const problemsShownMax = 50;
+
+/** Parts cache data for a few seconds, such as the status of stream workers. That is still current. */
+const currentMsMax = 30_000;
+
+export function assembleOverview(readings: Readings, nowMs: number) {
+  const { parts, changes } = readings;
+  const problems = sortBySeverity([
+    ...listOutages(readings, nowMs),
+    ...(readings.warnings ?? []),
+    ...[...parts.values()]
+      .flatMap((reading) => listProblems(reading, nowMs))
+      // The outbox always grows while NATS is down. That isn't a second problem.
+      .filter(({ state }) => state !== 'outbox-lag' || !readings.pings.nats?.isCertain),
+  ]);
+  const problemCount = [...parts.values()].reduce(
+    (sum, reading) => sum + (reading?.value?.problemsOmitted ?? 0),
+    problems.length,
+  );
+  const headline =
+    problemCount === 0
+      ? 'No issues found'
+      : `${formatCount(problemCount, 'issue needs', 'issues need')} attention`;
+  const slow = [...parts].filter(([, reading]) => reading?.failure?.isCertain === false);
+  return {
+    at: new Date(nowMs).toISOString(),
+    summary:
+      slow.length === 0
+        ? headline
+        : `${headline} so far (still checking ${slow.map(([name]) => name).join(', ')})`,
+    problemCount,
+    problems: problems.slice(0, problemsShownMax),
+    parts: [...parts].map(([name, reading]) => ({
+      name,
+      summary: summarizePart(name, reading, problems),
+      counts: reading?.value?.counts ?? {},
+      ...getFreshness(reading, nowMs),
+    })),
+    changes: { items: changes.value?.items ?? [], ...getFreshness(changes, nowMs) },
+  };
+}
+
+/** By severity, then by impact. Then newest first, because an old problem is probably known. */
+export function sortBySeverity(diagnoses: readonly Diagnosis[]): Diagnosis[] {
+  const getSinceMs = ({ since }: Diagnosis) => (since === null ? 0 : Date.parse(since));
+  return diagnoses.toSorted(
+    (left, right) => getRank(left) - getRank(right) || getSinceMs(right) - getSinceMs(left),
+  );
+}
+
+function getRank(diagnosis: Diagnosis): number {
+  const { severity, kind, name, state, stillWorks } = diagnosis;
+  const tiers = [
+    // Without these, the other problems may be out of date.
+    kind === 'windlass' && (name === 'PostgreSQL' || name === 'Kubernetes'),
+    severity === 'critical' && isOutage(diagnosis),
+    // It may be the cause of the rest.
+    kind === 'windlass',
+    stillWorks === null && state !== namespaceDeletedState,
+    state !== namespaceDeletedState,
+    true,
+  ];
+  return ['critical', 'warning', 'none'].indexOf(severity) * tiers.length + tiers.indexOf(true);
+}
+
+/** Requests fail, or data is lost. Delayed changes and records aren't an outage. */
+function isOutage({ kind, name, stillWorks, isLosingData = false }: Diagnosis): boolean {
+  if (kind === 'stream') return isLosingData;
+  if (kind === 'windlass') return name === 'lock manager';
+  return kind === 'locks' || stillWorks === null;
+}
+
+const changesMax = 20;
+/** So that a busy pipeline doesn't hide the one change that caused a problem. */
+const changesPerResourceMax = 3;
+
+/** The changes to show, newest first. */
+export function chooseChanges(changes: readonly Change[]): Change[] {
+  const sorted = changes.toSorted((left, right) => Date.parse(right.at) - Date.parse(left.at));
+  const groups = Map.groupBy(sorted, ({ kind, name }) => `${kind}/${name}`).values();
+  const chosen = new Set([...groups].flatMap((all) => all.slice(0, changesPerResourceMax)));
+  return sorted.filter((change) => chosen.has(change)).slice(0, changesMax);
+}
+
+/** Problems from a cached report may have been resolved since. */
+function listProblems(reading: Reading<PartReport> | null, nowMs: number): readonly Diagnosis[] {
+  if (reading === null || reading.value === null) return [];
+  const { problems, readAtMs } = reading.value;
+  if (reading.failure === null) return problems;
+  const note = `This was last checked ${formatAge(nowMs - readAtMs)} ago and may be out of date`;
+  return problems.map((each) => ({ ...addCause(each, note), stillWorks: null }));
+}
+
+function listOutages({ parts, pings }: Readings, nowMs: number): readonly Diagnosis[] {
+  const jobs = [parts.get('deployments'), parts.get('databases')];
+  const stored = [parts.get('windlass'), ...jobs].flatMap((each) => each?.failure ?? []);
+  const postgres = stored.find(({ isCertain }) => isCertain) ?? stored[0] ?? null;
+  const failures = [
+    ['PostgreSQL', postgres],
+    ['NATS', pings.nats],
+    ['Kubernetes', pings.kubernetes],
+    ['lock manager', parts.get('locks')?.failure],
+  ] as const;
+  // A slow response may only mean that this machine is busy.
+  const outages = failures.flatMap(([name, failure]) =>
+    failure?.isCertain ? diagnoseOutage(name, failure, nowMs) : [],
+  );
+  const readAtMs = Math.min(...jobs.map((each) => each?.value?.readAtMs ?? nowMs));
+  const isExplained = postgres !== null || pings.kubernetes !== null;
+  if (isExplained || nowMs - readAtMs <= currentMsMax) return outages;
+  return [...outages, diagnoseStaleCluster(readAtMs, nowMs)];
+}
+
+function summarizePart(
+  name: PartName,
+  reading: Reading<PartReport> | null,
+  problems: readonly Diagnosis[],
+): string {
+  if (reading === null) return 'Not connected';
+  // The control plane's own report doesn't include the outages of its servers.
+  const { length } = problems.filter(({ kind }) => kind === 'windlass' || kind === 'dead-letters');
+  if (name === 'windlass' && length > 0) return `Control plane has ${formatCount(length, 'issue')}`;
+  return reading.value?.summary ?? 'Status is unavailable';
+}
+
+type Freshness = {
+  readonly state: 'current' | 'outdated' | 'unavailable' | 'not-connected';
+  readonly readAt: string | null;
+  readonly note: string | null;
+};
+
+function getFreshness(
+  reading: Reading<{ readonly readAtMs: number }> | null,
+  nowMs: number,
+): Freshness {
+  if (reading === null) return { state: 'not-connected', readAt: null, note: null };
+  if (reading.value === null) return { state: 'unavailable', readAt: null, note: null };
+  const ageMs = nowMs - reading.value.readAtMs;
+  const readAt = new Date(reading.value.readAtMs).toISOString();
+  return reading.failure === null && ageMs <= currentMsMax
+    ? { state: 'current', readAt, note: null }
+    : { state: 'outdated', readAt, note: `as of ${formatAge(ageMs)} ago` };
+}
