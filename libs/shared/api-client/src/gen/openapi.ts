@@ -788,7 +788,7 @@ export interface paths {
         };
         /**
          * List held locks
-         * @description Who holds each lock, since when, and who waits. For viewers and admins.
+         * @description Returns the holders and the queue of each lock. For viewers and admins.
          */
         get: operations["listLocks"];
         put?: never;
@@ -807,8 +807,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Look at the nodes of the lock manager
-         * @description Which nodes and regions answer, which node leads, and how far the others are behind. Also works without a leader. For viewers and admins.
+         * Get the status of the lock nodes
+         * @description Returns which nodes and regions are up, the leader, and the lag of each follower. Also works without a leader. For viewers and admins.
          */
         get: operations["getLockCluster"];
         put?: never;
@@ -829,8 +829,8 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Take a lock away from its holder
-         * @description Ends the hold with this token, and no other, so it is safe to repeat. The holder may keep working: only fencing protects your data. For admins.
+         * Force-release a lock
+         * @description Releases the lock only if it is held with this token, so it is safe to retry. The holder may keep working: only fencing protects your data. For admins.
          */
         post: operations["forceReleaseLock"];
         delete?: never;
@@ -887,8 +887,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * See what is wrong
-         * @description The problems of this region, worst first, a line for each job, and the changes of the last hour. Each part has 500 ms to answer by default, and says how old it is.
+         * Get the status overview
+         * @description Returns the problems of this region by severity, a summary for each job, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data.
          */
         get: operations["getOverview"];
         put?: never;
@@ -907,8 +907,8 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * See why something is in its state
-         * @description For each deployment, database, stream application and held lock with this name: its state, since when, the cause, what still works, and the next steps.
+         * Explain the state of a resource
+         * @description Returns a diagnosis for each deployment, database, stream application and held lock with this name: its state, the cause, the impact, and the next steps.
          */
         get: operations["explain"];
         put?: never;
@@ -3823,7 +3823,7 @@ export interface components {
             mode: "exclusive" | "shared" | "semaphore";
             /** @description Such as `billing-7 #8841, 4 h 12 min`, `shared by 3` or `5 of 5 permits`. */
             summary: string;
-            /** @description For a semaphore: all its permits. */
+            /** @description For a semaphore: the total number of permits. */
             permitsMax: number | null;
             holderCount: number;
             /** @description The 100 oldest holds. */
@@ -3834,11 +3834,11 @@ export interface components {
                 /** @description Chosen by the client. Can be empty. */
                 clientName: string;
                 /**
-                 * @description How it wants to hold the lock.
+                 * @description The requested mode.
                  * @enum {string}
                  */
                 mode: "exclusive" | "shared" | "semaphore";
-                /** @description For a semaphore: the permits that it asks for. */
+                /** @description For a semaphore: the requested permits. */
                 permits: number | null;
             }[];
         };
@@ -3849,7 +3849,7 @@ export interface components {
             nextCursor: string | null;
             /**
              * Format: date-time
-             * @description When the lock manager answered. Answers are reused for 2 s.
+             * @description When the lock manager responded. Responses are cached for 2 s.
              */
             readAt: string;
         };
@@ -3858,17 +3858,17 @@ export interface components {
             /** @description Such as `lockmgr-0`; for GLOBAL, `us-east/lockmgr-0`. */
             name: string;
             /**
-             * @description behind: it lacks 1,000 entries or more. lost: it does not answer the leader, or without a leader, the API. waiting: it answers, but there is no leader. unknown: it is in another region, and no leader has told about it.
+             * @description behind: it lags by 1,000 entries or more. lost: the leader cannot reach it (without a leader: the API). waiting: it is up, but there is no leader. unknown: it is in another region, and no leader has reported on it.
              * @enum {string}
              */
             state: "leading" | "following" | "behind" | "waiting" | "lost" | "unknown";
-            /** @description False while a new node gets the data. */
+            /** @description False while a new node is catching up. */
             isVoter: boolean;
-            /** @description Up to which entry it has the log, which does not start at 0. Null: unknown. */
+            /** @description The index of its last log entry. The log does not start at 0. Null: unknown. */
             logIndex: number | null;
             /** @description Committed entries that it lacks; null: unknown. */
             entriesBehind: number | null;
-            /** @description Such as `leads` or `4,211 entries behind`. */
+            /** @description Such as `leader` or `4,211 entries behind`. */
             summary: string;
         };
         /** @description A region that takes part in GLOBAL locks. */
@@ -3879,28 +3879,28 @@ export interface components {
              * @enum {string}
              */
             state: "available" | "lost" | "unknown";
-            /** @description Such as `no answer: no other region may fail`. */
+            /** @description Such as `unreachable`. */
             summary: string;
         };
-        /** @description The nodes that keep the locks of one scope. */
+        /** @description The nodes that manage the locks of one scope. */
         LockCluster: {
             /**
              * @description REGIONAL: the locks of this region. GLOBAL: those of all regions.
              * @enum {string}
              */
             scope: "REGIONAL" | "GLOBAL";
-            /** @description The region of the nodes that the API asks. */
+            /** @description The region of the nodes that the API is connected to. */
             region: string;
             /**
              * @description Only `working` grants locks. stopped: there are two groups for GLOBAL locks. off: there are no GLOBAL locks, because there are no other regions.
              * @enum {string}
              */
             state: "working" | "no-leader" | "stopped" | "off";
-            /** @description Such as `3 of 3 answer, 1 may fail`; for GLOBAL, `any region may fail`. */
+            /** @description Such as `3 of 3 nodes are up. The cluster can tolerate 1 failure.` */
             summary: string;
-            /** @description The name of the node that leads. */
+            /** @description The name of the leader. */
             leader: string | null;
-            /** @description How many more nodes may fail; for GLOBAL, regions. */
+            /** @description How many more node failures it can tolerate. For GLOBAL: region failures. */
             mayFail: number;
             /** @description The newest entry that is known to be committed. */
             commitIndex: number;
@@ -3915,7 +3915,7 @@ export interface components {
             problems: components["schemas"]["Diagnosis"][];
             /**
              * Format: date-time
-             * @description When the lock manager answered. Answers are reused for 2 s.
+             * @description When the lock manager responded. Responses are cached for 2 s.
              */
             readAt: string;
         };
@@ -3935,37 +3935,37 @@ export interface components {
             scope: "REGIONAL" | "GLOBAL";
             /** @description The key of the lock. */
             key: string;
-            /** @description The token of the hold to end. */
+            /** @description The fencing token of the holder. */
             token: number;
-            /** @description Why. It is written to the audit trail, and to the lock manager's log. */
+            /** @description The reason. It is written to the audit trail, and to the lock manager's log. */
             reason: string;
         };
         ForceReleased: {
             /** @description Such as `Released invoice-42 #8841.` */
             summary: string;
         };
-        /** @description Something that the reader can do next. */
+        /** @description A suggested action. */
         NextStep: {
             /**
-             * @description What to do with the thing that the diagnosis is about. Skip actions that you do not know.
+             * @description What to do with the resource. Clients should ignore unknown actions.
              * @enum {string}
              */
             action: "logs" | "events" | "compare" | "rollback" | "restart" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
-            /** @description The step in a few words, such as `roll back to 40`. */
+            /** @description A label for a link or button, such as `Roll back to revision 40`. */
             label: string;
             /** @description For `compare` and `rollback`. A rollback without it only restores the pods. */
             revision?: number;
-            /** @description For `logs`: of the run that crashed. */
+            /** @description For `logs`: read the logs of the crashed container. */
             previous?: boolean;
-            /** @description The operation or dead letter. */
+            /** @description The ID of the operation or dead letter. */
             id?: string;
             /** @description For `runbook`: its path on this server. */
             path?: string;
         };
-        /** @description The state of one thing, its cause, and what to do next. */
+        /** @description The state of one resource, its cause, and what to do next. */
         Diagnosis: {
             /**
-             * @description What it is about.
+             * @description The kind of resource.
              * @enum {string}
              */
             kind: "deployment" | "database" | "dead-letters" | "locks" | "stream" | "windlass";
@@ -3973,9 +3973,9 @@ export interface components {
             name: string;
             /** @description For deployments and databases. */
             namespace: string | null;
-            /** @description For those too: the creator. */
+            /** @description For deployments and databases: the creator. */
             userId?: string;
-            /** @description For those too: the team; null in a shared namespace. */
+            /** @description For deployments and databases: the team. Null in a shared namespace. */
             team?: string | null;
             /**
              * @description For locks.
@@ -3983,7 +3983,7 @@ export interface components {
              */
             scope?: "REGIONAL" | "GLOBAL";
             /**
-             * @description critical: something does not work now. warning: it will get worse if nobody acts. none: no problem.
+             * @description critical: something is failing now. warning: it will get worse without action. none: no problem.
              * @enum {string}
              */
             severity: "critical" | "warning" | "none";
@@ -3994,13 +3994,15 @@ export interface components {
              * @description When this state began; null: unknown.
              */
             since: string | null;
-            /** @description Follows the name, such as `degraded for 14 min: container app keeps crashing`. */
+            /** @description A short headline, such as `New pods crash on startup (exit code 1)`. */
+            title: string;
+            /** @description The details, including Kubernetes' own reason. Same as `title` if there are none. */
             summary: string;
-            /** @description What led to it, one line each. */
+            /** @description Causes and further notes, one line each. */
             causes: string[];
-            /** @description Such as `3 pods of revision 40 serve`. */
+            /** @description What is not affected, such as `3 pods are serving traffic`. */
             stillWorks: string | null;
-            /** @description In the order in which to try them. */
+            /** @description In the recommended order. */
             next: components["schemas"]["NextStep"][];
         };
         /** @description The workers that read one stream together. */
@@ -4008,10 +4010,10 @@ export interface components {
             name: string;
             /** @description The Kinesis stream that it reads. */
             stream: string;
-            /** @description Such as `30 shards, 3 workers, at most 10 each`. */
+            /** @description Such as `30 shards, 3 workers, at most 10 per worker`. */
             summary: string;
             diagnosis: components["schemas"]["Diagnosis"];
-            /** @description Shards that can be read now; null: no worker knows yet. */
+            /** @description Shards that can be read now; null: not reported yet. */
             shardCount: number | null;
             /** @description Workers that send messages. */
             workerCount: number;
@@ -4023,11 +4025,11 @@ export interface components {
             workers: {
                 name: string;
                 /**
-                 * @description unable: it runs, but can't read. failed: it ended with an error. silent: no message for 12 s.
+                 * @description unable: it is running, but can't read. failed: it exited with an error. silent: it hasn't reported for 12 s.
                  * @enum {string}
                  */
                 state: "starting" | "running" | "unable" | "stopped" | "failed" | "silent";
-                /** @description Such as `silent for 12 s: its 10 shards are taken over`. */
+                /** @description Such as `unresponsive for 12 s (10 shards reassigned)`. */
                 summary: string;
                 /**
                  * Format: date-time
@@ -4051,9 +4053,9 @@ export interface components {
                     lag: "seconds" | "minutes" | "long";
                 }[];
             }[];
-            /** @description Workers that have leases, but that the API hasn't heard of, such as KCL's. */
+            /** @description Workers that hold leases, but don't report to the API, such as KCL workers. */
             otherWorkers: string[];
-            /** @description Shards that nobody reads, sorted by ID. */
+            /** @description Shards that no worker reads, sorted by ID. */
             unread: {
                 /** @description Such as `shardId-000000000017`. */
                 id: string;
@@ -4061,13 +4063,13 @@ export interface components {
                 name: string;
                 /**
                  * Format: date-time
-                 * @description At least since then.
+                 * @description Unread since at least this time.
                  */
                 since: string;
             }[];
             /** @description Shards that are more than a minute behind. */
             behindCount: number;
-            /** @description The worst 20 of them, the worst first. */
+            /** @description The 20 with the most lag, in descending order. */
             behind: {
                 /** @description Such as `shardId-000000000017`. */
                 id: string;
@@ -4082,7 +4084,7 @@ export interface components {
                 lostInSeconds: number | null;
                 /** @description Why the last attempt to read or store it failed. */
                 error: string | null;
-                /** @description Such as `shard 17 is 41 min behind and growing; records will be lost in 23 h`. */
+                /** @description Such as `Shard 17 is 41 min behind, but catching up`. */
                 summary: string;
             }[];
             /** @description The last 20, newest first. */
@@ -4107,7 +4109,7 @@ export interface components {
         /** @description What the lease consumers of this region report. */
         Streams: {
             /**
-             * @description starting: the API has only listened for some seconds, so workers can be missing. stale: it has no connection to NATS.
+             * @description starting: the API has just started, so some workers may be missing. stale: the API is not connected to NATS.
              * @enum {string}
              */
             state: "current" | "starting" | "stale";
@@ -4115,7 +4117,7 @@ export interface components {
             summary: string;
             /**
              * Format: date-time
-             * @description The time that all this describes; null: NATS was never reached.
+             * @description The time of this status; null: NATS was never reached.
              */
             asOf: string | null;
             /** @description Sorted by name. */
@@ -4150,18 +4152,18 @@ export interface components {
             /** @description Used if a request names no namespace. */
             defaultNamespace: string;
         };
-        /** @description What is wrong in this region, as far as the caller may see it. */
+        /** @description The status of this region, limited to what the caller may see. */
         Overview: {
             /**
              * Format: date-time
-             * @description When this was written. Ages in the sentences count from here.
+             * @description When the overview was generated. Ages in its texts are relative to this.
              */
             at: string;
-            /** @description Such as `3 things need somebody`. */
+            /** @description Such as `3 issues need attention`. */
             summary: string;
-            /** @description Also those that are left out of `problems`. */
+            /** @description Includes those that are omitted from `problems`. */
             problemCount: number;
-            /** @description Worst first; at most 50. */
+            /** @description Most severe first; at most 50. */
             problems: components["schemas"]["Diagnosis"][];
             /** @description Only viewers and admins get locks and streams. */
             parts: {
@@ -4170,14 +4172,14 @@ export interface components {
                  * @enum {string}
                  */
                 name: "deployments" | "databases" | "locks" | "streams" | "windlass";
-                /** @description Such as `1,204 in total, 1 degraded, 3 rolling`. */
+                /** @description Such as `1,204 in total, 1 degraded, 3 rolling out`. */
                 summary: string;
                 /** @description The numbers of the summary. */
                 counts: {
                     [key: string]: number;
                 };
                 /**
-                 * @description outdated: this is the last that is known. unavailable: nothing is known. not-connected: this region does not use the job.
+                 * @description outdated: the last known data. unavailable: there is no data. not-connected: this region does not use the job.
                  * @enum {string}
                  */
                 state: "current" | "outdated" | "unavailable" | "not-connected";
@@ -4186,10 +4188,10 @@ export interface components {
                  * @description When the data was read; null if there is none.
                  */
                 readAt: string | null;
-                /** @description For outdated data, such as `40 s old`. */
+                /** @description For outdated data, such as `as of 40 s ago`. */
                 note: string | null;
             }[];
-            /** @description Of the last hour, newest first; at most 20, and 3 of each thing. */
+            /** @description Of the last hour, newest first; at most 20, and 3 per resource. */
             changes: {
                 items: {
                     /**
@@ -4203,13 +4205,13 @@ export interface components {
                      * @description When the change was accepted.
                      */
                     at: string;
-                    /** @description Who asked for it. `windlass`: a repair. */
+                    /** @description Who requested it. `windlass` for an automatic repair. */
                     userId: string;
                     /** @description Such as `revision 41: image 1.9.2 -> 1.9.3`. */
                     summary: string;
                 }[];
                 /**
-                 * @description outdated: this is the last that is known. unavailable: nothing is known. not-connected: this region does not use the job.
+                 * @description outdated: the last known data. unavailable: there is no data. not-connected: this region does not use the job.
                  * @enum {string}
                  */
                 state: "current" | "outdated" | "unavailable" | "not-connected";
@@ -4218,15 +4220,15 @@ export interface components {
                  * @description When the data was read; null if there is none.
                  */
                 readAt: string | null;
-                /** @description For outdated data, such as `40 s old`. */
+                /** @description For outdated data, such as `as of 40 s ago`. */
                 note: string | null;
             };
         };
-        /** @description All things with one name. */
+        /** @description All resources with the same name. */
         DiagnosisList: {
-            /** @description Worst first. */
+            /** @description Most severe first. */
             items: components["schemas"]["Diagnosis"][];
-            /** @description Says so if a part could not be asked. */
+            /** @description Set if the result may be incomplete because of an outage. */
             note: string | null;
         };
     };
@@ -9946,7 +9948,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description The hold has ended. */
+            /** @description The lock was released. */
             200: {
                 headers: {
                     [name: string]: unknown;
@@ -10252,7 +10254,7 @@ export interface operations {
         };
         requestBody?: never;
         responses: {
-            /** @description All things with this name. */
+            /** @description All resources with this name. */
             200: {
                 headers: {
                     [name: string]: unknown;
