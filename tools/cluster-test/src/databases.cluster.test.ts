@@ -89,7 +89,7 @@ describe('one replica', { concurrent: true }, () => {
       apiVersion: 'postgresql.cnpg.io/v1',
       kind: 'ClusterImageCatalog',
       metadata: { name: 'standard' },
-      spec: { snapshotQueue: [{ major, image: images.cnpgCatalog }] },
+      spec: { images: [{ major, image: images.cnpgCatalog }] },
     });
     await db('update', 'orders', `--version=${major}-standard`);
     expect(await fromShop('TABLE kept')).toBe('row');

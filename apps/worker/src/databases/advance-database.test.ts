@@ -174,7 +174,7 @@ it.each([
     const images = [{ major: 17 }, { major: 18 }];
     const catalogue = {
       metadata: { ...metadata, name: 'standard' },
-      spec: { snapshotQueue: images },
+      spec: { images: images },
     };
     const cluster = { metadata, spec: { imageCatalogRef: { name: 'standard', major: 17 } } };
     const clusters = type === 'update' ? [cluster] : [];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { OperationType, SpecChange } from '../spec/operations.ts';
 import type { ClusterObject, DatabaseSpec } from '../spec/types.ts';
-import { defaultSpec } from '../spec/usual-spec.ts';
+import { defaultSpec } from '../spec/types.ts';
 import { cloudNativePgDriver as driver } from './cloudnative-pg.ts';
 import type { ChangeProgress, LiveState } from './driver.ts';
 
@@ -39,7 +39,7 @@ const pod = (change: DatabaseSpec, annotations = {}): ClusterObject => {
 const getImage = (major: number) => `images.example.com/postgresql:${major}`;
 const catalogue = {
   metadata: { name: 'postgresql-standard' },
-  spec: { snapshotQueue: [17, 18].map((major) => ({ major, image: getImage(major) })) },
+  spec: { images: [17, 18].map((major) => ({ major, image: getImage(major) })) },
 };
 const claim = (storage: string) => ({ metadata: {}, status: { capacity: { storage } } });
 
@@ -151,7 +151,7 @@ describe('a change of the resource', () => {
     ['reconfigure', { config: { work_mem: '8MB' } }],
     ['restart', {}],
     ['halt', { halted: true }],
-  ] as const)('is noticed if somebody undoes it: %s', (type, change) => {
+  ] as const)('is detected if another tool reverts it: %s', (type, change) => {
     const resource = { ...driver.toResource(identity, spec), status };
     expect(getProgress(type, change, { ...liveStateWith(type, change), resource })).toBe(
       'unwritten',
