@@ -160,10 +160,10 @@ it('keeps GLOBAL locks apart, and shows the regions', async () => {
 
 it('names the setting that is missing or wrong, and is ready without a lock manager', async () => {
   const withWrongToken = await otherApi({ LOCKS_ADDRESS: address, LOCKS_TOKEN: `${adminToken}!` });
-  const token = await (await acquire('billing-7', 'refused')).granted;
-  const { body } = await release({ key: 'refused', token }, withWrongToken);
+  const token = await (await acquire('billing-7', 'denied')).granted;
+  const { body } = await release({ key: 'denied', token }, withWrongToken);
   expect(body.detail).toContain('the lock manager rejected LOCKS_TOKEN');
-  expect(await readAuditEntries('refused')).toEqual([
+  expect(await readAuditEntries('denied')).toEqual([
     'root lock.force-release unavailable',
     'root lock.force-release accepted',
   ]);

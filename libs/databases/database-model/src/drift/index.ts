@@ -1,6 +1,5 @@
 /** Compares a database with its spec, and decides what to do about each difference. Pure. */
 export { finishedRequests } from './finished-requests.ts';
-export { isRepairThrottled, repairsPerHourMax } from './hold-back.ts';
 export {
   adoptedChange,
   type Difference,
@@ -10,3 +9,4 @@ export {
   nextFix,
   planDatabase,
 } from './plan-database.ts';
+export { isRepairThrottled, repairsPerHourMax } from './throttle.ts';

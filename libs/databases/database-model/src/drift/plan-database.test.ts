@@ -16,7 +16,7 @@ describe('planDatabase', () => {
     expect(planDatabase(desired, { ...desired, cpu: '0.5', memory: '1024Mi' }, {}, [])).toEqual([]);
   });
 
-  it('does not take versions for numbers', () => {
+  it('does not compare versions as numbers', () => {
     const plan = planDatabase(
       { ...desired, version: '17.10' },
       { ...desired, version: '17.1' },
@@ -48,12 +48,12 @@ describe('planDatabase', () => {
     expect(nextFix(plan)).toBeNull();
   });
 
-  it('resumes a database that was halted by hand', () => {
+  it('resumes a database that was halted manually', () => {
     const plan = planDatabase(desired, { ...desired, halted: true }, {}, []);
     expect(nextFix(plan)).toEqual({ type: 'resume', change: { halted: false } });
   });
 
-  it('reports storage that is larger than wanted, and grows storage that is too small', () => {
+  it('reports storage that is larger than desired, and grows storage that is too small', () => {
     const grown = planDatabase(desired, { ...desired, storage: '900Ti' }, {}, []);
     expect(grown).toMatchObject([{ field: 'storage', action: 'report' }]);
     expect([adoptedChange(grown), nextFix(grown)]).toEqual([null, null]);

@@ -20,7 +20,7 @@ import {
 export const DriftAction = {
   /** Undo the edit with an operation. */
   Fix: 'fix',
-  /** Only log and count it, so that people can decide. */
+  /** Only log and count it, so that an admin can decide. */
   Report: 'report',
   Ignore: 'ignore',
 } as const;
@@ -72,7 +72,7 @@ function chooseAction(
   if (last?.isOurs === false && isSameValue(field, last.change[field], found[field])) {
     return { action: 'adopt', reason: `${last.name} changed it` };
   }
-  if (desired[field] === null) return { action: 'adopt', reason: 'the cluster chose it' };
+  if (desired[field] === null) return { action: 'adopt', reason: 'the cluster chose this value' };
   const action = policy[field] ?? DriftAction.Fix;
   const problem = findRevertProblem(field, desired, found);
   if (problem !== null) {
@@ -104,15 +104,15 @@ export type Fix = { readonly type: OperationType; readonly change: SpecChange };
 export function nextFix(differences: readonly Difference[]): Fix | null {
   const fixes = differences
     .filter(({ action }) => action === DriftAction.Fix)
-    .map(({ field, wanted }) => ({
-      type: getOperationType(field, { [field]: wanted }),
+    .map(({ field, wanted: value }) => ({
       field,
-      wanted,
+      value,
+      type: getOperationType(field, { [field]: value }),
     }));
   const type = fixes[0]?.type;
   if (type === undefined) return null;
   const together = fixes.filter((fix) => fix.type === type);
-  return { type, change: Object.fromEntries(together.map(({ field, wanted }) => [field, wanted])) };
+  return { type, change: Object.fromEntries(together.map(({ field, value }) => [field, value])) };
 }
 
 /** The values to copy from the cluster into the spec; null if there are none. */

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { SpecChange } from '../spec/operations.ts';
 import type { Engine, Operator } from '../spec/types.ts';
-import { defaultSpec } from '../spec/usual-spec.ts';
+import { defaultSpec } from '../spec/types.ts';
 import { checkChange } from './check-change.ts';
 import { getDriver } from './registry.ts';
 

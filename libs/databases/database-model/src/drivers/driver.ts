@@ -49,13 +49,13 @@ export type Driver = {
 
 /** Objects that request a change from the operator, such as a PostgresOpsRequest. */
 export type RequestDriver = {
-  /** These objects are watched, to notice when a request ends. */
+  /** These objects are watched, to notice when a request finishes. */
   readonly kind: ObjectKind;
   readonly make: (input: RequestInput) => Manifest;
   readonly read: (request: ClusterObject) => RequestReading;
   /** Name of the resource that a request changes. */
   readonly getTargetName: (request: ClusterObject) => string;
-  /** What a successful request has changed. The request may come from somebody else. */
+  /** What a successful request has changed. The request may come from another tool. */
   readonly getChange: (request: ClusterObject) => SpecChange;
 };
 
@@ -141,7 +141,7 @@ export type PatchOperation =
   | { readonly op: 'add'; readonly path: string; readonly value: unknown }
   | { readonly op: 'remove'; readonly path: string };
 
-/** The objects that show how far the operator has got with a change. */
+/** The objects that show the operator's progress with a change. */
 export type LiveState = {
   readonly resource: ClusterObject;
   readonly pods: readonly ClusterObject[];

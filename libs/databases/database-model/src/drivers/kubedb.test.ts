@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { defaultSpec } from '../spec/usual-spec.ts';
+import { defaultSpec } from '../spec/types.ts';
 import { getDriver } from './registry.ts';
 
 const driver = getDriver('postgres', 'kubedb');
 const spec = { ...defaultSpec, version: '17.2' };
 
-it('counts a database as created even if somebody has halted it in the meantime', () => {
+it('counts a database as created even if it was halted in the meantime', () => {
   const input = {
     type: 'create',
     change: {},

@@ -69,7 +69,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
     resource,
     catalogue: { ...versions, namespaced: false },
     choosesVersion: false,
-    // With any other policy, KubeDB deletes the volumes too. Somebody may have edited the policy.
+    // With any other policy, KubeDB deletes the volumes too. The policy may have been edited.
     keepData: ({ spec }) =>
       field(spec, 'deletionPolicy') === keepingPolicy
         ? []
@@ -272,7 +272,7 @@ function changeProgress(
 ): ChangeProgress {
   // The backup object shows the rest of the progress.
   if (type === OperationType.ScheduleBackups) return wasSubmitted ? 'reached' : 'unwritten';
-  // If somebody halts a database during its creation, it still counts as created. The edit is drift.
+  // If a database is halted during its creation, it still counts as created. The edit is drift.
   const { halted } = isCreation(type) ? found : { ...spec, ...change };
   if (found.halted !== halted) return 'unwritten';
   const desired = halted ? DatabaseHealth.Halted : DatabaseHealth.Healthy;

@@ -1,6 +1,6 @@
 /**
  * Reads from the log of a CloudNativePG pod whether PostgreSQL has new parameters. The operator's status
- * doesn't say: see docs/design-decisions/0049-done-means-the-server-has-it.md.
+ * doesn't show this: see docs/design-decisions/0049-done-means-the-server-has-it.md.
  */
 import { asString, field } from './fields.ts';
 

@@ -14,7 +14,7 @@ const usual: Omit<Observation, 'method'> = {
   isOverdue: false,
 };
 
-/** The kind of the next step, or the status if the operation ends. */
+/** The kind of the next step, or the status if the operation finishes. */
 function getStepName(method: Method, more: Partial<Observation> = {}): string {
   const step = nextStep({ ...usual, method, ...more });
   return step.kind === 'end' ? step.status : step.kind;
@@ -50,7 +50,7 @@ describe('a request to the operator', () => {
     ],
     ["isn't made after a cancellation", none, { isCancelled: true }, 'cancelled'],
     ["isn't made after the deadline", none, { isPastDeadline: true }, 'deadline'],
-    ['fails if somebody has deleted it', none, { wasSubmitted: true }, 'failed'],
+    ['fails if another tool has deleted it', none, { wasSubmitted: true }, 'failed'],
     ['fails without a database', none, { resource: 'absent' }, 'failed'],
     ['is waited for', inPhase('pending'), {}, 'wait'],
     [
@@ -95,7 +95,7 @@ describe('a request to the operator', () => {
     expect(getStepName(method, more)).toBe(expected);
   });
 
-  it('says why the operator failed', () => {
+  it('reports why the operator failed', () => {
     const step = nextStep({ ...usual, method: inPhase('failed') });
     expect(step).toMatchObject({ reason: 'The operator failed: why' });
   });
@@ -171,7 +171,7 @@ describe('a deletion', () => {
   });
 });
 
-/** Simulates an operator that does random things, or nothing at all. */
+/** Simulates an operator that acts randomly, or not at all. */
 function simulate(seed: number): { readonly isFinished: boolean; readonly steps: readonly Step[] } {
   const random = seededRandom(`operation-${seed}`);
   const pick = <Item>(items: readonly Item[]): Item =>
@@ -235,7 +235,7 @@ function simulate(seed: number): { readonly isFinished: boolean; readonly steps:
 }
 
 describe('any operation', () => {
-  it('ends for its user by the deadline, and writes each object only once', () => {
+  it('has a final status by the deadline, and writes each object only once', () => {
     const kinds = new Set<string>();
     for (let seed = 0; seed < 2_000; seed += 1) {
       const { isFinished, steps } = simulate(seed);

@@ -18,7 +18,7 @@
 import { unreachable } from '@windlass/base';
 import { RequestPhase, type RequestReading } from '../spec/index.ts';
 
-/** How an operation ended, as its user sees it. */
+/** The result of an operation, as its user sees it. */
 export const FinalStatus = {
   Done: 'done',
   Failed: 'failed',
@@ -43,7 +43,7 @@ export type Method =
       readonly kind: 'change';
       readonly creates: boolean;
       readonly isWritten: boolean;
-      /** Why the operator gave up; null if it hasn't. */
+      /** Why the operator failed; null if it hasn't. */
       readonly failure: string | null;
       /** Why the database rejected new parameters; null if it hasn't. */
       readonly rejection: string | null;
@@ -51,15 +51,15 @@ export type Method =
   /** hasDataLeft: there are still volumes or credentials to delete. */
   | { readonly kind: 'deletion'; readonly hasDataLeft: boolean };
 
-/** What the worker has found out about an operation, from its row and from the cluster. */
+/** What the worker has observed about an operation, from its row and from the cluster. */
 export type Observation = {
   readonly method: Method;
   readonly resource: ResourceState;
-  /** The cluster is already in the wanted state. Always false for a restart. */
+  /** The cluster is already in the desired state. Always false for a restart. */
   readonly isReached: boolean;
-  /** The operation undoes a direct edit. Somebody else may have undone it already. */
+  /** The operation undoes a direct edit. It may have been undone already. */
   readonly isRepair: boolean;
-  /** Somebody else has halted a database that should run. The operator can't continue until it runs again. */
+  /** A database that should run was halted outside of Windlass. The operator can't continue until it runs again. */
   readonly isHaltedByOthers: boolean;
   /** An earlier step has created the request, or written the change. */
   readonly wasSubmitted: boolean;
@@ -75,7 +75,7 @@ export type Write =
   /** Deletes a request that the operator hasn't started. */
   | 'withdraw-request'
   | 'change-resource'
-  /** Resumes the database after somebody else has halted it. */
+  /** Resumes the database after it was halted outside of Windlass. */
   | 'resume-resource'
   /** Undoes rejected parameters, with which the database wouldn't start again. */
   | 'restore-config'
@@ -112,8 +112,8 @@ function nextRequestStep(observation: Observation, request: RequestReading | nul
   if (observation.resource !== 'present') return missing;
   if (request === null) {
     if (observation.wasSubmitted) {
-      // Either the step `withdraw-request` has deleted it, or somebody else.
-      return finishBeforeStart(observation) ?? undone('deleted its request to the operator');
+      // Either the step `withdraw-request` or another tool has deleted it.
+      return finishBeforeStart(observation) ?? requestDeleted;
     }
     if (observation.isReached && observation.isRepair) return done;
     return finishBeforeStart(observation) ?? { kind: 'make-request' };
@@ -145,18 +145,21 @@ function nextChangeStep(
   observation: Observation,
   { creates, isWritten, failure, rejection }: Extract<Method, { readonly kind: 'change' }>,
 ): Step {
-  // Checked first, because a creation would take the old resource for its own.
+  // Checked first, because a creation would mistake the old resource for its own.
   if (observation.resource === 'terminating' && !observation.wasSubmitted) {
     return finishBeforeStart(observation) ?? { kind: 'wait-to-start' };
   }
   if (observation.isReached) return done;
   if (failure !== null) return finish(FinalStatus.Failed, `The operator failed: ${failure}`);
   if (rejection !== null) {
-    return { kind: 'restore-config', failure: `${rejection} The previous ones were restored.` };
+    return {
+      kind: 'restore-config',
+      failure: `${rejection} The previous parameters were restored.`,
+    };
   }
   if (isWritten) return reportDeadline(observation) ?? wait;
   if (observation.wasSubmitted) {
-    return creates ? missing : undone('undid its change of the resource');
+    return creates ? missing : changeReverted;
   }
   const earlyFinish = finishBeforeStart(observation);
   if (earlyFinish !== null) return earlyFinish;
@@ -183,12 +186,20 @@ const wait: Step = { kind: 'wait', isPending: false };
 const resume: Step = { kind: 'resume-resource' };
 const done: Step = { kind: 'end', status: FinalStatus.Done, reason: '' };
 const cancelled: Step = finish(FinalStatus.Cancelled, 'It was cancelled before it began.');
+const requestDeleted: Step = finish(
+  FinalStatus.Failed,
+  'The request to the operator was deleted outside of Windlass.',
+);
+const changeReverted: Step = finish(
+  FinalStatus.Failed,
+  'The change was reverted outside of Windlass.',
+);
 const missing: Step = finish(
   FinalStatus.Failed,
   'The database no longer exists in the cluster. To restore it with its existing data, use the operation `recreate`.',
 );
 
-/** Ends an operation that hasn't started, if it was cancelled or its deadline has passed. Null: it can start. */
+/** Finishes an operation that hasn't started, if it was cancelled or its deadline has passed. Null: it can start. */
 function finishBeforeStart({ isCancelled, isPastDeadline }: Observation): Step | null {
   if (isCancelled) return cancelled;
   return isPastDeadline
@@ -199,10 +210,6 @@ function finishBeforeStart({ isCancelled, isPastDeadline }: Observation): Step |
 /** For an operation that can't be stopped any more. Null: there is nothing new to report. */
 function reportDeadline({ isPastDeadline, isOverdue }: Observation): Step | null {
   return isPastDeadline && !isOverdue ? { kind: 'report-deadline' } : null;
-}
-
-function undone(how: string): Step {
-  return finish(FinalStatus.Failed, `Somebody ${how}.`);
 }
 
 function finish(status: FinalStatus, reason: string): Step {

@@ -37,7 +37,7 @@ export function toMarkAnnotations(
   return { [annotationName]: JSON.stringify({ id, type, before, after }) };
 }
 
-/** Null if the resource has none, or somebody has damaged it. */
+/** Null if the resource has none, or if it is corrupt. */
 export function readMark({ metadata }: ClusterObject): OperationMark | null {
   const mark = parseJson(metadata.annotations?.[annotationName] ?? 'null');
   if (!isObject(mark)) return null;

@@ -77,7 +77,7 @@ describe('a PUT', () => {
     storage: '20Gi',
   };
 
-  it('makes room before it uses it, and adds replicas after that', () => {
+  it('adds storage and memory first, and replicas last', () => {
     expect(planned(everything)).toEqual([
       ['grow', { storage: '20Gi' }],
       ['resize', { cpu: '1', memory: '2Gi' }],
@@ -88,14 +88,14 @@ describe('a PUT', () => {
     ]);
   });
 
-  it('changes the parameters before it takes memory away', () => {
+  it('changes the parameters before it reduces memory', () => {
     expect(planned({ memory: '512Mi', config: {} })).toEqual([
       ['reconfigure', { config: {} }],
       ['resize', { memory: '512Mi' }],
     ]);
   });
 
-  it('takes back the change of an open operation', () => {
+  it('reverts the change of an open operation', () => {
     const open = [{ type: 'scale', change: { replicas: 3 } }] as const;
     expect(planned({ replicas: 1 }, { open })).toEqual([['scale', { replicas: 1 }]]);
   });
@@ -131,13 +131,13 @@ describe('a PUT', () => {
     ['restore', {}, { ...having({ restoredFrom }), request: { backup: 'friday' } }],
     ['halted', { replicas: 3 }, having({ halted: true })],
     ['no-operator', { backupSchedule: '@daily' }, { ...creating, operator: null }],
-  ])('is refused with %s for %o', (reason, requested, given) => {
+  ])('is rejected with %s for %o', (reason, requested, given) => {
     expect(planned(requested, given)).toBe(reason);
   });
 });
 
 describe('a PUT of a database without a resource', () => {
-  it('waits behind a creation that runs', () => {
+  it('waits behind a running creation', () => {
     expect(planned({ replicas: 3 }, creating)).toEqual([['scale', { replicas: 3 }]]);
   });
 
@@ -148,7 +148,7 @@ describe('a PUT of a database without a resource', () => {
     ]);
   });
 
-  it('starts a deleted one with its kept data, then expands and updates it', () => {
+  it('starts a deleted one with its retained data, then expands and updates it', () => {
     const requested = { replicas: 3, storage: '20Gi', version: '18' };
     expect(planned(requested, { ...deleted, ...having({ halted: true }) })).toEqual([
       ['recreate', { replicas: 3, halted: false }],

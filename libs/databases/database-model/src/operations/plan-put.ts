@@ -1,6 +1,6 @@
 /**
- * Plans a PUT: the operations that give an existing database the values that the caller asks for.
- * Fields that are left out stay. After a plan is accepted, the same PUT has an empty plan.
+ * Plans a PUT: the operations that give an existing database the requested values.
+ * Omitted fields are unchanged. After a plan is accepted, the same PUT has an empty plan.
  */
 import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
 import { checkChange, drivers } from '../drivers/index.ts';
@@ -40,7 +40,7 @@ export type PutTarget = {
   readonly wasCreated: boolean;
 };
 
-/** What the caller asks for. Null: left out. */
+/** The requested values. Null: omitted. */
 export type PutRequest = {
   readonly engine: Engine;
   readonly namespace: string | null;
@@ -50,7 +50,7 @@ export type PutRequest = {
 };
 
 export type PutPlan = {
-  /** To be stored at once, because the first operation creates the resource from it. Null: it stays. */
+  /** Stored immediately, because the first operation creates the resource from it. Null: unchanged. */
   readonly spec: DatabaseSpec | null;
   /** In order. Empty if there is no difference. */
   readonly operations: readonly Operation[];

@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { describeSchedule, nextRun } from './backup-schedule.ts';
-import { countMissedBackups, missedBackupsMax } from './missed-backups.ts';
+import {
+  countMissedBackups,
+  describeSchedule,
+  missedBackupsMax,
+  nextRun,
+} from './backup-schedule.ts';
 
 /** A Tuesday. */
 const after = new Date('2026-12-22T02:30:00Z');

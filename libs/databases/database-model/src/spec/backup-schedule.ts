@@ -1,9 +1,9 @@
 /**
  * Reads backup schedules as Kubernetes does, because KubeStash creates a CronJob for each. Other cron libraries accept
- * more, such as 7 for Sunday, `L` or `MON#1`. Kubernetes refuses such a CronJob, so no backup would ever run.
+ * more, such as 7 for Sunday, `L` or `MON#1`. Kubernetes rejects such a CronJob, so no backup would ever run.
  *
- * The rules are those of `ParseStandard` in github.com/robfig/cron v3, without time zones. Only some oddities are refused
- * too, such as `+5` and a comma at the end.
+ * The rules are those of `ParseStandard` in github.com/robfig/cron v3, without time zones. A few oddities are rejected
+ * as well, such as `+5` and a trailing comma.
  */
 import { fail, ok, type Result } from '@windlass/base';
 
@@ -38,7 +38,7 @@ const descriptors: ReadonlyMap<string, string> = new Map([
 
 const unitsMs: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1_000 };
 const dayMs = 24 * 3_600_000;
-/** Long enough for 29 February. Kubernetes looks this far ahead too. */
+/** Long enough for 29 February. Kubernetes searches this far ahead too. */
 const daysAheadMax = 5 * 366;
 
 /** The first run after a time. If there is none, the error is the end of a sentence. */
@@ -73,7 +73,7 @@ export function nextRun(schedule: string, after: Date): Result<Date, string> {
   return fail('must have a day that exists, unlike 30 February');
 }
 
-/** Such as `daily at 03:00 UTC`. Unusual schedules are returned as they are. */
+/** Such as `daily at 03:00 UTC`. Unusual schedules are returned unchanged. */
 export function describeSchedule(schedule: string): string {
   if (schedule.startsWith('@every ')) return schedule.slice(1);
   const texts = splitFields(schedule);
@@ -149,4 +149,29 @@ function isAny(text = ''): boolean {
 function describeRange({ min, max, names }: Field): string {
   const numbers = `${min} to ${max}`;
   return names.length === 0 ? numbers : `${numbers} or ${names[0]} to ${names.at(-1)}`;
+}
+
+/** Counting stops here, because a schedule may run every second. */
+export const missedBackupsMax = 10;
+
+/** A backup may still be running this long after its time. This is also the default timeout of operations. */
+const backupGraceMs = 3_600_000;
+
+type MissedBackupsInput = {
+  readonly schedule: string;
+  /** The last good backup, or when the schedule took effect, whichever is later. */
+  readonly sinceMs: number;
+  /** When the backups were read. With a later time, unread backups would count as missed. */
+  readonly nowMs: number;
+};
+
+/** How many scheduled times have passed without a backup: 0 to `missedBackupsMax`. */
+export function countMissedBackups({ schedule, sinceMs, nowMs }: MissedBackupsInput): number {
+  let after = new Date(sinceMs);
+  for (let missed = 0; missed < missedBackupsMax; missed += 1) {
+    const run = nextRun(schedule, after);
+    if (!run.ok || run.value.getTime() + backupGraceMs > nowMs) return missed;
+    after = run.value;
+  }
+  return missedBackupsMax;
 }

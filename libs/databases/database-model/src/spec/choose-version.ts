@@ -20,7 +20,7 @@ export function newestVersion(offers: readonly Offer[]): string | null {
   return candidates.toSorted(compareOffers).at(-1)?.name ?? null;
 }
 
-/** Whether a database has the version that somebody asks for. `17` is enough for 17.2. */
+/** Whether a database has the requested version. `17` matches 17.2. */
 export function hasVersion(
   offers: readonly Offer[],
   current: string | null,
@@ -33,8 +33,8 @@ export function hasVersion(
 }
 
 /**
- * The name in the catalogue for a version that somebody asks for. `17` is the newest 17.x with the
- * current distribution. If nothing fits, it is returned as it is.
+ * The name in the catalogue for a requested version. `17` is the newest 17.x with the
+ * current distribution. If nothing matches, it is returned unchanged.
  */
 export function resolveVersion(
   offers: readonly Offer[],
@@ -111,7 +111,7 @@ export type Update = {
 };
 
 /**
- * The version that a database had at a time. Null if it isn't known, because only later updates are.
+ * The version that a database had at a time. Null if no update before that time is on record.
  *
  * @param updates newest first
  * @param current its version now

@@ -1,5 +1,10 @@
 /** The spec of a database, and the operations that change it. Pure. Start with types.ts. */
-export { describeSchedule, nextRun } from './backup-schedule.ts';
+export {
+  countMissedBackups,
+  describeSchedule,
+  missedBackupsMax,
+  nextRun,
+} from './backup-schedule.ts';
 export {
   hasVersion,
   isOlder,
@@ -10,7 +15,6 @@ export {
   versionAt,
   versionProblem,
 } from './choose-version.ts';
-export { countMissedBackups, missedBackupsMax } from './missed-backups.ts';
 export {
   nameLengthMax,
   parseResourceName,
@@ -37,4 +41,3 @@ export {
   sizeFormProblem,
 } from './sizes.ts';
 export * from './types.ts';
-export { defaultSpec } from './usual-spec.ts';

@@ -25,7 +25,7 @@ export function toResourceName(name: string, suffix: string): string {
   return `${name}-${suffix}`;
 }
 
-/** Characters of the operation's ID. Enough to tell the operations on a database apart. */
+/** Characters of the operation's ID. Enough to distinguish the operations on one database. */
 const requestIdLength = 12;
 
 /** Name of an operation's request to the operator. It never changes, so a retry finds the existing request. */

@@ -16,7 +16,7 @@ export const quantityForms = {
 
 export type SizeField = 'replicas' | keyof typeof quantityForms;
 
-/** Null if the text has the form of the field. `checkChange` says whether a database can have it. */
+/** Null if the text has the form of the field. `checkChange` decides whether a database may have this size. */
 export function sizeFormProblem(field: SizeField, text: string): string | null {
   if (field === 'replicas') {
     const isValid = /^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= replicasMax;

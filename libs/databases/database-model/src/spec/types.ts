@@ -37,6 +37,20 @@ export type BackupReference = {
   readonly name: string;
 };
 
+/** The defaults for a new database. */
+export const defaultSpec: DatabaseSpec = {
+  version: null,
+  replicas: 1,
+  cpu: '500m',
+  memory: '1Gi',
+  storage: '10Gi',
+  storageClass: null,
+  config: {},
+  halted: false,
+  backupSchedule: null,
+  restoredFrom: null,
+};
+
 /** Which database a resource in the cluster belongs to. */
 export type DatabaseIdentity = {
   /** The name that the user chose: an RFC 1123 label of at most 35 characters. */
@@ -53,7 +67,7 @@ export const DatabaseHealth = {
   Healthy: 'healthy',
   /** It works, but not all replicas are ready. */
   Degraded: 'degraded',
-  /** It doesn't answer. */
+  /** It doesn't respond. */
   Unhealthy: 'unhealthy',
   Provisioning: 'provisioning',
   Halted: 'halted',
@@ -94,7 +108,7 @@ export const RequestPhase = {
   Failed: 'failed',
   /** A newer request of the same type replaced it. */
   Skipped: 'skipped',
-  /** It needed an approval, which was refused. */
+  /** It needed an approval, which was denied. */
   Denied: 'denied',
 } as const;
 export type RequestPhase = (typeof RequestPhase)[keyof typeof RequestPhase];

@@ -149,8 +149,8 @@ function findStopCause({ events }: Container, exit: ContainerStateTerminated) {
   );
   const cause = stopCauses.find((each) => each.stop.test(stop?.message ?? ''));
   if (stop === null || cause === undefined) return null;
-  const isOfThisRun = seenAtMs(stop) > Date.parse(exit.startedAt ?? '');
-  if (!isOfThisRun && !stopCodes.has(exit.exitCode)) return null;
+  const isFromThisRun = seenAtMs(stop) > Date.parse(exit.startedAt ?? '');
+  if (!isFromThisRun && !stopCodes.has(exit.exitCode)) return null;
   const failure = findNewestEvent(
     events,
     ({ message = '' }) => cause.detail?.test(message) === true,

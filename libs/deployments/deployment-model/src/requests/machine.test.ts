@@ -32,7 +32,7 @@ const eventsByColumn: Readonly<Record<string, RequestEvent>> = {
 
 /**
  * All combinations of states and events. A state is `type open=<n>` while CREATED, otherwise `type status`. `!`
- * means an AssertionError. Other words in lower case are refusals. `changes` stands for update, scale, restart, pause,
+ * means an AssertionError. Other words in lower case are rejections. `changes` stands for update, scale, restart, pause,
  * resume and rollback, which must all have the same result. `ends` stands for delete and unadopt.
  */
 const table = `
@@ -82,7 +82,7 @@ describe('request machine', () => {
     });
   }
 
-  it('refuses an impossible state', () => {
+  it('rejects an impossible state', () => {
     const base = { type: RequestType.Create, deadLettered: false } as const;
     const impossible: readonly RequestState[] = [
       { ...base, status: RequestStatus.Created, openRevisions: 0 },
@@ -94,7 +94,7 @@ describe('request machine', () => {
     }
   });
 
-  it('ends once: after as many ends as accepted revisions', () => {
+  it('finishes only when all accepted revisions have finished', () => {
     const created = required(nextRequestState(null, accepted(Operation.Create)));
     const queued = required(nextRequestState(created, accepted(Operation.Update)));
     const once = required(nextRequestState(queued, { kind: 'revision-dead-lettered' }));
@@ -168,7 +168,7 @@ function outcome(state: RequestState | null, event: RequestEvent): string {
 }
 
 function required(result: ReturnType<typeof nextRequestState>): RequestState {
-  if (!result.ok) throw new Error(`refused: ${result.error.reason}`);
+  if (!result.ok) throw new Error(`rejected: ${result.error.reason}`);
   return result.value;
 }
 

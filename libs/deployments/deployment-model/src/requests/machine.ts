@@ -1,5 +1,5 @@
 /**
- * The states of a request. PostgreSQL stores the state in one row. Its adapter calls `next` to get the new state.
+ * The states of a request. PostgreSQL stores the state in one row. The store calls `nextRequestState` to get the new state.
  *
  * ```
  *            accepted(CREATE)            revision-succeeded (none left open)
@@ -14,7 +14,7 @@
  *                                   └── reopened ─────────────────────────────────┘
  * ```
  *
- * The revisions of a request end in the order in which they were accepted. So when the last open one ends, it is
+ * The revisions of a request finish in the order in which they were accepted. So when the last open one finishes, it is
  * the newest, and its result is the result of the request.
  */
 import { assert, fail, ok, type Result, unreachable } from '@windlass/base';
@@ -23,9 +23,9 @@ import { Operation, RequestStatus, RequestType } from './types.ts';
 export type RequestState = {
   readonly type: RequestType;
   readonly status: RequestStatus;
-  /** The newest revision was given up, and can be replayed. Invariant: only with FAILURE. */
+  /** The newest revision failed after all retries, and can be replayed. Invariant: only with FAILURE. */
   readonly deadLettered: boolean;
-  /** Accepted revisions that haven't ended. Invariant: 0 if and only if the status isn't CREATED. */
+  /** Accepted revisions that haven't finished. Invariant: 0 if and only if the status isn't CREATED. */
   readonly openRevisions: number;
 };
 
@@ -36,11 +36,11 @@ export type RequestEvent =
       readonly operation: Operation;
       readonly openRevisionsMax: number;
     }
-  /** The oldest open revision was carried out. */
+  /** The oldest open revision was applied. */
   | { readonly kind: 'revision-succeeded' }
   /** The oldest open revision has failed with a permanent error. */
   | { readonly kind: 'revision-failed' }
-  /** The oldest open revision was given up after all its retries. */
+  /** The oldest open revision has failed after all its retries. */
   | { readonly kind: 'revision-dead-lettered' }
   /** The cluster has an older state than the newest revision, although this was already applied. */
   | { readonly kind: 'reopened' }
@@ -66,7 +66,7 @@ export type RequestRejection =
 /**
  * The state after an event, or why the event isn't possible now. State null: there is no request yet.
  *
- * @throws AssertionError if a revision ends while none is open. Only Windlass ends revisions, so this is a bug.
+ * @throws AssertionError if a revision finishes while none is open. Only Windlass finishes revisions, so this is a bug.
  */
 export function nextRequestState(
   state: RequestState | null,
@@ -116,7 +116,7 @@ function accept(
   return ok(opened(operationType(operation, state.type), state.openRevisions + 1));
 }
 
-/** Also true while the deletion is under way. After a failed one, the deployment still exists. */
+/** Also true while the deletion is in progress. After a failed one, the deployment still exists. */
 export function isDeleted({ type, status }: Pick<RequestState, 'type' | 'status'>): boolean {
   return type === RequestType.Delete && status !== RequestStatus.Failure;
 }
@@ -144,7 +144,7 @@ function finishRevision(
   status: RequestStatus,
   deadLettered: boolean,
 ): RequestState {
-  assert(state !== null && state.openRevisions > 0, 'a revision ended while none was open');
+  assert(state !== null && state.openRevisions > 0, 'a revision finished while none was open');
   const openRevisions = state.openRevisions - 1;
   return openRevisions === 0
     ? { type: state.type, status, deadLettered, openRevisions }

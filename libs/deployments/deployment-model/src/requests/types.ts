@@ -2,7 +2,7 @@
 export const RequestType = { Create: 'CREATE', Update: 'UPDATE', Delete: 'DELETE' } as const;
 export type RequestType = (typeof RequestType)[keyof typeof RequestType];
 
-/** CREATED: accepted, but not applied yet. SUCCESS: applied. FAILURE: given up, with an error. */
+/** CREATED: accepted, but not applied yet. SUCCESS: applied. FAILURE: failed, with an error. */
 export const RequestStatus = {
   Created: 'CREATED',
   Success: 'SUCCESS',
@@ -23,11 +23,11 @@ export const Operation = {
   Delete: 'DELETE',
   /** Takes over a running Deployment. Its type is CREATE. */
   Adopt: 'ADOPT',
-  /** Gives up a Deployment, and leaves it running. Its type is DELETE. */
+  /** Stops managing a Deployment, and leaves it running. Its type is DELETE. */
   Unadopt: 'UNADOPT',
 } as const;
 export type Operation = (typeof Operation)[keyof typeof Operation];
 
-/** The status of one revision: open until it was applied or given up. It ends only once. */
+/** The status of one revision: open until it was applied or has failed. After that, it never changes. */
 export const RevisionStatus = { Open: 'OPEN', Success: 'SUCCESS', Failure: 'FAILURE' } as const;
 export type RevisionStatus = (typeof RevisionStatus)[keyof typeof RevisionStatus];

@@ -1,6 +1,6 @@
-/** Limits repairs that somebody else always undoes, so that they don't repeat endlessly. Pure. */
+/** Throttles repairs that another tool keeps reverting, so that they don't repeat endlessly. Pure. */
 
-/** After this many repairs in an hour, an operator has to look: see the runbook drift-storm. */
+/** After this many repairs in an hour, a person must investigate: see the runbook drift-storm. */
 export const repairsPerHourMax = 5;
 /** Pause before the second repair. It doubles after each repair. */
 const firstPauseMs = 30_000;

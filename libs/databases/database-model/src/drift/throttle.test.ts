@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isRepairThrottled } from './hold-back.ts';
+import { isRepairThrottled } from './throttle.ts';
 
 const lastFixAt = new Date('2026-12-20T12:00:00.000Z');
 const after = (seconds: number) => lastFixAt.getTime() + seconds * 1_000;
