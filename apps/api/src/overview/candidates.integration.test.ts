@@ -63,21 +63,36 @@ it('misses no deployment with a problem', async () => {
   await insert(
     'identifiers',
     cases.map(({ key: { identifier, request_id } }) => ({
-      ...{ ...owner, identifier, request_id, first_revision: 1, last_revision: 1, replicas: 2 },
+      ...owner,
+      identifier,
+      request_id,
+      first_revision: 1,
+      last_revision: 1,
+      replicas: 2,
     })),
   );
   await insert(
     'deployment_requests',
     cases.map(({ key, type, status, letter, at }) => ({
-      ...{ ...owner, ...key, id: key.request_id, type, updated_at: at },
-      ...{ status: status === 'OPEN' ? 'CREATED' : status, dead_lettered: letter === 'open' },
+      ...owner,
+      ...key,
+      id: key.request_id,
+      type,
+      updated_at: at,
+      status: status === 'OPEN' ? 'CREATED' : status,
+      dead_lettered: letter === 'open',
     })),
   );
   await insert(
     'revisions',
     cases.map(({ key, type, status, at }) => ({
-      ...{ ...key, operation: type, status, spec: { image: 'a:1', replicas: 2 } },
-      ...{ created_by: 'alice', created_at: at, ended_at: status === 'OPEN' ? null : at },
+      ...key,
+      operation: type,
+      status,
+      spec: { image: 'a:1', replicas: 2 },
+      created_by: 'alice',
+      created_at: at,
+      ended_at: status === 'OPEN' ? null : at,
     })),
   );
   await insert(
@@ -85,8 +100,15 @@ it('misses no deployment with a problem', async () => {
     cases
       .filter(({ letter }) => letter !== null)
       .map(({ key, letter, at }) => ({
-        ...{ ...key, id: key.request_id, deduplication_id: key.identifier, user_id: 'alice' },
-        ...{ stream: '', subject: '', payload: '', reason: '', attempts: 1 },
+        ...key,
+        id: key.request_id,
+        deduplication_id: key.identifier,
+        user_id: 'alice',
+        stream: '',
+        subject: '',
+        payload: '',
+        reason: '',
+        attempts: 1,
         dropped_at: letter === 'dropped' ? at : null,
       })),
   );
@@ -95,7 +117,12 @@ it('misses no deployment with a problem', async () => {
     cases
       .filter(({ observed }) => observed !== null)
       .map(({ key, observed, at }) => ({
-        ...{ ...owner, ...key, ...observed, health_since: at, health_message: '', created_at: at },
+        ...owner,
+        ...key,
+        ...observed,
+        health_since: at,
+        health_message: '',
+        created_at: at,
         ...{
           uid: '',
           resource_version: 1,
@@ -103,8 +130,14 @@ it('misses no deployment with a problem', async () => {
           observed_generation: 1,
           first_revision: 1,
         },
-        ...{ image: 'a:1', replicas: 2, updated_replicas: 2, available_replicas: 2, paused: false },
-        ...{ conditions: [], labels: {}, tombstone: false },
+        image: 'a:1',
+        replicas: 2,
+        updated_replicas: 2,
+        available_replicas: 2,
+        paused: false,
+        conditions: [],
+        labels: {},
+        tombstone: false,
       })),
   );
 
@@ -162,8 +195,11 @@ it('misses no database with a problem', async () => {
         engine: 'postgres',
         storage_bytes: 0,
       },
-      ...{ spec: { ...defaultSpec, backupSchedule }, health_since: at, read_at: ago(0) },
-      ...{ backup_schedule_since: at, backups_read_at: ago(0) },
+      spec: { ...defaultSpec, backupSchedule },
+      health_since: at,
+      read_at: ago(0),
+      backup_schedule_since: at,
+      backups_read_at: ago(0),
     })),
   );
   await insert(
@@ -177,7 +213,9 @@ it('misses no database with a problem', async () => {
           change: { replicas: 9 },
           created_by: 'alice',
         },
-        ...{ created_at: at, deadline: at, next_look_at: at },
+        created_at: at,
+        deadline: at,
+        next_look_at: at,
         started_at: each.status === 'queued' ? null : at,
         ended_at: each.status === 'queued' || each.status === 'running' ? null : at,
       })),

@@ -26,10 +26,22 @@ const operation = (fields: Partial<Operation> = {}): Operation => ({
 
 function diagnose(operations: readonly Operation[], fields: Partial<Database> = {}) {
   const database: Database = {
-    ...{ name: 'orders', namespace: 'shop', userId: 'alice', engine: 'postgres' },
-    ...{ operator: 'kubedb', spec: defaultSpec, status: 'present', deletionProtection: false },
-    ...{ health: 'healthy', healthReason: '', healthMessage: '', healthSince: ago(5) },
-    ...{ lastBackupAt: null, backupsReadAt: null, backupScheduleSince: null, unreadSince: null },
+    name: 'orders',
+    namespace: 'shop',
+    userId: 'alice',
+    engine: 'postgres',
+    operator: 'kubedb',
+    spec: defaultSpec,
+    status: 'present',
+    deletionProtection: false,
+    health: 'healthy',
+    healthReason: '',
+    healthMessage: '',
+    healthSince: ago(5),
+    lastBackupAt: null,
+    backupsReadAt: null,
+    backupScheduleSince: null,
+    unreadSince: null,
     ...fields,
   };
   const diagnosis = diagnoseDatabase({ database, operations }, nowMs);

@@ -30,8 +30,16 @@ const createDetails = (
   request: Partial<DeploymentDetails['request']> = {},
 ): DeploymentDetails => ({
   request: {
-    ...{ identifier: 'web', namespace: 'shop', userId: 'alice', type: 'UPDATE', status: 'SUCCESS' },
-    ...{ deadLettered: false, error: null, createdAt: ago(9_000), updatedAt: ago(15), ...request },
+    identifier: 'web',
+    namespace: 'shop',
+    userId: 'alice',
+    type: 'UPDATE',
+    status: 'SUCCESS',
+    deadLettered: false,
+    error: null,
+    createdAt: ago(9_000),
+    updatedAt: ago(15),
+    ...request,
   },
   deployment: {
     health: 'Degraded',
