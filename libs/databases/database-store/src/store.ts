@@ -30,8 +30,8 @@ import {
 import { createReadResourceOwners } from './read-owners.ts';
 import {
   countDatabases,
+  listCandidates,
   listRecentOperations,
-  listSuspects,
   withOperations,
 } from './read-statuses.ts';
 import { recordAndRelease } from './record-and-release.ts';
@@ -47,7 +47,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     getOperation: bound(getOperation),
     listOperations: bound(listOperations),
     countDatabases: bound(countDatabases),
-    listSuspects: bound(listSuspects),
+    listCandidates: bound(listCandidates),
     withOperations: bound(withOperations),
     listRecentOperations: bound(listRecentOperations),
     readLeader: bound(readLeader),

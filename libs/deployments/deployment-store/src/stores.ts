@@ -41,9 +41,8 @@ import { createFinishRevision } from './revisions/finish-revision.ts';
 import { findNamespace, findStalled } from './revisions/read-queue.ts';
 import type { RevisionQueue } from './revisions/revisions.ts';
 import { releaseRevision, renewClaim } from './revisions/update-claim.ts';
-import { countDeadLetters, countDeployments } from './status/count.ts';
-import { listCandidates } from './status/find-troubled.ts';
-import { readStalledRevisions } from './status/read-stalled.ts';
+import { countDeadLetters, countDeployments, readStalledRevisions } from './status/count.ts';
+import { listCandidates } from './status/list-candidates.ts';
 import { listRecentRevisions, readStatuses } from './status/read-statuses.ts';
 import type { StatusStore } from './status/status.ts';
 

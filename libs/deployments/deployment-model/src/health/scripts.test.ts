@@ -2,8 +2,8 @@ import { seededRandom } from '@windlass/base';
 import { type Directive, runScripts } from '@windlass/testkit';
 import { expect } from 'vitest';
 import { readCluster } from './cluster.test-support.ts';
-import type { RolloutInput } from './objects.ts';
 import { needsPods, rolloutHealth } from './rollout-health.ts';
+import type { RolloutInput } from './types.ts';
 
 const shufflesPerStep = 20;
 
@@ -22,10 +22,11 @@ function run(directive: Directive): string {
   const alone = { ...input, replicaSets: [], pods: [], events: [] };
   const needs = needsPods(input.deployment);
   if (!needs) expect(rolloutHealth(alone, nowMs)).toEqual(reported);
-  const { recheckAtMs } = reported;
+  const { recheckAtMs, exitCode } = reported;
+  const exit = exitCode === undefined ? '' : `, exit code ${exitCode}`;
   const recheck =
     recheckAtMs === undefined ? '' : `, recheck in ${(recheckAtMs - nowMs) / 1_000} s`;
-  return `${reported.health} ${reported.reason}${recheck}${needs ? '' : ' (by the deployment alone)'}\n${reported.message}`;
+  return `${reported.health} ${reported.reason}${exit}${recheck}${needs ? '' : ' (by the deployment alone)'}\n${reported.message}`;
 }
 
 /** The same objects in another order: lists of the cluster, of conditions and of containers. */

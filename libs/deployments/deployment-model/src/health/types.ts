@@ -1,3 +1,17 @@
+import type { Deployment, KubeEvent, Pod, ReplicaSet } from '@windlass/kube-types';
+
+/** The Kubernetes objects that determine the health. */
+export type RolloutInput = {
+  /** Null if it doesn't exist in the cluster. */
+  readonly deployment: Deployment | null;
+  /** The replica sets of the deployment. Others are ignored. */
+  readonly replicaSets: readonly ReplicaSet[];
+  /** The pods of the replica sets. Others are ignored. */
+  readonly pods: readonly Pod[];
+  /** The events of the deployment, its replica sets and their pods. Others are ignored. */
+  readonly events: readonly KubeEvent[];
+};
+
 /** The health of a rollout, in the terms of Argo CD. */
 export const Health = {
   /** Every replica runs the newest template, is ready, and has stayed up. */
@@ -15,11 +29,11 @@ export const Health = {
 } as const;
 export type Health = (typeof Health)[keyof typeof Health];
 
-/** What users see. Stopped: it has 0 replicas. Unknown: nobody has read the cluster for too long. */
+/** What users see. Stopped: it has 0 replicas. Unknown: the cluster data is out of date. */
 export const ShownHealth = { ...Health, Stopped: 'Stopped', Unknown: 'Unknown' } as const;
 export type ShownHealth = (typeof ShownHealth)[keyof typeof ShownHealth];
 
-export const stoppedMessage = '0 pods: not verified';
+export const stoppedMessage = 'Scaled to 0 replicas, so the rollout was not verified';
 
 /** A rollout without pods is complete, but that doesn't show that it works. */
 export function getShownHealth({
@@ -36,8 +50,10 @@ export type RolloutHealth = {
   readonly health: Health;
   /** Machine-readable, UpperCamelCase, such as CrashLoopBackOff or ProgressDeadlineExceeded. */
   readonly reason: string;
-  /** For people, at most 1,024 characters. */
+  /** Human-readable, at most 1,024 characters. */
   readonly message: string;
+  /** Of the container that the reason refers to, if it has exited. */
+  readonly exitCode?: number | undefined;
   /** When the result may change although the Deployment doesn't, on the wall clock. Always in the future. */
   readonly recheckAtMs?: number | undefined;
 };
