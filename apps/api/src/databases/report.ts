@@ -8,7 +8,7 @@ import type { DatabaseStore, DatabaseWithOperations } from '@windlass/database-s
 import { problemThresholds } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { JobReports } from '../overview/sources.ts';
-import { canRetry } from './plan.ts';
+import { canRetry } from './check-operation.ts';
 
 export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): JobReports {
   return {

@@ -12,7 +12,7 @@ export interface paths {
         };
         /**
          * Check that the server responds
-         * @description Needs no user, and does not check other systems. For those, use /ready.
+         * @description Needs no authentication, and does not check other systems. For those, use /ready.
          */
         get: operations["ping"];
         put?: never;
@@ -34,7 +34,7 @@ export interface paths {
         put?: never;
         /**
          * Create a deployment
-         * @description Accepts the request and responds at once. A worker then carries it out. A retry with the same X-Request-ID and payload returns the same request (200), or 409 if the deployment was deleted since. With dryRun=server, nothing is changed.
+         * @description Accepts the request and responds immediately. A worker then applies it. A retry with the same X-Request-ID and payload returns the same request (200), or 409 if the deployment was deleted since. With dryRun=server, nothing is changed.
          */
         post: operations["createDeploymentRequest"];
         delete?: never;
@@ -182,7 +182,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a deployment
-         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. The event `warning` names a pod whose log has failed, and `end` says why the stream ends. Each read is in the audit trail.
+         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
          */
         get: operations["getDeploymentLogs"];
         put?: never;
@@ -318,7 +318,7 @@ export interface paths {
         put?: never;
         /**
          * Take over a running Deployment
-         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. The header Warning says if another tool may still manage it.
+         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. If another tool may still manage it, the response has a Warning header.
          */
         post: operations["adoptDeployment"];
         delete?: never;
@@ -356,7 +356,7 @@ export interface paths {
         };
         /**
          * List the objects that have no record
-         * @description Deployments and databases of another installation, or from after the backup that was restored. Only for viewers and admins.
+         * @description Deployments and databases of another installation, or created after the backup that was restored. Only for viewers and admins.
          */
         get: operations["listUnknownObjects"];
         put?: never;
@@ -376,7 +376,7 @@ export interface paths {
         };
         /**
          * Follow changes
-         * @description Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. After a `gap`, events are missing: read the current state again. To resume a stream, send Last-Event-ID.
+         * @description Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. A `gap` event means that events were lost: read the current state again. To resume a stream, send Last-Event-ID.
          */
         get: operations["streamEvents"];
         put?: never;
@@ -396,7 +396,7 @@ export interface paths {
         };
         /**
          * List dead letters
-         * @description Work that was given up, with the reason and the number of attempts, newest first.
+         * @description Work that failed after all retries, with the reason and the number of attempts, newest first.
          */
         get: operations["listDeadLetters"];
         put?: never;
@@ -477,7 +477,7 @@ export interface paths {
         };
         /**
          * Read the audit trail
-         * @description Your changes and refused calls, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.
+         * @description Your changes and rejected requests, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.
          */
         get: operations["listAudit"];
         put?: never;
@@ -503,7 +503,7 @@ export interface paths {
         put?: never;
         /**
          * Create a database
-         * @description Accepts the request and responds at once, even during an outage of the cluster. If the data of a deleted database with this name was kept, the database uses it.
+         * @description Accepts the request and responds immediately, even during an outage of the cluster. If the data of a deleted database with this name was kept, the database uses it.
          */
         post: operations["createDatabase"];
         delete?: never;
@@ -536,7 +536,7 @@ export interface paths {
         head?: never;
         /**
          * Change the deletion protection or the drift policy
-         * @description The drift policy says what happens to direct edits of the resource.
+         * @description The drift policy decides what happens to direct edits of the resource.
          */
         patch: operations["changeDatabase"];
         trace?: never;
@@ -573,7 +573,7 @@ export interface paths {
         put?: never;
         /**
          * Start an operation on a database
-         * @description Operations run one at a time, in order. `status` and `reason` show how each one ended.
+         * @description Operations run one at a time, in order. `status` and `reason` show the result of each one.
          */
         post: operations["startDatabaseOperation"];
         delete?: never;
@@ -610,7 +610,7 @@ export interface paths {
         put?: never;
         /**
          * Cancel an operation that has not started
-         * @description Once the operator works on it, an operation can't be stopped (409).
+         * @description Once the operator has started an operation, it can't be cancelled (409).
          */
         post: operations["cancelOperation"];
         delete?: never;
@@ -630,7 +630,7 @@ export interface paths {
         put?: never;
         /**
          * Retry an operation
-         * @description Starts a new operation with the same change, if this one ended without success.
+         * @description Starts a new operation with the same change, if this one did not succeed.
          */
         post: operations["retryOperation"];
         delete?: never;
@@ -728,7 +728,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a database
-         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. The event `warning` names a pod whose log has failed, and `end` says why the stream ends. Each read is in the audit trail.
+         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
          */
         get: operations["getDatabaseLogs"];
         put?: never;
@@ -868,7 +868,7 @@ export interface paths {
         };
         /**
          * Get your groups, teams and namespaces
-         * @description Start here if you get 404 for something of your team.
+         * @description Start here if you get 404 for a resource of your team.
          */
         get: operations["getMe"];
         put?: never;
@@ -1010,10 +1010,10 @@ export interface components {
                 };
                 /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                 database?: {
-                    /** @description Name of a database of Windlass. */
+                    /** @description Name of a database that Windlass manages. */
                     name: string;
                     /**
-                     * @description What the variable gets.
+                     * @description The connection detail that the variable gets.
                      * @enum {string}
                      */
                     key: "host" | "port" | "database" | "username" | "password";
@@ -1021,7 +1021,7 @@ export interface components {
             }[];
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
-                /** @description Put in front of the name of each variable. */
+                /** @description Prefix for the name of each variable. */
                 prefix?: string;
                 secretRef?: {
                     /** @description Name of the Secret. */
@@ -1200,7 +1200,7 @@ export interface components {
                     sizeLimit?: string;
                 };
             }[];
-            /** @description Containers that run to their end, in this order, before the main one starts. */
+            /** @description Containers that run to completion, in this order, before the main one starts. */
             initContainers?: {
                 /** @description Name of the container, unique within the pod. */
                 name: string;
@@ -1231,10 +1231,10 @@ export interface components {
                     };
                     /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                     database?: {
-                        /** @description Name of a database of Windlass. */
+                        /** @description Name of a database that Windlass manages. */
                         name: string;
                         /**
-                         * @description What the variable gets.
+                         * @description The connection detail that the variable gets.
                          * @enum {string}
                          */
                         key: "host" | "port" | "database" | "username" | "password";
@@ -1242,7 +1242,7 @@ export interface components {
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
                 envFrom?: {
-                    /** @description Put in front of the name of each variable. */
+                    /** @description Prefix for the name of each variable. */
                     prefix?: string;
                     secretRef?: {
                         /** @description Name of the Secret. */
@@ -1514,10 +1514,10 @@ export interface components {
                 };
                 /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                 database?: {
-                    /** @description Name of a database of Windlass. */
+                    /** @description Name of a database that Windlass manages. */
                     name: string;
                     /**
-                     * @description What the variable gets.
+                     * @description The connection detail that the variable gets.
                      * @enum {string}
                      */
                     key: "host" | "port" | "database" | "username" | "password";
@@ -1525,7 +1525,7 @@ export interface components {
             }[];
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
-                /** @description Put in front of the name of each variable. */
+                /** @description Prefix for the name of each variable. */
                 prefix?: string;
                 secretRef?: {
                     /** @description Name of the Secret. */
@@ -1704,7 +1704,7 @@ export interface components {
                     sizeLimit?: string;
                 };
             }[];
-            /** @description Containers that run to their end, in this order, before the main one starts. */
+            /** @description Containers that run to completion, in this order, before the main one starts. */
             initContainers?: {
                 /** @description Name of the container, unique within the pod. */
                 name: string;
@@ -1735,10 +1735,10 @@ export interface components {
                     };
                     /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                     database?: {
-                        /** @description Name of a database of Windlass. */
+                        /** @description Name of a database that Windlass manages. */
                         name: string;
                         /**
-                         * @description What the variable gets.
+                         * @description The connection detail that the variable gets.
                          * @enum {string}
                          */
                         key: "host" | "port" | "database" | "username" | "password";
@@ -1746,7 +1746,7 @@ export interface components {
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
                 envFrom?: {
-                    /** @description Put in front of the name of each variable. */
+                    /** @description Prefix for the name of each variable. */
                     prefix?: string;
                     secretRef?: {
                         /** @description Name of the Secret. */
@@ -1911,7 +1911,7 @@ export interface components {
             };
         };
         /**
-         * @description A deployment as it should be. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica.
+         * @description The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica.
          * @example {
          *       "image": "nginx:1.27",
          *       "replicas": 2
@@ -1963,10 +1963,10 @@ export interface components {
                 };
                 /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                 database?: {
-                    /** @description Name of a database of Windlass. */
+                    /** @description Name of a database that Windlass manages. */
                     name: string;
                     /**
-                     * @description What the variable gets.
+                     * @description The connection detail that the variable gets.
                      * @enum {string}
                      */
                     key: "host" | "port" | "database" | "username" | "password";
@@ -1974,7 +1974,7 @@ export interface components {
             }[];
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
-                /** @description Put in front of the name of each variable. */
+                /** @description Prefix for the name of each variable. */
                 prefix?: string;
                 secretRef?: {
                     /** @description Name of the Secret. */
@@ -2153,7 +2153,7 @@ export interface components {
                     sizeLimit?: string;
                 };
             }[];
-            /** @description Containers that run to their end, in this order, before the main one starts. */
+            /** @description Containers that run to completion, in this order, before the main one starts. */
             initContainers?: {
                 /** @description Name of the container, unique within the pod. */
                 name: string;
@@ -2184,10 +2184,10 @@ export interface components {
                     };
                     /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                     database?: {
-                        /** @description Name of a database of Windlass. */
+                        /** @description Name of a database that Windlass manages. */
                         name: string;
                         /**
-                         * @description What the variable gets.
+                         * @description The connection detail that the variable gets.
                          * @enum {string}
                          */
                         key: "host" | "port" | "database" | "username" | "password";
@@ -2195,7 +2195,7 @@ export interface components {
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
                 envFrom?: {
-                    /** @description Put in front of the name of each variable. */
+                    /** @description Prefix for the name of each variable. */
                     prefix?: string;
                     secretRef?: {
                         /** @description Name of the Secret. */
@@ -2417,10 +2417,10 @@ export interface components {
                 };
                 /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                 database?: {
-                    /** @description Name of a database of Windlass. */
+                    /** @description Name of a database that Windlass manages. */
                     name: string;
                     /**
-                     * @description What the variable gets.
+                     * @description The connection detail that the variable gets.
                      * @enum {string}
                      */
                     key: "host" | "port" | "database" | "username" | "password";
@@ -2428,7 +2428,7 @@ export interface components {
             }[] | null;
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
-                /** @description Put in front of the name of each variable. */
+                /** @description Prefix for the name of each variable. */
                 prefix?: string;
                 secretRef?: {
                     /** @description Name of the Secret. */
@@ -2607,7 +2607,7 @@ export interface components {
                     sizeLimit?: string;
                 };
             }[] | null;
-            /** @description Containers that run to their end, in this order, before the main one starts. */
+            /** @description Containers that run to completion, in this order, before the main one starts. */
             initContainers?: {
                 /** @description Name of the container, unique within the pod. */
                 name: string;
@@ -2638,10 +2638,10 @@ export interface components {
                     };
                     /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                     database?: {
-                        /** @description Name of a database of Windlass. */
+                        /** @description Name of a database that Windlass manages. */
                         name: string;
                         /**
-                         * @description What the variable gets.
+                         * @description The connection detail that the variable gets.
                          * @enum {string}
                          */
                         key: "host" | "port" | "database" | "username" | "password";
@@ -2649,7 +2649,7 @@ export interface components {
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
                 envFrom?: {
-                    /** @description Put in front of the name of each variable. */
+                    /** @description Prefix for the name of each variable. */
                     prefix?: string;
                     secretRef?: {
                         /** @description Name of the Secret. */
@@ -2845,7 +2845,7 @@ export interface components {
              * @description Generated by the server.
              */
             id: string;
-            /** @description The X-Request-ID of the call that created it. */
+            /** @description The X-Request-ID with which it was created. */
             requestId: string;
             /** @description The user who created it. */
             userId: string;
@@ -2856,7 +2856,7 @@ export interface components {
             /** @description The team that its namespace belongs to; null: none. */
             team: string | null;
             /**
-             * @description What the newest revision asks for.
+             * @description The type of the newest revision.
              * @enum {string}
              */
             type: "CREATE" | "UPDATE" | "DELETE";
@@ -2896,13 +2896,13 @@ export interface components {
             updatedAt: string;
             /**
              * Format: date-time
-             * @description When the newest revision ended; null until then.
+             * @description When the newest revision finished; null until then.
              */
             completedAt: string | null;
             /** @description Only with ?wait. */
             waited?: {
                 /**
-                 * @description Why the wait ended.
+                 * @description The result of the wait.
                  * @enum {string}
                  */
                 outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "unverified" | "deleted" | "superseded" | "timeout" | "interrupted";
@@ -2938,7 +2938,7 @@ export interface components {
             /** @description The container that the spec describes. Default: the only one, or the one in the annotation kubectl.kubernetes.io/default-container. */
             container?: string;
             /**
-             * @description Confirms that this tool no longer manages the Deployment. Required if it has the marks of one.
+             * @description Confirms that this tool no longer manages the Deployment. Required if it has the labels or annotations of such a tool.
              * @enum {string}
              */
             from?: "helm" | "argocd" | "flux";
@@ -2950,7 +2950,7 @@ export interface components {
             /** @description At most 10,000. */
             items: {
                 /**
-                 * @description What it is.
+                 * @description The kind of object.
                  * @enum {string}
                  */
                 kind: "deployment" | "database";
@@ -3004,7 +3004,7 @@ export interface components {
             healthMessage: string;
             /**
              * Format: date-time
-             * @description When the health last changed. A new reason or message is no change.
+             * @description When the health last changed. A new reason or message does not count.
              */
             healthSince: string;
             /** @description The Deployment's own conditions. */
@@ -3057,7 +3057,7 @@ export interface components {
             /** @description To get the next page, send this as `cursor`, with the same filters. Null on the last page. */
             nextCursor: string | null;
         };
-        /** @description One accepted change of a deployment. */
+        /** @description One accepted change to a deployment. */
         Revision: {
             revision: number;
             /** @description The ID of its request. */
@@ -3068,7 +3068,7 @@ export interface components {
              */
             operation: "CREATE" | "UPDATE" | "SCALE" | "RESTART" | "PAUSE" | "RESUME" | "ROLLBACK" | "REPLAY" | "DELETE" | "ADOPT" | "UNADOPT";
             /**
-             * @description How it ended.
+             * @description Its result, or OPEN.
              * @enum {string}
              */
             status: "OPEN" | "SUCCESS" | "FAILURE";
@@ -3100,7 +3100,7 @@ export interface components {
             createdAt: string;
             /**
              * Format: date-time
-             * @description When it ended; null until then.
+             * @description When it finished; null until then.
              */
             endedAt: string | null;
         };
@@ -3112,7 +3112,7 @@ export interface components {
         /** @description A pod of a deployment or database. */
         Pod: {
             name: string;
-            /** @description The last revision of the deployment that wanted this pod. Null if it is unknown, and for databases. */
+            /** @description The last revision of the deployment that this pod belongs to. Null if it is unknown, and for databases. */
             revision: number | null;
             /** @description Pending, Running, Succeeded, Failed or Unknown. */
             phase: string;
@@ -3124,9 +3124,9 @@ export interface components {
             node: string | null;
             /** @description The IP address; null until it has one. */
             podIp: string | null;
-            /** @description Why it does not run, such as CrashLoopBackOff; null if it runs. */
+            /** @description Why the pod is not running, such as CrashLoopBackOff; null if it is. */
             reason: string | null;
-            /** @description The reason as text. */
+            /** @description A human-readable description of the reason. */
             message: string | null;
             /** @description If the pod waits for an init container, that one comes first. */
             containers: {
@@ -3137,7 +3137,7 @@ export interface components {
                 state: string;
                 /** @description Why it is in that state. */
                 reason: string | null;
-                /** @description The reason as text. */
+                /** @description A human-readable description of the reason. */
                 message: string | null;
                 /** @description Exit code of the last run; null: none. */
                 exitCode: number | null;
@@ -3158,7 +3158,7 @@ export interface components {
             /** @description Always null, because there is only one page. */
             nextCursor: null;
         };
-        /** @description A Kubernetes event of a deployment or its parts. */
+        /** @description A Kubernetes event related to a deployment or database. */
         ClusterEvent: {
             /** @description The object that the event belongs to. */
             object: {
@@ -3189,7 +3189,7 @@ export interface components {
         };
         /** @description The result of a dry run. Nothing was changed. */
         DryRun: {
-            /** @description True if the same call without dryRun would be accepted. */
+            /** @description True if the same request without dryRun would be accepted. */
             valid: boolean;
             problems: {
                 /** @description A code as in problem documents, or a reason from the cluster. */
@@ -3207,7 +3207,7 @@ export interface components {
                 /** @description Null if the field is not set. */
                 after: string | null;
             }[];
-            /** @description The Deployment that would be sent; null for a deletion, an adoption and its end. */
+            /** @description The Deployment that would be sent; null for a deletion, an adoption or an unadoption. */
             manifest: {
                 [key: string]: unknown;
             } | null;
@@ -3231,7 +3231,7 @@ export interface components {
                 after: unknown;
             }[];
         };
-        /** @description Work that was given up. */
+        /** @description Work that failed after all retries. */
         DeadLetter: {
             id: string;
             /** @description The user who created the deployment, if known. */
@@ -3242,11 +3242,11 @@ export interface components {
             identifier: string | null;
             /** @description The ID of the request, if known. */
             requestId: string | null;
-            /** @description The revision that was given up, if known. */
+            /** @description The revision that failed, if known. */
             revision: number | null;
             /** @description Subject of the message. */
             subject: string;
-            /** @description Why it was given up. */
+            /** @description Why it failed. */
             reason: string;
             /** @description The number of attempts. */
             attempts: number;
@@ -3254,7 +3254,7 @@ export interface components {
             payload: string;
             /**
              * Format: date-time
-             * @description When it was given up.
+             * @description When it became a dead letter.
              */
             createdAt: string;
             /** @description Whether it can be replayed now. */
@@ -3282,7 +3282,7 @@ export interface components {
             superseded: number;
             /** @description Not replayed, because they were already replayed or dropped. */
             ended: number;
-            /** @description Not replayed, because they are no longer allowed. Replay one alone to see why. */
+            /** @description Not replayed, because they are no longer allowed. Replay one individually to see why. */
             rejected: number;
             /** @description Not replayed, because they have no request. */
             notReplayable: number;
@@ -3310,11 +3310,11 @@ export interface components {
             action: string;
             /** @description The target of the action. */
             target: string;
-            /** @description The namespace of the target; null for refusals and old entries. */
+            /** @description The namespace of the target; null for rejections and old entries. */
             namespace: string | null;
-            /** @description The revision that the action has created. */
+            /** @description The revision that the action created. */
             revision: number | null;
-            /** @description `accepted`, or the code of the refusal. */
+            /** @description `accepted`, or the error code of the rejection. */
             outcome: string;
             /** @description The address of the client. */
             remoteAddress: string | null;
@@ -3414,7 +3414,7 @@ export interface components {
             backupSchedule?: string | null;
         };
         /**
-         * @description Changes that take effect at once. All other changes are operations.
+         * @description Changes that take effect immediately. All other changes are operations.
          * @example {
          *       "deletionProtection": false
          *     }
@@ -3507,7 +3507,7 @@ export interface components {
              */
             status: "present" | "deleted" | "gone";
             /**
-             * @description The state in the cluster. unknown: for example, the cluster does not answer.
+             * @description The state in the cluster. unknown: for example, the cluster is unreachable.
              * @enum {string}
              */
             healthStatus: "healthy" | "degraded" | "unhealthy" | "provisioning" | "halted" | "unknown" | "missing";
@@ -3517,7 +3517,7 @@ export interface components {
             healthMessage: string;
             /**
              * Format: date-time
-             * @description When the health last changed. A new reason or message is no change.
+             * @description When the health last changed. A new reason or message does not count.
              */
             healthSince: string;
             /**
@@ -3575,7 +3575,7 @@ export interface components {
             /** @description To get the next page, send this as `cursor`, with the same filters. Null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A change of a database. */
+        /** @description A change to a database. */
         DatabaseOperation: {
             /** Format: uuid */
             id: string;
@@ -3596,7 +3596,7 @@ export interface components {
              */
             origin: "user" | "drift";
             /**
-             * @description Its state: `queued`, `running`, or how it ended.
+             * @description Its state: `queued`, `running`, or its result.
              * @enum {string}
              */
             status: "queued" | "running" | "done" | "failed" | "cancelled" | "superseded" | "deadline";
@@ -3605,7 +3605,7 @@ export interface components {
              * @enum {string}
              */
             step: "queued" | "starting" | "pending" | "progressing" | "ended";
-            /** @description Why it ended with this status, or what it is waiting for. */
+            /** @description The reason for its result, or what it is waiting for. */
             reason: string;
             /** @description True until the operator has started. */
             cancellable: boolean;
@@ -3624,12 +3624,12 @@ export interface components {
             startedAt: string | null;
             /**
              * Format: date-time
-             * @description When it ends as `deadline` if it isn't done.
+             * @description When it times out, with the status `deadline`.
              */
             deadline: string;
             /**
              * Format: date-time
-             * @description When it ended.
+             * @description When it finished.
              */
             endedAt: string | null;
         };
@@ -3644,7 +3644,7 @@ export interface components {
             operation: components["schemas"]["DatabaseOperation"];
         };
         /**
-         * @description The database as it should be. Fields that are left out stay; a new database gets the defaults.
+         * @description The desired state of a database. Omitted fields keep their value; a new database gets the defaults.
          * @example {
          *       "engine": "postgres"
          *     }
@@ -3693,12 +3693,12 @@ export interface components {
         /** @description The database, and its operations in order. */
         DatabaseWithOperations: {
             database: components["schemas"]["Database"];
-            /** @description The operations that were open already, then the new ones. When all are `done`, the database matches the request. */
+            /** @description The operations that were already open, then the new ones. When all are `done`, the database matches the request. */
             operations: components["schemas"]["DatabaseOperation"][];
         };
         /** @description The result of a dry run. Nothing was changed. */
         DatabaseDryRun: {
-            /** @description True if the same call without dryRun would be accepted. */
+            /** @description True if the same request without dryRun would be accepted. */
             valid: boolean;
             problems: {
                 /** @description A code as in problem documents, or a reason from the cluster. */
@@ -3753,7 +3753,7 @@ export interface components {
             items: {
                 name: string;
                 /**
-                 * @description How it ended, or `running`.
+                 * @description Its result, or `running`.
                  * @enum {string}
                  */
                 status: "running" | "done" | "failed";
@@ -4125,16 +4125,16 @@ export interface components {
         };
         /** @description The caller, as the API sees it. */
         Me: {
-            /** @description Your user ID, as `windlass.dev/users` must name it. */
+            /** @description Your user ID, as used in `windlass.dev/users`. */
             userId: string;
             /**
              * @description Your role.
              * @enum {string}
              */
             role: "user" | "viewer" | "admin";
-            /** @description Your groups, as `windlass.dev/groups` must name them. */
+            /** @description Your groups, as used in `windlass.dev/groups`. */
             groups: string[];
-            /** @description You are in too many groups, so some or all are missing, and give no access. */
+            /** @description True if you are in too many groups. The omitted groups grant no access. */
             groupsOmitted: boolean;
             /** @description The teams in which you are a member. */
             teams: string[];
@@ -4142,12 +4142,12 @@ export interface components {
             namespaces: {
                 /** @description For shared namespaces, `*` is a wildcard. */
                 name: string;
-                /** @description Null: a shared namespace, in which you only see your own. */
+                /** @description Null: a shared namespace, in which you only see your own resources. */
                 team: string | null;
                 /** @description Host names that `ingress` can use. */
                 hosts: string[];
             }[];
-            /** @description The jobs that are connected to this API. Streams are, once a consumer has reported. */
+            /** @description The features that are available through this API. `streams` appears once a consumer has reported its status. */
             jobs: ("deployments" | "databases" | "locks" | "streams")[];
             /** @description Used if a request names no namespace. */
             defaultNamespace: string;
@@ -4242,7 +4242,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description forbidden: Not allowed. */
+        /** @description forbidden: Permission denied. */
         forbidden: {
             headers: {
                 [name: string]: unknown;
@@ -4260,7 +4260,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description request-timeout: The request took too long to arrive. */
+        /** @description request-timeout: The request timed out. */
         "request-timeout": {
             headers: {
                 [name: string]: unknown;
@@ -4379,7 +4379,7 @@ export interface operations {
     createDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4440,7 +4440,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -4469,7 +4469,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description identifier-taken: The identifier is taken. conflict: Not possible in the current state. */
+            /** @description identifier-taken: The identifier is taken. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -4498,7 +4498,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -4572,7 +4572,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -4623,7 +4623,7 @@ export interface operations {
     putDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4637,7 +4637,7 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description ETag that you have read. If the resource has changed since, the response is 412. */
                 "If-Match"?: string;
-                /** @description `*`: only creates. If the deployment exists, the response is 412. */
+                /** @description `*`: only creates. If the resource exists, the response is 412. */
                 "If-None-Match"?: string;
             };
             path: {
@@ -4691,7 +4691,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -4720,7 +4720,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -4758,7 +4758,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -4793,7 +4793,7 @@ export interface operations {
     deleteDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4855,7 +4855,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -4884,7 +4884,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -4922,7 +4922,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -4989,7 +4989,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeploymentRequestList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -4998,7 +4998,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5007,7 +5007,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -5048,7 +5048,7 @@ export interface operations {
     getDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5096,7 +5096,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5147,7 +5147,7 @@ export interface operations {
     deleteDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5209,7 +5209,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5238,7 +5238,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -5276,7 +5276,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -5311,7 +5311,7 @@ export interface operations {
     updateDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5378,7 +5378,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5407,7 +5407,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -5445,7 +5445,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -5510,7 +5510,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeploymentList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -5519,7 +5519,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5528,7 +5528,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -5592,7 +5592,7 @@ export interface operations {
                     "application/json": components["schemas"]["RevisionList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -5601,7 +5601,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5679,7 +5679,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5700,7 +5700,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -5739,21 +5739,21 @@ export interface operations {
     getDeploymentLogs: {
         parameters: {
             query?: {
-                /** @description Name of the pod. Default: the one that is in trouble, or else the newest. */
+                /** @description Name of the pod. Default: an unhealthy pod, otherwise the newest. */
                 pod?: string;
-                /** @description Reads up to 10 pods, those in trouble first. Each line begins with its pod and a space. */
+                /** @description Reads up to 10 pods, unhealthy ones first. Each line is prefixed with the pod name and a space. */
                 allPods?: boolean;
-                /** @description Name of the container. Default: the one that is in trouble, or else the main one. */
+                /** @description Name of the container. Default: a failing container, otherwise the main one. */
                 container?: string;
                 /** @description Number of lines from the end, for each pod. */
                 tailLines?: number;
-                /** @description Only lines from the last seconds. */
+                /** @description Maximum age of the lines, in seconds. */
                 sinceSeconds?: number;
                 /** @description Returns the log of the container before its last restart. */
                 previous?: boolean;
-                /** @description Adds the time to each line. */
+                /** @description Adds a timestamp to each line. */
                 timestamps?: boolean;
-                /** @description Also sends new lines, for at most an hour, as server-sent events. */
+                /** @description Streams new lines as server-sent events, for at most an hour. */
                 follow?: boolean;
             };
             header?: never;
@@ -5772,7 +5772,7 @@ export interface operations {
                     "X-Pod"?: string;
                     /** @description The container that was read in each of them. */
                     "X-Container"?: string;
-                    /** @description The number of all pods, also those that were not read. */
+                    /** @description The total number of pods, whether read or not. */
                     "X-Pod-Count"?: string;
                     [name: string]: unknown;
                 };
@@ -5799,7 +5799,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5820,7 +5820,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -5886,7 +5886,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5907,7 +5907,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -5946,7 +5946,7 @@ export interface operations {
     scaleDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6020,7 +6020,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6049,7 +6049,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6087,7 +6087,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6122,7 +6122,7 @@ export interface operations {
     restartDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6188,7 +6188,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6217,7 +6217,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6255,7 +6255,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6290,7 +6290,7 @@ export interface operations {
     pauseDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6356,7 +6356,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6385,7 +6385,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6423,7 +6423,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6458,7 +6458,7 @@ export interface operations {
     resumeDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6524,7 +6524,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6553,7 +6553,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6591,7 +6591,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6626,7 +6626,7 @@ export interface operations {
     rollbackDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6700,7 +6700,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6729,7 +6729,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6767,7 +6767,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6802,7 +6802,7 @@ export interface operations {
     adoptDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6866,7 +6866,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6875,7 +6875,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. quota-exceeded: Quota exceeded. */
+            /** @description forbidden: Permission denied. quota-exceeded: Quota exceeded. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -6895,7 +6895,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. */
+            /** @description conflict: The request conflicts with the current state. identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6924,7 +6924,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6959,7 +6959,7 @@ export interface operations {
     unadoptDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -7025,7 +7025,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7034,7 +7034,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. quota-exceeded: Quota exceeded. */
+            /** @description forbidden: Permission denied. quota-exceeded: Quota exceeded. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7054,7 +7054,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -7092,7 +7092,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -7151,7 +7151,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7160,7 +7160,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7246,7 +7246,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7329,7 +7329,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeadLetterList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7338,7 +7338,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7407,7 +7407,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7483,7 +7483,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7573,7 +7573,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7582,7 +7582,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7602,7 +7602,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -7623,7 +7623,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description policy-violation: Not allowed by the policy. */
+            /** @description policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -7696,7 +7696,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7746,7 +7746,7 @@ export interface operations {
     listAudit: {
         parameters: {
             query?: {
-                /** @description Only what this user did. Only admins, viewers and members of teams can select other users. */
+                /** @description Only entries of this user. Only admins, viewers and members of teams can select other users. */
                 user?: string;
                 /** @description Only entries with this target, such as the name of a deployment. */
                 target?: string;
@@ -7772,7 +7772,7 @@ export interface operations {
                     "application/json": components["schemas"]["AuditList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7781,7 +7781,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7790,7 +7790,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7863,7 +7863,7 @@ export interface operations {
                     "application/json": components["schemas"]["DatabaseList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7872,7 +7872,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7881,7 +7881,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7922,7 +7922,7 @@ export interface operations {
     createDatabase: {
         parameters: {
             query?: {
-                /** @description ended: wait until the operation has ended. */
+                /** @description ended: wait until the operation has finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -7969,7 +7969,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7998,7 +7998,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description identifier-taken: The identifier is taken. conflict: Not possible in the current state. */
+            /** @description identifier-taken: The identifier is taken. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8011,7 +8011,7 @@ export interface operations {
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -8085,7 +8085,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8136,7 +8136,7 @@ export interface operations {
     putDatabase: {
         parameters: {
             query?: {
-                /** @description ended: wait until all listed operations have ended. */
+                /** @description ended: wait until all listed operations have finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -8150,7 +8150,7 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description ETag that you have read. If the resource has changed since, the response is 412. */
                 "If-Match"?: string;
-                /** @description `*`: only create. If it exists, the response is 412. */
+                /** @description `*`: only creates. If the resource exists, the response is 412. */
                 "If-None-Match"?: string;
             };
             path: {
@@ -8196,7 +8196,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8225,7 +8225,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
+            /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. conflict: The request conflicts with the current state. queue-full: Too many pending changes. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8247,7 +8247,7 @@ export interface operations {
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -8282,7 +8282,7 @@ export interface operations {
     deleteDatabase: {
         parameters: {
             query?: {
-                /** @description ended: wait until the operation has ended. */
+                /** @description ended: wait until the operation has finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -8332,7 +8332,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8353,7 +8353,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
+            /** @description conflict: The request conflicts with the current state. queue-full: Too many pending changes. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8375,7 +8375,7 @@ export interface operations {
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -8450,7 +8450,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8471,7 +8471,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8543,7 +8543,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8610,7 +8610,7 @@ export interface operations {
                     "application/json": components["schemas"]["DatabaseOperationList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -8619,7 +8619,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8670,7 +8670,7 @@ export interface operations {
     startDatabaseOperation: {
         parameters: {
             query?: {
-                /** @description ended: wait until the operation has ended. */
+                /** @description ended: wait until the operation has finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -8722,7 +8722,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8751,7 +8751,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
+            /** @description conflict: The request conflicts with the current state. queue-full: Too many pending changes. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8773,7 +8773,7 @@ export interface operations {
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -8808,7 +8808,7 @@ export interface operations {
     getOperation: {
         parameters: {
             query?: {
-                /** @description ended: wait until the operation has ended. */
+                /** @description ended: wait until the operation has finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -8840,7 +8840,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8909,7 +8909,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description The operation ends as `cancelled`, unless the operator starts it first. */
+            /** @description The operation will be `cancelled`, unless the operator starts it first. */
             202: {
                 headers: {
                     [name: string]: unknown;
@@ -8927,7 +8927,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8948,7 +8948,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8987,7 +8987,7 @@ export interface operations {
     retryOperation: {
         parameters: {
             query?: {
-                /** @description ended: wait until the operation has ended. */
+                /** @description ended: wait until the operation has finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -9039,7 +9039,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9068,7 +9068,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
+            /** @description conflict: The request conflicts with the current state. queue-full: Too many pending changes. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9090,7 +9090,7 @@ export interface operations {
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -9152,7 +9152,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9173,7 +9173,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9239,7 +9239,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9260,7 +9260,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9326,7 +9326,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9347,7 +9347,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9413,7 +9413,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9434,7 +9434,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9473,21 +9473,21 @@ export interface operations {
     getDatabaseLogs: {
         parameters: {
             query?: {
-                /** @description Name of the pod. Default: the one that is in trouble, or else the newest. */
+                /** @description Name of the pod. Default: an unhealthy pod, otherwise the newest. */
                 pod?: string;
-                /** @description Reads up to 10 pods, those in trouble first. Each line begins with its pod and a space. */
+                /** @description Reads up to 10 pods, unhealthy ones first. Each line is prefixed with the pod name and a space. */
                 allPods?: boolean;
-                /** @description Name of the container. Default: the one that is in trouble, or else the main one. */
+                /** @description Name of the container. Default: a failing container, otherwise the main one. */
                 container?: string;
                 /** @description Number of lines from the end, for each pod. */
                 tailLines?: number;
-                /** @description Only lines from the last seconds. */
+                /** @description Maximum age of the lines, in seconds. */
                 sinceSeconds?: number;
                 /** @description Returns the log of the container before its last restart. */
                 previous?: boolean;
-                /** @description Adds the time to each line. */
+                /** @description Adds a timestamp to each line. */
                 timestamps?: boolean;
-                /** @description Also sends new lines, for at most an hour, as server-sent events. */
+                /** @description Streams new lines as server-sent events, for at most an hour. */
                 follow?: boolean;
             };
             header?: never;
@@ -9506,7 +9506,7 @@ export interface operations {
                     "X-Pod"?: string;
                     /** @description The container that was read in each of them. */
                     "X-Container"?: string;
-                    /** @description The number of all pods, also those that were not read. */
+                    /** @description The total number of pods, whether read or not. */
                     "X-Pod-Count"?: string;
                     [name: string]: unknown;
                 };
@@ -9533,7 +9533,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9554,7 +9554,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9620,7 +9620,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9641,7 +9641,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9707,7 +9707,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9728,7 +9728,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9802,7 +9802,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9811,7 +9811,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -9822,7 +9822,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9888,7 +9888,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9897,7 +9897,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -9966,7 +9966,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9975,7 +9975,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -9986,7 +9986,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -10057,7 +10057,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10066,7 +10066,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -10131,7 +10131,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10200,7 +10200,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10272,7 +10272,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
