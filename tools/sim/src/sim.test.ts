@@ -27,6 +27,6 @@ describe('the command line', () => {
       { seed: 42, ticks: 10_000, isSteady: false },
       { seed: 7, ticks: 2_000, isSteady: true },
     ]);
-    expect(() => parseRegressionSeeds('42')).toThrow('not a kept seed');
+    expect(() => parseRegressionSeeds('42')).toThrow('not a seed and its ticks');
   });
 });

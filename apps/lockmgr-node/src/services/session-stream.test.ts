@@ -40,7 +40,7 @@ it("disconnects a client that doesn't read, before its messages fill the memory"
     revocations: [],
     redirect: null,
   };
-  const nothing = { messages: [], persist: null, ends: [], answers: [], events: [], notices: [] };
+  const nothing = { messages: [], persist: null, ends: [], responses: [], events: [], notices: [] };
   for (let sent = 0; sent < 20; sent += 1) {
     runner.deliver({ ...nothing, frames: [{ stream: 1, frame }], nextTurnMs: null });
   }

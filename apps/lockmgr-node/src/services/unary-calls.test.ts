@@ -53,9 +53,9 @@ it('returns the first answer if the force-release of a hold is retried', async (
     const request = create(ForceReleaseRequestSchema, { key, token, reason: 'test' });
     const answered = locks.forceRelease(request, context, 'operator');
     calls += 1;
-    const responses = [{ call: calls, answer: { kind: 'force-released', released: 0 } }] as const;
+    const responses = [{ call: calls, response: { kind: 'force-released', released: 0 } }] as const;
     const nothing = { messages: [], persist: null, frames: [], ends: [], events: [], notices: [] };
-    runner.deliver({ ...nothing, answers: responses, nextTurnMs: null });
+    runner.deliver({ ...nothing, responses, nextTurnMs: null });
     return answered;
   };
   const metadata = new Uint8Array();

@@ -36,7 +36,7 @@ const nothing: ReplicaOutput = {
   persist: null,
   frames: [],
   ends: [],
-  answers: [],
+  responses: [],
   events: [],
   notices: [],
   nextTurnMs: null,

@@ -64,7 +64,7 @@ describe('a snapshot', () => {
     const first = driver.machine.snapshot();
     expect(first.index).toBe(driver.machine.appliedIndex);
     first.next(1);
-    expect(() => driver.machine.snapshot()).toThrow('a snapshot is being written already');
+    expect(() => driver.machine.snapshot()).toThrow('a snapshot is already being written');
     first.close();
     expect(() => first.next(1)).toThrow('the snapshot is closed');
     expect(stateText(restoreFrom(snapshotPieces(driver.machine, 1e6)))).toBe(
