@@ -31,14 +31,14 @@ export type Status = Message<"google.rpc.Status"> & {
   code: number;
 
   /**
-   * For people.
+   * Human-readable description.
    *
    * @generated from field: string message = 2;
    */
   message: string;
 
   /**
-   * What a program may act upon, such as ErrorInfo or windlass.lock.v1.LockError.
+   * Machine-readable details, such as ErrorInfo or windlass.lock.v1.LockError.
    *
    * @generated from field: repeated google.protobuf.Any details = 3;
    */
@@ -53,13 +53,13 @@ export const StatusSchema: GenMessage<Status> = /*@__PURE__*/
   messageDesc(file_google_rpc_status, 0);
 
 /**
- * ErrorInfo is a detail of a Status: its cause, for programs.
+ * ErrorInfo is a detail of a Status: its machine-readable cause.
  *
  * @generated from message google.rpc.ErrorInfo
  */
 export type ErrorInfo = Message<"google.rpc.ErrorInfo"> & {
   /**
-   * The code of docs/errors.md.
+   * An error code from docs/errors.md.
    *
    * @generated from field: string reason = 1;
    */
@@ -73,7 +73,7 @@ export type ErrorInfo = Message<"google.rpc.ErrorInfo"> & {
   domain: string;
 
   /**
-   * What is wrong with each field, by its path.
+   * The error message for each invalid field, by field path.
    *
    * @generated from field: map<string, string> metadata = 3;
    */

@@ -2,7 +2,7 @@
 // @generated from file windlass/database/v1/messages.proto (package windlass.database.v1, syntax proto3)
 /* eslint-disable */
 
-// Messages on NATS about databases. As with deployments, a message only says what to look at.
+// NATS messages about databases. As with deployments, a message only names the object to check.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,10 +15,9 @@ export const file_windlass_database_v1_messages: GenFile = /*@__PURE__*/
   fileDesc("CiN3aW5kbGFzcy9kYXRhYmFzZS92MS9tZXNzYWdlcy5wcm90bxIUd2luZGxhc3MuZGF0YWJhc2UudjEiJQoMRGF0YWJhc2VXYWtlEhUKDXJlc291cmNlX25hbWUYASABKAliBnByb3RvMw");
 
 /**
- * DatabaseWake says that there may be something to do for a database: it has a new operation, or
- * its resource or a request to its operator changed in the cluster. Sent by the API's outbox relay,
- * the watcher and the worker's sweeper; read by the worker, which looks at the cluster and at
- * PostgreSQL.
+ * DatabaseWake triggers a check of a database: it has a new operation, or its resource or an
+ * OpsRequest has changed. Sent by the API's outbox relay, the watcher and the worker's sweeper. The
+ * worker then reads the current state from the cluster and from PostgreSQL.
  *
  * @generated from message windlass.database.v1.DatabaseWake
  */

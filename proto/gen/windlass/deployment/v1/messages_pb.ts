@@ -2,11 +2,11 @@
 // @generated from file windlass/deployment/v1/messages.proto (package windlass.deployment.v1, syntax proto3)
 /* eslint-disable */
 
-// Messages of the deployment manager on NATS.
+// NATS messages about deployments.
 //
-// Each one only wakes its reader: it names what to look at and carries no state, so that a
-// message which is late, repeated or out of order can do no harm. The type, the id and the W3C
-// trace context travel in the message's headers.
+// A message only wakes its consumer: it names the object to check, and carries no state. So late,
+// duplicated or reordered messages are harmless. The type, the ID and the W3C trace context are in
+// the message headers.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -21,8 +21,8 @@ export const file_windlass_deployment_v1_messages: GenFile = /*@__PURE__*/
   fileDesc("CiV3aW5kbGFzcy9kZXBsb3ltZW50L3YxL21lc3NhZ2VzLnByb3RvEhZ3aW5kbGFzcy5kZXBsb3ltZW50LnYxIkgKDFJldmlzaW9uV2FrZRISCgppZGVudGlmaWVyGAEgASgJEhIKCnJlcXVlc3RfaWQYAiABKAkSEAoIcmV2aXNpb24YAyABKAMieAoORGVwbG95bWVudFdha2USEQoJbmFtZXNwYWNlGAEgASgJEgwKBG5hbWUYAiABKAkSKwoHc2Vlbl9hdBgDIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGAoQcmVzb3VyY2VfdmVyc2lvbhgEIAEoCSI7CgpSZWxpc3RXYWtlEi0KCWxpc3RlZF9hdBgBIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXAi9gEKCkRlYWRMZXR0ZXISDgoGc3RyZWFtGAEgASgJEhAKCGNvbnN1bWVyGAIgASgJEhcKD3N0cmVhbV9zZXF1ZW5jZRgDIAEoAxIPCgdzdWJqZWN0GAQgASgJEg8KB3BheWxvYWQYBSABKAwSDgoGcmVhc29uGAYgASgJEhAKCGF0dGVtcHRzGAcgASgFEhIKCmlkZW50aWZpZXIYCCABKAkSEgoKcmVxdWVzdF9pZBgJIAEoCRIQCghyZXZpc2lvbhgKIAEoAxIvCgtnaXZlbl91cF9hdBgLIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXAiIwoMQWN0aXZpdHlXYWtlEhMKC2lkZW50aWZpZXJzGAEgAygJYgZwcm90bzM", [file_google_protobuf_timestamp]);
 
 /**
- * RevisionWake says that a deployment has an open revision. Sent by the API's outbox relay and
- * by the worker's sweeper, read by the worker, which asks PostgreSQL what there is to do.
+ * RevisionWake signals that a deployment has an open revision. Sent by the API's outbox relay and
+ * the worker's sweeper. The worker then reads the pending work from PostgreSQL.
  *
  * @generated from message windlass.deployment.v1.RevisionWake
  */
@@ -35,14 +35,14 @@ export type RevisionWake = Message<"windlass.deployment.v1.RevisionWake"> & {
   identifier: string;
 
   /**
-   * The request that was accepted, a UUID. Only for the logs of the reader.
+   * The request that was accepted, a UUID. Only used for logging.
    *
    * @generated from field: string request_id = 2;
    */
   requestId: string;
 
   /**
-   * The revision that was accepted. Only for the logs: the reader claims the oldest open one.
+   * The revision that was accepted. Only used for logging: the worker claims the oldest open one.
    *
    * @generated from field: int64 revision = 3;
    */
@@ -57,8 +57,8 @@ export const RevisionWakeSchema: GenMessage<RevisionWake> = /*@__PURE__*/
   messageDesc(file_windlass_deployment_v1_messages, 0);
 
 /**
- * DeploymentWake says that a Deployment in the cluster may have changed. Sent by the watcher,
- * read by the worker, which reads the object and writes the row.
+ * DeploymentWake signals that a Deployment in the cluster may have changed. Sent by the watcher.
+ * The worker then reads the object and updates its row.
  *
  * @generated from message windlass.deployment.v1.DeploymentWake
  */
@@ -78,15 +78,15 @@ export type DeploymentWake = Message<"windlass.deployment.v1.DeploymentWake"> & 
   name: string;
 
   /**
-   * When the watcher saw the change, on its own clock: for the metric of the whole delay.
+   * When the watcher saw the change, by its own clock. Used to measure the end-to-end delay.
    *
    * @generated from field: google.protobuf.Timestamp seen_at = 3;
    */
   seenAt?: Timestamp | undefined;
 
   /**
-   * Version of the object that the watcher saw, a decimal number; empty where it knows none. Only a
-   * hint: a reader that has recorded this version or a newer one has nothing to read.
+   * Resource version that the watcher saw, in decimal; empty if unknown. Only a hint: a worker that
+   * has already recorded this version or a newer one can skip the read.
    *
    * @generated from field: string resource_version = 4;
    */
@@ -101,14 +101,14 @@ export const DeploymentWakeSchema: GenMessage<DeploymentWake> = /*@__PURE__*/
   messageDesc(file_windlass_deployment_v1_messages, 1);
 
 /**
- * RelistWake says that the watcher has read the whole list anew. The worker then compares what is
- * recorded with the cluster: a deletion that nobody saw is found like this.
+ * RelistWake signals that the watcher has relisted all Deployments. The worker then compares its
+ * records with the cluster, to find deletions that the watch missed.
  *
  * @generated from message windlass.deployment.v1.RelistWake
  */
 export type RelistWake = Message<"windlass.deployment.v1.RelistWake"> & {
   /**
-   * When the watcher finished its list, on its own clock.
+   * When the watcher finished its list, by its own clock.
    *
    * @generated from field: google.protobuf.Timestamp listed_at = 1;
    */
@@ -123,27 +123,27 @@ export const RelistWakeSchema: GenMessage<RelistWake> = /*@__PURE__*/
   messageDesc(file_windlass_deployment_v1_messages, 2);
 
 /**
- * DeadLetter is what is kept of work that was given up.
+ * DeadLetter records work that has failed permanently.
  *
  * @generated from message windlass.deployment.v1.DeadLetter
  */
 export type DeadLetter = Message<"windlass.deployment.v1.DeadLetter"> & {
   /**
-   * Stream and consumer of the message, as JetStream names them; empty where the sweeper ended it.
+   * JetStream stream of the message; empty if the sweeper failed the revision.
    *
    * @generated from field: string stream = 1;
    */
   stream: string;
 
   /**
-   * Name of the consumer that gave the message up.
+   * JetStream consumer that gave up on the message.
    *
    * @generated from field: string consumer = 2;
    */
   consumer: string;
 
   /**
-   * The message's sequence number in its stream; 0 where there was no message.
+   * The message's sequence number in its stream; 0 if there was no message.
    *
    * @generated from field: int64 stream_sequence = 3;
    */
@@ -157,49 +157,49 @@ export type DeadLetter = Message<"windlass.deployment.v1.DeadLetter"> & {
   subject: string;
 
   /**
-   * The message's own bytes, unchanged.
+   * The original payload.
    *
    * @generated from field: bytes payload = 5;
    */
   payload: Uint8Array;
 
   /**
-   * Why it was given up, for people.
+   * Human-readable reason for the failure.
    *
    * @generated from field: string reason = 6;
    */
   reason: string;
 
   /**
-   * How often it was tried.
+   * Number of attempts.
    *
    * @generated from field: int32 attempts = 7;
    */
   attempts: number;
 
   /**
-   * Name of the deployment, where the message could be read; else empty.
+   * Name of the deployment; empty if the message couldn't be decoded.
    *
    * @generated from field: string identifier = 8;
    */
   identifier: string;
 
   /**
-   * The request, a UUID, where known; else empty.
+   * ID of the request, a UUID; empty if unknown.
    *
    * @generated from field: string request_id = 9;
    */
   requestId: string;
 
   /**
-   * The revision that was given up, where known; else 0.
+   * The failed revision; 0 if unknown.
    *
    * @generated from field: int64 revision = 10;
    */
   revision: bigint;
 
   /**
-   * When it was given up.
+   * When it was dead-lettered.
    *
    * @generated from field: google.protobuf.Timestamp given_up_at = 11;
    */
@@ -214,14 +214,15 @@ export const DeadLetterSchema: GenMessage<DeadLetter> = /*@__PURE__*/
   messageDesc(file_windlass_deployment_v1_messages, 3);
 
 /**
- * ActivityWake says that rows were added to the feed of activity. Sent by whoever wrote them, on core NATS
- * (not stored: a reader also polls), read by the API for server-sent events and for waiting.
+ * ActivityWake signals new rows in the activity feed. Their writer sends it on core NATS, without
+ * persistence, because readers also poll. The API uses it for server-sent events and waiting
+ * requests.
  *
  * @generated from message windlass.deployment.v1.ActivityWake
  */
 export type ActivityWake = Message<"windlass.deployment.v1.ActivityWake"> & {
   /**
-   * Names of the deployments with news; at most 256.
+   * Names of the deployments with new activity; at most 256.
    *
    * @generated from field: repeated string identifiers = 1;
    */

@@ -42,7 +42,7 @@ export type Member = Message<"windlass.lock.v1.Member"> & {
   address: string;
 
   /**
-   * What it may do.
+   * Voter or learner.
    *
    * @generated from field: windlass.lock.v1.MemberRole role = 4;
    */
@@ -56,7 +56,8 @@ export type Member = Message<"windlass.lock.v1.Member"> & {
   matchIndex: bigint;
 
   /**
-   * True while the member answers the leader. Only set by the leader, and not by older versions.
+   * True while the member responds to the leader. Only set by the leader, and not by older
+   * versions.
    *
    * @generated from field: optional bool active = 6;
    */
@@ -71,7 +72,7 @@ export const MemberSchema: GenMessage<Member> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_cluster, 0);
 
 /**
- * StatusRequest asks for the state.
+ * StatusRequest requests the status of a node.
  *
  * @generated from message windlass.lock.v1.StatusRequest
  */
@@ -92,7 +93,7 @@ export const StatusRequestSchema: GenMessage<StatusRequest> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_cluster, 1);
 
 /**
- * StatusResponse is how the answering node sees the cluster.
+ * StatusResponse is how the responding node sees the cluster.
  *
  * @generated from message windlass.lock.v1.StatusResponse
  */
@@ -105,7 +106,7 @@ export type StatusResponse = Message<"windlass.lock.v1.StatusResponse"> & {
   clusterId: bigint;
 
   /**
-   * The answering node.
+   * The responding node.
    *
    * @generated from field: uint64 member_id = 2;
    */
@@ -217,14 +218,14 @@ export type StatusResponse = Message<"windlass.lock.v1.StatusResponse"> & {
   waiterCount: bigint;
 
   /**
-   * Version of the program.
+   * Version of the node's binary.
    *
    * @generated from field: string build_version = 18;
    */
   buildVersion: string;
 
   /**
-   * Regions with GLOBAL locks. Only in the status of their group, while a leader answers.
+   * Regions with GLOBAL locks. Only in the status of the global group, while it has a leader.
    *
    * @generated from field: repeated windlass.lock.v1.Region regions = 19;
    */
@@ -238,7 +239,7 @@ export type StatusResponse = Message<"windlass.lock.v1.StatusResponse"> & {
   suspended: boolean;
 
   /**
-   * For with_leader: the leader's status, if another node leads and answers within a second.
+   * For with_leader: the leader's status, if another node leads and responds within a second.
    *
    * @generated from field: windlass.lock.v1.StatusResponse leader = 21;
    */
@@ -253,7 +254,7 @@ export const StatusResponseSchema: GenMessage<StatusResponse> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_cluster, 2);
 
 /**
- * Region is a region that takes part in GLOBAL locks.
+ * Region is a region in the global group.
  *
  * @generated from message windlass.lock.v1.Region
  */
@@ -266,14 +267,14 @@ export type Region = Message<"windlass.lock.v1.Region"> & {
   id: string;
 
   /**
-   * True while the others could continue without it.
+   * True while the other regions have a quorum without it.
    *
    * @generated from field: bool may_be_lost = 2;
    */
   mayBeLost: boolean;
 
   /**
-   * True while a majority of its nodes answers the leader.
+   * True while a majority of its nodes responds to the leader.
    *
    * @generated from field: bool available = 3;
    */
@@ -428,7 +429,7 @@ export const TransferLeadershipResponseSchema: GenMessage<TransferLeadershipResp
   messageDesc(file_windlass_lock_v1_cluster, 9);
 
 /**
- * BackupRequest asks for a backup.
+ * BackupRequest requests a backup.
  *
  * @generated from message windlass.lock.v1.BackupRequest
  */
@@ -443,7 +444,7 @@ export const BackupRequestSchema: GenMessage<BackupRequest> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_cluster, 10);
 
 /**
- * BackupResponse is a piece of the file, in order.
+ * BackupResponse is a chunk of the file, in order.
  *
  * @generated from message windlass.lock.v1.BackupResponse
  */
@@ -464,7 +465,7 @@ export const BackupResponseSchema: GenMessage<BackupResponse> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_cluster, 11);
 
 /**
- * MemberRole says what a member may do.
+ * MemberRole is the role of a member in the quorum.
  *
  * @generated from enum windlass.lock.v1.MemberRole
  */
@@ -492,7 +493,7 @@ export const MemberRole = {
 } as const;
 
 /**
- * MemberRole says what a member may do.
+ * MemberRole is the role of a member in the quorum.
  *
  * @generated from enum windlass.lock.v1.MemberRole
  */
@@ -511,7 +512,7 @@ export const MemberRoleSchema: GenEnum<MemberRole> = /*@__PURE__*/
  */
 export const ClusterService: GenService<{
   /**
-   * Status returns the state of this node, and how it sees the cluster. Every node answers it.
+   * Status returns the state of this node, and how it sees the cluster. Every node serves it.
    *
    * @generated from rpc windlass.lock.v1.ClusterService.Status
    */
@@ -521,10 +522,10 @@ export const ClusterService: GenService<{
     output: typeof StatusResponseSchema;
   },
   /**
-   * AddMember adds a node as a learner, which becomes a voter when it has caught up. If the node's
-   * program doesn't support the cluster's version of the lock machine, the call fails with
-   * FAILED_PRECONDITION. If the region has GLOBAL locks, the node also joins their group. It is safe
-   * to repeat the call.
+   * AddMember adds a node as a learner, which becomes a voter when it has caught up. If the node
+   * doesn't support the cluster's version of the lock machine, the call fails with
+   * FAILED_PRECONDITION. If the region has GLOBAL locks, the node also joins the global group. The
+   * call is safe to retry.
    *
    * @generated from rpc windlass.lock.v1.ClusterService.AddMember
    */
@@ -534,7 +535,7 @@ export const ClusterService: GenService<{
     output: typeof AddMemberResponseSchema;
   },
   /**
-   * RemoveMember removes a node. With its name, it also leaves the group for GLOBAL locks.
+   * RemoveMember removes a node. If it is given by name, it also leaves the global group.
    *
    * @generated from rpc windlass.lock.v1.ClusterService.RemoveMember
    */
@@ -554,7 +555,7 @@ export const ClusterService: GenService<{
     output: typeof TransferLeadershipResponseSchema;
   },
   /**
-   * Backup streams a consistent image of the state. `lockmgr-node restore` restores it.
+   * Backup streams a consistent snapshot of the state. `lockmgr-node restore` restores it.
    *
    * @generated from rpc windlass.lock.v1.ClusterService.Backup
    */

@@ -5,9 +5,9 @@
 // The client API of the lock manager.
 //
 // Locks belong to sessions. A session has a time to live (TTL), which each operation renews. It
-// ends when the client closes it, or is silent for longer than the TTL. Each grant has a fencing
-// token. LockService offers the same operations in two ways: in batches, as frames of the Session
-// stream, and as unary calls.
+// ends when the client closes it, or doesn't renew it for longer than the TTL. Each grant has a
+// fencing token. LockService offers the same operations in two ways: in batches, as frames of the
+// Session stream, and as unary calls.
 //
 // Errors are gRPC status codes, with a LockError in their details. In a Session stream, an error is
 // the code of a result. docs/locks.md has a table of both.
@@ -92,7 +92,7 @@ export type Grant = Message<"windlass.lock.v1.Grant"> & {
   lastExclusiveToken: bigint;
 
   /**
-   * How often the session holds the lock with this token, from 1.
+   * How many times the session holds the lock with this token, from 1.
    *
    * @generated from field: uint32 hold_count = 4;
    */
@@ -134,7 +134,7 @@ export type SessionRequest = Message<"windlass.lock.v1.SessionRequest"> & {
   operations: Operation[];
 
   /**
-   * The client has received all answers up to this sequence. The lock manager deletes them.
+   * The client has received all results up to this sequence. The lock manager discards them.
    *
    * @generated from field: uint64 acknowledged_sequence = 3;
    */
@@ -148,10 +148,10 @@ export type SessionRequest = Message<"windlass.lock.v1.SessionRequest"> & {
   frame: bigint;
 
   /**
-   * Holds of which the client may have missed a revocation. Send them after you have resumed the
+   * Holds whose revocation the client may have missed. Send them after you have resumed the
    * session, and after a retried acquire was granted. Lost holds are returned as revocations, at
-   * the latest with the renewed_frame of this frame. At most 100 holds. Wait for the answer before
-   * you send more, because the next such frame replaces this one.
+   * the latest with the renewed_frame of this frame. At most 100 holds. Wait for the response
+   * before you send more, because the next such frame replaces this one.
    *
    * @generated from field: repeated windlass.lock.v1.Hold held = 5;
    */
@@ -243,7 +243,7 @@ export const HelloSchema: GenMessage<Hello> = /*@__PURE__*/
  */
 export type Operation = Message<"windlass.lock.v1.Operation"> & {
   /**
-   * Increasing per session, from 1. A retry with the same sequence gets the first answer.
+   * Increasing per session, from 1. A retry with the same sequence gets the original result.
    *
    * @generated from field: uint64 sequence = 1;
    */
@@ -482,14 +482,14 @@ export const CloseSchema: GenMessage<Close> = /*@__PURE__*/
  */
 export type SessionResponse = Message<"windlass.lock.v1.SessionResponse"> & {
   /**
-   * Answers hello.
+   * The response to hello.
    *
    * @generated from field: windlass.lock.v1.Welcome welcome = 1;
    */
   welcome?: Welcome | undefined;
 
   /**
-   * Answers to operations, and later grants for waiting acquires.
+   * Results of operations, and later grants for waiting acquires.
    *
    * @generated from field: repeated windlass.lock.v1.OperationResult results = 2;
    */
@@ -526,7 +526,7 @@ export const SessionResponseSchema: GenMessage<SessionResponse> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 11);
 
 /**
- * Welcome says that the session is open.
+ * Welcome confirms that the session is open.
  *
  * @generated from message windlass.lock.v1.Welcome
  */
@@ -577,7 +577,7 @@ export const WelcomeSchema: GenMessage<Welcome> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 12);
 
 /**
- * OperationResult is the outcome of an operation, or says that it waits.
+ * OperationResult is the outcome of an operation, or reports that it is queued.
  *
  * @generated from message windlass.lock.v1.OperationResult
  */
@@ -590,7 +590,7 @@ export type OperationResult = Message<"windlass.lock.v1.OperationResult"> & {
   sequence: bigint;
 
   /**
-   * How it ended.
+   * The outcome.
    *
    * @generated from field: windlass.lock.v1.LockCode code = 2;
    */
@@ -611,8 +611,8 @@ export type OperationResult = Message<"windlass.lock.v1.OperationResult"> & {
   lastExclusiveToken: bigint;
 
   /**
-   * How often the session still holds the lock with this token, after an acquire, a release, or a
-   * cancel that has released the lock. Otherwise 0.
+   * How many times the session still holds the lock with this token after an acquire, a release, or
+   * a cancel that has released the lock. Otherwise 0.
    *
    * @generated from field: uint32 hold_count = 5;
    */
@@ -641,7 +641,7 @@ export const OperationResultSchema: GenMessage<OperationResult> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 13);
 
 /**
- * Revocation is a hold that was taken away.
+ * Revocation is a hold that was revoked.
  *
  * @generated from message windlass.lock.v1.Revocation
  */
@@ -661,7 +661,7 @@ export type Revocation = Message<"windlass.lock.v1.Revocation"> & {
   token: bigint;
 
   /**
-   * Why.
+   * The reason.
    *
    * @generated from field: windlass.lock.v1.LockCode code = 3;
    */
@@ -676,7 +676,7 @@ export const RevocationSchema: GenMessage<Revocation> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 14);
 
 /**
- * Redirect says where the leader is.
+ * Redirect points to the leader.
  *
  * @generated from message windlass.lock.v1.Redirect
  */
@@ -795,7 +795,7 @@ export const RenewSessionRequestSchema: GenMessage<RenewSessionRequest> = /*@__P
   messageDesc(file_windlass_lock_v1_lock, 18);
 
 /**
- * RenewSessionResponse says that the session lives for its TTL, counted from the request.
+ * RenewSessionResponse confirms that the session lives for its TTL, counted from the request.
  *
  * @generated from message windlass.lock.v1.RenewSessionResponse
  */
@@ -844,7 +844,7 @@ export const CloseSessionRequestSchema: GenMessage<CloseSessionRequest> = /*@__P
   messageDesc(file_windlass_lock_v1_lock, 20);
 
 /**
- * CloseSessionResponse says that the session is gone.
+ * CloseSessionResponse confirms that the session is closed.
  *
  * @generated from message windlass.lock.v1.CloseSessionResponse
  */
@@ -951,7 +951,7 @@ export const TryAcquireRequestSchema: GenMessage<TryAcquireRequest> = /*@__PURE_
   messageDesc(file_windlass_lock_v1_lock, 24);
 
 /**
- * TryAcquireResponse says whether the lock was free.
+ * TryAcquireResponse reports whether the lock was free.
  *
  * @generated from message windlass.lock.v1.TryAcquireResponse
  */
@@ -1020,7 +1020,7 @@ export const ReleaseRequestSchema: GenMessage<ReleaseRequest> = /*@__PURE__*/
  */
 export type ReleaseResponse = Message<"windlass.lock.v1.ReleaseResponse"> & {
   /**
-   * How often the session still holds the lock with this token.
+   * How many times the session still holds the lock with this token.
    *
    * @generated from field: uint32 hold_count = 1;
    */
@@ -1070,7 +1070,7 @@ export const ValidateRequestSchema: GenMessage<ValidateRequest> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 28);
 
 /**
- * ValidateResponse says whether the token holds its lock.
+ * ValidateResponse reports whether the token holds its lock.
  *
  * @generated from message windlass.lock.v1.ValidateResponse
  */
@@ -1118,7 +1118,7 @@ export type Holder = Message<"windlass.lock.v1.Holder"> & {
   token: bigint;
 
   /**
-   * How often it holds the lock.
+   * How many times it holds the lock.
    *
    * @generated from field: uint32 hold_count = 3;
    */
@@ -1189,14 +1189,14 @@ export type Waiter = Message<"windlass.lock.v1.Waiter"> & {
   sequence: bigint;
 
   /**
-   * How it wants to hold the lock.
+   * The requested mode.
    *
    * @generated from field: windlass.lock.v1.LockMode mode = 3;
    */
   mode: LockMode;
 
   /**
-   * Number of semaphore permits that it asks for.
+   * Number of semaphore permits that it requests.
    *
    * @generated from field: uint32 permits = 4;
    */
@@ -1210,7 +1210,7 @@ export type Waiter = Message<"windlass.lock.v1.Waiter"> & {
   clientName: string;
 
   /**
-   * Total permits of the semaphore that it asks for. It waits while others use another limit.
+   * Total permits of the semaphore that it requests. It waits while others use another limit.
    *
    * @generated from field: uint32 limit = 6;
    */
@@ -1288,7 +1288,7 @@ export const LockSchema: GenMessage<Lock> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 32);
 
 /**
- * GetRequest asks for one lock.
+ * GetRequest requests one lock.
  *
  * @generated from message windlass.lock.v1.GetRequest
  */
@@ -1344,7 +1344,7 @@ export const GetResponseSchema: GenMessage<GetResponse> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 34);
 
 /**
- * ListRequest asks for a page of locks.
+ * ListRequest requests a page of locks.
  *
  * @generated from message windlass.lock.v1.ListRequest
  */
@@ -1463,7 +1463,7 @@ export const WatchRequestSchema: GenMessage<WatchRequest> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 37);
 
 /**
- * WatchResponse has the events of one log index. Without events, it shows that the watch works.
+ * WatchResponse has the events of one log index. Without events, it is a progress notification.
  *
  * @generated from message windlass.lock.v1.WatchResponse
  */
@@ -1549,7 +1549,7 @@ export const LockEventSchema: GenMessage<LockEvent> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 39);
 
 /**
- * ForceReleaseRequest ends holds of a lock.
+ * ForceReleaseRequest revokes holds of a lock.
  *
  * @generated from message windlass.lock.v1.ForceReleaseRequest
  */
@@ -1562,7 +1562,7 @@ export type ForceReleaseRequest = Message<"windlass.lock.v1.ForceReleaseRequest"
   key: string;
 
   /**
-   * The token of the hold to end; 0 ends all holds of the lock.
+   * The token of the hold to revoke; 0 revokes all holds of the lock.
    *
    * @generated from field: uint64 token = 2;
    */
@@ -1591,13 +1591,13 @@ export const ForceReleaseRequestSchema: GenMessage<ForceReleaseRequest> = /*@__P
   messageDesc(file_windlass_lock_v1_lock, 40);
 
 /**
- * ForceReleaseResponse says how many holds were ended.
+ * ForceReleaseResponse reports how many holds were revoked.
  *
  * @generated from message windlass.lock.v1.ForceReleaseResponse
  */
 export type ForceReleaseResponse = Message<"windlass.lock.v1.ForceReleaseResponse"> & {
   /**
-   * Number of ended holds.
+   * Number of revoked holds.
    *
    * @generated from field: uint32 released = 1;
    */
@@ -1612,8 +1612,8 @@ export const ForceReleaseResponseSchema: GenMessage<ForceReleaseResponse> = /*@_
   messageDesc(file_windlass_lock_v1_lock, 41);
 
 /**
- * CampaignRequest asks for the leadership. If the session already is the leader, the answer comes
- * at once, and the value is replaced.
+ * CampaignRequest requests the leadership. If the session is already the leader, the call returns
+ * immediately, and the value is replaced.
  *
  * @generated from message windlass.lock.v1.CampaignRequest
  */
@@ -1669,7 +1669,7 @@ export const CampaignRequestSchema: GenMessage<CampaignRequest> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 42);
 
 /**
- * CampaignResponse says that the session leads.
+ * CampaignResponse confirms that the session leads.
  *
  * @generated from message windlass.lock.v1.CampaignResponse
  */
@@ -1746,7 +1746,7 @@ export const ProclaimRequestSchema: GenMessage<ProclaimRequest> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 44);
 
 /**
- * ProclaimResponse says that the value is replaced.
+ * ProclaimResponse confirms that the value is replaced.
  *
  * @generated from message windlass.lock.v1.ProclaimResponse
  */
@@ -1761,7 +1761,7 @@ export const ProclaimResponseSchema: GenMessage<ProclaimResponse> = /*@__PURE__*
   messageDesc(file_windlass_lock_v1_lock, 45);
 
 /**
- * ObserveRequest asks who leads.
+ * ObserveRequest subscribes to the leader of an election.
  *
  * @generated from message windlass.lock.v1.ObserveRequest
  */
@@ -1873,7 +1873,7 @@ export const ResignRequestSchema: GenMessage<ResignRequest> = /*@__PURE__*/
   messageDesc(file_windlass_lock_v1_lock, 48);
 
 /**
- * ResignResponse says that the session is no longer the leader.
+ * ResignResponse confirms that the session is no longer the leader.
  *
  * @generated from message windlass.lock.v1.ResignResponse
  */
@@ -1956,7 +1956,7 @@ export const LockScope = {
   REGIONAL: 1,
 
   /**
-   * A majority of regions. Without such a group, a region answers UNIMPLEMENTED.
+   * A majority of regions. Calls fail with UNIMPLEMENTED if no other regions are configured.
    *
    * @generated from enum value: LOCK_SCOPE_GLOBAL = 2;
    */
@@ -2004,7 +2004,7 @@ export const LockCode = {
   HELD: 2,
 
   /**
-   * wait_ms is over. The request has left the queue.
+   * The lock wasn't granted within wait_ms. The request has left the queue.
    *
    * @generated from enum value: LOCK_CODE_WAIT_TIMEOUT = 3;
    */
@@ -2032,7 +2032,7 @@ export const LockCode = {
   SESSION_EXPIRED: 6,
 
   /**
-   * The session has acknowledged this sequence, so its answer was deleted.
+   * The session has acknowledged this sequence, so its result was discarded.
    *
    * @generated from enum value: LOCK_CODE_SEQUENCE_FORGOTTEN = 7;
    */
@@ -2040,7 +2040,7 @@ export const LockCode = {
 
   /**
    * The session already holds the lock in another mode, and would wait for itself. It holds the
-   * lock shared and asks for exclusive, or one of the two modes is semaphore.
+   * lock shared and requests exclusive, or one of the two modes is semaphore.
    *
    * @generated from enum value: LOCK_CODE_MODE_CONFLICT = 8;
    */
@@ -2104,7 +2104,7 @@ export const LockCode = {
   UNIMPLEMENTED: 16,
 
   /**
-   * ForceRelease has ended the hold. Only used in revocations.
+   * ForceRelease has revoked the hold. Only used in revocations.
    *
    * @generated from enum value: LOCK_CODE_FORCE_RELEASED = 17;
    */
@@ -2125,7 +2125,7 @@ export const LockCodeSchema: GenEnum<LockCode> = /*@__PURE__*/
   enumDesc(file_windlass_lock_v1_lock, 2);
 
 /**
- * LockEventKind says what happened to a lock.
+ * LockEventKind is the type of a change.
  *
  * @generated from enum windlass.lock.v1.LockEventKind
  */
@@ -2159,7 +2159,7 @@ export const LockEventKind = {
   EXPIRED: 3,
 
   /**
-   * ForceRelease has ended the hold.
+   * ForceRelease has revoked the hold.
    *
    * @generated from enum value: LOCK_EVENT_KIND_FORCE_RELEASED = 4;
    */
@@ -2174,7 +2174,7 @@ export const LockEventKind = {
 } as const;
 
 /**
- * LockEventKind says what happened to a lock.
+ * LockEventKind is the type of a change.
  *
  * @generated from enum windlass.lock.v1.LockEventKind
  */
@@ -2194,14 +2194,14 @@ export const LockEventKindSchema: GenEnum<LockEventKind> = /*@__PURE__*/
 export const LockService: GenService<{
   /**
    * Session opens or resumes a session, and carries its operations and their results, in batches.
-   * Only the leader serves it. Other nodes answer with one frame that has a Redirect, and end the
-   * stream. If you can't connect to the leader, send the metadata `windlass-redirect: no`. Then they
-   * forward the stream to the leader instead, as they always do with the scope GLOBAL. A forwarded
-   * stream ends with UNAVAILABLE when the leader changes.
+   * Only the leader serves it. Other nodes respond with one frame that has a Redirect, and end the
+   * stream. If you can't connect to the leader, send the metadata `windlass-redirect: no`. Then
+   * they forward the stream to the leader instead, as they always do with the scope GLOBAL. A
+   * forwarded stream ends with UNAVAILABLE when the leader changes.
    *
-   * Keep your side open until all answers have arrived. If you half-close the stream, it ends at
-   * once, and answers in flight are lost. The session stays open, and still carries out its
-   * operations.
+   * Keep your side open until all results have arrived. If you half-close the stream, it ends
+   * immediately, and results in flight are lost. The session stays open, and its operations are
+   * still applied.
    *
    * @generated from rpc windlass.lock.v1.LockService.Session
    */
@@ -2221,7 +2221,7 @@ export const LockService: GenService<{
     output: typeof OpenSessionResponseSchema;
   },
   /**
-   * RenewSession restarts the session's TTL. Answered after a quorum has confirmed the leader.
+   * RenewSession restarts the session's TTL. Returns after a quorum has confirmed the leader.
    *
    * @generated from rpc windlass.lock.v1.LockService.RenewSession
    */
@@ -2312,7 +2312,8 @@ export const LockService: GenService<{
     output: typeof WatchResponseSchema;
   },
   /**
-   * ForceRelease takes a lock away from its holder. Only for operators, and in the audit log.
+   * ForceRelease revokes a lock from its holder. Only for operators. It is recorded in the audit
+   * log.
    *
    * @generated from rpc windlass.lock.v1.LockService.ForceRelease
    */

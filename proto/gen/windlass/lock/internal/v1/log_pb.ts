@@ -74,7 +74,7 @@ export type Command = Message<"windlass.lock.internal.v1.Command"> & {
     case: "openSession";
   } | {
     /**
-     * The session's TTL is over.
+     * The session's TTL has expired.
      *
      * @generated from field: windlass.lock.internal.v1.ExpireSession expire_session = 4;
      */
@@ -82,7 +82,7 @@ export type Command = Message<"windlass.lock.internal.v1.Command"> & {
     case: "expireSession";
   } | {
     /**
-     * The session has been silent for a while.
+     * The session hasn't been renewed for a while.
      *
      * @generated from field: windlass.lock.internal.v1.SessionSilent session_silent = 5;
      */
@@ -90,7 +90,7 @@ export type Command = Message<"windlass.lock.internal.v1.Command"> & {
     case: "sessionSilent";
   } | {
     /**
-     * The session was heard again.
+     * The session was renewed again.
      *
      * @generated from field: windlass.lock.internal.v1.SessionHeard session_heard = 6;
      */
@@ -106,7 +106,7 @@ export type Command = Message<"windlass.lock.internal.v1.Command"> & {
     case: "endWait";
   } | {
     /**
-     * An operator ends holds of a lock.
+     * An operator revokes holds of a lock.
      *
      * @generated from field: windlass.lock.internal.v1.ForceRelease force_release = 8;
      */
@@ -139,7 +139,7 @@ export type Command = Message<"windlass.lock.internal.v1.Command"> & {
   } | { case: undefined; value?: undefined };
 
   /**
-   * The client has received all answers up to this sequence.
+   * The client has received all results up to this sequence.
    *
    * @generated from field: uint64 acknowledged_sequence = 12;
    */
@@ -210,7 +210,7 @@ export const ExpireSessionSchema: GenMessage<ExpireSession> = /*@__PURE__*/
   messageDesc(file_windlass_lock_internal_v1_log, 3);
 
 /**
- * SessionSilent stores the remaining TTL of a silent session, for the next leader.
+ * SessionSilent stores the remaining TTL of an idle session, for the next leader.
  *
  * @generated from message windlass.lock.internal.v1.SessionSilent
  */
@@ -288,7 +288,7 @@ export const EndWaitSchema: GenMessage<EndWait> = /*@__PURE__*/
   messageDesc(file_windlass_lock_internal_v1_log, 6);
 
 /**
- * ForceRelease ends holds of a lock.
+ * ForceRelease revokes holds of a lock.
  *
  * @generated from message windlass.lock.internal.v1.ForceRelease
  */
@@ -308,14 +308,14 @@ export type ForceRelease = Message<"windlass.lock.internal.v1.ForceRelease"> & {
   token: bigint;
 
   /**
-   * Who asked for it.
+   * The operator who requested it.
    *
    * @generated from field: string actor = 3;
    */
   actor: string;
 
   /**
-   * Why.
+   * The reason, for the audit log.
    *
    * @generated from field: string reason = 4;
    */
@@ -406,7 +406,7 @@ export type SetLimits = Message<"windlass.lock.internal.v1.SetLimits"> & {
   holdsPerSessionMax: number;
 
   /**
-   * Operations of one session whose answers aren't acknowledged.
+   * Operations of one session whose results aren't acknowledged.
    *
    * @generated from field: uint32 unacknowledged_per_session_max = 5;
    */

@@ -94,7 +94,7 @@ export type Entry = Message<"windlass.lock.internal.v1.Entry"> & {
   term: bigint;
 
   /**
-   * What it holds.
+   * Its type.
    *
    * @generated from field: windlass.lock.internal.v1.EntryKind kind = 3;
    */
@@ -122,7 +122,7 @@ export const EntrySchema: GenMessage<Entry> = /*@__PURE__*/
  */
 export type RaftMember = Message<"windlass.lock.internal.v1.RaftMember"> & {
   /**
-   * Its id.
+   * Its ID.
    *
    * @generated from field: uint64 id = 1;
    */
@@ -199,7 +199,7 @@ export const ConfigurationSchema: GenMessage<Configuration> = /*@__PURE__*/
  */
 export type RaftMessage = Message<"windlass.lock.internal.v1.RaftMessage"> & {
   /**
-   * Which one.
+   * Its type.
    *
    * @generated from field: windlass.lock.internal.v1.RaftMessageKind kind = 1;
    */
@@ -276,14 +276,14 @@ export type RaftMessage = Message<"windlass.lock.internal.v1.RaftMessage"> & {
   hintTerm: bigint;
 
   /**
-   * Number of the leader's newest confirmation round, returned in the answer (dissertation, 6.4).
+   * Number of the leader's newest ReadIndex round, echoed in the response (dissertation, 6.4).
    *
    * @generated from field: uint64 read_sequence = 12;
    */
   readSequence: bigint;
 
   /**
-   * The leader itself has asked for this election, so its lease doesn't prevent it.
+   * This election is part of a leadership transfer, so the leader's lease doesn't prevent it.
    *
    * @generated from field: bool transfer = 13;
    */
@@ -305,7 +305,7 @@ export const RaftMessageSchema: GenMessage<RaftMessage> = /*@__PURE__*/
   messageDesc(file_windlass_lock_internal_v1_raft, 5);
 
 /**
- * SnapshotDescription says what a snapshot holds.
+ * SnapshotDescription is the metadata of a snapshot.
  *
  * @generated from message windlass.lock.internal.v1.SnapshotDescription
  */
@@ -340,27 +340,27 @@ export const SnapshotDescriptionSchema: GenMessage<SnapshotDescription> = /*@__P
   messageDesc(file_windlass_lock_internal_v1_raft, 6);
 
 /**
- * InstallSnapshotRequest is a piece of a snapshot.
+ * InstallSnapshotRequest is a chunk of a snapshot.
  *
  * @generated from message windlass.lock.internal.v1.InstallSnapshotRequest
  */
 export type InstallSnapshotRequest = Message<"windlass.lock.internal.v1.InstallSnapshotRequest"> & {
   /**
-   * ID of the cluster, in the first piece.
+   * ID of the cluster, in the first chunk.
    *
    * @generated from field: uint64 cluster_id = 1;
    */
   clusterId: bigint;
 
   /**
-   * The message that the snapshot belongs to, in the first piece.
+   * The message that the snapshot belongs to, in the first chunk.
    *
    * @generated from field: windlass.lock.internal.v1.RaftMessage message = 2;
    */
   message?: RaftMessage | undefined;
 
   /**
-   * A piece of the state, at most 1 MiB.
+   * A chunk of the state, at most 1 MiB.
    *
    * @generated from field: bytes chunk = 3;
    */
@@ -375,7 +375,7 @@ export const InstallSnapshotRequestSchema: GenMessage<InstallSnapshotRequest> = 
   messageDesc(file_windlass_lock_internal_v1_raft, 7);
 
 /**
- * InstallSnapshotResponse says that the snapshot is on disk.
+ * InstallSnapshotResponse confirms that the snapshot is on disk.
  *
  * @generated from message windlass.lock.internal.v1.InstallSnapshotResponse
  */
@@ -390,27 +390,27 @@ export const InstallSnapshotResponseSchema: GenMessage<InstallSnapshotResponse> 
   messageDesc(file_windlass_lock_internal_v1_raft, 8);
 
 /**
- * ProbeRequest asks a node who it is.
+ * ProbeRequest identifies the caller.
  *
  * @generated from message windlass.lock.internal.v1.ProbeRequest
  */
 export type ProbeRequest = Message<"windlass.lock.internal.v1.ProbeRequest"> & {
   /**
-   * The asking node's name.
+   * The caller's name.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Its id.
+   * Its ID.
    *
    * @generated from field: uint64 member_id = 2;
    */
   memberId: bigint;
 
   /**
-   * Address of the asking node, if the log may have another one. Only used if the node is a member.
+   * Address of the caller, if the log may have another one. Only used if the node is a member.
    *
    * @generated from field: string address = 3;
    */
@@ -425,7 +425,7 @@ export const ProbeRequestSchema: GenMessage<ProbeRequest> = /*@__PURE__*/
   messageDesc(file_windlass_lock_internal_v1_raft, 9);
 
 /**
- * ProbeResponse says who the node is.
+ * ProbeResponse identifies the node.
  *
  * @generated from message windlass.lock.internal.v1.ProbeResponse
  */
@@ -438,7 +438,7 @@ export type ProbeResponse = Message<"windlass.lock.internal.v1.ProbeResponse"> &
   clusterId: bigint;
 
   /**
-   * Its id; an empty node has one too.
+   * Its ID; an empty node has one too.
    *
    * @generated from field: uint64 member_id = 2;
    */
@@ -480,21 +480,21 @@ export type ProbeResponse = Message<"windlass.lock.internal.v1.ProbeResponse"> &
   term: bigint;
 
   /**
-   * True if the cluster has the asking node's ID as a member.
+   * True if the cluster has the caller's ID as a member.
    *
    * @generated from field: bool lists_asker = 8;
    */
   listsAsker: boolean;
 
   /**
-   * Address for clients and nodes. Empty: the one that the asking node has used.
+   * Address for clients and nodes. Empty: the one that the caller has used.
    *
    * @generated from field: string advertised_address = 9;
    */
   advertisedAddress: string;
 
   /**
-   * Only in the group over all regions: the node's region, from its settings.
+   * Only in the global group: the node's region, from its settings.
    *
    * @generated from field: windlass.lock.internal.v1.RegionDescription region = 10;
    */
@@ -509,13 +509,13 @@ export const ProbeResponseSchema: GenMessage<ProbeResponse> = /*@__PURE__*/
   messageDesc(file_windlass_lock_internal_v1_raft, 10);
 
 /**
- * RegionDescription lists the nodes of a region that take part in the group over all regions.
+ * RegionDescription lists the nodes of a region that are in the global group.
  *
  * @generated from message windlass.lock.internal.v1.RegionDescription
  */
 export type RegionDescription = Message<"windlass.lock.internal.v1.RegionDescription"> & {
   /**
-   * Its id.
+   * Its ID.
    *
    * @generated from field: string id = 1;
    */
@@ -529,14 +529,14 @@ export type RegionDescription = Message<"windlass.lock.internal.v1.RegionDescrip
   nodes: string[];
 
   /**
-   * Ids of the other regions that it knows.
+   * IDs of the other regions that it knows.
    *
    * @generated from field: repeated string peers = 3;
    */
   peers: string[];
 
   /**
-   * IDs of the groups that the answering node has belonged to, in order. The last one is its group
+   * IDs of the groups that the responding node has belonged to, in order. The last one is its group
    * now; 0 if it has none.
    *
    * @generated from field: repeated uint64 groups = 4;
@@ -565,7 +565,7 @@ export type FormRequest = Message<"windlass.lock.internal.v1.FormRequest"> & {
   clusterId: bigint;
 
   /**
-   * Its first configuration.
+   * Its initial configuration.
    *
    * @generated from field: windlass.lock.internal.v1.Configuration configuration = 2;
    */
@@ -587,7 +587,7 @@ export const FormRequestSchema: GenMessage<FormRequest> = /*@__PURE__*/
   messageDesc(file_windlass_lock_internal_v1_raft, 12);
 
 /**
- * FormResponse says whether the node has accepted the configuration, and has it on disk.
+ * FormResponse reports whether the node has accepted the configuration, and has it on disk.
  *
  * @generated from message windlass.lock.internal.v1.FormResponse
  */
@@ -608,7 +608,7 @@ export const FormResponseSchema: GenMessage<FormResponse> = /*@__PURE__*/
   messageDesc(file_windlass_lock_internal_v1_raft, 13);
 
 /**
- * JoinRequest asks to become a member.
+ * JoinRequest requests membership.
  *
  * @generated from message windlass.lock.internal.v1.JoinRequest
  */
@@ -628,7 +628,7 @@ export type JoinRequest = Message<"windlass.lock.internal.v1.JoinRequest"> & {
   member?: RaftMember | undefined;
 
   /**
-   * Newest version of the lock machine that the node supports; 0 from programs that don't know this
+   * Newest version of the lock machine that the node supports; 0 from nodes that predate this
    * field. If the cluster runs a newer one, the call fails with FAILED_PRECONDITION.
    *
    * @generated from field: uint32 machine_version_max = 3;
@@ -644,7 +644,7 @@ export const JoinRequestSchema: GenMessage<JoinRequest> = /*@__PURE__*/
   messageDesc(file_windlass_lock_internal_v1_raft, 14);
 
 /**
- * JoinResponse says that the node is a learner now.
+ * JoinResponse confirms that the node is a learner now.
  *
  * @generated from message windlass.lock.internal.v1.JoinResponse
  */
@@ -659,7 +659,7 @@ export const JoinResponseSchema: GenMessage<JoinResponse> = /*@__PURE__*/
   messageDesc(file_windlass_lock_internal_v1_raft, 15);
 
 /**
- * RaftMessageKind says which message it is.
+ * RaftMessageKind is the type of a message.
  *
  * @generated from enum windlass.lock.internal.v1.RaftMessageKind
  */
@@ -672,14 +672,14 @@ export const RaftMessageKind = {
   UNSPECIFIED: 0,
 
   /**
-   * Asks for votes without raising the term (dissertation, 9.6).
+   * PreVote: requests votes without incrementing the term (dissertation, 9.6).
    *
    * @generated from enum value: RAFT_MESSAGE_KIND_PRE_VOTE = 1;
    */
   PRE_VOTE: 1,
 
   /**
-   * Answers it.
+   * Response to PreVote.
    *
    * @generated from enum value: RAFT_MESSAGE_KIND_PRE_VOTE_RESPONSE = 2;
    */
@@ -693,7 +693,7 @@ export const RaftMessageKind = {
   VOTE: 3,
 
   /**
-   * Answers it.
+   * Response to RequestVote.
    *
    * @generated from enum value: RAFT_MESSAGE_KIND_VOTE_RESPONSE = 4;
    */
@@ -707,7 +707,7 @@ export const RaftMessageKind = {
   APPEND: 5,
 
   /**
-   * Answers it.
+   * Response to AppendEntries.
    *
    * @generated from enum value: RAFT_MESSAGE_KIND_APPEND_RESPONSE = 6;
    */
@@ -721,21 +721,21 @@ export const RaftMessageKind = {
   HEARTBEAT: 7,
 
   /**
-   * Answers it.
+   * Response to a heartbeat.
    *
    * @generated from enum value: RAFT_MESSAGE_KIND_HEARTBEAT_RESPONSE = 8;
    */
   HEARTBEAT_RESPONSE: 8,
 
   /**
-   * InstallSnapshot; the state itself travels by RaftService.InstallSnapshot.
+   * InstallSnapshot; the state itself is sent with RaftService.InstallSnapshot.
    *
    * @generated from enum value: RAFT_MESSAGE_KIND_SNAPSHOT = 9;
    */
   SNAPSHOT: 9,
 
   /**
-   * Tells a node to start an election at once (dissertation, 3.10).
+   * TimeoutNow: the receiver starts an election immediately (dissertation, 3.10).
    *
    * @generated from enum value: RAFT_MESSAGE_KIND_TIMEOUT_NOW = 10;
    */
@@ -743,7 +743,7 @@ export const RaftMessageKind = {
 } as const;
 
 /**
- * RaftMessageKind says which message it is.
+ * RaftMessageKind is the type of a message.
  *
  * @generated from enum windlass.lock.internal.v1.RaftMessageKind
  */
@@ -756,13 +756,13 @@ export const RaftMessageKindSchema: GenEnum<RaftMessageKind> = /*@__PURE__*/
   enumDesc(file_windlass_lock_internal_v1_raft, 0);
 
 /**
- * EntryKind says what an entry holds.
+ * EntryKind is the type of a log entry.
  *
  * @generated from enum windlass.lock.internal.v1.EntryKind
  */
 export const EntryKind = {
   /**
-   * Nothing: a leader's first entry.
+   * No-op: a leader's first entry.
    *
    * @generated from enum value: ENTRY_KIND_UNSPECIFIED = 0;
    */
@@ -784,7 +784,7 @@ export const EntryKind = {
 } as const;
 
 /**
- * EntryKind says what an entry holds.
+ * EntryKind is the type of a log entry.
  *
  * @generated from enum windlass.lock.internal.v1.EntryKind
  */
@@ -797,14 +797,14 @@ export const EntryKindSchema: GenEnum<EntryKind> = /*@__PURE__*/
   enumDesc(file_windlass_lock_internal_v1_raft, 1);
 
 /**
- * RaftService is for the consensus between the nodes of a cluster.
+ * RaftService carries the Raft protocol between the nodes of a cluster.
  *
  * @generated from service windlass.lock.internal.v1.RaftService
  */
 export const RaftService: GenService<{
   /**
-   * Exchange sends messages from one node to another. The other node answers with its own call. If
-   * that has no connection, it answers on this one.
+   * Exchange sends messages from one node to another. The other node sends its responses on this
+   * stream, and also its own messages if its stream has no connection.
    *
    * @generated from rpc windlass.lock.internal.v1.RaftService.Exchange
    */
@@ -814,7 +814,7 @@ export const RaftService: GenService<{
     output: typeof ExchangeResponseSchema;
   },
   /**
-   * InstallSnapshot sends a snapshot: its description in the first piece, then the state.
+   * InstallSnapshot sends a snapshot: its description in the first chunk, then the state.
    *
    * @generated from rpc windlass.lock.internal.v1.RaftService.InstallSnapshot
    */
@@ -824,7 +824,7 @@ export const RaftService: GenService<{
     output: typeof InstallSnapshotResponseSchema;
   },
   /**
-   * Probe asks a node who it is. Used before a cluster is created, and to find the leader.
+   * Probe returns the identity of a node. Used before a cluster is created, and to find the leader.
    *
    * @generated from rpc windlass.lock.internal.v1.RaftService.Probe
    */
@@ -834,7 +834,7 @@ export const RaftService: GenService<{
     output: typeof ProbeResponseSchema;
   },
   /**
-   * Form sends the first members of a new cluster to an empty node.
+   * Form sends the initial members of a new cluster to an empty node.
    *
    * @generated from rpc windlass.lock.internal.v1.RaftService.Form
    */
@@ -844,7 +844,7 @@ export const RaftService: GenService<{
     output: typeof FormResponseSchema;
   },
   /**
-   * Join asks the leader to add a node as a learner, which then becomes a voter.
+   * Join adds a node as a learner, which then becomes a voter.
    *
    * @generated from rpc windlass.lock.internal.v1.RaftService.Join
    */

@@ -7,9 +7,9 @@
 // The client API of the lock manager.
 //
 // Locks belong to sessions. A session has a time to live (TTL), which each operation renews. It
-// ends when the client closes it, or is silent for longer than the TTL. Each grant has a fencing
-// token. LockService offers the same operations in two ways: in batches, as frames of the Session
-// stream, and as unary calls.
+// ends when the client closes it, or doesn't renew it for longer than the TTL. Each grant has a
+// fencing token. LockService offers the same operations in two ways: in batches, as frames of the
+// Session stream, and as unary calls.
 //
 // Errors are gRPC status codes, with a LockError in their details. In a Session stream, an error is
 // the code of a result. docs/locks.md has a table of both.
@@ -96,7 +96,7 @@ const (
 	LockScope_LOCK_SCOPE_UNSPECIFIED LockScope = 0
 	// A majority of the nodes in one region.
 	LockScope_LOCK_SCOPE_REGIONAL LockScope = 1
-	// A majority of regions. Without such a group, a region answers UNIMPLEMENTED.
+	// A majority of regions. Calls fail with UNIMPLEMENTED if no other regions are configured.
 	LockScope_LOCK_SCOPE_GLOBAL LockScope = 2
 )
 
@@ -151,7 +151,7 @@ const (
 	LockCode_LOCK_CODE_QUEUED LockCode = 1
 	// The lock isn't available, and the request doesn't wait.
 	LockCode_LOCK_CODE_HELD LockCode = 2
-	// wait_ms is over. The request has left the queue.
+	// The lock wasn't granted within wait_ms. The request has left the queue.
 	LockCode_LOCK_CODE_WAIT_TIMEOUT LockCode = 3
 	// The client has cancelled the wait.
 	LockCode_LOCK_CODE_CANCELLED LockCode = 4
@@ -159,10 +159,10 @@ const (
 	LockCode_LOCK_CODE_NOT_HELD LockCode = 5
 	// The session is unknown, closed or expired.
 	LockCode_LOCK_CODE_SESSION_EXPIRED LockCode = 6
-	// The session has acknowledged this sequence, so its answer was deleted.
+	// The session has acknowledged this sequence, so its result was discarded.
 	LockCode_LOCK_CODE_SEQUENCE_FORGOTTEN LockCode = 7
 	// The session already holds the lock in another mode, and would wait for itself. It holds the
-	// lock shared and asks for exclusive, or one of the two modes is semaphore.
+	// lock shared and requests exclusive, or one of the two modes is semaphore.
 	LockCode_LOCK_CODE_MODE_CONFLICT LockCode = 8
 	// The semaphore is in use with another limit, and the request doesn't wait.
 	LockCode_LOCK_CODE_LIMIT_MISMATCH LockCode = 9
@@ -181,7 +181,7 @@ const (
 	LockCode_LOCK_CODE_PERMISSION_DENIED LockCode = 15
 	// This node doesn't serve the scope.
 	LockCode_LOCK_CODE_UNIMPLEMENTED LockCode = 16
-	// ForceRelease has ended the hold. Only used in revocations.
+	// ForceRelease has revoked the hold. Only used in revocations.
 	LockCode_LOCK_CODE_FORCE_RELEASED LockCode = 17
 )
 
@@ -256,7 +256,7 @@ func (LockCode) EnumDescriptor() ([]byte, []int) {
 	return file_windlass_lock_v1_lock_proto_rawDescGZIP(), []int{2}
 }
 
-// LockEventKind says what happened to a lock.
+// LockEventKind is the type of a change.
 type LockEventKind int32
 
 const (
@@ -268,7 +268,7 @@ const (
 	LockEventKind_LOCK_EVENT_KIND_RELEASED LockEventKind = 2
 	// The holder's session expired or was closed.
 	LockEventKind_LOCK_EVENT_KIND_EXPIRED LockEventKind = 3
-	// ForceRelease has ended the hold.
+	// ForceRelease has revoked the hold.
 	LockEventKind_LOCK_EVENT_KIND_FORCE_RELEASED LockEventKind = 4
 	// The metadata changed.
 	LockEventKind_LOCK_EVENT_KIND_METADATA LockEventKind = 5
@@ -401,7 +401,7 @@ type Grant struct {
 	// grant, the value is last_exclusive_token + 1. This proves that the earlier exclusive holder no
 	// longer has the lock.
 	LastExclusiveToken uint64 `protobuf:"varint,3,opt,name=last_exclusive_token,json=lastExclusiveToken,proto3" json:"last_exclusive_token,omitempty"`
-	// How often the session holds the lock with this token, from 1.
+	// How many times the session holds the lock with this token, from 1.
 	HoldCount uint32 `protobuf:"varint,4,opt,name=hold_count,json=holdCount,proto3" json:"hold_count,omitempty"`
 	// How the lock is held. If the session already held it exclusively, this stays exclusive.
 	Mode          LockMode `protobuf:"varint,5,opt,name=mode,proto3,enum=windlass.lock.v1.LockMode" json:"mode,omitempty"`
@@ -481,14 +481,14 @@ type SessionRequest struct {
 	Hello *Hello `protobuf:"bytes,1,opt,name=hello,proto3" json:"hello,omitempty"`
 	// The operations, sorted by sequence.
 	Operations []*Operation `protobuf:"bytes,2,rep,name=operations,proto3" json:"operations,omitempty"`
-	// The client has received all answers up to this sequence. The lock manager deletes them.
+	// The client has received all results up to this sequence. The lock manager discards them.
 	AcknowledgedSequence uint64 `protobuf:"varint,3,opt,name=acknowledged_sequence,json=acknowledgedSequence,proto3" json:"acknowledged_sequence,omitempty"`
 	// The client's number for this frame, increasing from 1.
 	Frame uint64 `protobuf:"varint,4,opt,name=frame,proto3" json:"frame,omitempty"`
-	// Holds of which the client may have missed a revocation. Send them after you have resumed the
+	// Holds whose revocation the client may have missed. Send them after you have resumed the
 	// session, and after a retried acquire was granted. Lost holds are returned as revocations, at
-	// the latest with the renewed_frame of this frame. At most 100 holds. Wait for the answer before
-	// you send more, because the next such frame replaces this one.
+	// the latest with the renewed_frame of this frame. At most 100 holds. Wait for the response
+	// before you send more, because the next such frame replaces this one.
 	Held          []*Hold `protobuf:"bytes,5,rep,name=held,proto3" json:"held,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -691,7 +691,7 @@ func (x *Hello) GetScope() LockScope {
 // Operation is one step of a session.
 type Operation struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Increasing per session, from 1. A retry with the same sequence gets the first answer.
+	// Increasing per session, from 1. A retry with the same sequence gets the original result.
 	Sequence uint64 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
 	// What to do.
 	//
@@ -1151,9 +1151,9 @@ func (*Close) Descriptor() ([]byte, []int) {
 // SessionResponse is one frame of the lock manager.
 type SessionResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Answers hello.
+	// The response to hello.
 	Welcome *Welcome `protobuf:"bytes,1,opt,name=welcome,proto3" json:"welcome,omitempty"`
-	// Answers to operations, and later grants for waiting acquires.
+	// Results of operations, and later grants for waiting acquires.
 	Results []*OperationResult `protobuf:"bytes,2,rep,name=results,proto3" json:"results,omitempty"`
 	// The client's newest frame whose renewal is confirmed. The session lives for at least its TTL,
 	// counted from the time when the client sent that frame.
@@ -1231,7 +1231,7 @@ func (x *SessionResponse) GetRedirect() *Redirect {
 	return nil
 }
 
-// Welcome says that the session is open.
+// Welcome confirms that the session is open.
 type Welcome struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The session.
@@ -1315,19 +1315,19 @@ func (x *Welcome) GetClusterId() uint64 {
 	return 0
 }
 
-// OperationResult is the outcome of an operation, or says that it waits.
+// OperationResult is the outcome of an operation, or reports that it is queued.
 type OperationResult struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The operation's sequence.
 	Sequence uint64 `protobuf:"varint,1,opt,name=sequence,proto3" json:"sequence,omitempty"`
-	// How it ended.
+	// The outcome.
 	Code LockCode `protobuf:"varint,2,opt,name=code,proto3,enum=windlass.lock.v1.LockCode" json:"code,omitempty"`
 	// Fencing token of a grant.
 	Token uint64 `protobuf:"varint,3,opt,name=token,proto3" json:"token,omitempty"`
 	// As in Grant.
 	LastExclusiveToken uint64 `protobuf:"varint,4,opt,name=last_exclusive_token,json=lastExclusiveToken,proto3" json:"last_exclusive_token,omitempty"`
-	// How often the session still holds the lock with this token, after an acquire, a release, or a
-	// cancel that has released the lock. Otherwise 0.
+	// How many times the session still holds the lock with this token after an acquire, a release, or
+	// a cancel that has released the lock. Otherwise 0.
 	HoldCount uint32 `protobuf:"varint,5,opt,name=hold_count,json=holdCount,proto3" json:"hold_count,omitempty"`
 	// Position in the queue, from 1, if the request was queued. Beyond 100: length of the queue.
 	Position uint32 `protobuf:"varint,6,opt,name=position,proto3" json:"position,omitempty"`
@@ -1416,14 +1416,14 @@ func (x *OperationResult) GetMessage() string {
 	return ""
 }
 
-// Revocation is a hold that was taken away.
+// Revocation is a hold that was revoked.
 type Revocation struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The lock's key.
 	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
 	// The token that is no longer valid.
 	Token uint64 `protobuf:"varint,2,opt,name=token,proto3" json:"token,omitempty"`
-	// Why.
+	// The reason.
 	Code          LockCode `protobuf:"varint,3,opt,name=code,proto3,enum=windlass.lock.v1.LockCode" json:"code,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1480,7 +1480,7 @@ func (x *Revocation) GetCode() LockCode {
 	return LockCode_LOCK_CODE_UNSPECIFIED
 }
 
-// Redirect says where the leader is.
+// Redirect points to the leader.
 type Redirect struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// host:port of the leader; empty if unknown.
@@ -1709,7 +1709,7 @@ func (x *RenewSessionRequest) GetScope() LockScope {
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
 }
 
-// RenewSessionResponse says that the session lives for its TTL, counted from the request.
+// RenewSessionResponse confirms that the session lives for its TTL, counted from the request.
 type RenewSessionResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Its TTL in milliseconds.
@@ -1810,7 +1810,7 @@ func (x *CloseSessionRequest) GetScope() LockScope {
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
 }
 
-// CloseSessionResponse says that the session is gone.
+// CloseSessionResponse confirms that the session is closed.
 type CloseSessionResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -2022,7 +2022,7 @@ func (x *TryAcquireRequest) GetAcquire() *Acquire {
 	return nil
 }
 
-// TryAcquireResponse says whether the lock was free.
+// TryAcquireResponse reports whether the lock was free.
 type TryAcquireResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// True if the lock was acquired. Then the grant is set.
@@ -2144,7 +2144,7 @@ func (x *ReleaseRequest) GetRelease() *Release {
 // ReleaseResponse has the remaining hold count.
 type ReleaseResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// How often the session still holds the lock with this token.
+	// How many times the session still holds the lock with this token.
 	HoldCount     uint32 `protobuf:"varint,1,opt,name=hold_count,json=holdCount,proto3" json:"hold_count,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2251,7 +2251,7 @@ func (x *ValidateRequest) GetScope() LockScope {
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
 }
 
-// ValidateResponse says whether the token holds its lock.
+// ValidateResponse reports whether the token holds its lock.
 type ValidateResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// True while the token holds its lock.
@@ -2313,7 +2313,7 @@ type Holder struct {
 	SessionId uint64 `protobuf:"varint,1,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
 	// Its fencing token.
 	Token uint64 `protobuf:"varint,2,opt,name=token,proto3" json:"token,omitempty"`
-	// How often it holds the lock.
+	// How many times it holds the lock.
 	HoldCount uint32 `protobuf:"varint,3,opt,name=hold_count,json=holdCount,proto3" json:"hold_count,omitempty"`
 	// Number of semaphore permits that it holds.
 	Permits uint32 `protobuf:"varint,4,opt,name=permits,proto3" json:"permits,omitempty"`
@@ -2423,13 +2423,13 @@ type Waiter struct {
 	SessionId uint64 `protobuf:"varint,1,opt,name=session_id,json=sessionId,proto3" json:"session_id,omitempty"`
 	// Sequence of its acquire.
 	Sequence uint64 `protobuf:"varint,2,opt,name=sequence,proto3" json:"sequence,omitempty"`
-	// How it wants to hold the lock.
+	// The requested mode.
 	Mode LockMode `protobuf:"varint,3,opt,name=mode,proto3,enum=windlass.lock.v1.LockMode" json:"mode,omitempty"`
-	// Number of semaphore permits that it asks for.
+	// Number of semaphore permits that it requests.
 	Permits uint32 `protobuf:"varint,4,opt,name=permits,proto3" json:"permits,omitempty"`
 	// Name of the client.
 	ClientName string `protobuf:"bytes,5,opt,name=client_name,json=clientName,proto3" json:"client_name,omitempty"`
-	// Total permits of the semaphore that it asks for. It waits while others use another limit.
+	// Total permits of the semaphore that it requests. It waits while others use another limit.
 	Limit         uint32 `protobuf:"varint,6,opt,name=limit,proto3" json:"limit,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2607,7 +2607,7 @@ func (x *Lock) GetWaiterCount() uint32 {
 	return 0
 }
 
-// GetRequest asks for one lock.
+// GetRequest requests one lock.
 type GetRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The key.
@@ -2717,7 +2717,7 @@ func (x *GetResponse) GetIndex() uint64 {
 	return 0
 }
 
-// ListRequest asks for a page of locks.
+// ListRequest requests a page of locks.
 type ListRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Only keys with this prefix.
@@ -2927,7 +2927,7 @@ func (x *WatchRequest) GetScope() LockScope {
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
 }
 
-// WatchResponse has the events of one log index. Without events, it shows that the watch works.
+// WatchResponse has the events of one log index. Without events, it is a progress notification.
 type WatchResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Log index of these events, from which you can resume. If the events of one index need several
@@ -3075,12 +3075,12 @@ func (x *LockEvent) GetMetadata() []byte {
 	return nil
 }
 
-// ForceReleaseRequest ends holds of a lock.
+// ForceReleaseRequest revokes holds of a lock.
 type ForceReleaseRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The lock's key.
 	Key string `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
-	// The token of the hold to end; 0 ends all holds of the lock.
+	// The token of the hold to revoke; 0 revokes all holds of the lock.
 	Token uint64 `protobuf:"varint,2,opt,name=token,proto3" json:"token,omitempty"`
 	// Reason for the audit log, 1 to 1,024 bytes.
 	Reason string `protobuf:"bytes,3,opt,name=reason,proto3" json:"reason,omitempty"`
@@ -3148,10 +3148,10 @@ func (x *ForceReleaseRequest) GetScope() LockScope {
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
 }
 
-// ForceReleaseResponse says how many holds were ended.
+// ForceReleaseResponse reports how many holds were revoked.
 type ForceReleaseResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Number of ended holds.
+	// Number of revoked holds.
 	Released      uint32 `protobuf:"varint,1,opt,name=released,proto3" json:"released,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3194,8 +3194,8 @@ func (x *ForceReleaseResponse) GetReleased() uint32 {
 	return 0
 }
 
-// CampaignRequest asks for the leadership. If the session already is the leader, the answer comes
-// at once, and the value is replaced.
+// CampaignRequest requests the leadership. If the session is already the leader, the call returns
+// immediately, and the value is replaced.
 type CampaignRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The session that wants to lead.
@@ -3286,7 +3286,7 @@ func (x *CampaignRequest) GetScope() LockScope {
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
 }
 
-// CampaignResponse says that the session leads.
+// CampaignResponse confirms that the session leads.
 type CampaignResponse struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The term: the fencing token.
@@ -3423,7 +3423,7 @@ func (x *ProclaimRequest) GetScope() LockScope {
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
 }
 
-// ProclaimResponse says that the value is replaced.
+// ProclaimResponse confirms that the value is replaced.
 type ProclaimResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -3460,7 +3460,7 @@ func (*ProclaimResponse) Descriptor() ([]byte, []int) {
 	return file_windlass_lock_v1_lock_proto_rawDescGZIP(), []int{45}
 }
 
-// ObserveRequest asks who leads.
+// ObserveRequest subscribes to the leader of an election.
 type ObserveRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Name of the election.
@@ -3661,7 +3661,7 @@ func (x *ResignRequest) GetScope() LockScope {
 	return LockScope_LOCK_SCOPE_UNSPECIFIED
 }
 
-// ResignResponse says that the session is no longer the leader.
+// ResignResponse confirms that the session is no longer the leader.
 type ResignResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields

@@ -7,9 +7,9 @@
 // The client API of the lock manager.
 //
 // Locks belong to sessions. A session has a time to live (TTL), which each operation renews. It
-// ends when the client closes it, or is silent for longer than the TTL. Each grant has a fencing
-// token. LockService offers the same operations in two ways: in batches, as frames of the Session
-// stream, and as unary calls.
+// ends when the client closes it, or doesn't renew it for longer than the TTL. Each grant has a
+// fencing token. LockService offers the same operations in two ways: in batches, as frames of the
+// Session stream, and as unary calls.
 //
 // Errors are gRPC status codes, with a LockError in their details. In a Session stream, an error is
 // the code of a result. docs/locks.md has a table of both.
@@ -54,18 +54,18 @@ const (
 // LockService provides locks, semaphores and elections, for one region or for all regions.
 type LockServiceClient interface {
 	// Session opens or resumes a session, and carries its operations and their results, in batches.
-	// Only the leader serves it. Other nodes answer with one frame that has a Redirect, and end the
-	// stream. If you can't connect to the leader, send the metadata `windlass-redirect: no`. Then they
-	// forward the stream to the leader instead, as they always do with the scope GLOBAL. A forwarded
-	// stream ends with UNAVAILABLE when the leader changes.
+	// Only the leader serves it. Other nodes respond with one frame that has a Redirect, and end the
+	// stream. If you can't connect to the leader, send the metadata `windlass-redirect: no`. Then
+	// they forward the stream to the leader instead, as they always do with the scope GLOBAL. A
+	// forwarded stream ends with UNAVAILABLE when the leader changes.
 	//
-	// Keep your side open until all answers have arrived. If you half-close the stream, it ends at
-	// once, and answers in flight are lost. The session stays open, and still carries out its
-	// operations.
+	// Keep your side open until all results have arrived. If you half-close the stream, it ends
+	// immediately, and results in flight are lost. The session stays open, and its operations are
+	// still applied.
 	Session(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[SessionRequest, SessionResponse], error)
 	// OpenSession opens a session for a client that uses the unary calls.
 	OpenSession(ctx context.Context, in *OpenSessionRequest, opts ...grpc.CallOption) (*OpenSessionResponse, error)
-	// RenewSession restarts the session's TTL. Answered after a quorum has confirmed the leader.
+	// RenewSession restarts the session's TTL. Returns after a quorum has confirmed the leader.
 	RenewSession(ctx context.Context, in *RenewSessionRequest, opts ...grpc.CallOption) (*RenewSessionResponse, error)
 	// CloseSession ends the session, with all its locks and waits.
 	CloseSession(ctx context.Context, in *CloseSessionRequest, opts ...grpc.CallOption) (*CloseSessionResponse, error)
@@ -84,7 +84,8 @@ type LockServiceClient interface {
 	List(ctx context.Context, in *ListRequest, opts ...grpc.CallOption) (*ListResponse, error)
 	// Watch streams the changes of locks after a log index.
 	Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[WatchResponse], error)
-	// ForceRelease takes a lock away from its holder. Only for operators, and in the audit log.
+	// ForceRelease revokes a lock from its holder. Only for operators. It is recorded in the audit
+	// log.
 	ForceRelease(ctx context.Context, in *ForceReleaseRequest, opts ...grpc.CallOption) (*ForceReleaseResponse, error)
 	// Campaign waits until the session is the leader of an election, at most wait_ms.
 	Campaign(ctx context.Context, in *CampaignRequest, opts ...grpc.CallOption) (*CampaignResponse, error)
@@ -292,18 +293,18 @@ func (c *lockServiceClient) Resign(ctx context.Context, in *ResignRequest, opts 
 // LockService provides locks, semaphores and elections, for one region or for all regions.
 type LockServiceServer interface {
 	// Session opens or resumes a session, and carries its operations and their results, in batches.
-	// Only the leader serves it. Other nodes answer with one frame that has a Redirect, and end the
-	// stream. If you can't connect to the leader, send the metadata `windlass-redirect: no`. Then they
-	// forward the stream to the leader instead, as they always do with the scope GLOBAL. A forwarded
-	// stream ends with UNAVAILABLE when the leader changes.
+	// Only the leader serves it. Other nodes respond with one frame that has a Redirect, and end the
+	// stream. If you can't connect to the leader, send the metadata `windlass-redirect: no`. Then
+	// they forward the stream to the leader instead, as they always do with the scope GLOBAL. A
+	// forwarded stream ends with UNAVAILABLE when the leader changes.
 	//
-	// Keep your side open until all answers have arrived. If you half-close the stream, it ends at
-	// once, and answers in flight are lost. The session stays open, and still carries out its
-	// operations.
+	// Keep your side open until all results have arrived. If you half-close the stream, it ends
+	// immediately, and results in flight are lost. The session stays open, and its operations are
+	// still applied.
 	Session(grpc.BidiStreamingServer[SessionRequest, SessionResponse]) error
 	// OpenSession opens a session for a client that uses the unary calls.
 	OpenSession(context.Context, *OpenSessionRequest) (*OpenSessionResponse, error)
-	// RenewSession restarts the session's TTL. Answered after a quorum has confirmed the leader.
+	// RenewSession restarts the session's TTL. Returns after a quorum has confirmed the leader.
 	RenewSession(context.Context, *RenewSessionRequest) (*RenewSessionResponse, error)
 	// CloseSession ends the session, with all its locks and waits.
 	CloseSession(context.Context, *CloseSessionRequest) (*CloseSessionResponse, error)
@@ -322,7 +323,8 @@ type LockServiceServer interface {
 	List(context.Context, *ListRequest) (*ListResponse, error)
 	// Watch streams the changes of locks after a log index.
 	Watch(*WatchRequest, grpc.ServerStreamingServer[WatchResponse]) error
-	// ForceRelease takes a lock away from its holder. Only for operators, and in the audit log.
+	// ForceRelease revokes a lock from its holder. Only for operators. It is recorded in the audit
+	// log.
 	ForceRelease(context.Context, *ForceReleaseRequest) (*ForceReleaseResponse, error)
 	// Campaign waits until the session is the leader of an election, at most wait_ms.
 	Campaign(context.Context, *CampaignRequest) (*CampaignResponse, error)
