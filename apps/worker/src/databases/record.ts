@@ -80,7 +80,7 @@ export function updateWithoutOperator(lease: DatabaseLease, message: string): Da
     resourceVersion: '0',
   } as const;
   if (operation?.isCancelled === true && operation.step === 'starting') {
-    const reason = 'The operation was cancelled before it started.';
+    const reason = 'It was cancelled before it began.';
     return {
       ...toEmptyUpdate(database),
       reading,
