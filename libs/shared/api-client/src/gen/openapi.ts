@@ -4240,7 +4240,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description forbidden: Not allowed. */
+        /** @description forbidden: Permission denied. */
         forbidden: {
             headers: {
                 [name: string]: unknown;
@@ -4258,7 +4258,7 @@ export interface components {
                 "application/problem+json": components["schemas"]["Problem"];
             };
         };
-        /** @description request-timeout: The request took too long to arrive. */
+        /** @description request-timeout: The request timed out. */
         "request-timeout": {
             headers: {
                 [name: string]: unknown;
@@ -4438,7 +4438,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -4467,7 +4467,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description identifier-taken: The identifier is taken. conflict: Not possible in the current state. */
+            /** @description identifier-taken: The identifier is taken. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -4496,7 +4496,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -4570,7 +4570,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -4689,7 +4689,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -4718,7 +4718,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -4756,7 +4756,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -4853,7 +4853,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -4882,7 +4882,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -4920,7 +4920,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -4987,7 +4987,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeploymentRequestList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -4996,7 +4996,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5005,7 +5005,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -5094,7 +5094,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5207,7 +5207,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5236,7 +5236,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -5274,7 +5274,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -5376,7 +5376,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5405,7 +5405,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -5443,7 +5443,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -5508,7 +5508,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeploymentList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -5517,7 +5517,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5526,7 +5526,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -5590,7 +5590,7 @@ export interface operations {
                     "application/json": components["schemas"]["RevisionList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -5599,7 +5599,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5677,7 +5677,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5698,7 +5698,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -5797,7 +5797,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5818,7 +5818,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -5884,7 +5884,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -5905,7 +5905,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6018,7 +6018,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6047,7 +6047,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6085,7 +6085,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6186,7 +6186,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6215,7 +6215,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6253,7 +6253,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6354,7 +6354,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6383,7 +6383,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6421,7 +6421,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6522,7 +6522,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6551,7 +6551,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6589,7 +6589,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6698,7 +6698,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6727,7 +6727,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6765,7 +6765,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -6864,7 +6864,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -6873,7 +6873,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. quota-exceeded: Quota exceeded. */
+            /** @description forbidden: Permission denied. quota-exceeded: Quota exceeded. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -6893,7 +6893,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. */
+            /** @description conflict: The request conflicts with the current state. identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -6922,7 +6922,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -7023,7 +7023,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7032,7 +7032,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. quota-exceeded: Quota exceeded. */
+            /** @description forbidden: Permission denied. quota-exceeded: Quota exceeded. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7052,7 +7052,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many changes are waiting. conflict: Not possible in the current state. */
+            /** @description deletion-in-progress: The resource is deleted or being deleted. queue-full: Too many pending changes. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -7090,7 +7090,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -7149,7 +7149,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7158,7 +7158,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7244,7 +7244,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7327,7 +7327,7 @@ export interface operations {
                     "application/json": components["schemas"]["DeadLetterList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7336,7 +7336,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7405,7 +7405,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7481,7 +7481,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7571,7 +7571,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7580,7 +7580,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7600,7 +7600,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -7621,7 +7621,7 @@ export interface operations {
                 };
             };
             417: components["responses"]["expectation-failed"];
-            /** @description policy-violation: Not allowed by the policy. */
+            /** @description policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -7694,7 +7694,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7770,7 +7770,7 @@ export interface operations {
                     "application/json": components["schemas"]["AuditList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7779,7 +7779,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7788,7 +7788,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7861,7 +7861,7 @@ export interface operations {
                     "application/json": components["schemas"]["DatabaseList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -7870,7 +7870,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7879,7 +7879,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -7967,7 +7967,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -7996,7 +7996,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description identifier-taken: The identifier is taken. conflict: Not possible in the current state. */
+            /** @description identifier-taken: The identifier is taken. conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8009,7 +8009,7 @@ export interface operations {
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -8083,7 +8083,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8194,7 +8194,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8223,7 +8223,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
+            /** @description identifier-taken: The identifier is taken. deletion-in-progress: The resource is deleted or being deleted. conflict: The request conflicts with the current state. queue-full: Too many pending changes. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8245,7 +8245,7 @@ export interface operations {
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. policy-violation: Not allowed by the policy. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. policy-violation: Policy violation. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -8330,7 +8330,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8351,7 +8351,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
+            /** @description conflict: The request conflicts with the current state. queue-full: Too many pending changes. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8373,7 +8373,7 @@ export interface operations {
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -8448,7 +8448,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8469,7 +8469,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8541,7 +8541,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8608,7 +8608,7 @@ export interface operations {
                     "application/json": components["schemas"]["DatabaseOperationList"];
                 };
             };
-            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor belongs to other filters. */
+            /** @description validation-failed: The request is not valid. invalid-cursor: The cursor is not valid. cursor-filter-mismatch: The cursor does not match the filters. */
             400: {
                 headers: {
                     [name: string]: unknown;
@@ -8617,7 +8617,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8720,7 +8720,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8749,7 +8749,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
+            /** @description conflict: The request conflicts with the current state. queue-full: Too many pending changes. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -8771,7 +8771,7 @@ export interface operations {
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -8838,7 +8838,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8925,7 +8925,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -8946,7 +8946,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9037,7 +9037,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9066,7 +9066,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. queue-full: Too many changes are waiting. */
+            /** @description conflict: The request conflicts with the current state. queue-full: Too many pending changes. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9088,7 +9088,7 @@ export interface operations {
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
             417: components["responses"]["expectation-failed"];
-            /** @description idempotency-payload-mismatch: The request ID was used with another payload. */
+            /** @description idempotency-payload-mismatch: The request ID was used with a different payload. */
             422: {
                 headers: {
                     [name: string]: unknown;
@@ -9150,7 +9150,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9171,7 +9171,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9237,7 +9237,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9258,7 +9258,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9324,7 +9324,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9345,7 +9345,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9411,7 +9411,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9432,7 +9432,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9531,7 +9531,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9552,7 +9552,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9618,7 +9618,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9639,7 +9639,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9705,7 +9705,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9726,7 +9726,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9800,7 +9800,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9809,7 +9809,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -9820,7 +9820,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -9886,7 +9886,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9895,7 +9895,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -9964,7 +9964,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -9973,7 +9973,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -9984,7 +9984,7 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
-            /** @description conflict: Not possible in the current state. */
+            /** @description conflict: The request conflicts with the current state. */
             409: {
                 headers: {
                     [name: string]: unknown;
@@ -10055,7 +10055,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10064,7 +10064,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description forbidden: Not allowed. */
+            /** @description forbidden: Permission denied. */
             403: {
                 headers: {
                     [name: string]: unknown;
@@ -10129,7 +10129,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10198,7 +10198,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
@@ -10270,7 +10270,7 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            /** @description unauthenticated: No valid user. */
+            /** @description unauthenticated: Authentication required. */
             401: {
                 headers: {
                     [name: string]: unknown;
