@@ -238,8 +238,7 @@ function consumeRevisions(
         ),
       ),
     ),
-    onDeadLetter: (message, reason) =>
-      deadLetterWriter.message(message, reason, message.deliveries),
+    onDeadLetter: deadLetterWriter.message,
   });
 }
 
@@ -272,8 +271,7 @@ function consumeSyncs(
     deliveriesMax,
     backoff: redeliveryBackoff,
     handle: (message, { signal }) => postponeOnOutage(deps.log, () => handle(message, signal)),
-    onDeadLetter: (message, reason) =>
-      deadLetterWriter.message(message, reason, message.deliveries),
+    onDeadLetter: deadLetterWriter.message,
   });
 }
 

@@ -13,7 +13,7 @@ export type DeadLetterWriter = {
   /** For a revision without attempts left. Its row is written when the revision finishes. */
   readonly revision: (claim: ClaimedRevision, reason: string, attempts: number) => Promise<void>;
   /** For a message that can't be decoded, or has reached its limit of deliveries. */
-  readonly message: (message: ReceivedMessage, reason: string, attempts: number) => Promise<void>;
+  readonly message: (message: ReceivedMessage, reason: string, attempts?: number) => Promise<void>;
 };
 
 export function createDeadLetterWriter(
@@ -35,7 +35,7 @@ export function createDeadLetterWriter(
           givenUpAt: timestampFromMs(Date.now()),
         }),
       ),
-    message: async (message, reason, attempts) => {
+    message: async (message, reason, attempts = message.deliveries) => {
       await publishDeadLetter(bus, prefix, toDeadLetter(message, reason, attempts));
       await store.recordDeadLetter({
         deduplicationId: toDeduplicationId(message),

@@ -87,8 +87,7 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
         advanceDatabase(check, resourceName, attempting),
       );
     }),
-    onDeadLetter: (message, reason) =>
-      deps.deadLetterWriter.message(message, reason, message.deliveries),
+    onDeadLetter: deps.deadLetterWriter.message,
   });
   log.info('operation_workers_started', { count: settings.operationWorkers });
 

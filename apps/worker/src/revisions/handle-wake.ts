@@ -199,27 +199,16 @@ async function giveUp(
     attempts,
     ...error,
   });
-  await finishRevision(deps, claim, {
-    kind: 'failure',
-    error,
-    deadLetter: toDeadLetterInput(claim, error.message, attempts),
-  });
-}
-
-function toDeadLetterInput(claim: ClaimedRevision, reason: string, attempts: number) {
-  return {
-    deduplicationId: toDeadLetterId(claim),
+  const deadLetter = {
+    // Stable across retries, so that the table stores the dead letter only once.
+    deduplicationId: `revision:${claim.identifier}:${claim.revision}`,
     stream: '',
     subject: '',
     payload: new Uint8Array(0),
-    reason,
+    reason: error.message,
     attempts,
   };
-}
-
-/** Stable across retries, so that the table stores the dead letter only once. */
-function toDeadLetterId(claim: Pick<ClaimedRevision, 'identifier' | 'revision'>): string {
-  return `revision:${claim.identifier}:${claim.revision}`;
+  await finishRevision(deps, claim, { kind: 'failure', error, deadLetter });
 }
 
 async function finishRevision(

@@ -16,7 +16,7 @@ type StatusFields = {
 };
 
 /** A response of the API server. */
-function statusError(code: number, fields: StatusFields = {}): KubeError {
+function response(code: number, fields: StatusFields = {}): KubeError {
   const status = { kind: 'Status', apiVersion: 'v1', status: 'Failure', code, ...fields };
   return errorFromResponse(subject, code, {}, JSON.stringify(status));
 }
@@ -26,7 +26,7 @@ function page(code: number, body = '<html>gateway</html>'): KubeError {
   return errorFromResponse(subject, code, {}, body);
 }
 
-function noResponseError(reason: NoResponse, code?: string): KubeError {
+function noResponse(reason: NoResponse, code?: string): KubeError {
   const cause = code === undefined ? undefined : Object.assign(new Error('socket'), { code });
   return errorWithoutResponse(subject, reason, 'nothing', cause);
 }
@@ -35,22 +35,17 @@ const about = (kind: string, name = 'web') => ({ details: { name, kind } });
 
 /** Row, situation, error, and the expected kind. Every row has at least one case. */
 const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = [
-  ['aborted', 'the caller stopped it', noResponseError(NoResponse.Aborted), 'transient'],
+  ['aborted', 'the caller stopped it', noResponse(NoResponse.Aborted), 'transient'],
   [
     'response-too-large',
     'a response over the limit',
-    noResponseError(NoResponse.ResponseTooLarge),
+    noResponse(NoResponse.ResponseTooLarge),
     'permanent',
   ],
-  ['no-response', 'the deadline', noResponseError(NoResponse.DeadlineExceeded), 'transient'],
-  ['no-response', 'truncated JSON', noResponseError(NoResponse.MalformedResponse), 'transient'],
-  ['no-response', 'an older list', noResponseError(NoResponse.StaleResponse), 'transient'],
-  [
-    'no-response',
-    'a plugin that failed',
-    noResponseError(NoResponse.CredentialsFailed),
-    'transient',
-  ],
+  ['no-response', 'the deadline', noResponse(NoResponse.DeadlineExceeded), 'transient'],
+  ['no-response', 'truncated JSON', noResponse(NoResponse.MalformedResponse), 'transient'],
+  ['no-response', 'an older list', noResponse(NoResponse.StaleResponse), 'transient'],
+  ['no-response', 'a plugin that failed', noResponse(NoResponse.CredentialsFailed), 'transient'],
   ...[
     'ECONNREFUSED',
     'ECONNRESET',
@@ -64,18 +59,13 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
     'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
   ].map(
     (code) =>
-      [
-        'no-response',
-        code,
-        noResponseError(NoResponse.ConnectionFailed, code),
-        'transient',
-      ] as const,
+      ['no-response', code, noResponse(NoResponse.ConnectionFailed, code), 'transient'] as const,
   ),
-  ['unauthenticated', '401', statusError(401, { reason: 'Unauthorized' }), 'transient'],
+  ['unauthenticated', '401', response(401, { reason: 'Unauthorized' }), 'transient'],
   [
     'admission-warming-up',
     'an API server that just started',
-    statusError(403, {
+    response(403, {
       reason: 'Forbidden',
       message: 'deployments.apps "web" is forbidden: not yet ready to handle request',
     }),
@@ -84,7 +74,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'quota-warming-up',
     'a quota without a status',
-    statusError(403, {
+    response(403, {
       reason: 'Forbidden',
       message:
         'deployments.apps "web" is forbidden: status unknown for quota: q, resources: count/deployments.apps',
@@ -94,18 +84,18 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'rbac-warming-up',
     'a binding before its role',
-    statusError(403, {
+    response(403, {
       reason: 'Forbidden',
       message:
         'deployments.apps "web" is forbidden: User "w" cannot patch resource "deployments" in API group "apps" in the namespace "a": RBAC: clusterrole.rbac.authorization.k8s.io "w" not found',
     }),
     'transient',
   ],
-  ['forbidden', 'no permission', statusError(403, { reason: 'Forbidden' }), 'permanent'],
+  ['forbidden', 'no permission', response(403, { reason: 'Forbidden' }), 'permanent'],
   [
     'forbidden',
     'over quota',
-    statusError(403, {
+    response(403, {
       reason: 'Forbidden',
       message: 'deployments.apps "web" is forbidden: exceeded quota: q, requested: count=1',
     }),
@@ -114,7 +104,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'forbidden',
     'a terminating namespace',
-    statusError(403, {
+    response(403, {
       reason: 'Forbidden',
       message:
         'deployments.apps "web" is forbidden: unable to create new content in namespace a because it is being terminated',
@@ -124,13 +114,13 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'object-not-found',
     'no such object',
-    statusError(404, { reason: 'NotFound', ...about('deployments') }),
+    response(404, { reason: 'NotFound', ...about('deployments') }),
     'not-found',
   ],
   [
     'something-else-not-found',
     'no such namespace',
-    statusError(404, { reason: 'NotFound', ...about('namespaces', 'a') }),
+    response(404, { reason: 'NotFound', ...about('namespaces', 'a') }),
     'permanent',
   ],
   ['path-not-found', 'no such resource', page(404, '404 page not found\n'), 'transient'],
@@ -138,51 +128,51 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'already-exists',
     'a POST of an existing object',
-    statusError(409, { reason: 'AlreadyExists', ...about('deployments') }),
+    response(409, { reason: 'AlreadyExists', ...about('deployments') }),
     'already-exists',
   ],
   [
     'conflict-about-something-else',
     'a race for one quota',
-    statusError(409, { reason: 'Conflict', ...about('resourcequotas', 'q') }),
+    response(409, { reason: 'Conflict', ...about('resourcequotas', 'q') }),
     'transient',
   ],
   [
     'conflict',
     'a stale version',
-    statusError(409, { reason: 'Conflict', ...about('deployments') }),
+    response(409, { reason: 'Conflict', ...about('deployments') }),
     'conflict',
   ],
   [
     'conflict',
     'a precondition, which names the kind instead of the resource',
-    statusError(409, { reason: 'Conflict', ...about('Deployment') }),
+    response(409, { reason: 'Conflict', ...about('Deployment') }),
     'conflict',
   ],
   [
     'conflict',
     'fields of another manager, which names nothing',
-    statusError(409, {
+    response(409, {
       reason: 'Conflict',
       details: { causes: [{ reason: 'FieldManagerConflict' }] },
     }),
     'conflict',
   ],
-  ['gone', 'an expired continue token', statusError(410, { reason: 'Expired' }), 'gone'],
-  ['gone', 'a compacted version', statusError(410, { reason: 'Gone' }), 'gone'],
+  ['gone', 'an expired continue token', response(410, { reason: 'Expired' }), 'gone'],
+  ['gone', 'a compacted version', response(410, { reason: 'Gone' }), 'gone'],
   ['request-timeout', '408', page(408), 'transient'],
   ['too-early', '425', page(425), 'transient'],
-  ['too-many-requests', '429', statusError(429, { reason: 'TooManyRequests' }), 'transient'],
+  ['too-many-requests', '429', response(429, { reason: 'TooManyRequests' }), 'transient'],
   [
     'too-large-for-etcd',
     "etcd's limit on a request",
-    statusError(500, { message: 'etcdserver: request is too large' }),
+    response(500, { message: 'etcdserver: request is too large' }),
     'permanent',
   ],
   [
     'too-large-for-etcd',
     "gRPC's limit on a message",
-    statusError(500, {
+    response(500, {
       message:
         'rpc error: code = ResourceExhausted desc = trying to send message larger than max (3000000 vs. 2097152)',
     }),
@@ -191,7 +181,7 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'unknown-field-in-apply',
     'a field that the schema lacks',
-    statusError(500, {
+    response(500, {
       message:
         'failed to create typed patch object (a/web; apps/v1, Kind=Deployment): .nope: field not declared in schema',
     }),
@@ -200,30 +190,30 @@ const cases: readonly (readonly [string, string, KubeError, KubeErrorKind])[] = 
   [
     'webhook-failed',
     'a webhook is down',
-    statusError(500, {
+    response(500, {
       reason: 'InternalError',
       message: 'Internal error occurred: failed calling webhook "w.example": connection refused',
     }),
     'transient',
   ],
-  ['server-error', '500', statusError(500, { reason: 'InternalError' }), 'transient'],
+  ['server-error', '500', response(500, { reason: 'InternalError' }), 'transient'],
   [
     'server-error',
     'no leader',
-    statusError(500, { message: 'etcdserver: leader changed' }),
+    response(500, { message: 'etcdserver: leader changed' }),
     'transient',
   ],
   [
     'server-error',
     'a slow etcd',
-    statusError(500, { message: 'etcdserver: request timed out' }),
+    response(500, { message: 'etcdserver: request timed out' }),
     'transient',
   ],
   ['server-error', '502', page(502), 'transient'],
-  ['server-error', '503', statusError(503, { reason: 'ServiceUnavailable' }), 'transient'],
-  ['server-error', '504', statusError(504, { reason: 'Timeout' }), 'transient'],
+  ['server-error', '503', response(503, { reason: 'ServiceUnavailable' }), 'transient'],
+  ['server-error', '504', response(504, { reason: 'Timeout' }), 'transient'],
   ...[400, 405, 406, 413, 415, 422].map(
-    (code) => ['client-error', String(code), statusError(code), 'permanent'] as const,
+    (code) => ['client-error', String(code), response(code), 'permanent'] as const,
   ),
   ['not-kubernetes', 'a redirect to a login', page(302), 'transient'],
 ];
@@ -277,12 +267,12 @@ describe('the error table', () => {
   it('limits the size of errors', () => {
     expect(page(500, 'x'.repeat(100_000)).message.length).toBe(2_048);
     const causes = Array.from({ length: 1_000 }, () => ({ message: 'bad' }));
-    expect(statusError(422, { details: { causes } }).causes.length).toBe(32);
+    expect(response(422, { details: { causes } }).causes.length).toBe(32);
   });
 
   it.each([
-    ['Retry-After in the Status', statusError(429, { details: { retryAfterSeconds: 2 } }), 2_000],
-    ['none', statusError(429), null],
+    ['Retry-After in the Status', response(429, { details: { retryAfterSeconds: 2 } }), 2_000],
+    ['none', response(429), null],
     [
       'a date, which Kubernetes never sends',
       errorFromResponse(subject, 429, { 'retry-after': 'Wed, 21 Oct 2026 07:28:00 GMT' }, ''),

@@ -160,6 +160,19 @@ function createReadMethods(
   KubeClient,
   'get' | 'list' | 'listAll' | 'listMetadata' | 'podLogs' | 'serves' | 'version'
 > {
+  const readAll = async <Kind extends KubeObject>(
+    resource: Resource<Kind>,
+    options: ListSelection & CallOptions & { readonly itemsMax?: number },
+    metadataOnly: boolean,
+  ): Promise<KubeList<Kind>> => {
+    const all = { ...options, metadataOnly, itemsMax: options.itemsMax ?? pageLimit * pagesMax };
+    const items: Kind[] = [];
+    const resourceVersion = await readPages(transport, resource, all, toLimits(options), {
+      begin: () => items.splice(0),
+      page: (page) => items.push(...page),
+    });
+    return { items, resourceVersion, continue: null };
+  };
   return {
     get: (resource, options) => transport.call(getCall(resource, options), toLimits(options)),
     list: (resource, options) =>
@@ -167,36 +180,8 @@ function createReadMethods(
         limit: options.limit ?? pageLimit,
         continue: options.continue ?? null,
       }),
-    listAll: async <Kind extends KubeObject>(
-      resource: Resource<Kind>,
-      options: ListSelection & CallOptions & { readonly itemsMax?: number },
-    ): Promise<KubeList<Kind>> => {
-      const itemsMax = options.itemsMax ?? pageLimit * pagesMax;
-      const all = { ...options, metadataOnly: false, itemsMax };
-      let items: Kind[] = [];
-      const resourceVersion = await readPages(transport, resource, all, toLimits(options), {
-        begin: () => {
-          items = [];
-        },
-        page: (page) => {
-          items.push(...page);
-        },
-      });
-      return { items, resourceVersion, continue: null };
-    },
-    listMetadata: async (resource, options) => {
-      const all = { ...options, metadataOnly: true, itemsMax: pageLimit * pagesMax };
-      let items: KubeObject[] = [];
-      await readPages(transport, resource, all, toLimits(options), {
-        begin: () => {
-          items = [];
-        },
-        page: (page) => {
-          items.push(...page);
-        },
-      });
-      return items;
-    },
+    listAll: (resource, options) => readAll(resource, options, false),
+    listMetadata: async (resource, options) => (await readAll(resource, options, true)).items,
     podLogs: async (options) => transport.call(podLogsCall(options, options), toLimits(options)),
     serves: async (resource, options = {}) => {
       try {
