@@ -268,9 +268,7 @@ export const settings = defineSettings(
 
 export type LeaseConsumerSettings = InferSettings<typeof settings>;
 
-/**
- * Fraction of the failover time. If a handover times out, the shard is unread until the failover.
- */
+/** Fraction of the failover time, for which a shard stays unread if its handover times out. */
 const handoverShare = 0.15;
 /** Fraction of the grace period. If DynamoDB is down, a shutdown takes three handover timeouts. */
 const handoverGraceShare = 0.25;

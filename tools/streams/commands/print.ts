@@ -1,9 +1,7 @@
 /** Output and exit codes of the scripts. */
 import { keepOnlyColours } from '@windlass/base';
 
-/**
- * Strips control characters: names of workers and shards come from the table, and are untrusted.
- */
+/** Strips control characters, because the names in the lease table are untrusted. */
 export function print(line = ''): void {
   process.stdout.write(`${keepOnlyColours(line)}\n`);
 }

@@ -12,9 +12,7 @@ export type RunOptions = {
   readonly deadlineMs: number;
 };
 
-/**
- * Reads until all records have arrived or the deadline has passed, then the messages after them.
- */
+/** Reads until all records have arrived and nothing is pending, or until the deadline. */
 export async function readRun(options: RunOptions): Promise<readonly ProducedRecord[]> {
   const { connection, deadlineMs, fromSequence, stream, written } = options;
   const missing = new Set(written);

@@ -1,7 +1,4 @@
-/**
- * Runs real consumer processes on a stream that is resharded while records arrive, and checks what
- * they have stored.
- */
+/** Reshards a stream under load, and checks what real consumer processes have stored. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { newUuid, required } from '@windlass/base';
 import { connectKinesis, streamDirectory } from '@windlass/kinesis';
@@ -18,6 +15,7 @@ import {
   standInEnv,
   startLeaseConsumer,
 } from '@windlass/testkit/streams';
+import { seconds } from '../commands/print.ts';
 import { produce } from '../producer/produce.ts';
 import { producedRecords, recordNames } from '../producer/produced-records.ts';
 import { pollUntilOk } from './poll.ts';
@@ -138,7 +136,7 @@ async function makeSteps(
       describeMismatch(await metadata(), shards, workersCount),
     );
     onStep?.(
-      `${shards} shards after ${secondsSince(startedMs)} s, agreed in ${secondsSince(changedMs)} s`,
+      `${shards} shards after ${seconds(performance.now() - startedMs)}, agreed in ${seconds(performance.now() - changedMs)}`,
     );
     await sleep(loadMs);
   }
@@ -149,10 +147,6 @@ async function pauseFor({ pause, resume }: LeaseConsumer, ms: number): Promise<v
   await pause();
   await sleep(ms);
   await resume();
-}
-
-function secondsSince(startedMs: number): string {
-  return ((performance.now() - startedMs) / 1_000).toFixed(1);
 }
 
 function startOne(

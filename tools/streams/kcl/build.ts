@@ -41,10 +41,7 @@ export async function buildJava(program: JavaProgram): Promise<BuiltProgram> {
   return { classPath: [join(folder, 'classes'), join(libraryPath, '*')].join(':'), libraryPath };
 }
 
-/**
- * Builds in a temporary folder, and renames it when it is complete. If two builds run at the same
- * time, both do the work.
- */
+/** Builds in a temporary folder and renames it, so that concurrent builds are safe. */
 async function buildInto(program: JavaProgram, folder: string): Promise<void> {
   const building = `${folder}.building-${process.pid}`;
   const lib = join(building, 'lib');

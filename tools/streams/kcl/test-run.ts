@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connectKinesis, streamDirectory } from '@windlass/kinesis';
 import { createStream, must } from '@windlass/kinesis/testing';
 import { type StreamServers, standInAws } from '@windlass/testkit/streams';
+import { seconds } from '../commands/print.ts';
 import { produce } from '../producer/produce.ts';
 import { recordNames } from '../producer/produced-records.ts';
 import {
@@ -198,9 +199,7 @@ export class TestRun {
     return worker;
   }
 
-  /**
-   * Waits until this is stable. KCL's leader may still give leases to a worker that has stopped.
-   */
+  /** Waits until ownership is stable. KCL's leader may still give leases to a stopped worker. */
   async #whenOwned(label: string, beganMs: number): Promise<number> {
     let sinceMs: number | null = null;
     for (;;) {
@@ -276,10 +275,6 @@ function stepLine(step: StepReport): string {
     `gap ${seconds(step.gapMedianMs)} / ${seconds(step.gapMaxMs)}`,
   ];
   return `  ${step.label}: ${times.join(', ')}; ${step.owners}`;
-}
-
-function seconds(ms: number): string {
-  return `${(ms / 1_000).toFixed(1)} s`;
 }
 
 export function print(line: string): void {

@@ -21,9 +21,7 @@ export type PodsView = {
   readonly processes: readonly ProcessSeen[];
   /** Pods whose consumer a user runs in a terminal. */
   readonly held: ReadonlySet<string>;
-  /**
-   * When a process that exited unexpectedly may restart, by the pod's UID. Monotonic milliseconds.
-   */
+  /** When a crashed process may restart, by the pod's UID. Monotonic milliseconds. */
   readonly backoffUntilMs: ReadonlyMap<string, number>;
 };
 

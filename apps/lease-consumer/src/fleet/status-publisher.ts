@@ -1,6 +1,4 @@
-/**
- * Publishes this worker's status to the API over core NATS. Reading records never depends on it.
- */
+/** Publishes this worker's status to the API over core NATS. Best effort. */
 import { newUuid, systemClock } from '@windlass/base';
 import { getStreamName } from '@windlass/kinesis';
 import type { StreamConsumer } from '@windlass/kinesis-consumer';

@@ -70,9 +70,7 @@ export class Heartbeat {
     while (!(await this.send()) && !signal.aborted) await time.sleep(retryMs, signal);
   }
 
-  /**
-   * If the result has changed, sends a heartbeat immediately, because other workers wait for it.
-   */
+  /** Sends an extra heartbeat if reachability has changed, so that other workers can react. */
   async checkReachability(): Promise<void> {
     if (await this.#deps.reachability.check()) await this.send();
   }

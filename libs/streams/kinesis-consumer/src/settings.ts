@@ -7,9 +7,7 @@ export type ConsumerSettings = {
   /** ID of this process. Newer processes must have greater IDs, for example UUIDs of version 7. */
   readonly incarnation: string;
   readonly initialPosition: InitialPosition;
-  /**
-   * Other workers can take a lease if its counter hasn't changed for this long. Default as in KCL.
-   */
+  /** A lease expires if its counter hasn't changed for this long. Default as in KCL. */
   readonly failoverMs: number;
   /** Time between two reads of both tables, if nothing triggers an earlier one. */
   readonly surveyMs: number;

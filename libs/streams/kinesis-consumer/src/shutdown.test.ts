@@ -1,7 +1,4 @@
-/**
- * How workers stop: normally, during the start, while taking leases, or because another process has
- * the same name.
- */
+/** Workers that stop normally, during startup, while taking leases, or after being replaced. */
 import { hashKeyMax } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
 import { defaultSettings } from './settings.ts';

@@ -40,7 +40,9 @@ it('reads the tables in the cluster', async () => {
     `*port-forward*--namespace=test*--context=shared*) echo "Forwarding from 127.0.0.1:${port} -> 1"; exec sleep 60 ;;`,
   );
   expect(stderr).toBe('');
-  expect(stdout).toBe('In the namespace test of shared\nno worker has written anything yet\n');
+  expect(stdout).toBe(
+    'In the namespace test of shared\nNo worker has written to the metadata table yet.\n',
+  );
 });
 
 it('says if there are no streams in the cluster', async () => {

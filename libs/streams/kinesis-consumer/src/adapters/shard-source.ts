@@ -1,7 +1,4 @@
-/**
- * The shards of the stream: lists them, and reads each by polling or by subscriptions. Readers work
- * the same in both cases.
- */
+/** Lists the shards of the stream, and reads them by polling or enhanced fan-out. */
 import { fail, ok } from '@windlass/base';
 import {
   type FanOutConsumer,

@@ -19,18 +19,13 @@ import type { KclRows, KclWorkerRow, TableScan } from '../ports/index.ts';
 /** Three intervals of KCL's metrics (workerMetricsReporterFreqInMillis), or of lock renewals. */
 const rowsMs = 90_000;
 
-/**
- * Slightly more than one interval of KCL's metrics. A worker without a write for this long is dead.
- */
+/** A worker without a write for this long is dead. Just over one interval of KCL's metrics. */
 const deadMs = 35_000;
 
 /** A multiple of the failover time. KCL 2.x takes a lease after one failover time. */
 const leasesAfter = 3;
 
-/**
- * A multiple of the failover time. At 10 s, KCL 3.x first renews a lease 7.5 to 12 s after getting
- * it.
- */
+/** A multiple of the failover time. KCL 3.x first renews a lease after 0.75 to 1.2 of it. */
 const firstRenewalAfter = 2;
 
 /** Number of scans in which leases of an owner must have changed. */
@@ -118,9 +113,7 @@ export class KclPresence {
     return renewedMs === undefined || nowMs - renewedMs >= this.#failoverMs;
   }
 
-  /**
-   * The metrics row of a KCL worker that has stopped renewing while other KCL workers are alive.
-   */
+  /** The metrics of a KCL worker that has stopped renewing, while other KCL workers are alive. */
   findStaleRow(worker: string, nowMs: number): KclWorkerRow | null {
     if (!this.isLive || this.#isOurs(worker) || !this.#hasStoppedRenewing(worker, nowMs))
       return null;

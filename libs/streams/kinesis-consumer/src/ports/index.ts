@@ -24,9 +24,7 @@ export type Time = Clock & {
 export type ShardSource = {
   /** All shards that Kinesis still knows, open and closed. */
   readonly list: () => Promise<Result<readonly Shard[], Unavailable>>;
-  /**
-   * Time of the latest response from Kinesis, milliseconds since 1970. null before the first one.
-   */
+  /** Time of the latest Kinesis response, in ms since 1970. null before the first one. */
   readonly serviceMs: () => number | null;
   /** Buffer space to reserve for a shard's first read. Later reads use the size of the last one. */
   readonly firstReadBytes: number;

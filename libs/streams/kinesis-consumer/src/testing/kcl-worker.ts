@@ -264,9 +264,7 @@ export class KclWorkerModel {
     });
   }
 
-  /**
-   * Delays the action, so that other workers can write between this worker's read and its write.
-   */
+  /** Delays the action, so that other workers can write between the read and the write. */
   #decide(act: () => void): void {
     const { random, time } = this.#options;
     time.after(decisionMsMax * random.next(), () => {

@@ -1,7 +1,4 @@
-/**
- * Simulates requests from one process to one service. They can be delayed, lost, or applied after a
- * timeout.
- */
+/** Simulates the network between a process and a service. Requests can be delayed or lost. */
 import { fail, ok, type Random, type Result } from '@windlass/base';
 import type { VirtualProcess, VirtualTime } from './virtual-time.ts';
 

@@ -20,10 +20,7 @@ const unavailableAttemptsMax = 5;
 /** An account can make 5 calls per second (ListShards: 1,000), shared by all workers. */
 const retryDelays: BackoffPolicy = { initialMs: 100, maxMs: 3_000 };
 
-/**
- * Makes one attempt. Returns immediately when the signal aborts, even while the SDK reads the
- * response body.
- */
+/** Makes one attempt. Returns as soon as the signal aborts, even in the middle of a response. */
 export async function callOnce<Output>(
   send: Send<Output>,
   attemptTimeoutMs: number,

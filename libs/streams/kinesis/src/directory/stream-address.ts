@@ -1,7 +1,4 @@
-/**
- * How requests identify a stream: by its ARN if it is known, which also works for other accounts.
- * Otherwise, by its name.
- */
+/** Requests identify a stream by its ARN, which also works across accounts, or by its name. */
 import { assert } from '@windlass/base';
 
 export type StreamAddress = { readonly StreamARN: string } | { readonly StreamName: string };

@@ -50,9 +50,6 @@ export type StreamDirectory = {
     options: WaitOptions,
   ) => Promise<Result<null, KinesisFailure>>;
   readonly describe: (options: WaitOptions) => Promise<Result<StreamSummary, KinesisFailure>>;
-  /**
-   * Waits for ACTIVE. Returns `not-found` immediately, or `conflict` if the stream is being
-   * deleted.
-   */
+  /** Waits for ACTIVE. Fails with `not-found`, or `conflict` if the stream is being deleted. */
   readonly whenActive: (options: WaitOptions) => Promise<Result<StreamSummary, KinesisFailure>>;
 };

@@ -227,10 +227,7 @@ class FanOutReader implements ShardReader {
     };
   }
 
-  /**
-   * An event without a continuation number ends the shard if it has child shards, or if the shard
-   * is listed as closed.
-   */
+  /** Returns null unless the event has child shards, or the shard is listed as closed. */
   #childrenAtEnd({ ChildShards }: SubscribeToShardEvent): readonly ChildShard[] | null {
     const result = toChildShards(ChildShards ?? []);
     return result.length > 0 ? result : this.#source.closedShards.childrenIfClosed(this.shardId);

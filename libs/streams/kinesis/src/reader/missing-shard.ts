@@ -3,7 +3,7 @@
  * unread records are lost. If the stream is gone, this must not look like an end. The list of
  * shards shows which it is.
  */
-import type { Shard } from '@windlass/stream-model';
+import { findChildren, listParentIds, type Shard } from '@windlass/stream-model';
 import type { KinesisFailure } from '../calls/failure.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 import type { ShardEnd } from './responses.ts';
@@ -31,18 +31,12 @@ export async function checkMissingShard(
   return { kind: 'end', childShards: findChildShards(shardId, listed.value), isExpired: true };
 }
 
-/** In the order of the list. */
+/** Sorted by ID. */
 export function findChildShards(shardId: string, shards: readonly Shard[]): readonly ChildShard[] {
-  return shards
-    .filter((shard) => listParentIds(shard).includes(shardId))
-    .map((shard) => ({
-      shardId: shard.shardId,
-      parentShardIds: listParentIds(shard),
-      startingHashKey: shard.startingHashKey,
-      endingHashKey: shard.endingHashKey,
-    }));
-}
-
-function listParentIds({ adjacentParentShardId, parentShardId }: Shard): readonly string[] {
-  return [parentShardId, adjacentParentShardId].filter((id) => id !== null).toSorted();
+  return findChildren({ leaseKey: shardId }, shards).map((shard) => ({
+    shardId: shard.shardId,
+    parentShardIds: listParentIds(shard),
+    startingHashKey: shard.startingHashKey,
+    endingHashKey: shard.endingHashKey,
+  }));
 }

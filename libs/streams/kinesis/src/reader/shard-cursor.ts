@@ -42,9 +42,7 @@ export type Progress = {
 export class ShardCursor {
   #position: Position;
   #iterator: string | null = null;
-  /**
-   * The position only becomes a time if it is later than this. Otherwise, records would be repeated.
-   */
+  /** A timestamp position must be later than this. Otherwise, records would be repeated. */
   #sinceMs = 0;
   #behindMs = 0;
   /** Reads in a row that returned nothing, and got no closer to the end. */

@@ -44,9 +44,7 @@ export type ShardRead =
       readonly readUntilMs: number | null;
       /** True: the shard has ended. Further reads return the same, without records. */
       readonly isEnd: boolean;
-      /**
-       * Only with isEnd, sorted by ID. Empty if Kinesis doesn't return them: then list the shards.
-       */
+      /** Only with isEnd, sorted by ID. If Kinesis returns none, list the shards. */
       readonly childShards: readonly ChildShard[];
       /** Only with isEnd: the retention has deleted the shard before it was read completely. */
       readonly isExpired: boolean;

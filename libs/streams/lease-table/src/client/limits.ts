@@ -12,9 +12,7 @@ export const attemptDeadlineMs = 2_000;
  */
 export const callDeadlineMs = 6_000;
 
-/**
- * With delays from 50 ms that double, 6 attempts pick up to 1.5 s. Most throttling is over then.
- */
+/** With backoff from 50 ms, 6 attempts take up to 1.5 s, which outlasts most throttling. */
 export const attemptsMax = 6;
 export const retryInitialMs = 50;
 export const retryMaxMs = 1_000;

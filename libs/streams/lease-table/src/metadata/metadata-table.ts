@@ -181,10 +181,7 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
   };
 }
 
-/**
- * Replaces a damaged row. The condition is that it is still damaged in the same way, so only one of
- * many workers replaces it.
- */
+/** Replaces a damaged row if it is unchanged, so that only one worker repairs it. */
 function repairUpdate(broken: DynamodbRow, set: DynamodbRow): RowUpdate {
   const createdAt = broken['created_at'];
   return {

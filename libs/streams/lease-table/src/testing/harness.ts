@@ -15,9 +15,7 @@ import { withSortedSets } from './rows.ts';
 
 export const testCredentials = { accessKeyId: 'test', secretAccessKey: 'test' };
 
-/**
- * On a busy machine, a response can take seconds. Tests count the attempts, so none may time out.
- */
+/** Long enough for a busy machine. Tests count the attempts, so none may time out. */
 const responseMsMax = 60_000;
 
 export function connectTo(endpoint: string, { retry, ...more }: DynamodbOptions = {}): Dynamodb {

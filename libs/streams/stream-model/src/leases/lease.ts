@@ -29,10 +29,7 @@ export type Lease = {
   readonly startingHashKey: string | null;
   readonly endingHashKey: string | null;
   readonly throughputKBps: number | null;
-  /**
-   * Can belong to an older checkpoint, because KCL and operators write checkpoints without updating
-   * it.
-   */
+  /** Can belong to an older checkpoint, because KCL and operators don't update it. */
   readonly readUntil: ReadUntil | null;
 };
 

@@ -1,6 +1,4 @@
-/**
- * The maximum number of leases per worker, which the metadata table's coordinator row publishes.
- */
+/** The maximum number of leases per worker, as published in the coordinator row. */
 import { assert } from '@windlass/base';
 
 /** The published maximum is never higher than this. */

@@ -1,5 +1,6 @@
 /** Checks whether a hash key is in a shard's range. Keys have 16 bytes, in big-endian order. */
 import { assert } from '@windlass/base';
+import { hashKeyMax } from '../shards/hash-range.ts';
 import type { Md5, ShardHashRange } from './types.ts';
 import { decodeUtf8 } from './wire.ts';
 
@@ -11,7 +12,6 @@ export type HashKeyMatcher = {
   readonly ofExplicitKey: (digits: Uint8Array) => KeyMatch;
 };
 
-const hashKeyMax = 2n ** 128n - 1n;
 const explicitKeyPattern = /^\d+$/;
 /** The digits of 2^128 - 1. The limit also avoids the conversion of very long keys. */
 const explicitKeyDigitsMax = 39;

@@ -11,7 +11,7 @@
  */
 
 /**
- * Returns 16 bytes. The caller provides this function, because a pure package can't import
+ * Returns 16 bytes. Injected, because a pure package can't import
  * `node:crypto`.
  */
 export type Md5 = (bytes: Uint8Array) => Uint8Array;

@@ -11,12 +11,8 @@ export {
   trimHorizon,
 } from './checkpoint.ts';
 export { leasesToDelete } from './finished-leases.ts';
-export {
-  coversHashRange,
-  hashKeyMax,
-  isHashKey,
-} from './hash-range.ts';
-export { runnable } from './lineage.ts';
+export { coversHashRange, hashKeyMax, isHashKey } from './hash-range.ts';
+export { findChildren, listParentIds, runnable } from './lineage.ts';
 export {
   leasesAtShardEnd,
   leasesToCreate,
