@@ -25,7 +25,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Windlass gave up on changes. Open dead letters: {{ $value }}."
+          summary: "{{ $value }} change(s) failed after all retries. Replay or drop the dead letters."
           runbook_url: https://windlass.example.com/runbooks/dead-letters
       - alert: WindlassWatcherStale
         expr: min by (cluster, region, namespace, job) (windlass_kube_watch_signal_age_seconds{resource="deployments"}) > 60
@@ -33,7 +33,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: No watcher has heard from Kubernetes for {{ $value | humanizeDuration }}.
+          summary: No watcher has received an update from Kubernetes for {{ $value | humanizeDuration }}.
           runbook_url: https://windlass.example.com/runbooks/watcher-stale
       - alert: WindlassWatcherQueueGrows
         expr: max by (cluster, region, namespace, job) (windlass_watcher_waiting > 100 and delta(windlass_watcher_waiting[2m]) > 0)
@@ -59,7 +59,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Operations on databases are past their deadline: {{ $value }}."
+          summary: "{{ $value }} database operation(s) exceeded the deadline."
           runbook_url: https://windlass.example.com/runbooks/operation-stuck
       - alert: WindlassNoReconcilerLeads
         expr: max by (cluster, region, namespace, job) (windlass_reconciler_leads) == 0
@@ -67,7 +67,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: No reconciler is the leader, so direct edits of databases are not repaired.
+          summary: The reconciler has no leader, so database drift is not being repaired.
           runbook_url: https://windlass.example.com/runbooks/no-leader
       - alert: WindlassDatabasesUnseen
         expr: max by (cluster, region, namespace, job) (windlass_database_differences{action="unseen"}) > 0
@@ -75,7 +75,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Databases that the reconciler cannot read in the cluster: {{ $value }}."
+          summary: The reconciler cannot read {{ $value }} database(s) in the cluster.
           runbook_url: https://windlass.example.com/runbooks/no-leader
       - alert: WindlassRepairsHeldBack
         expr: max by (cluster, region, namespace, job) (windlass_repairs_held_back) > 0
@@ -102,7 +102,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Nodes of the lock manager that do not answer the leader: {{ $value }}."
+          summary: "{{ $value }} lock manager node(s) stopped responding to the leader."
           runbook_url: https://windlass.example.com/runbooks/lock-node-lost
       - alert: WindlassLockDiskSlow
         expr: histogram_quantile(0.99, rate(windlass_lockmgr_log_sync_seconds_bucket[2m])) > 0.05
@@ -118,7 +118,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: GLOBAL locks do not work in this region, because it knows no leader of all regions.
+          summary: GLOBAL locks are unavailable in this region, because it has no cross-region leader.
           runbook_url: https://windlass.example.com/runbooks/region-lost
       - alert: WindlassLockRegionLost
         expr: min by (cluster, namespace, job) (windlass_lockmgr_regions_may_be_lost) == 0 and count by (cluster, namespace, job) (windlass_lockmgr_regions_may_be_lost) >= 3
@@ -126,7 +126,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: A region of the lock manager is lost. If another one fails, GLOBAL locks stop working.
+          summary: A lock manager region is down. One more failure would make GLOBAL locks unavailable.
           runbook_url: https://windlass.example.com/runbooks/region-lost
   - name: windlass-streams
     rules:
@@ -144,7 +144,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: A shard is {{ $value | humanizeDuration }} behind, more than half of the time that Kinesis keeps records.
+          summary: A shard is {{ $value | humanizeDuration }} behind, more than half of the Kinesis retention period.
           runbook_url: https://windlass.example.com/runbooks/stream-lag-grows
       - alert: WindlassStreamRecordsLost
         expr: sum by (cluster, region, namespace, job) (increase(windlass_stream_lost_total[1h]) > 0 or (windlass_stream_lost_total unless last_over_time(windlass_stream_lost_total[1h] offset 1h))) > 0
@@ -152,7 +152,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Kinesis has deleted records before they were read.
+          summary: Records expired in Kinesis before they were read.
           runbook_url: https://windlass.example.com/runbooks/stream-lag-grows
       - alert: WindlassStreamShardStalled
         expr: max by (cluster, region, namespace, job) (windlass_stream_seconds_since_success) > 60
@@ -168,7 +168,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Open shards that no worker reads: {{ $value }}."
+          summary: No worker is reading {{ $value }} open shard(s).
           runbook_url: https://windlass.example.com/runbooks/stream-lag-grows
       - alert: WindlassStreamOutputFull
         expr: max by (cluster, region, namespace, job) (windlass_stream_output_bytes / (windlass_stream_output_bytes_max > 0)) > 0.8
@@ -184,7 +184,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Shards above the maximum of all workers together: {{ $value }}."
+          summary: The stream has {{ $value }} more shard(s) than the lease limits of all workers allow.
           runbook_url: https://windlass.example.com/runbooks/stream-overflow
       - alert: WindlassStreamShardsUnread
         expr: max by (cluster, region, namespace, job) (windlass_stream_leases_unread) > 0
@@ -192,7 +192,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Shards that are not read, because all workers are at their maximum: {{ $value }}."
+          summary: "{{ $value }} shard(s) cannot be read, because all workers are at their lease limit."
           runbook_url: https://windlass.example.com/runbooks/stream-overflow
       - alert: WindlassStreamLeasesLost
         expr: sum by (cluster, region, namespace, job) (increase(windlass_stream_lease_moves_total{kind="lost"}[5m])) > 0
@@ -208,7 +208,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Workers keep handing over leases, although none has started.
+          summary: Workers keep handing over leases, although no worker has started recently.
           runbook_url: https://windlass.example.com/runbooks/stream-leases-thrash
       - alert: WindlassStreamTwoWriters
         expr: sum by (cluster, region, namespace, job) (increase(windlass_stream_overtaken_total[5m])) > 0
@@ -224,7 +224,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: DynamoDB throttles the requests of the workers.
+          summary: DynamoDB is throttling requests from the workers.
           runbook_url: https://windlass.example.com/runbooks/stream-table-throttled
   - name: windlass
     rules:
@@ -234,7 +234,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No process of {{ $labels.app }} answers Prometheus.
+          summary: Prometheus cannot scrape any instance of {{ $labels.app }}.
           runbook_url: https://windlass.example.com/runbooks/process-down
       - alert: WindlassNotScraped
         expr: absent_over_time(windlass_build_info[1d])
@@ -242,7 +242,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: Prometheus has no metrics of Windlass, so no other alert can fire.
+          summary: Prometheus has no Windlass metrics, so no other alert can fire.
           runbook_url: https://windlass.example.com/runbooks/process-down
       - alert: WindlassPostgresDown
         expr: max by (cluster, region, namespace, job) (windlass_postgres_readable) == 0
@@ -250,7 +250,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: The API cannot use PostgreSQL, so it accepts no requests.
+          summary: PostgreSQL is unavailable, so the API cannot accept requests.
           runbook_url: https://windlass.example.com/runbooks/postgres-down
       - alert: WindlassNatsDown
         expr: max by (cluster, region, namespace, job) (windlass_nats_connected) == 0
@@ -258,7 +258,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: No process of {{ $labels.job }} is connected to NATS.
+          summary: No instance of {{ $labels.job }} is connected to NATS.
           runbook_url: https://windlass.example.com/runbooks/nats
       - alert: WindlassChangesNotApplied
         expr: max by (cluster, region, namespace, job) (windlass_changes_stalled_seconds) > 60

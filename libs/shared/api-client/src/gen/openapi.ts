@@ -182,7 +182,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a deployment
-         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. The event `warning` names a pod whose log has failed, and `end` says why the stream ends. Each read is in the audit trail.
+         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
          */
         get: operations["getDeploymentLogs"];
         put?: never;
@@ -376,7 +376,7 @@ export interface paths {
         };
         /**
          * Follow changes
-         * @description Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. After a `gap`, events are missing: read the current state again. To resume a stream, send Last-Event-ID.
+         * @description Server-sent events for your resources and those of your teams (for admins: of all users), or for a single request, deployment or database. The first event is `ready`. A `gap` event means that events were lost: read the current state again. To resume a stream, send Last-Event-ID.
          */
         get: operations["streamEvents"];
         put?: never;
@@ -477,7 +477,7 @@ export interface paths {
         };
         /**
          * Read the audit trail
-         * @description Your changes and refused calls, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.
+         * @description Your changes and rejected requests, and the changes in the namespaces of your teams, newest first. Admins get the entries of all users.
          */
         get: operations["listAudit"];
         put?: never;
@@ -728,7 +728,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a database
-         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. The event `warning` names a pod whose log has failed, and `end` says why the stream ends. Each read is in the audit trail.
+         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
          */
         get: operations["getDatabaseLogs"];
         put?: never;
@@ -868,7 +868,7 @@ export interface paths {
         };
         /**
          * Get your groups, teams and namespaces
-         * @description Start here if you get 404 for something of your team.
+         * @description Start here if you get 404 for a resource of your team.
          */
         get: operations["getMe"];
         put?: never;
@@ -3112,7 +3112,7 @@ export interface components {
         /** @description A pod of a deployment or database. */
         Pod: {
             name: string;
-            /** @description The last revision of the deployment that wanted this pod. Null if it is unknown, and for databases. */
+            /** @description The last revision of the deployment that this pod belongs to. Null if it is unknown, and for databases. */
             revision: number | null;
             /** @description Pending, Running, Succeeded, Failed or Unknown. */
             phase: string;
@@ -3124,9 +3124,9 @@ export interface components {
             node: string | null;
             /** @description The IP address; null until it has one. */
             podIp: string | null;
-            /** @description Why it does not run, such as CrashLoopBackOff; null if it runs. */
+            /** @description Why the pod is not running, such as CrashLoopBackOff; null if it is. */
             reason: string | null;
-            /** @description The reason as text. */
+            /** @description A human-readable description of the reason. */
             message: string | null;
             /** @description If the pod waits for an init container, that one comes first. */
             containers: {
@@ -3137,7 +3137,7 @@ export interface components {
                 state: string;
                 /** @description Why it is in that state. */
                 reason: string | null;
-                /** @description The reason as text. */
+                /** @description A human-readable description of the reason. */
                 message: string | null;
                 /** @description Exit code of the last run; null: none. */
                 exitCode: number | null;
@@ -3158,7 +3158,7 @@ export interface components {
             /** @description Always null, because there is only one page. */
             nextCursor: null;
         };
-        /** @description A Kubernetes event of a deployment or its parts. */
+        /** @description A Kubernetes event related to a deployment or database. */
         ClusterEvent: {
             /** @description The object that the event belongs to. */
             object: {
@@ -3310,11 +3310,11 @@ export interface components {
             action: string;
             /** @description The target of the action. */
             target: string;
-            /** @description The namespace of the target; null for refusals and old entries. */
+            /** @description The namespace of the target; null for rejections and old entries. */
             namespace: string | null;
-            /** @description The revision that the action has created. */
+            /** @description The revision that the action created. */
             revision: number | null;
-            /** @description `accepted`, or the code of the refusal. */
+            /** @description `accepted`, or the error code of the rejection. */
             outcome: string;
             /** @description The address of the client. */
             remoteAddress: string | null;
@@ -4123,16 +4123,16 @@ export interface components {
         };
         /** @description The caller, as the API sees it. */
         Me: {
-            /** @description Your user ID, as `windlass.dev/users` must name it. */
+            /** @description Your user ID, as used in `windlass.dev/users`. */
             userId: string;
             /**
              * @description Your role.
              * @enum {string}
              */
             role: "user" | "viewer" | "admin";
-            /** @description Your groups, as `windlass.dev/groups` must name them. */
+            /** @description Your groups, as used in `windlass.dev/groups`. */
             groups: string[];
-            /** @description You are in too many groups, so some or all are missing, and give no access. */
+            /** @description True if you are in too many groups. The omitted groups grant no access. */
             groupsOmitted: boolean;
             /** @description The teams in which you are a member. */
             teams: string[];
@@ -4140,12 +4140,12 @@ export interface components {
             namespaces: {
                 /** @description For shared namespaces, `*` is a wildcard. */
                 name: string;
-                /** @description Null: a shared namespace, in which you only see your own. */
+                /** @description Null: a shared namespace, in which you only see your own resources. */
                 team: string | null;
                 /** @description Host names that `ingress` can use. */
                 hosts: string[];
             }[];
-            /** @description The jobs that are connected to this API. Streams are, once a consumer has reported. */
+            /** @description The features that are available through this API. `streams` appears once a consumer has reported its status. */
             jobs: ("deployments" | "databases" | "locks" | "streams")[];
             /** @description Used if a request names no namespace. */
             defaultNamespace: string;
@@ -5737,21 +5737,21 @@ export interface operations {
     getDeploymentLogs: {
         parameters: {
             query?: {
-                /** @description Name of the pod. Default: the one that is in trouble, or else the newest. */
+                /** @description Name of the pod. Default: an unhealthy pod, otherwise the newest. */
                 pod?: string;
-                /** @description Reads up to 10 pods, those in trouble first. Each line begins with its pod and a space. */
+                /** @description Reads up to 10 pods, unhealthy ones first. Each line is prefixed with the pod name and a space. */
                 allPods?: boolean;
-                /** @description Name of the container. Default: the one that is in trouble, or else the main one. */
+                /** @description Name of the container. Default: a failing container, otherwise the main one. */
                 container?: string;
                 /** @description Number of lines from the end, for each pod. */
                 tailLines?: number;
-                /** @description Only lines from the last seconds. */
+                /** @description Maximum age of the lines, in seconds. */
                 sinceSeconds?: number;
                 /** @description Returns the log of the container before its last restart. */
                 previous?: boolean;
-                /** @description Adds the time to each line. */
+                /** @description Adds a timestamp to each line. */
                 timestamps?: boolean;
-                /** @description Also sends new lines, for at most an hour, as server-sent events. */
+                /** @description Streams new lines as server-sent events, for at most an hour. */
                 follow?: boolean;
             };
             header?: never;
@@ -5770,7 +5770,7 @@ export interface operations {
                     "X-Pod"?: string;
                     /** @description The container that was read in each of them. */
                     "X-Container"?: string;
-                    /** @description The number of all pods, also those that were not read. */
+                    /** @description The total number of pods, whether read or not. */
                     "X-Pod-Count"?: string;
                     [name: string]: unknown;
                 };
@@ -7744,7 +7744,7 @@ export interface operations {
     listAudit: {
         parameters: {
             query?: {
-                /** @description Only what this user did. Only admins, viewers and members of teams can select other users. */
+                /** @description Only entries of this user. Only admins, viewers and members of teams can select other users. */
                 user?: string;
                 /** @description Only entries with this target, such as the name of a deployment. */
                 target?: string;
@@ -9471,21 +9471,21 @@ export interface operations {
     getDatabaseLogs: {
         parameters: {
             query?: {
-                /** @description Name of the pod. Default: the one that is in trouble, or else the newest. */
+                /** @description Name of the pod. Default: an unhealthy pod, otherwise the newest. */
                 pod?: string;
-                /** @description Reads up to 10 pods, those in trouble first. Each line begins with its pod and a space. */
+                /** @description Reads up to 10 pods, unhealthy ones first. Each line is prefixed with the pod name and a space. */
                 allPods?: boolean;
-                /** @description Name of the container. Default: the one that is in trouble, or else the main one. */
+                /** @description Name of the container. Default: a failing container, otherwise the main one. */
                 container?: string;
                 /** @description Number of lines from the end, for each pod. */
                 tailLines?: number;
-                /** @description Only lines from the last seconds. */
+                /** @description Maximum age of the lines, in seconds. */
                 sinceSeconds?: number;
                 /** @description Returns the log of the container before its last restart. */
                 previous?: boolean;
-                /** @description Adds the time to each line. */
+                /** @description Adds a timestamp to each line. */
                 timestamps?: boolean;
-                /** @description Also sends new lines, for at most an hour, as server-sent events. */
+                /** @description Streams new lines as server-sent events, for at most an hour. */
                 follow?: boolean;
             };
             header?: never;
@@ -9504,7 +9504,7 @@ export interface operations {
                     "X-Pod"?: string;
                     /** @description The container that was read in each of them. */
                     "X-Container"?: string;
-                    /** @description The number of all pods, also those that were not read. */
+                    /** @description The total number of pods, whether read or not. */
                     "X-Pod-Count"?: string;
                     [name: string]: unknown;
                 };
