@@ -134,11 +134,11 @@ it('logs failed logins with address, claimed user and reason', async () => {
       /^login_failed remote_address=192\.0\.2\.1 claimed_user=alice reason=".*trusted proxy/,
     ),
     expect.stringMatching(
-      /^login_failed remote_address=127\.0\.0\.1 claimed_user="" reason=".*missing/,
+      /^login_failed remote_address=127\.0\.0\.1 claimed_user="" reason="No user ID/,
     ),
     expect.stringMatching(/^login_failed .* reason=".*evil\.example/),
-    expect.stringMatching(/^login_failed .* reason=".*another site/),
-    expect.stringMatching(/^login_failed .* claimed_user="a b" reason=".*not a valid user ID/),
+    expect.stringMatching(/^login_failed .* reason="Cross-site/),
+    expect.stringMatching(/^login_failed .* claimed_user="a b" reason="The user ID is not valid/),
   ]);
 });
 

@@ -97,7 +97,7 @@ test('a rollout has a line for each revision with pods, and always one for the c
     rolloutLines({ revision, replicas }, pods).map(({ name, text }) => `${name}: ${text}`);
   expect(lines(41, 1)).toEqual([
     'rev 41: 0 of 1 ready',
-    'rev 40: 2 ready, serve',
+    'rev 40: 2 ready, serving traffic',
     'unmanaged: 0 of 1 ready',
   ]);
   expect(lines(42, 3)[0]).toBe('rev 42: no pods, 3 desired');
