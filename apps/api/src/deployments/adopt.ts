@@ -54,5 +54,5 @@ async function acceptAdoption(
   const context = toWriteContext(command, `${Operation.Adopt} ${identifier}`, body);
   using slot = deps.waits.reserve(command);
   const outcome = await acceptCreation(deps, context, creation);
-  return completeChange(deps, command, slot, outcome);
+  return await completeChange(deps, command, slot, outcome);
 }

@@ -83,7 +83,7 @@ export async function changeDeployment(
     if (!planned.ok) return { kind: 'rejected', error: planned.error };
     return addRevision(tx, locked, input, planned.value);
   });
-  return completeChange(deps, command, slot, outcome);
+  return await completeChange(deps, command, slot, outcome);
 }
 
 /** Computes the new spec, and checks it against the policy where the operation needs that. */

@@ -29,7 +29,7 @@ export async function createDeployment(
   if (creation.rejection !== null && !(await isKeyUsed(deps, context))) throw creation.rejection;
   using slot = deps.waits.reserve(command);
   const outcome = await acceptCreation(deps, context, creation);
-  return completeChange(deps, command, slot, outcome);
+  return await completeChange(deps, command, slot, outcome);
 }
 
 /**

@@ -304,9 +304,10 @@ describe('?wait', () => {
 
   it('rejects too many waits before anything is queued', async () => {
     const own = await startTestApi({ env: { WAITS_MAX: '2' } });
-    const post = (identifier: string) =>
+    const post = (identifier: string, signal?: AbortSignal) =>
       own.call('alice', 'POST', `${create}?wait=applied&timeoutSeconds=50`, {
         body: { identifier, image: 'nginx:1' },
+        ...(signal && { signal }),
       });
     try {
       const first = post('one');
@@ -323,6 +324,19 @@ describe('?wait', () => {
       await finishOldestRevision(own, 'one');
       expect((await first).body.waited.outcome).toBe('applied');
       expect((await own.call('alice', 'GET', requests)).body.items).toHaveLength(1);
+      // A client that disconnects frees its slot.
+      const applied = `${requests}/${(await first).body.id}?wait=applied`;
+      const hasStatus = async (status: number) =>
+        (await own.call('alice', 'GET', applied)).status === status;
+      const client = new AbortController();
+      const abandoned = post('three', client.signal).catch(() => null);
+      await eventually(
+        async () => (await own.call('alice', 'GET', requests)).body.items.length === 2,
+      );
+      expect(await hasStatus(429)).toBe(true);
+      client.abort();
+      await abandoned;
+      await eventually(() => hasStatus(200));
     } finally {
       await own.stop();
     }

@@ -50,7 +50,7 @@ export async function putDeployment(
   if (outcome === null) {
     checkPrecondition(command, 'deployment', null);
     const creation = await checkCreation(deps, command.caller, { ...body, identifier });
-    if (command.isDryRun) return dryRunCreation(deps, command.caller, creation);
+    if (command.isDryRun) return await dryRunCreation(deps, command.caller, creation);
     if (creation.rejection !== null) throw creation.rejection;
     outcome = await acceptCreation(deps, input, creation);
     if (outcome.kind === 'identifier-taken') {
@@ -59,7 +59,7 @@ export async function putDeployment(
       if (outcome === null) throw identifierTaken(null);
     }
   }
-  return completeChange(deps, command, slot, outcome);
+  return await completeChange(deps, command, slot, outcome);
 }
 
 /**

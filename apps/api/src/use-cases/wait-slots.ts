@@ -14,7 +14,10 @@ const spacingMs = 10;
 
 type WaitCommand = Pick<Command, 'caller' | 'wait'>;
 
-/** Both methods return null if the command doesn't wait. Declare the slot with `using`. */
+/**
+ * Both methods return null if the command doesn't wait. Declare the slot with `using`, and await
+ * the wait in that scope: returning its promise would release the slot too early.
+ */
 export type WaitSlots = {
   /**
    * Call this before saving a change, so that a request that can't wait has no side effects.
