@@ -40,7 +40,7 @@ export async function finishOldestRevision(
                     stream: 'TEST',
                     subject: `test.${identifier}`,
                     payload: new Uint8Array([1, 2, 3]),
-                    reason: 'all attempts failed',
+                    reason: 'it did not work, often',
                     attempts: 5,
                   }
                 : null,
