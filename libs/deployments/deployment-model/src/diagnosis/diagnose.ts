@@ -224,7 +224,7 @@ function explainChange(context: Context): Finding | null {
   const finding = {
     severity: problem === null ? 'none' : 'warning',
     since,
-    causes: [`The change is ${formatRevision(revision, nowMs)}`],
+    causes: [`Affected change: ${formatRevision(revision, nowMs)}`],
   } as const;
   if (problem?.kind === 'overdue') {
     return {

@@ -118,7 +118,8 @@ function checkOutage({
     state: error === undefined ? 'silent' : 'unable',
     sinceMs,
     title: `No records have been read for ${formatAge(nowMs - sinceMs)}`,
-    summary: error ?? `${subject} crashed or cannot reach NATS`,
+    summary:
+      error === undefined ? `${subject} crashed or cannot reach NATS` : `Last error: ${error}`,
     ...warnOfLoss(retentionSeconds ? retentionSeconds - lagSeconds : null),
   };
 }

@@ -198,7 +198,9 @@ describe('workers', () => {
     api.send('a', { ...stopped, fleet: undefined, error: 'access denied' });
     api.pass(30);
     api.send('a', { phase: 'starting', fleet: undefined, incarnation: '2' });
-    expect(api.render()).toBe('critical: No records have been read for 30 s | access denied');
+    expect(api.render()).toBe(
+      'critical: No records have been read for 30 s | Last error: access denied',
+    );
     api.send('b');
     expect(api.render()).toBe('warning: 1 worker is unhealthy | Worker a: access denied');
     api.send('a', { incarnation: '2' });
