@@ -67,5 +67,6 @@ export type PodTemplate = Json<k8s.V1PodTemplateSpec>;
 export type PolicyRule = Json<k8s.V1PolicyRule>;
 export type Probe = Json<k8s.V1Probe>;
 export type SecurityContext = Json<k8s.V1SecurityContext>;
+export type Toleration = Json<k8s.V1Toleration>;
 export type VolumeMount = Json<k8s.V1VolumeMount>;
 export type Volume = Json<k8s.V1Volume>;

@@ -247,7 +247,7 @@ const writableProperties = {
   image: imageSchema,
   replicas: replicasSchema,
   ...specProperties,
-} satisfies Record<Exclude<keyof DeploymentSpec, 'paused' | 'restartedAt'>, TSchema>;
+} satisfies Partial<Record<keyof DeploymentSpec, TSchema>>;
 
 /** Only operations set these. */
 const operatedProperties = {

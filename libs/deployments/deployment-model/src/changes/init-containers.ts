@@ -3,11 +3,11 @@
  * added to them and a spec can't have.
  */
 import type { Container, PodSpec } from '@windlass/kube-types';
+import type { ContainerFields } from '../pod/index.ts';
 import {
   containerName,
   type DeploymentIdentity,
   foreignInitParts,
-  type InitContainer,
   isSameInit,
   keptMount,
 } from '../spec/index.ts';
@@ -62,7 +62,7 @@ function withForeignFields(wanted: Container, pod: PodSpec, identity: Deployment
   };
 }
 
-const specFields: Readonly<Record<keyof InitContainer, true>> = {
+const specFields: Partial<Record<keyof ContainerFields, true>> = {
   name: true,
   image: true,
   command: true,

@@ -1,6 +1,7 @@
 /** Init containers have the same rules for images and Pod Security as the main container. */
 import { canonicalJson } from '@windlass/base';
-import { type DeploymentSpec, type InitContainer, within } from '../spec/index.ts';
+import type { ContainerFields } from '../pod/index.ts';
+import { type DeploymentSpec, within } from '../spec/index.ts';
 import { imageViolations } from './images.ts';
 import { podSecurityViolations } from './pod-security.ts';
 import type { SafetyPolicy, Violation } from './policy.ts';
@@ -27,7 +28,7 @@ export function initContainerViolations(
 
 /** With what it inherits from the pod. */
 function asMainContainer(
-  { image, securityContext }: InitContainer,
+  { image, securityContext }: ContainerFields,
   spec: DeploymentSpec,
 ): DeploymentSpec {
   const {

@@ -1,6 +1,6 @@
 /** Keeps the pods of users away from the nodes on which the cluster itself runs. */
-import type { PodTemplate } from '@windlass/kube-types';
-import type { DeploymentSpec, Toleration } from '../spec/index.ts';
+import type { PodTemplate, Toleration } from '@windlass/kube-types';
+import type { DeploymentSpec } from '../spec/index.ts';
 import type { Violation } from './policy.ts';
 
 const rule = 'Reserved Nodes';

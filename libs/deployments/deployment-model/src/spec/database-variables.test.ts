@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import type { DatabaseKey } from '../pod/index.ts';
+import { databaseKeys } from '../pod/index.ts';
 import {
   type DatabaseConnection,
   databaseNames,
@@ -9,7 +11,6 @@ import {
 } from './database-variables.ts';
 import { toDeployment } from './deployment-manifest.ts';
 import { nobody } from './runs-the-same.ts';
-import { type DatabaseKey, databaseKeys } from './types.ts';
 
 const secret = { name: 'orders-x-auth', usernameKey: 'user', passwordKey: 'pass' };
 const orders = {

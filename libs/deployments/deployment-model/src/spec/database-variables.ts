@@ -4,7 +4,7 @@
  * again, also to a region where the database has another address.
  */
 import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
-import type { DatabaseKey, EnvironmentVariable } from './types.ts';
+import type { DatabaseKey, EnvironmentVariable } from '../pod/index.ts';
 
 /** Each one costs a query. */
 export const databasesPerSpecMax = 20;

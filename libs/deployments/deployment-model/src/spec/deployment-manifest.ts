@@ -9,6 +9,12 @@ import type {
   PodSecurityContext,
   Volume as PodVolume,
 } from '@windlass/kube-types';
+import type {
+  ContainerFields,
+  EnvironmentVariable,
+  SecurityContext,
+  Volume,
+} from '../pod/index.ts';
 import type { DeploymentManifest, PodManifest } from './manifest-types.ts';
 import {
   annotationNames,
@@ -19,16 +25,7 @@ import {
   selectorLabels,
 } from './names.ts';
 import { present, presentOrNothing } from './present.ts';
-import type {
-  ContainerFields,
-  DeploymentIdentity,
-  DeploymentSpec,
-  EnvironmentVariable,
-  InitContainer,
-  SecurityContext,
-  Strategy,
-  Volume,
-} from './types.ts';
+import type { DeploymentIdentity, DeploymentSpec, Strategy } from './types.ts';
 
 /**
  * @param selector that of the Deployment, if it exists. Pods only get our labels at its creation, because a new label
@@ -133,7 +130,7 @@ function container(spec: DeploymentSpec, identity: DeploymentIdentity): Containe
   });
 }
 
-function initContainer(wanted: InitContainer): Container {
+function initContainer(wanted: ContainerFields): Container {
   return present<Container>({
     name: wanted.name,
     ...containerFields(wanted),
@@ -142,7 +139,7 @@ function initContainer(wanted: InitContainer): Container {
   });
 }
 
-function containerFields(wanted: ContainerFields) {
+function containerFields(wanted: Omit<ContainerFields, 'name'>) {
   return {
     image: wanted.image,
     command: nonEmpty(wanted.command),

@@ -1,6 +1,7 @@
 /** What a revision changes, in the words of the spec. `diffManifests` does this for Kubernetes objects. */
 import { isObject } from '@windlass/base';
-import type { DeploymentSpec, EnvironmentVariable } from './types.ts';
+import type { EnvironmentVariable } from '../pod/index.ts';
+import type { DeploymentSpec } from './types.ts';
 
 export type SpecDifference = {
   /** Such as `image`, `env.DB_URL` or `resources.limits.memory`. */

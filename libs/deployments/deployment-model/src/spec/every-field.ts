@@ -6,7 +6,7 @@ const quantities = { cpu: '1', memory: '1' };
 const probe = { tcpSocket: { port: 1 }, exec: { command: [''] } };
 
 /** A spec that sets every field, to a value that no real spec has. */
-export const everyField: Required<DeploymentSpec> = {
+export const everyField: DeploymentSpec = {
   image: '',
   replicas: -1,
   ports: [{ containerPort: 1 }],

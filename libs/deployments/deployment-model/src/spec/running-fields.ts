@@ -10,8 +10,8 @@ import type {
   Volume,
   VolumeMount,
 } from '@windlass/kube-types';
+import type { EnvironmentVariable } from '../pod/index.ts';
 import { isUserName } from './checks/metadata.ts';
-import type { EnvironmentVariable } from './types.ts';
 
 type Field =
   | 'command'

@@ -1,8 +1,9 @@
 import { canonicalJson, parseQuantityNanos } from '@windlass/base';
 import type { PodTemplate } from '@windlass/kube-types';
+import type { Quantities, Resources } from '../pod/index.ts';
 import { toDeployment } from './deployment-manifest.ts';
 import { readRunningFields } from './running-fields.ts';
-import type { DeploymentSpec, Quantities, Resources } from './types.ts';
+import type { DeploymentSpec } from './types.ts';
 
 /** For manifests that are only compared. */
 export const nobody = {

@@ -1,12 +1,13 @@
 /** Environment variables and image pull secrets. */
 import type { SpecProblem } from '@windlass/base';
+import type { ContainerFields } from '../../pod/index.ts';
 import { duplicateProblems, exactlyOneProblem } from '../spec-problem.ts';
-import type { ContainerFields, DeploymentSpec } from '../types.ts';
+import type { DeploymentSpec } from '../types.ts';
 
 export function environmentProblems({
   env = [],
   envFrom = [],
-}: ContainerFields): readonly SpecProblem[] {
+}: Pick<ContainerFields, 'env' | 'envFrom'>): readonly SpecProblem[] {
   return [
     ...env.flatMap((variable, index) => [
       ...nameProblems(variable.name, `env[${index}].name`),

@@ -1,7 +1,8 @@
 /** Init containers. They have the same rules as the main container. */
 import type { SpecProblem } from '@windlass/base';
+import type { ContainerFields } from '../../pod/index.ts';
 import { duplicateProblems, within } from '../spec-problem.ts';
-import type { DeploymentSpec, InitContainer } from '../types.ts';
+import type { DeploymentSpec } from '../types.ts';
 import { environmentProblems } from './environment.ts';
 import { resourceProblems } from './resources.ts';
 import { securityProblems } from './security.ts';
@@ -23,7 +24,7 @@ export function initContainerProblems({
   ];
 }
 
-function containerProblems(container: InitContainer): readonly SpecProblem[] {
+function containerProblems(container: ContainerFields): readonly SpecProblem[] {
   const mounts = container.volumeMounts ?? [];
   return [
     ...environmentProblems(container),

@@ -1,7 +1,8 @@
 /** Liveness, readiness and startup probes. */
 import type { SpecProblem } from '@windlass/base';
+import type { Probe } from '@windlass/kube-types';
 import { exactlyOneProblem } from '../spec-problem.ts';
-import type { DeploymentSpec, Probe } from '../types.ts';
+import type { DeploymentSpec } from '../types.ts';
 import { portNames } from './ports.ts';
 
 const probeFields = ['livenessProbe', 'readinessProbe', 'startupProbe'] as const;

@@ -1,15 +1,15 @@
 /** Resource requests and limits. */
 
 import { parseQuantityNanos, type SpecProblem } from '@windlass/base';
+import type { ContainerFields, Quantities } from '../../pod/index.ts';
 import { memberPath } from '../spec-problem.ts';
-import type { ContainerFields, Quantities } from '../types.ts';
 import { isQualifiedName } from './metadata.ts';
 
 const plainNames: ReadonlySet<string> = new Set(['cpu', 'memory', 'ephemeral-storage']);
 const nanosPerUnit = 10n ** 9n;
 const nanosPerMilli = 10n ** 6n;
 
-export function resourceProblems(spec: ContainerFields): readonly SpecProblem[] {
+export function resourceProblems(spec: Pick<ContainerFields, 'resources'>): readonly SpecProblem[] {
   const requests = spec.resources?.requests ?? {};
   const limits = spec.resources?.limits ?? {};
   return [

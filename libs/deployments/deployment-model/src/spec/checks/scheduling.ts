@@ -1,7 +1,8 @@
 /** The node selector and the tolerations. */
 import type { SpecProblem } from '@windlass/base';
+import type { Toleration } from '@windlass/kube-types';
 import { memberPath, within } from '../spec-problem.ts';
-import type { DeploymentSpec, Toleration } from '../types.ts';
+import type { DeploymentSpec } from '../types.ts';
 import { labelValueProblems, qualifiedNameProblems } from './metadata.ts';
 
 export function schedulingProblems({

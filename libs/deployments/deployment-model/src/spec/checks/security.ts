@@ -1,6 +1,7 @@
 /** Combinations in a security context that Kubernetes rejects. */
 import type { SpecProblem } from '@windlass/base';
-import type { DeploymentSpec, SecurityContext } from '../types.ts';
+import type { SecurityContext } from '../../pod/index.ts';
+import type { DeploymentSpec } from '../types.ts';
 
 export function securityProblems(
   spec: Pick<DeploymentSpec, 'securityContext'>,

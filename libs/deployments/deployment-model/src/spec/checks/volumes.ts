@@ -1,8 +1,10 @@
 /** Volumes and where they are mounted. */
 
 import { canonicalJson, parseQuantityNanos, type SpecProblem } from '@windlass/base';
+import type { VolumeMount } from '@windlass/kube-types';
+import type { Volume } from '../../pod/index.ts';
 import { duplicateProblems, exactlyOneProblem } from '../spec-problem.ts';
-import type { DeploymentSpec, Volume, VolumeMount } from '../types.ts';
+import type { DeploymentSpec } from '../types.ts';
 
 export function volumeProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   const volumes = spec.volumes ?? [];
@@ -16,7 +18,7 @@ export function volumeProblems(spec: DeploymentSpec): readonly SpecProblem[] {
     ),
     ...duplicateProblems(
       volumes,
-      (volume) => volume.mountPath,
+      (volume) => volume.mountPath ?? null,
       (index) => `volumes[${index}].mountPath`,
       'path',
     ),
@@ -33,12 +35,12 @@ function sourceOf({ configMap, secret, emptyDir }: Volume): string {
   return canonicalJson([configMap ?? null, secret ?? null, emptyDir ?? null]);
 }
 
-export function mountProblems(mount: VolumeMount, field: string): readonly SpecProblem[] {
+export function mountProblems(mount: Partial<VolumeMount>, field: string): readonly SpecProblem[] {
   const problems: SpecProblem[] = [];
-  if (!mount.mountPath.startsWith('/')) {
+  if (mount.mountPath?.startsWith('/') === false) {
     problems.push({ field: `${field}.mountPath`, message: 'must be an absolute path' });
   }
-  if (mount.mountPath.includes(':')) {
+  if (mount.mountPath?.includes(':')) {
     problems.push({ field: `${field}.mountPath`, message: "must not contain ':'" });
   }
   const subPath = mount.subPath ?? '';

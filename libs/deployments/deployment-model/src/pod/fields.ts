@@ -1,0 +1,36 @@
+/** Reads and builds JSON objects whose fields the code doesn't need to know. */
+import { isObject } from '@windlass/base';
+
+export type Fields = Readonly<Record<string, unknown>>;
+
+export function toFields(value: unknown): Fields {
+  return isObject(value) ? value : {};
+}
+
+export function toItems(list: unknown): readonly Fields[] {
+  return Array.isArray(list) ? list.filter(isObject) : [];
+}
+
+/** Ignores inherited members, because a label can be named `constructor`. */
+export function getMember(value: unknown, name: string): unknown {
+  return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
+}
+
+/** The members with these names, and the others. */
+export function split(value: unknown, names: ReadonlySet<string>): readonly [Fields, Fields] {
+  const members = Object.entries(toFields(value));
+  return [
+    Object.fromEntries(members.filter(([name]) => names.has(name))),
+    Object.fromEntries(members.filter(([name]) => !names.has(name))),
+  ];
+}
+
+/** Without undefined members and empty lists. */
+export function compact(fields: Fields): Fields {
+  const isSet = (value: unknown) => (Array.isArray(value) ? value.length > 0 : value !== undefined);
+  return Object.fromEntries(Object.entries(fields).filter(([, value]) => isSet(value)));
+}
+
+export function unlessEmpty(fields: Fields): Fields | undefined {
+  return Object.keys(fields).length === 0 ? undefined : fields;
+}

@@ -1,0 +1,78 @@
+/** The reverse of to-pod.ts, for adoptions, exports and to show what runs. No change is planned from it. */
+import { canonicalJson, isObject } from '@windlass/base';
+import type { PodTemplate } from '@windlass/kube-types';
+import { isUserName } from '../spec/checks/metadata.ts';
+import { withoutDefaults } from './defaults.ts';
+import { podSecurityNames } from './field-names.ts';
+import { compact, type Fields, split, toFields, toItems, unlessEmpty } from './fields.ts';
+import { toPod } from './to-pod.ts';
+import type { PodFields } from './types.ts';
+
+/**
+ * Everything that the template has, without the defaults of Kubernetes. It only leaves out reserved labels and
+ * annotations, and the name and position of the main container.
+ *
+ * @param main the name of the main container; if there is none with this name, the first one
+ */
+export function readPod(template: PodTemplate, main: string): PodFields;
+export function readPod({ metadata, spec }: PodTemplate, main: string): object {
+  const { serviceAccount: _alias, resources, ...pod } = toFields(withoutDefaults(spec, 'spec'));
+  const containers = toItems(pod['containers']).map(readContainer);
+  const ours = containers.find(({ name }) => name === main) ?? containers[0] ?? {};
+  const { name: _name, restartPolicy, securityContext, volumeMounts, ...flat } = ours;
+  const [own, plain] = split(securityContext, podSecurityNames);
+  return compact({
+    ...flat,
+    ...pod,
+    ...readVolumes(toItems(pod['volumes']), toItems(volumeMounts)),
+    containers: containers.filter((each) => each !== ours),
+    initContainers: toItems(pod['initContainers']).map(readContainer),
+    imagePullSecrets: toItems(pod['imagePullSecrets']).map(({ name }) => name),
+    securityContext: unlessEmpty({ ...toFields(pod['securityContext']), ...plain }),
+    containerSecurityContext: unlessEmpty(plain) ? unlessEmpty(own) : securityContext,
+    containerRestartPolicy: restartPolicy,
+    podResources: resources,
+    // False is our default. Unset means true, but writing that would restart the pods.
+    enableServiceLinks: pod['enableServiceLinks'] === true ? true : undefined,
+    labels: readUserEntries(metadata?.labels),
+    annotations: readUserEntries(metadata?.annotations),
+  });
+}
+
+function readContainer({ env, resources, ...fields }: Fields): Fields {
+  return compact({
+    ...fields,
+    env: toItems(env).map(readVariable),
+    resources: unlessEmpty(toFields(resources)),
+  });
+}
+
+function readVariable({ name, value = '', valueFrom }: Fields): Fields {
+  if (!isObject(valueFrom)) return { name, value };
+  const hasShorthand = 'secretKeyRef' in valueFrom || 'configMapKeyRef' in valueFrom;
+  return hasShorthand ? { name, ...valueFrom } : { name, valueFrom };
+}
+
+/** Joins each volume with its mounts, unless that reorders one of the two lists, which would restart the pods. */
+function readVolumes(volumes: readonly Fields[], volumeMounts: readonly Fields[]): Fields {
+  const join = (volume: Fields, others: readonly Fields[]) => {
+    const namesakes = others.filter(({ name }) => name === volume['name']);
+    return namesakes.length === 0 ? [volume] : namesakes.map((each) => ({ ...volume, ...each }));
+  };
+  const unmounted = volumes.filter(
+    ({ name }) => !volumeMounts.some((each) => each['name'] === name),
+  );
+  const separate = { volumes, volumeMounts };
+  const joined = [
+    { volumes: [...volumeMounts.flatMap((mount) => join(mount, volumes)), ...unmounted] },
+    { volumes: volumes.flatMap((volume) => join(volume, volumeMounts)) },
+  ];
+  const pod = canonicalJson(toPod(separate, ''));
+  return joined.find((each) => canonicalJson(toPod(each, '')) === pod) ?? separate;
+}
+
+function readUserEntries(entries: Fields = {}): Fields | undefined {
+  return unlessEmpty(
+    Object.fromEntries(Object.entries(entries).filter(([name]) => isUserName(name))),
+  );
+}

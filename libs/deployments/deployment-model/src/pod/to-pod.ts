@@ -1,0 +1,74 @@
+/** Moves the flat fields of a spec to their places in a pod template. read-pod.ts does the reverse. */
+import { isObject } from '@windlass/base';
+import type { PodTemplate, WithFields } from '@windlass/kube-types';
+import { containerNames, mountNames, podNames, podSecurityNames } from './field-names.ts';
+import { compact, type Fields, split, toFields, toItems, unlessEmpty } from './fields.ts';
+import type { PodFields } from './types.ts';
+
+/**
+ * Values stay as they are, so this also renders a patch. Its nulls pass through, except for the maps and lists that we
+ * share with others: there, a null only removes our entries, which the merge finds by itself.
+ *
+ * @param main the name of the main container
+ */
+export function toPod(fields: PodFields, main: string): WithFields<PodTemplate, 'spec'>;
+export function toPod(fields: Fields, main: string): Fields;
+export function toPod(fields: Fields, main: string): object {
+  const { containerSecurityContext: own, imagePullSecrets, serviceAccountName } = fields;
+  const [podSecurity, containerSecurity] = split(fields['securityContext'], podSecurityNames);
+  const volumes = toItems(fields['volumes']);
+  const mounts = volumes.filter((volume) => 'mountPath' in volume);
+  const container = {
+    ...split(fields, containerNames)[0],
+    name: main,
+    restartPolicy: fields['containerRestartPolicy'],
+    securityContext: isObject(own)
+      ? { ...containerSecurity, ...own }
+      : unlessEmpty(containerSecurity),
+    volumeMounts: [
+      ...mounts.map((volume) => split(volume, mountNames)[0]),
+      ...toItems(fields['volumeMounts']),
+    ],
+  };
+  return {
+    metadata: compact({
+      labels: unlessEmpty(toFields(fields['labels'])),
+      annotations: unlessEmpty(toFields(fields['annotations'])),
+    }),
+    spec: compact({
+      ...split(fields, podNames)[0],
+      containers: [container, ...toItems(fields['containers'])].map(toContainer),
+      initContainers: toItems(fields['initContainers']).map(toContainer),
+      volumes: volumes.filter(isFirstMount).map(withoutMount),
+      imagePullSecrets: Array.isArray(imagePullSecrets)
+        ? imagePullSecrets.map((name: unknown) => ({ name }))
+        : undefined,
+      securityContext: unlessEmpty(podSecurity),
+      resources: fields['podResources'],
+      // Kubernetes copies this old name of the field back, so both must be removed together.
+      serviceAccount: serviceAccountName,
+    }),
+  };
+}
+
+function toContainer({ env, ports, ...fields }: Fields): Fields {
+  return compact({
+    ...fields,
+    env: toItems(env).map(toVariable),
+    // The protocol is part of a port's key in `managedFields`.
+    ports: ports && toItems(ports).map((port) => ({ protocol: 'TCP', ...port })),
+  });
+}
+
+function toVariable({ database: _database, secretKeyRef, configMapKeyRef, ...variable }: Fields) {
+  const valueFrom = unlessEmpty(compact({ secretKeyRef, configMapKeyRef }));
+  return valueFrom === undefined ? variable : { name: variable['name'], valueFrom };
+}
+
+function isFirstMount({ name }: Fields, index: number, volumes: readonly Fields[]): boolean {
+  return volumes.findIndex((volume) => volume['name'] === name) === index;
+}
+
+export function withoutMount(volume: Fields): Fields {
+  return { name: volume['name'], ...split(volume, mountNames)[1] };
+}
