@@ -120,9 +120,8 @@ async function planChange(
       const revision = change.body?.revision ?? null;
       const restored = await findRollbackSpec(tx, current, revision);
       if (restored === null) throw noRollbackTarget(current, revision);
-      const rollback = { spec: restored, podsOnly: revision === null };
       // The policy may have changed since that revision.
-      return admit(operationChange('ROLLBACK', spec, rollback), secretNames(restored));
+      return admit(operationChange('ROLLBACK', spec, restored), secretNames(restored.spec));
     }
     case Operation.Delete:
       return ok({ spec, patch: {} });

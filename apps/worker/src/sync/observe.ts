@@ -3,7 +3,6 @@
  * resource version of their list.
  */
 
-import { hash } from 'node:crypto';
 import { required } from '@windlass/base';
 import {
   containerName,
@@ -12,7 +11,7 @@ import {
   readRolloutFields,
   readRunningFields,
 } from '@windlass/deployment-model';
-import type { ObservedDeployment } from '@windlass/deployment-store';
+import { hashPodSpec, type ObservedDeployment } from '@windlass/deployment-store';
 import { type Deployment, fieldManager, listOutsideChanges } from '@windlass/kube';
 import type { HealthAssessment } from './read-health.ts';
 
@@ -23,7 +22,6 @@ export function toObservedDeployment(
 ): ObservedDeployment {
   const { metadata, spec, status } = object;
   const ownership = readOwnership(metadata);
-  const pod = spec?.template?.spec ?? { containers: [] };
   const running = readRunningFields(spec?.template ?? {}, containerName(names));
   return {
     identifier: names.identifier,
@@ -57,7 +55,7 @@ export function toObservedDeployment(
     labels: metadata.labels ?? {},
     outsideChanges: listOutsideChanges(object, fieldManager),
     running: { ...running, ...readRolloutFields(spec ?? {}) },
-    podHash: hash('sha1', JSON.stringify(pod)),
+    podHash: hashPodSpec(spec?.template ?? {}),
     isSettled,
     recheckInMs,
     createdAt: new Date(required(metadata.creationTimestamp, 'metadata.creationTimestamp')),

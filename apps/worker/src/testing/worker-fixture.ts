@@ -184,7 +184,11 @@ export async function workerFixture(
         };
         if (operation === 'ROLLBACK') {
           const spec = required(await findRollbackSpec(tx, current, null), 'an earlier version');
-          const rollback = operationChange('ROLLBACK', current.spec, { spec, podsOnly: true });
+          const rollback = operationChange('ROLLBACK', current.spec, {
+            spec,
+            podHash: null,
+            isNamed: false,
+          });
           return addRevision(tx, locked, input, rollback);
         }
         const spec = change(current.spec);

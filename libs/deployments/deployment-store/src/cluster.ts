@@ -41,12 +41,14 @@ import {
   services,
 } from '@windlass/kube';
 
+type PodTemplate = NonNullable<ClusterState['formerTemplate']>;
+
 export type DeploymentState = ClusterState & { readonly deployment: Deployment | null };
 
 /** Reads the autoscaler only if the replicas would change, and replica sets only for a rollback. */
 export async function readDeploymentState(
   kube: Pick<KubeClient, 'get' | 'listAll'>,
-  change: Pick<WantedChange, 'identity' | 'operation' | 'spec' | 'applied'>,
+  change: Omit<WantedChange, 'uid'>,
   options: CallOptions,
 ): Promise<DeploymentState> {
   const { identity, operation, spec } = change;
@@ -61,7 +63,7 @@ export async function readDeploymentState(
   const isRevisionOurs = deployment !== null && isWindlassRevision(deployment);
   const former =
     deployment !== null && operation === 'ROLLBACK'
-      ? formerTemplate(spec, identity, await listReplicaSets(kube, deployment, options))
+      ? formerTemplate(change, await listReplicaSets(kube, deployment, options), hashPodSpec)
       : null;
   const adoption = deployment !== null &&
     operation === 'ADOPT' && { podHash: computePodHash(deployment) };
@@ -130,6 +132,11 @@ export async function readRunningSpec(
 /** Shows whether the pods are still those that were checked for an adoption. */
 export function computePodHash({ spec }: Deployment): string {
   return hash('sha256', canonicalJson(spec?.template ?? {}));
+}
+
+/** Identifies a version for rollbacks. Kubernetes sends the fields of a Deployment and a replica set in one order. */
+export function hashPodSpec({ spec = { containers: [] } }: PodTemplate): string {
+  return hash('sha1', JSON.stringify(spec));
 }
 
 /** Filters by owner, because the selectors of several Deployments can overlap. */

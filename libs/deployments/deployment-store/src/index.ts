@@ -2,6 +2,7 @@
 export {
   computePodHash,
   type DeploymentState,
+  hashPodSpec,
   isWindlassRevision,
   listReplicaSets,
   readDeploymentState,

@@ -77,9 +77,11 @@ it('a rollback only restores pods that have run since the adoption', () => {
   const { metadata, spec: deployment } = toDeployment(spec, adoptedIdentity);
   const { template } = deployment;
   const formerWith = (annotations: Readonly<Record<string, string>>) =>
-    formerTemplate(spec, adoptedIdentity, [
-      { metadata: { annotations }, spec: { selector: {}, template } },
-    ]);
+    formerTemplate(
+      { spec, identity: adoptedIdentity, patch: { restores: { podHash: 'h' } } },
+      [{ metadata: { annotations }, spec: { selector: {}, template } }],
+      () => 'h',
+    );
   expect(formerWith(metadata.annotations)).toEqual(template);
   expect(formerWith({})).toBeNull();
   const earlier = toDeployment(spec, { ...adoptedIdentity, requestId: 'r-0' });

@@ -127,11 +127,10 @@ describe('a change', () => {
     expect(probeAfter({ httpGet: null, tcpSocket })).toEqual({ tcpSocket });
   });
 
-  it('restores the pods with settings that a spec lacks, if a replica set still has them', () => {
-    const named = (revision: number, template: object, availableReplicas = 0) => ({
+  it('restores the pods with the changes of others, if a replica set still has them', () => {
+    const named = (revision: number, template: object) => ({
       metadata: { annotations: { 'deployment.kubernetes.io/revision': `${revision}` } },
       spec: { selector: {}, replicas: 2, template },
-      status: { replicas: 2, availableReplicas },
     });
     const good = live(toDeployment(spec, identity), {
       metadata: { labels: { tier: 'theirs' } },
@@ -145,19 +144,18 @@ describe('a change', () => {
       metadata: { labels: { 'pod-template-hash': 'a' } },
     });
     const sets = [named(9, bad.spec.template), named(10, hashed as object)];
-    const former = (running: DeploymentSpec) => formerTemplate(running, identity, sets);
-    expect(former({ ...spec, image: 'never' })).toBeNull();
-    expect(former(spec)).toEqual(template);
-    // The same spec, but it has no available pods.
-    const stuck = applyMergePatch(template, { spec: { priorityClassName: 'none' } });
-    sets.push(named(11, stuck as object));
-    expect(former(spec)).toEqual(template);
-    sets.push(named(12, stuck as object, 1));
-    expect(former(spec)).toEqual(stuck);
-    // Another annotation, and no pods yet.
-    const noted = applyMergePatch(stuck, { metadata: { annotations: { note: 'a' } } });
-    sets.push(named(13, noted as object));
-    expect(former(spec)).toEqual(stuck);
+    const former = (podHash: string | null) =>
+      formerTemplate(
+        { spec, identity, patch: { restores: { podHash } } },
+        sets,
+        (each) => each.spec?.priorityClassName ?? '',
+      );
+    expect(former('gone')).toBeNull();
+    expect(former(null)).toBeNull();
+    // The same hash, but another annotation.
+    const noted = applyMergePatch(template, { metadata: { annotations: { note: 'a' } } });
+    sets.push(named(11, noted as object));
+    expect(former('high')).toEqual(template);
     const change = { operation: 'ROLLBACK', patch: { image: spec.image, labels: null } };
     const back = after(change, bad, { formerTemplate: template });
     expect(back.spec.template).toEqual(template);

@@ -82,7 +82,8 @@ describe('the Ingress', () => {
   });
 
   it('is only rolled back if the user names a revision', () => {
-    const back = (podsOnly: boolean) => operationChange('ROLLBACK', published, { spec, podsOnly });
+    const back = (podsOnly: boolean) =>
+      operationChange('ROLLBACK', published, { spec, podHash: null, isNamed: !podsOnly });
     expect(back(true).spec.ingress).toEqual(published.ingress);
     expect(back(false).spec.ingress).toBeUndefined();
   });

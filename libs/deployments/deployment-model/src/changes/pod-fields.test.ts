@@ -1,11 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import {
-  applyMergePatch,
-  type DeploymentSpec,
-  mergeSpec,
-  runningKey,
-  toDeployment,
-} from '../spec/index.ts';
+import { applyMergePatch, type DeploymentSpec, mergeSpec, toDeployment } from '../spec/index.ts';
 import { adoptedIdentity, type Change, identity, live, plan, spec } from './testing/plan.ts';
 
 const migrate = { name: 'migrate', image: 'migrate:1' };
@@ -148,13 +142,4 @@ describe('a new list of init containers', () => {
     const edit = { initContainers: [{ ...migrate, ...rights }], volumes };
     expect(podAfter({ initContainers: [newer] }, edit).initContainers).toEqual([newer]);
   });
-});
-
-it('a rollback finds its pods, although Kubernetes rewrites the quantities of init containers', () => {
-  const keyOf = (cpu: string) => {
-    const initContainers = [{ ...migrate, resources: { limits: { cpu } } }];
-    return runningKey(toDeployment({ ...spec, initContainers }, identity).spec.template, 'web');
-  };
-  expect(keyOf('0.5')).toBe(keyOf('500m'));
-  expect(keyOf('0.5')).not.toBe(keyOf('1'));
 });

@@ -37,10 +37,17 @@ export {
 } from './names.ts';
 export {
   operationChange,
+  type Restored,
+  readRestored,
   rebasedSpec,
   type SpecChange,
 } from './operation-change.ts';
-export { type NewestRevision, type RunningSpec, rollbackTarget } from './rollback-target.ts';
+export {
+  findPodHash,
+  type NewestRevision,
+  type RunningSpec,
+  rollbackTarget,
+} from './rollback-target.ts';
 export { type RolloutFields, readRolloutFields } from './rollout-fields.ts';
 export {
   containerOf,
@@ -52,7 +59,7 @@ export {
   type RunningFields,
   readRunningFields,
 } from './running-fields.ts';
-export { nobody, runningKey, runsTheSame } from './runs-the-same.ts';
+export { nobody, runsTheSame } from './runs-the-same.ts';
 export { isSameSpec } from './same-spec.ts';
 export { toService } from './service-manifest.ts';
 export { memberPath, within } from './spec-problem.ts';

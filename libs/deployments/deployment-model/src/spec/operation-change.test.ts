@@ -32,9 +32,13 @@ describe('operationChange', () => {
   it('rolls back to a named revision: all fields except the number of replicas and paused', () => {
     const spec = { image: 'nginx:1.27', replicas: 1, restartedAt: '2030-01-01T00:00:00.000Z' };
     const served = { ...current, service: { ports: [{ port: 80 }] } };
-    const { spec: wanted, patch } = operationChange('ROLLBACK', served, { spec, podsOnly: false });
+    const { spec: wanted, patch } = operationChange('ROLLBACK', served, {
+      spec,
+      podHash: 'h',
+      isNamed: true,
+    });
     expect(wanted).toEqual({ ...spec, replicas: 4 });
-    expect(patch).toMatchObject({ image: 'nginx:1.27', args: null, env: null, service: null });
+    expect(patch).toMatchObject({ image: 'nginx:1.27', args: null, service: null });
     expect(patch).not.toHaveProperty('replicas');
     expect(patch).not.toHaveProperty('paused');
     expect(runsTheSame(wanted, current)).toBe(false);
@@ -50,12 +54,16 @@ describe('operationChange', () => {
     } as const;
     const spec = { image: 'nginx:1.27', replicas: 1, labels: { team: 'shop' }, minReadySeconds: 9 };
     const latest = { ...current, ...beside, labels: { canary: 'yes' } };
-    const { spec: wanted, patch } = operationChange('ROLLBACK', latest, { spec, podsOnly: true });
+    const { spec: wanted, patch } = operationChange('ROLLBACK', latest, {
+      spec,
+      podHash: 'h',
+      isNamed: false,
+    });
     expect(wanted).toEqual({ ...spec, ...beside, replicas: 4 });
     expect(patch).toMatchObject({ image: 'nginx:1.27', labels: { team: 'shop' }, args: null });
     for (const name of Object.keys(beside)) expect(patch).not.toHaveProperty(name);
     // A change of the Service that failed in between isn't brought back.
-    const base = { image: 'good', replicas: 2 };
+    const base = { image: 'good', replicas: 2, workingDir: '/removed/by/the/failed/change' };
     expect(rebasedSpec(base, 'ROLLBACK', { spec: wanted, patch })).toEqual({
       image: 'nginx:1.27',
       replicas: 2,
@@ -66,13 +74,15 @@ describe('operationChange', () => {
   it('neither pauses nor resumes a rollout by a rollback', () => {
     const held = { ...current, paused: true };
     const spec = { image: 'nginx:1.27', replicas: 1 };
-    expect(operationChange('ROLLBACK', held, { spec, podsOnly: true }).spec).toEqual({
+    expect(operationChange('ROLLBACK', held, { spec, podHash: 'h', isNamed: false }).spec).toEqual({
       ...spec,
       replicas: 4,
       paused: true,
     });
     const paused = { ...spec, paused: true };
-    expect(operationChange('ROLLBACK', current, { spec: paused, podsOnly: false }).spec).toEqual({
+    expect(
+      operationChange('ROLLBACK', current, { spec: paused, podHash: 'h', isNamed: true }).spec,
+    ).toEqual({
       ...spec,
       replicas: 4,
     });
@@ -86,7 +96,11 @@ describe('a queued change after an earlier one has failed', () => {
     const scaled = operationChange('SCALE', { ...base, image: 'bad' }, { replicas: 5 });
     expect(rebasedSpec(base, 'SCALE', scaled)).toEqual({ image: 'good', replicas: 5 });
     const before = { ...base, replicas: 9 };
-    const back = operationChange('ROLLBACK', before, { spec: current, podsOnly: false });
+    const back = operationChange('ROLLBACK', before, {
+      spec: current,
+      podHash: 'h',
+      isNamed: true,
+    });
     expect(rebasedSpec(base, 'ROLLBACK', back)).toEqual({ ...current, replicas: 2 });
     expect(rebasedSpec(base, 'DELETE', { spec: current, patch: null })).toEqual(base);
   });

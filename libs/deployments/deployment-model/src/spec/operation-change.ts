@@ -1,6 +1,6 @@
 /** How the operations on a deployment change its spec. Each one creates a new revision. */
 import { unreachable } from '@windlass/base';
-import { everyField } from './every-field.ts';
+import { getMember, split } from '../pod/fields.ts';
 import { mergeSpec } from './merge-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
@@ -12,6 +12,14 @@ export type SpecChange = {
    * fields.
    */
   readonly patch: object | null;
+};
+
+/** The member `restores` of a rollback's patch. It is no field of a spec. */
+export type Restored = {
+  /** Identifies the replica set. Null: unknown. */
+  readonly podHash: string | null;
+  /** Whether the user has named the revision. */
+  readonly isNamed: boolean;
 };
 
 type Call<Name extends string, Args extends readonly unknown[]> = readonly [
@@ -26,8 +34,8 @@ export type OperationCall =
   | Call<'RESTART', [args: { readonly nowMs: number }]>
   | Call<'PAUSE', []>
   | Call<'RESUME', []>
-  /** spec: the spec of the revision to restore. podsOnly: whether the user didn't name a revision. */
-  | Call<'ROLLBACK', [args: { readonly spec: DeploymentSpec; readonly podsOnly: boolean }]>;
+  /** spec: the spec to restore. */
+  | Call<'ROLLBACK', [args: Restored & { readonly spec: DeploymentSpec }]>;
 
 /**
  * The change that an operation makes, such as `operationChange('SCALE', current, { replicas: 3 })`.
@@ -35,7 +43,7 @@ export type OperationCall =
  * - SCALE sets the replicas.
  * - RESTART sets restartedAt, which replaces the pods.
  * - PAUSE pauses the rollout, RESUME continues it.
- * - ROLLBACK restores the pods of an earlier spec, like `kubectl rollout undo`. Without podsOnly, it also
+ * - ROLLBACK restores the pods of an earlier spec, like `kubectl rollout undo`. For a named revision, it also
  *   restores the other fields, except the number of replicas and whether the rollout is paused.
  */
 export function operationChange(...[operation, current, args]: OperationCall): SpecChange {
@@ -49,7 +57,8 @@ export function operationChange(...[operation, current, args]: OperationCall): S
     case 'RESUME':
       return patched(current, { paused: null });
     case 'ROLLBACK': {
-      const patch = rollbackPatch(args.spec, args.podsOnly);
+      const { spec, ...restores } = args;
+      const patch = { ...toRollbackPatch(current, spec, restores.isNamed), restores };
       return { spec: rolledBack(current, patch), patch };
     }
     default:
@@ -76,11 +85,10 @@ function patched(current: DeploymentSpec, patch: object): SpecChange {
   return { spec: mergeSpec(current, patch) as DeploymentSpec, patch };
 }
 
-/** No rollback changes these fields. */
-const kept: ReadonlySet<string> = new Set(['replicas', 'paused']);
-
 /** Fields that don't belong to the pods. */
 const besidePods: ReadonlySet<string> = new Set([
+  'replicas',
+  'paused',
   'service',
   'ingress',
   'strategy',
@@ -89,18 +97,24 @@ const besidePods: ReadonlySet<string> = new Set([
   'revisionHistoryLimit',
 ]);
 
-/** A patch that sets or removes each field to restore. */
-function rollbackPatch(wanted: DeploymentSpec, podsOnly: boolean): object {
-  const absent = Object.keys(everyField).map((name) => [name, null] as const);
-  const fields = Object.entries({ ...Object.fromEntries(absent), ...wanted });
-  return Object.fromEntries(
-    fields.filter(([name]) => !kept.has(name) && !(podsOnly && besidePods.has(name))),
-  );
+/** Sets or removes each field to restore. */
+function toRollbackPatch(current: DeploymentSpec, restored: DeploymentSpec, isNamed: boolean) {
+  const absent = [...Object.keys(current), ...besidePods].map((name) => [name, null] as const);
+  const fields = { ...Object.fromEntries(absent), ...restored };
+  return split(fields, isNamed ? new Set(['replicas', 'paused']) : besidePods)[1];
 }
 
-/** Replaces the fields of the patch as a whole. A merge would keep labels that the old spec didn't have. */
+/** Replaces the pods and the fields of the patch as a whole. A merge would keep labels that the old spec didn't have. */
 function rolledBack(current: DeploymentSpec, patch: object): DeploymentSpec {
-  const fields = Object.entries({ ...current, ...patch }).filter(([, value]) => value !== null);
+  const fields = Object.entries({ ...split(current, besidePods)[0], ...patch }).filter(
+    ([name, value]) => value !== null && name !== 'restores',
+  );
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a rollback keeps the shape
   return Object.fromEntries(fields) as DeploymentSpec;
+}
+
+/** Undefined for other operations, and for rollbacks that an earlier version has accepted. */
+export function readRestored(patch: SpecChange['patch']): Restored | undefined {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only operationChange sets it
+  return getMember(patch, 'restores') as Restored | undefined;
 }

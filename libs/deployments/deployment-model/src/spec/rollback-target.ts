@@ -1,50 +1,77 @@
-import { podsKey, runsTheSame } from './runs-the-same.ts';
+/** Chooses the version that a rollback restores. A version is a pod template that has run. */
+import { canonicalJson } from '@windlass/base';
+import { runsTheSame } from './runs-the-same.ts';
 import type { DeploymentSpec } from './types.ts';
 
 export type RunningSpec = {
+  /** The revision's own spec, with the image, labels and annotations that ran. */
   readonly spec: DeploymentSpec;
-  /** Hash of the whole pod spec, with fields that a DeploymentSpec can't have. Null: unknown. */
+  /** Hash of the whole pod spec, with the changes of others. Null: unknown. */
   readonly podHash: string | null;
 };
 
 export type NewestRevision = {
   readonly operation: string;
-  readonly spec: DeploymentSpec;
-  /** What runs now: the spec, with the changes that others have made in the cluster. */
   readonly running: RunningSpec;
+  /** Whether others have changed the Deployment since this revision. */
+  readonly isEdited: boolean;
 };
 
 /**
- * The spec that a rollback restores. If the pods of today never worked, this is the newest spec that did. Otherwise, it
- * is the version before today's. Null if there is none.
+ * If today's pods never worked, this is the newest version that did. Otherwise, it is the version before today's. Null
+ * if there is none.
  *
- * A repeated rollback restores the same spec again, even if the first one was made with kubectl. Otherwise, it would
+ * A repeated rollback restores the same version again, even if the first one was made with kubectl. Otherwise, it would
  * return to the version that the first one removed.
  *
- * @param worked the specs that worked, newest first
+ * @param worked the versions that worked, newest first
  */
 export function rollbackTarget(
-  { operation, spec, running }: NewestRevision,
+  { operation, running, isEdited }: NewestRevision,
   worked: readonly RunningSpec[],
-): DeploymentSpec | null {
-  const isToday = (one: RunningSpec) =>
-    runsTheSame(one.spec, running.spec) &&
-    (one.podHash === null || running.podHash === null || one.podHash === running.podHash);
-  if (!worked.some(isToday)) return worked[0]?.spec ?? null;
-  if (operation === 'ROLLBACK' && runsTheSame(spec, running.spec)) return running.spec;
-  return previousOf([...worked.toReversed(), running].map((one) => one.spec));
+): RunningSpec | null {
+  const today = worked.find((one) =>
+    one.podHash === null || running.podHash === null
+      ? runsTheSame(one.spec, running.spec)
+      : toKey(one) === toKey(running),
+  );
+  if (today === undefined) return worked[0] ?? null;
+  if (operation === 'ROLLBACK' && !isEdited) return { ...running, podHash: today.podHash };
+  return findPrevious([...worked.toReversed(), today]);
+}
+
+/**
+ * The hash of the pods that a revision has run. Null if they were never ready.
+ *
+ * @param versions newest first, each with revisions that were seen running it
+ */
+export function findPodHash(
+  { revision, spec }: { readonly revision: number; readonly spec: DeploymentSpec },
+  versions: readonly (RunningSpec & { readonly revisions: readonly number[] })[],
+): string | null {
+  const alike = versions.filter((one) => runsTheSame(one.spec, spec));
+  const found =
+    versions.find(({ revisions }) => revisions.includes(revision)) ??
+    // A version doesn't list all later revisions with the same pods, such as a scale.
+    alike.find(({ revisions }) => revisions.some((each) => each < revision));
+  return found?.podHash ?? null;
+}
+
+/** The hash doesn't cover the metadata of the pods. */
+function toKey({ podHash, spec }: RunningSpec): string {
+  return canonicalJson([podHash ?? spec, spec.labels ?? {}, spec.annotations ?? {}]);
 }
 
 /** @param history the versions in the order in which they ran; a return to an earlier one removes those after it */
-function previousOf(history: readonly DeploymentSpec[]): DeploymentSpec | null {
-  let versions: readonly { readonly key: string; readonly spec: DeploymentSpec }[] = [];
+function findPrevious(history: readonly RunningSpec[]): RunningSpec | null {
+  let versions: readonly { readonly key: string; readonly version: RunningSpec }[] = [];
   let isReturn = false;
-  for (const spec of history) {
-    const key = podsKey(spec);
-    const place = versions.findIndex((version) => version.key === key);
+  for (const version of history) {
+    const key = toKey(version);
+    const place = versions.findIndex((each) => each.key === key);
     const isNewest = place >= 0 && place === versions.length - 1;
     if (!isNewest) isReturn = place >= 0;
-    versions = [...(place < 0 ? versions : versions.slice(0, place)), { key, spec }];
+    versions = [...(place < 0 ? versions : versions.slice(0, place)), { key, version }];
   }
-  return versions.at(isReturn ? -1 : -2)?.spec ?? null;
+  return versions.at(isReturn ? -1 : -2)?.version ?? null;
 }

@@ -1,8 +1,6 @@
 import { canonicalJson, parseQuantityNanos } from '@windlass/base';
-import type { PodTemplate } from '@windlass/kube-types';
 import type { Quantities, Resources } from '../pod/index.ts';
 import { toDeployment } from './deployment-manifest.ts';
-import { readRunningFields } from './running-fields.ts';
 import type { DeploymentSpec } from './types.ts';
 
 /** For manifests that are only compared. */
@@ -22,14 +20,8 @@ export function runsTheSame(left: DeploymentSpec, right: DeploymentSpec): boolea
 }
 
 /** The same text for all specs with the same pods. */
-export function podsKey(spec: DeploymentSpec): string {
+function podsKey(spec: DeploymentSpec): string {
   return canonicalJson(podsOf(spec));
-}
-
-/** The same text for all pods that run the same, as far as a spec can tell. @param name of the container */
-export function runningKey(template: PodTemplate, name: string): string {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- read from a pod
-  return canonicalJson(withAmounts(readRunningFields(template, name) as Sized));
 }
 
 function podsOf({ restartedAt: _restartedAt, ...spec }: DeploymentSpec) {

@@ -27,6 +27,14 @@ const hasRunLong = `coalesce(s.ready_since <= now() - interval '${provenAfterMin
 /** SQL: whether the row `s` of `working_specs` doesn't count as having worked. */
 export const hasCrashed = `(s.state = 'crashed' AND NOT ${hasRunLong})`;
 
+/**
+ * SQL: the spec of the revision `r`, with the image, labels and annotations of the deployment's row. Other changes with
+ * kubectl stay out of specs, or the next PUT would remove them. The replica set has them.
+ */
+export const selectVersionSpec = (row: string) => `jsonb_strip_nulls(r.spec || jsonb_build_object(
+  'image', ${row}.running -> 'image', 'labels', ${row}.running -> 'labels',
+  'annotations', ${row}.running -> 'annotations'))`;
+
 /** The hash doesn't cover the metadata of the pods. */
 const hasSamePods = `(
   (s.pod_hash, s.spec -> 'labels', s.spec -> 'annotations')
@@ -38,7 +46,7 @@ const hasSamePods = `(
  */
 export const recordWorkingSpecs = `
 seen AS MATERIALIZED (
-  SELECT w.identifier, r.request_id, jsonb_strip_nulls(r.spec || w.running) AS spec, w.pod_hash,
+  SELECT w.identifier, r.request_id, ${selectVersionSpec('w')} AS spec, w.pod_hash,
          w.ready_replicas, i.crashed, h.works,
          CASE WHEN h.works AND r.spec ->> 'image' = w.image AND NOT w.edited AND NOT r.healthy
               THEN ARRAY[w.revision] ELSE '{}' END AS confirmed

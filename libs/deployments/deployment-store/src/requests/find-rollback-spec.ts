@@ -2,15 +2,17 @@
 import {
   annotationNames,
   type DeploymentSpec,
+  findPodHash,
   type NewestRevision,
   Operation,
+  type Restored,
   type RunningSpec,
   rollbackTarget,
   type VariableUser,
   withDatabasesOf,
 } from '@windlass/deployment-model';
 import { fromJson, type Queryable, queryOne } from '@windlass/postgres/sql';
-import { hasCrashed, workingSpecsMax } from '../observed/working-specs.ts';
+import { hasCrashed, selectVersionSpec, workingSpecsMax } from '../observed/working-specs.ts';
 import type { RequestRecord } from './requests.ts';
 
 /**
@@ -22,7 +24,8 @@ export async function findRollbackSpec(
   tx: Queryable,
   { identifier, id }: RequestRecord,
   revision: number | null,
-): Promise<DeploymentSpec | null> {
+): Promise<(Restored & { readonly spec: DeploymentSpec }) | null> {
+  const versions = await tx.$queryRawUnsafe<Version[]>(workingSpecsStatement, id);
   if (revision !== null) {
     const row = await tx.revision.findUnique({
       where: {
@@ -32,16 +35,22 @@ export async function findRollbackSpec(
       },
       select: { spec: true },
     });
-    return row === null ? null : fromJson(row.spec);
+    if (row === null) return null;
+    const spec: DeploymentSpec = fromJson(row.spec);
+    return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true };
   }
   const newest = await queryOne<NewestRevision>(tx, newestStatement, identifier, id);
   if (newest === null) return null;
-  const worked = await tx.$queryRawUnsafe<RunningSpec[]>(workingSpecsStatement, id);
-  const spec = rollbackTarget(newest, worked);
-  if (spec === null) return null;
+  const target = rollbackTarget(
+    newest,
+    versions.filter((each) => !each.hasCrashed),
+  );
+  if (target === null) return null;
   const earlier = await tx.$queryRawUnsafe<VariableUser[]>(variablesStatement, identifier, id);
-  return withDatabasesOf(spec, earlier);
+  return { spec: withDatabasesOf(target.spec, earlier), podHash: target.podHash, isNamed: false };
 }
+
+type Version = RunningSpec & { readonly revisions: number[]; readonly hasCrashed: boolean };
 
 /** In `outside_changes` after a rollback with kubectl, which restores our annotations too. */
 const undone = JSON.stringify([{ fields: [`metadata.annotations.${annotationNames.revision}`] }]);
@@ -51,8 +60,9 @@ const undone = JSON.stringify([{ fields: [`metadata.annotations.${annotationName
  * earlier one that was restored with kubectl.
  */
 const newestStatement = `
-SELECT r.operation, r.spec,
-       jsonb_build_object('spec', coalesce(jsonb_strip_nulls(r.spec || d.running), r.spec),
+SELECT r.operation,
+       (d.revision <> r.revision OR d.running_before_edits <> d.running) IS TRUE AS "isEdited",
+       jsonb_build_object('spec', CASE WHEN d.running IS NULL THEN r.spec ELSE ${selectVersionSpec('d')} END,
                           'podHash', d.pod_hash) AS running
   FROM revisions r
   LEFT JOIN deployments d
@@ -64,11 +74,12 @@ SELECT r.operation, r.spec,
  LIMIT 1`;
 
 const workingSpecsStatement = `
-SELECT spec, pod_hash AS "podHash" FROM working_specs s
- WHERE request_id = $1 AND NOT ${hasCrashed}
+SELECT spec, pod_hash AS "podHash", to_jsonb(revisions) AS revisions, ${hasCrashed} AS "hasCrashed"
+  FROM working_specs s
+ WHERE request_id = $1
  ORDER BY number DESC`;
 
-/** Working specs are read from the cluster, so their variables don't name their databases. */
+/** Earlier versions of Windlass read working specs from the cluster, so their variables don't name their databases. */
 const variablesStatement = `
 SELECT spec -> 'env' AS env, spec -> 'initContainers' AS "initContainers" FROM revisions
  WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS'

@@ -93,7 +93,10 @@ describe('a rollback', () => {
     await accept(db.store, identifier, { spec: { image: 'one', replicas: 1 } });
     await finish(db.store, identifier);
     await db.store.recordObserved(working(identifier, 1, { revision: 1, image: 'one' }));
-    await db.store.recordObserved(working(identifier, 2, { revision: 1, image: 'by-kubectl' }));
+    const edited = working(identifier, 2, { revision: 1, image: 'by-kubectl' });
+    // In the spec, the next PUT would remove it.
+    const containers = [{ name: 'theirs', image: 'proxy' }];
+    await db.store.recordObserved({ ...edited, running: { ...edited.running, ...{ containers } } });
     await db.store.recordObserved(
       observing(identifier, 3, running({ image: 'broken-by-kubectl' })),
     );

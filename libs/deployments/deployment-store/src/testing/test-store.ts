@@ -43,10 +43,10 @@ export function allStores(postgres: Postgres) {
       const early = (await findRetry(tx, locked, input)) ?? checkRequestState(locked, input);
       if (early !== null) return early;
       const { current } = locked;
-      const spec =
-        rollbackTo === undefined ? current.spec : await findRollbackSpec(tx, current, rollbackTo);
-      if (spec === null) return { kind: 'no-rollback-target' } as const;
-      return addRevision(tx, locked, input, plan(spec));
+      const base =
+        rollbackTo === undefined ? current : await findRollbackSpec(tx, current, rollbackTo);
+      if (base === null) return { kind: 'no-rollback-target' } as const;
+      return addRevision(tx, locked, input, plan(base.spec));
     });
   const replayDeadLetter = (scope: Scope, id: string, actor: Actor) =>
     requests.transaction(async (tx) => {
