@@ -183,12 +183,11 @@ export async function workerFixture(
           isDryRun: false,
         };
         if (operation === 'ROLLBACK') {
-          const spec = required(await findRollbackSpec(tx, current, null), 'an earlier version');
-          const rollback = operationChange('ROLLBACK', current.spec, {
-            spec,
-            podHash: null,
-            isNamed: false,
-          });
+          const restored = required(
+            await findRollbackSpec(tx, current, null),
+            'an earlier version',
+          );
+          const rollback = operationChange('ROLLBACK', current.spec, restored);
           return addRevision(tx, locked, input, rollback);
         }
         const spec = change(current.spec);
