@@ -2,20 +2,10 @@
  * Converts a spec into a Kubernetes Deployment. The result only has the fields that the user or
  * Windlass sets, so it doesn't overwrite the defaults of Kubernetes or the fields of others.
  */
-import type {
-  Container,
-  SecurityContext as ContainerSecurityContext,
-  EnvVar,
-  PodSecurityContext,
-  Volume as PodVolume,
-} from '@windlass/kube-types';
-import type {
-  ContainerFields,
-  EnvironmentVariable,
-  SecurityContext,
-  Volume,
-} from '../pod/index.ts';
-import type { DeploymentManifest, PodManifest } from './manifest-types.ts';
+import { isObject } from '@windlass/base';
+import { compact, type Fields, toFields } from '../pod/fields.ts';
+import { toPod } from '../pod/index.ts';
+import type { DeploymentManifest } from './manifest-types.ts';
 import {
   annotationNames,
   containerName,
@@ -24,8 +14,15 @@ import {
   ownLabels,
   selectorLabels,
 } from './names.ts';
-import { present, presentOrNothing } from './present.ts';
-import type { DeploymentIdentity, DeploymentSpec, Strategy } from './types.ts';
+import type { DeploymentIdentity, DeploymentSpec } from './types.ts';
+
+/** Written unless the spec has the field. */
+export const specDefaults = {
+  // Otherwise, a Service of another user could set variables here, such as HTTP_PORT.
+  enableServiceLinks: false,
+  strategy: { type: 'RollingUpdate' },
+  paused: false,
+};
 
 /**
  * @param selector that of the Deployment, if it exists. Pods only get our labels at its creation, because a new label
@@ -38,7 +35,8 @@ export function toDeployment(
 ): DeploymentManifest {
   const labels = { ...spec.labels, ...ownLabels(identity) };
   const podLabels = selector === undefined ? labels : { ...selector, ...spec.labels };
-  return {
+  const fields = { ...specDefaults, ...spec, labels: podLabels };
+  const manifest = {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
     metadata: {
@@ -47,158 +45,39 @@ export function toDeployment(
       labels,
       annotations: { ...spec.annotations, ...ownAnnotations(identity) },
     },
-    spec: present<DeploymentManifest['spec']>({
-      replicas: spec.replicas,
+    spec: {
       selector: { matchLabels: selector ?? selectorLabels(identity) },
-      template: {
-        metadata: present({ labels: podLabels, annotations: podAnnotations(spec) }),
-        spec: podSpec(spec, identity),
-      },
-      strategy: strategy(spec.strategy),
-      minReadySeconds: spec.minReadySeconds,
-      progressDeadlineSeconds: spec.progressDeadlineSeconds,
-      revisionHistoryLimit: spec.revisionHistoryLimit,
-      paused: spec.paused ?? false,
-    }),
+      ...toDeploymentSpec(fields, containerName(identity)),
+    },
   };
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a whole spec has all required fields
+  return manifest as DeploymentManifest;
 }
 
 /**
- * The pods get the user's annotations and the time of the last restart. They don't get the revision
- * and the request, because each change would then restart all pods.
+ * Moves the fields of a spec, or of a patch, to their places in the `spec` of a Deployment. The pods get the time of the
+ * last restart. They don't get the revision, because each change would then restart them.
  */
-function podAnnotations(spec: DeploymentSpec): Record<string, string> | undefined {
-  if (spec.restartedAt === undefined) {
-    return Object.keys(spec.annotations ?? {}).length === 0 ? undefined : { ...spec.annotations };
-  }
-  return { ...spec.annotations, [annotationNames.restartedAt]: spec.restartedAt };
-}
-
-function podSpec(spec: DeploymentSpec, identity: DeploymentIdentity): PodManifest {
-  return present<PodManifest>({
-    containers: [container(spec, identity)],
-    initContainers: nonEmpty(spec.initContainers)?.map(initContainer),
-    volumes: nonEmpty(spec.volumes)
-      ?.filter(isFirstMount)
-      .map((volume) =>
-        present<PodVolume>({
-          name: volume.name,
-          configMap: volume.configMap,
-          secret: volume.secret,
-          emptyDir: volume.emptyDir,
-        }),
-      ),
-    nodeSelector: nonEmptyRecord(spec.nodeSelector),
-    tolerations: nonEmpty(spec.tolerations),
-    // Otherwise, a Service of another user could set variables here, such as HTTP_PORT.
-    enableServiceLinks: false,
-    serviceAccountName: spec.serviceAccountName,
-    // Kubernetes copies this old name of the field back, so both must be removed together.
-    serviceAccount: spec.serviceAccountName,
-    imagePullSecrets: nonEmpty(spec.imagePullSecrets)?.map((name) => ({ name })),
-    securityContext: podSecurityContext(spec.securityContext ?? {}),
-    terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
+export function toDeploymentSpec(fields: Fields, main: string): Fields {
+  const { replicas, minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit, paused } =
+    fields;
+  const annotations = compact({
+    ...toFields(fields['annotations']),
+    [annotationNames.restartedAt]: fields['restartedAt'],
+  });
+  return compact({
+    replicas,
+    template: toPod({ ...fields, annotations }, main),
+    strategy: toStrategy(fields['strategy']),
+    minReadySeconds,
+    progressDeadlineSeconds,
+    revisionHistoryLimit,
+    paused,
   });
 }
 
-/** A volume can have several mounts. */
-function isFirstMount({ name }: Volume, index: number, volumes: readonly Volume[]): boolean {
-  return volumes.findIndex((volume) => volume.name === name) === index;
-}
-
-function container(spec: DeploymentSpec, identity: DeploymentIdentity): Container {
-  return present<Container>({
-    name: containerName(identity),
-    ...containerFields(spec),
-    ports: nonEmpty(spec.ports)?.map((port) => ({
-      ...port,
-      // The default of Kubernetes, so that unchanged ports don't count as a difference.
-      protocol: port.protocol ?? 'TCP',
-    })),
-    livenessProbe: spec.livenessProbe,
-    readinessProbe: spec.readinessProbe,
-    startupProbe: spec.startupProbe,
-    volumeMounts: nonEmpty(spec.volumes)?.map((volume) =>
-      present({
-        name: volume.name,
-        mountPath: volume.mountPath,
-        subPath: volume.subPath,
-        readOnly: volume.readOnly,
-      }),
-    ),
-    securityContext: containerSecurityContext(spec.securityContext ?? {}),
-  });
-}
-
-function initContainer(wanted: ContainerFields): Container {
-  return present<Container>({
-    name: wanted.name,
-    ...containerFields(wanted),
-    volumeMounts: nonEmpty(wanted.volumeMounts),
-    securityContext: presentOrNothing(wanted.securityContext ?? {}),
-  });
-}
-
-function containerFields(wanted: Omit<ContainerFields, 'name'>) {
-  return {
-    image: wanted.image,
-    command: nonEmpty(wanted.command),
-    args: nonEmpty(wanted.args),
-    env: nonEmpty(wanted.env)?.map(environment),
-    envFrom: nonEmpty(wanted.envFrom),
-    resources: presentOrNothing<NonNullable<Container['resources']>>({
-      requests: nonEmptyRecord(wanted.resources?.requests),
-      limits: nonEmptyRecord(wanted.resources?.limits),
-    }),
-  };
-}
-
-function environment(variable: EnvironmentVariable): EnvVar {
-  const { name, value, secretKeyRef, configMapKeyRef } = variable;
-  if (secretKeyRef !== undefined) return { name, valueFrom: { secretKeyRef } };
-  if (configMapKeyRef !== undefined) return { name, valueFrom: { configMapKeyRef } };
-  return present<EnvVar>({ name, value, valueFrom: undefined });
-}
-
-/** User and group apply to the whole pod. `fsGroup` only exists at this level. */
-function podSecurityContext(context: SecurityContext): PodSecurityContext | undefined {
-  return presentOrNothing<PodSecurityContext>({
-    runAsNonRoot: context.runAsNonRoot,
-    runAsUser: context.runAsUser,
-    runAsGroup: context.runAsGroup,
-    fsGroup: context.fsGroup,
-    seccompProfile: context.seccompProfile,
-  });
-}
-
-/** These fields only exist at the level of the container. */
-function containerSecurityContext(context: SecurityContext): ContainerSecurityContext | undefined {
-  return presentOrNothing<ContainerSecurityContext>({
-    privileged: context.privileged,
-    allowPrivilegeEscalation: context.allowPrivilegeEscalation,
-    readOnlyRootFilesystem: context.readOnlyRootFilesystem,
-    capabilities: context.capabilities,
-  });
-}
-
-/**
- * Always includes `rollingUpdate`, even if it is empty. Otherwise, the defaults that Kubernetes adds
- * there would remain when the type changes to Recreate, and Kubernetes would reject the change.
- */
-function strategy(
-  wanted: Strategy = { type: 'RollingUpdate' },
-): NonNullable<DeploymentManifest['spec']['strategy']> {
-  if (wanted.type === 'Recreate') return { type: 'Recreate' };
-  const { type, ...rollingUpdate } = wanted;
-  return { type, rollingUpdate };
-}
-
-function nonEmpty<Item>(items: readonly Item[] | undefined): readonly Item[] | undefined {
-  return items === undefined || items.length === 0 ? undefined : items;
-}
-
-function nonEmptyRecord(
-  record: Readonly<Record<string, string>> | undefined,
-): Readonly<Record<string, string>> | undefined {
-  return record === undefined || Object.keys(record).length === 0 ? undefined : record;
+function toStrategy(strategy: unknown): unknown {
+  if (!isObject(strategy)) return strategy;
+  const { type, ...rollingUpdate } = strategy;
+  return type === 'Recreate' ? { type } : { type, rollingUpdate };
 }
