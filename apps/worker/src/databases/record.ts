@@ -80,7 +80,7 @@ export function updateWithoutOperator(lease: DatabaseLease, message: string): Da
     resourceVersion: '0',
   } as const;
   if (operation?.isCancelled === true && operation.step === 'starting') {
-    const reason = 'It was cancelled before it began.';
+    const reason = 'The operation was cancelled before it started.';
     return {
       ...toEmptyUpdate(database),
       reading,

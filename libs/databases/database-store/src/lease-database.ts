@@ -113,7 +113,7 @@ WITH open AS MATERIALIZED (
                        WHEN o.cancelled OR open.creates THEN 'cancelled' ELSE 'deadline' END,
          reason = CASE WHEN o.ended_at IS NOT NULL THEN o.reason
                        WHEN open.creates THEN 'The database is deleted instead.'
-                       WHEN o.cancelled THEN 'It was cancelled before it began.'
+                       WHEN o.cancelled THEN 'The operation was cancelled before it started.'
                        ELSE 'It waited behind another operation for 24 hours.' END
     FROM open
    WHERE o.id = open.id

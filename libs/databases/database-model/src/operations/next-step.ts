@@ -185,7 +185,10 @@ function nextDeletionStep(observation: Observation, hasDataLeft: boolean): Step 
 const wait: Step = { kind: 'wait', isPending: false };
 const resume: Step = { kind: 'resume-resource' };
 const done: Step = { kind: 'end', status: FinalStatus.Done, reason: '' };
-const cancelled: Step = finish(FinalStatus.Cancelled, 'It was cancelled before it began.');
+const cancelled: Step = finish(
+  FinalStatus.Cancelled,
+  'The operation was cancelled before it started.',
+);
 const requestDeleted: Step = finish(
   FinalStatus.Failed,
   'The request to the operator was deleted outside of Windlass.',

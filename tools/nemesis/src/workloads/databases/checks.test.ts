@@ -133,7 +133,10 @@ describe('the checks of the databases workload', () => {
     expect(checkOutcome(failed, disrupt(creation.createdAtMs))).toEqual([]);
     expect(checkOutcome(failed, disrupt(creation.deadlineMs))).toEqual(['rejected']);
     expect(checkOutcome(failed, disrupt(creation.createdAtMs, 'other'))).toEqual(['rejected']);
-    const cancelled = { status: 'cancelled', reason: 'It was cancelled before it began.' };
+    const cancelled = {
+      status: 'cancelled',
+      reason: 'The operation was cancelled before it started.',
+    };
     expect(checkOutcome(cancelled)).toEqual(['rejected']);
     expect(checkOutcome({ ...cancelled, isCancelled: true })).toEqual([]);
     const late = { status: 'deadline', reason: 'The deadline passed.' };
