@@ -73,7 +73,7 @@ function createBag(faults: readonly Fault[]) {
 function shuffled(faults: readonly Fault[], random: Random): readonly Fault[] {
   return faults
     .flatMap((fault) => Array.from({ length: fault.weight }, () => fault))
-    .map((fault) => ({ fault, holdName: random.next() }))
-    .toSorted((left, right) => left.holdName - right.holdName)
+    .map((fault) => ({ fault, rank: random.next() }))
+    .toSorted((left, right) => left.rank - right.rank)
     .map(({ fault }) => fault);
 }
