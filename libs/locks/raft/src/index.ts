@@ -4,8 +4,7 @@ export { entryBytes } from './log.ts';
 export { type Message, MessageKind } from './messages.ts';
 export type { RaftBugs } from './node-state.ts';
 export { getMemberRegion, isQuorum } from './quorum.ts';
-export { Raft } from './raft.ts';
-export type { Ready } from './ready.ts';
+export { Raft, type Ready } from './raft.ts';
 export * from './types.ts';
 export { decodeConfiguration, encodeConfiguration } from './wire-configuration.ts';
 export {

@@ -19,7 +19,6 @@ import type { Message } from './messages.ts';
 import { NodeState, type RaftBugs } from './node-state.ts';
 import { appendOwn } from './own-entries.ts';
 import { readIndex } from './reads.ts';
-import type { Ready } from './ready.ts';
 import {
   collectMessages,
   hasMessagesDue,
@@ -32,14 +31,17 @@ import { tickTransfer, transferLeadership } from './transfer.ts';
 import {
   type Configuration,
   type ConfigurationChange,
+  type Entry,
   EntryKind,
   type NodeId,
+  type PersistBatch,
   type ProgressView,
   ProposalRejection,
   RaftRole,
   type RaftSettings,
   type RaftStart,
   type RaftStatus,
+  type ReadReady,
   type SnapshotDescription,
 } from './types.ts';
 
@@ -50,6 +52,24 @@ export type Proposed = {
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly term: number;
+};
+
+/**
+ * What the caller must do, in this order: send `messages`, start to write `persist`, apply
+ * `committed`, serve the `reads` whose index is applied. When `persist` is durable, call
+ * `persisted()` and then `ready()` again. Only then do you get the messages that depend on the
+ * write.
+ */
+export type Ready = {
+  /** For several receivers. Keep the order of the messages for the same receiver. */
+  readonly messages: readonly Message[];
+  /** Only one write runs at a time. Until it is durable, this is null and new data waits. */
+  readonly persist: PersistBatch | null;
+  /** Apply each entry once, in this order. */
+  readonly committed: readonly Entry[];
+  readonly reads: readonly ReadReady[];
+  /** Reads that will never be confirmed, because the node has lost its leadership. */
+  readonly readsLost: readonly number[];
 };
 
 export class Raft {

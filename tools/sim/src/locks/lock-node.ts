@@ -23,7 +23,6 @@ import { Joining } from './joining.ts';
 import type { LockChecker } from './lock-checker.ts';
 import type { ProbeResponse, SimulatedNode } from './node.ts';
 import { emptyMachine, type Image, readImage, restoreMachine } from './programs.ts';
-import { probeVersions } from './version-probes.ts';
 
 const tickMs = 10;
 
@@ -427,4 +426,28 @@ function drawSettings(
     machineVersionMax: versionMax,
     newSessionId: () => random.integer(1, Number.MAX_SAFE_INTEGER - 1),
   };
+}
+
+/** Probes each member's version. `onVersion` doesn't run if the caller has restarted since. */
+function probeVersions(
+  { cluster, world }: LockNodeDeps,
+  caller: SimulatedNode,
+  onVersion: (id: NodeId, versionMax: number) => void,
+): void {
+  const { network } = world;
+  const { replica } = caller;
+  if (replica?.isServing !== true) return;
+  for (const { id } of replica.raft.status().configuration.members) {
+    const other = cluster.withId(id);
+    if (other === undefined || other === caller) continue;
+    const respond = () => {
+      // The node with this ordinal has a new ID now.
+      if (other.id !== id) return;
+      const { versionMax } = other;
+      network.send(other.ordinal, caller.ordinal, () => {
+        if (caller.replica === replica) onVersion(id, versionMax);
+      });
+    };
+    network.send(caller.ordinal, other.ordinal, () => other.host.run(respond));
+  }
 }
