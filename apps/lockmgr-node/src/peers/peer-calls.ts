@@ -14,7 +14,7 @@ import {
   RaftService,
 } from '@windlass/proto/lock/internal/v1/raft';
 import { isNotConnected } from './leader-connections.ts';
-import type { FindRoute } from './routes.ts';
+import type { CallHeaders, FindRoute } from './routes.ts';
 
 /** A running node responds immediately. */
 const probeDeadlineMs = 2_000;
@@ -54,8 +54,7 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
   /** One client per target. With several, a new one would reuse the broken connection. */
   const clients = new Map<string, GrpcClient<typeof RaftService.method> & { openedMs: number }>();
 
-  function getClient(address: string) {
-    const { target } = findRoute(address);
+  function getClient(target: string) {
     let client = clients.get(target);
     if (client === undefined) {
       client = { ...grpcClient(RaftService, target, options), openedMs: performance.now() };
@@ -68,15 +67,15 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
    * After a timeout, the next call resolves the name again, and opens a new connection. The old one
    * could stay dead for minutes.
    */
-  async function toResult<Response>(
+  async function call<Response>(
     address: string,
-    call: Promise<Response>,
+    send: (calls: ReturnType<typeof getClient>, metadata: CallHeaders) => Promise<Response>,
   ): CallResult<Response> {
+    const { headers, target } = findRoute(address);
     try {
-      return ok(await call);
+      return ok(await send(getClient(target), headers));
     } catch (error) {
       if (!(error instanceof GrpcError)) throw error;
-      const { target } = findRoute(address);
       const client = clients.get(target);
       const isOld = performance.now() - (client?.openedMs ?? 0) >= reconnectMs;
       if (error.code === deadlineExceeded || (isOld && isNotConnected(error.code, error.message))) {
@@ -89,28 +88,11 @@ export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute
 
   return {
     probe: (address, request, deadlineMs) =>
-      toResult(
-        address,
-        getClient(address).probe(request, { deadlineMs, metadata: findRoute(address).headers }),
-      ),
+      call(address, (calls, metadata) => calls.probe(request, { deadlineMs, metadata })),
     form: (address, request, deadlineMs, signal) =>
-      toResult(
-        address,
-        getClient(address).form(request, {
-          deadlineMs,
-          metadata: findRoute(address).headers,
-          signal,
-        }),
-      ),
+      call(address, (calls, metadata) => calls.form(request, { deadlineMs, metadata, signal })),
     join: (address, request, deadlineMs, signal) =>
-      toResult(
-        address,
-        getClient(address).join(request, {
-          deadlineMs,
-          metadata: findRoute(address).headers,
-          signal,
-        }),
-      ),
+      call(address, (calls, metadata) => calls.join(request, { deadlineMs, metadata, signal })),
     close: () => {
       for (const client of clients.values()) client.close();
       clients.clear();

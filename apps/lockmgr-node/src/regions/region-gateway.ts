@@ -5,9 +5,11 @@
  * All calls go to the global group; REGIONAL locks can't be reached from here. A region may vouch
  * for its operators, because its nodes could change the group's log anyway.
  */
+
 import type { DescService } from '@bufbuild/protobuf';
 import { type Metadata, status } from '@grpc/grpc-js';
 import {
+  asIs,
   callMetadata,
   GrpcError,
   getMethodPath,
@@ -79,10 +81,6 @@ function buildForwardedMetadata(given: Metadata, headers: CallHeaders): Metadata
   const metadata = callMetadata({ ...headers, ...marks }, null);
   for (const key of forwardedKeys) for (const value of given.get(key)) metadata.add(key, value);
   return metadata;
-}
-
-function asIs(bytes: Buffer): Buffer {
-  return bytes;
 }
 
 /** In HTTP/2, a unary call is the same as a stream with one message. */

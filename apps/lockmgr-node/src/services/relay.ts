@@ -1,5 +1,7 @@
 /** Forwards a call of any kind, with unchanged bytes in both directions, and returns its status. */
+
 import type { Client, Metadata, ServerDuplexStream, ServiceError } from '@grpc/grpc-js';
+import { asIs } from '@windlass/grpc';
 
 export type ByteStream = ServerDuplexStream<Buffer, Uint8Array>;
 
@@ -39,8 +41,4 @@ export function relay(
       resolve();
     });
   });
-}
-
-function asIs(bytes: Buffer): Buffer {
-  return bytes;
 }

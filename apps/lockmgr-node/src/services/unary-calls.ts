@@ -10,6 +10,7 @@ import {
   type Operation,
   OperationKind,
   type OperationResult,
+  release,
 } from '@windlass/lock-wire';
 import {
   type AcquireRequest,
@@ -89,22 +90,12 @@ type UnaryLockCallsDeps = {
 };
 
 export class UnaryLockCalls {
-  readonly #ages: TokenAges;
-  readonly #calls: LockCalls;
-  readonly #checks: RequestChecks;
-  readonly #getClientAddress: ClientAddressResolver;
-  readonly #history: EventHistory;
-  readonly #quota: SessionQuota;
+  readonly #deps: UnaryLockCallsDeps;
   readonly #orphanedGrants: OrphanedGrants;
 
-  constructor({ ages, calls, checks, getClientAddress, history, quota }: UnaryLockCallsDeps) {
-    this.#ages = ages;
-    this.#calls = calls;
-    this.#checks = checks;
-    this.#getClientAddress = getClientAddress;
-    this.#history = history;
-    this.#quota = quota;
-    this.#orphanedGrants = new OrphanedGrants(calls);
+  constructor(deps: UnaryLockCallsDeps) {
+    this.#deps = deps;
+    this.#orphanedGrants = new OrphanedGrants(deps.calls);
   }
 
   async openSession(
@@ -112,19 +103,24 @@ export class UnaryLockCalls {
     context: ClientContext,
   ): Promise<OpenSessionResponse> {
     const { clientName, scope, ttlMs } = request;
-    this.#checks.requireScope(parseScope(scope));
-    const problem = this.#checks.hello({ ttlMs, clientName });
+    this.#deps.checks.requireScope(parseScope(scope));
+    const problem = this.#deps.checks.hello({ ttlMs, clientName });
     if (problem !== null) throw new LockFailure(LockCode.Invalid, problem);
-    const opened = this.#quota.open(this.#getClientAddress(context.metadata, context.peer()));
+    const opened = this.#deps.quota.open(
+      this.#deps.getClientAddress(context.metadata, context.peer()),
+    );
     let sessionId: number | null = null;
     try {
-      const response = await this.#calls.submit({ kind: 'open', ttlMs, clientName }, uncancellable);
+      const response = await this.#deps.calls.submit(
+        { kind: 'open', ttlMs, clientName },
+        uncancellable,
+      );
       if (response.kind !== 'opened') throw toLockFailure(response);
       sessionId = response.sessionId;
       return create(OpenSessionResponseSchema, {
         sessionId: BigInt(sessionId),
         ttlMs: response.ttlMs,
-        clusterId: BigInt(this.#calls.runner().clusterId),
+        clusterId: BigInt(this.#deps.calls.runner().clusterId),
       });
     } finally {
       opened(sessionId);
@@ -136,7 +132,7 @@ export class UnaryLockCalls {
     context: ClientContext,
   ): Promise<RenewSessionResponse> {
     const sessionId = this.#session(request.sessionId, context);
-    const response = await this.#calls.submit({ kind: 'renew', sessionId }, context);
+    const response = await this.#deps.calls.submit({ kind: 'renew', sessionId }, context);
     if (response.kind !== 'renewed') throw toLockFailure(response);
     return create(RenewSessionResponseSchema, { ttlMs: response.ttlMs });
   }
@@ -156,11 +152,8 @@ export class UnaryLockCalls {
 
   async acquire(request: AcquireRequest, context: ClientContext): Promise<AcquireResponse> {
     const operation = toAcquireOperation(request.sequence, request.acquire);
-    const result = await this.#operate(
-      this.#session(request.sessionId, context),
-      operation,
-      context,
-    );
+    const sessionId = this.#session(request.sessionId, context);
+    const result = await this.#operate(sessionId, operation, context);
     return create(AcquireResponseSchema, { grant: toGrant(operation, result) });
   }
 
@@ -170,11 +163,8 @@ export class UnaryLockCalls {
   ): Promise<TryAcquireResponse> {
     const operation = toAcquireOperation(request.sequence, request.acquire, 0);
     try {
-      const result = await this.#operate(
-        this.#session(request.sessionId, context),
-        operation,
-        context,
-      );
+      const sessionId = this.#session(request.sessionId, context);
+      const result = await this.#operate(sessionId, operation, context);
       const grant = toGrant(operation, result);
       return create(TryAcquireResponseSchema, { acquired: true, grant });
     } catch (error) {
@@ -185,11 +175,8 @@ export class UnaryLockCalls {
 
   async release(request: ReleaseRequest, context: ClientContext): Promise<ReleaseResponse> {
     const operation = toReleaseOperation(request.sequence, request.release);
-    const { holdCount } = await this.#operate(
-      this.#session(request.sessionId, context),
-      operation,
-      context,
-    );
+    const sessionId = this.#session(request.sessionId, context);
+    const { holdCount } = await this.#operate(sessionId, operation, context);
     return create(ReleaseResponseSchema, { holdCount });
   }
 
@@ -197,7 +184,7 @@ export class UnaryLockCalls {
     const { key } = request;
     this.#checkRead(key, request.scope);
     const token = toSafeInteger('token', request.token);
-    const response = await this.#calls.submit({ kind: 'validate', key, token }, context);
+    const response = await this.#deps.calls.submit({ kind: 'validate', key, token }, context);
     if (response.kind !== 'validity') throw toLockFailure(response);
     const lastExclusiveToken = BigInt(response.lastExclusiveToken);
     return create(ValidateResponseSchema, { valid: response.valid, lastExclusiveToken });
@@ -211,10 +198,10 @@ export class UnaryLockCalls {
   ): Promise<GetResponse> {
     const { key } = request;
     this.#checkRead(key, request.scope);
-    const response = await this.#calls.submit({ kind: 'get', key }, context);
+    const response = await this.#deps.calls.submit({ kind: 'get', key }, context);
     if (response.kind !== 'lock') throw toLockFailure(response);
     return create(GetResponseSchema, {
-      lock: toLockMessage(key, response.lock, showsSessions, this.#ages),
+      lock: toLockMessage(key, response.lock, showsSessions, this.#deps.ages),
       index: BigInt(response.index),
     });
   }
@@ -232,7 +219,7 @@ export class UnaryLockCalls {
       throw new LockFailure(LockCode.Invalid, message);
     }
     const token = toSafeInteger('token', request.token);
-    const response = await this.#calls.submit(
+    const response = await this.#deps.calls.submit(
       { kind: 'force-release', key, token, actor, reason },
       context,
     );
@@ -240,7 +227,7 @@ export class UnaryLockCalls {
     const { released } = response;
     if (released > 0) return create(ForceReleaseResponseSchema, { released });
     // A retry after a lost response gets the same result, because a token identifies one hold.
-    const isRepeated = token !== 0 && this.#history.wasForceReleased(key, token);
+    const isRepeated = token !== 0 && this.#deps.history.wasForceReleased(key, token);
     if (!isRepeated) {
       const how = token === 0 ? '' : ' with this token';
       throw new LockFailure(LockCode.NotFound, `the lock isn't held${how}`);
@@ -280,18 +267,18 @@ export class UnaryLockCalls {
   async resign(request: ResignRequest, context: ClientContext): Promise<ResignResponse> {
     const { election, scope, sequence, term } = request;
     const sessionId = this.#session(request.sessionId, context);
-    const release = {
+    const hold = {
       $typeName: 'windlass.lock.v1.Release',
       key: election,
       token: term,
       scope,
     } as const;
-    const first = toReleaseOperation(sequence, release);
+    const first = toReleaseOperation(sequence, hold);
     let left: OperationResult | null = await this.#operate(sessionId, first, context);
     // Release once per campaign. On a retry, the first release returns its stored result, although
     // the remaining holds may already be released.
     while (left !== null && left.holdCount > 0) {
-      const released = this.#operate(sessionId, toReleaseOperation(0n, release), context);
+      const released = this.#operate(sessionId, toReleaseOperation(0n, hold), context);
       left = await ignoreCode(LockCode.NotHeld, released);
     }
     return create(ResignResponseSchema);
@@ -300,8 +287,8 @@ export class UnaryLockCalls {
   #session(sessionId: bigint, context: ClientContext): number {
     if (sessionId === 0n) throw new LockFailure(LockCode.Invalid, 'session_id: is missing');
     const id = toSafeInteger('session_id', sessionId);
-    this.#checks.requireSession(id);
-    this.#quota.use(id, () => this.#getClientAddress(context.metadata, context.peer()));
+    this.#deps.checks.requireSession(id);
+    this.#deps.quota.use(id, () => this.#deps.getClientAddress(context.metadata, context.peer()));
     return id;
   }
 
@@ -310,34 +297,21 @@ export class UnaryLockCalls {
     operation: Operation,
     context: CallContext,
   ): Promise<OperationResult> {
-    const problem = this.#checks.operation(operation);
+    const problem = this.#deps.checks.operation(operation);
     if (problem !== null) throw new LockFailure(problem.code, problem.message);
     const request = { kind: 'operation', sessionId, operation } as const;
     const isAcquire = operation.kind === OperationKind.Acquire;
     return unwrapResult(
-      await (isAcquire ? this.#orphanedGrants : this.#calls).submit(request, context),
+      await (isAcquire ? this.#orphanedGrants : this.#deps.calls).submit(request, context),
     );
   }
 
   #checkRead(key: string, scope: number): void {
-    const operation = {
-      kind: OperationKind.Release,
-      sequence: 0,
-      key,
-      mode: 1,
-      permits: 0,
-      limit: 0,
-      waitMs: 0,
-      token: 0,
-      metadata: noBytes,
-      scope: parseScope(scope),
-    } as const;
-    const problem = this.#checks.operation(operation);
+    const operation = release({ sequence: 0, key, token: 0, scope: parseScope(scope) });
+    const problem = this.#deps.checks.operation(operation);
     if (problem !== null) throw new LockFailure(problem.code, problem.message);
   }
 }
-
-const noBytes = new Uint8Array(0);
 
 /** Returns null if the work fails with this code. */
 async function ignoreCode<Value>(code: LockCode, work: Promise<Value>): Promise<Value | null> {

@@ -20,7 +20,7 @@ export {
 } from './limits.ts';
 export { bearerToken, getPeerIdentity, type PeerIdentity } from './peer.ts';
 export { startGrpcServer } from './server.ts';
-export { asBuffer, getMethodPath } from './service-definition.ts';
+export { asBuffer, asIs, getMethodPath } from './service-definition.ts';
 export {
   type ClientTlsFiles,
   clientCredentials,

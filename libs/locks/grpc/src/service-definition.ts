@@ -88,7 +88,8 @@ export function tryDecode(read: () => unknown): unknown {
   }
 }
 
-function asIs(bytes: Buffer): Buffer {
+/** The codec of raw methods. */
+export function asIs(bytes: Buffer): Buffer {
   return bytes;
 }
 
