@@ -2,11 +2,12 @@
  * A cluster that other machines can reach: what callers without PEER_TOKEN can't do, and how the
  * token is changed.
  */
+
 import { readFile } from 'node:fs/promises';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { Client, credentials, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { ExitCode } from '@windlass/errors';
-import { asBuffer, callMetadata, getMethodPath } from '@windlass/grpc';
+import { asBuffer, asIs, callMetadata, getMethodPath } from '@windlass/grpc';
 import { createLockClient, type LockClient } from '@windlass/lock-client';
 import { useLocks } from '@windlass/lock-client/testing';
 import { encodeSessionRequest } from '@windlass/lock-wire';
@@ -43,7 +44,6 @@ function fetchStatusCode(address: string, method: string, token: string | null):
   cleanUp(() => client.close());
   const metadata = new Metadata();
   if (token !== null) metadata.set('authorization', `Bearer ${token}`);
-  const asIs = (bytes: Buffer) => bytes;
   return new Promise((resolve) => {
     const stream = client.makeClientStreamRequest(
       `${service}/${method}`,
@@ -239,7 +239,6 @@ it('limits the watches of a client', async () => {
   const bytes = toBinary(watch.input, create(watch.input));
   const error = await new Promise((resolve) => {
     for (let count = 0; count <= sessionsPerAddress; count += 1) {
-      const asIs = (message: Buffer) => message;
       const stream = client.makeServerStreamRequest(getMethodPath(watch), asBuffer, asIs, bytes);
       stream.on('error', resolve).resume();
     }
@@ -259,7 +258,6 @@ function peerMetadata() {
 function greet(address: string, metadata: Readonly<Record<string, string>>): Promise<number> {
   const client = new Client(address, credentials.createInsecure());
   cleanUp(() => client.close());
-  const asIs = (bytes: Buffer) => bytes;
   const path = getMethodPath(LockService.method.session);
   const stream = client.makeBidiStreamRequest(path, asBuffer, asIs, callMetadata(metadata));
   const hello = { sessionId: 0, ttlMs: 60_000, clientName: '' };

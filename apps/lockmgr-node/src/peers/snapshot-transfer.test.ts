@@ -13,7 +13,7 @@ import { type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { persistBatch } from '../replica/replica-runner.ts';
-import { newMember } from '../testing/new-member.ts';
+import { fromLeader, newMember } from '../testing/new-member.ts';
 import { receiveSnapshot, sendSnapshot } from './snapshot-transfer.ts';
 
 const [clusterId, nodeId, leaderId] = [5, 7, 8];
@@ -35,11 +35,7 @@ async function joined() {
 }
 
 function createMessage(snapshot: SnapshotDescription): Message {
-  const { term } = snapshot;
-  const unused = { index: 0, logTerm: 0, commit: 0, hintIndex: 0, hintTerm: 0, readSequence: 0 };
-  const kind = MessageKind.Snapshot;
-  const flags = { reject: false, transfer: false };
-  return { kind, from: leaderId, to: nodeId, term, ...unused, ...flags, entries: [], snapshot };
+  return fromLeader({ kind: MessageKind.Snapshot, term: snapshot.term, snapshot });
 }
 
 /** A state at an index, as a leader of that term sends it. */

@@ -10,19 +10,13 @@ import { createLog } from '@windlass/telemetry';
 import { eventually, temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
-import { newMember } from '../testing/new-member.ts';
+import { fromLeader, newMember } from '../testing/new-member.ts';
 import { persistBatch } from './replica-runner.ts';
 import { SnapshotQueue } from './snapshot-queue.ts';
 import { createSnapshots } from './snapshots.ts';
 
-const [clusterId, nodeId, leaderId] = [5, 7, 8];
+const [clusterId, nodeId] = [5, 7];
 const log = createLog({ app: 'test', level: 'error', format: 'json' });
-
-function fromLeader(fields: Pick<Message, 'kind'> & Partial<Message>): Message {
-  const unused = { index: 0, logTerm: 0, commit: 0, hintIndex: 0, hintTerm: 0, readSequence: 0 };
-  const flags = { reject: false, transfer: false, entries: [], snapshot: null };
-  return { from: leaderId, to: nodeId, term: 1, ...unused, ...flags, ...fields };
-}
 
 /** Entries that are already committed, because the other nodes' disks were faster. */
 function entriesFrom(first: number, last: number, data = new Uint8Array()): Message {

@@ -1,5 +1,4 @@
 import { create } from '@bufbuild/protobuf';
-import { Metadata } from '@grpc/grpc-js';
 import { LockScope } from '@windlass/lock-wire';
 import { type GetRequest, GetResponseSchema } from '@windlass/proto/lock/v1';
 import { temporaryFolder } from '@windlass/testkit';
@@ -7,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { newMember } from '../testing/new-member.ts';
 import { createCatchUp } from './catch-up.ts';
+import { createInternalContext } from './stream-context.ts';
 
 it("waits until the node has applied the leader's log", async () => {
   const folder = temporaryFolder();
@@ -20,13 +20,7 @@ it("waits until the node has applied the leader's log", async () => {
   };
   const catchUp = createCatchUp(new LockCalls(group), atLeader, LockScope.Global);
   let isDone = false;
-  const caughtUp = catchUp('boss', {
-    metadata: new Metadata(),
-    signal: new AbortController().signal,
-    onCancelled: () => undefined,
-    remainingMs: () => null,
-    peer: () => ({ address: '127.0.0.1:3', certificate: null }),
-  }).finally(() => {
+  const caughtUp = catchUp('boss', createInternalContext(60_000)).finally(() => {
     isDone = true;
   });
   replica.machine.apply({ index: 49, term: 1 }, []);

@@ -1,5 +1,4 @@
 import { create } from '@bufbuild/protobuf';
-import { Metadata } from '@grpc/grpc-js';
 import { LockCode } from '@windlass/lock-wire';
 import { RemoveMemberRequestSchema } from '@windlass/proto/lock/v1/cluster';
 import { MessageKind } from '@windlass/raft';
@@ -7,10 +6,11 @@ import { createLog } from '@windlass/telemetry';
 import { temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
-import { newMember } from '../testing/new-member.ts';
+import { fromLeader, newMember } from '../testing/new-member.ts';
 import { createAccessRules } from './access.ts';
 import { createMemberCalls } from './cluster-service.ts';
 import type { Forwarding } from './forwarding.ts';
+import { createInternalContext } from './stream-context.ts';
 
 it('leaves it to the leader to report an unknown member', async () => {
   const folder = temporaryFolder();
@@ -35,17 +35,11 @@ it('leaves it to the leader to report an unknown member', async () => {
     buildVersion: '0',
   });
 
-  const unused = { index: 0, logTerm: 0, commit: 0, hintIndex: 0, hintTerm: 0, readSequence: 0 };
-  const flags = { reject: false, transfer: false, entries: [], snapshot: null };
-  const { Heartbeat } = MessageKind;
-  replica.receive({ kind: Heartbeat, from: 8, to: 7, term: 1, ...unused, ...flags });
+  replica.receive(fromLeader({ kind: MessageKind.Heartbeat }));
   runner.deliver(replica.turn(performance.now()));
   // Its log doesn't name this member yet.
   const removed = removeMember(create(RemoveMemberRequestSchema, { name: 'lockmgr-3' }), {
-    metadata: new Metadata(),
-    signal: new AbortController().signal,
-    onCancelled: () => undefined,
-    remainingMs: () => null,
+    ...createInternalContext(60_000),
     peer: () => ({ address: '127.0.0.1:3', certificate: null }),
   });
   runner.deliver(replica.turn(performance.now()));

@@ -16,7 +16,7 @@ import { MessageKind } from '@windlass/raft';
 import { type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
-import { type NewMember, newMember } from '../testing/new-member.ts';
+import { fromLeader, type NewMember, newMember } from '../testing/new-member.ts';
 import { EventHistory } from './event-history.ts';
 import { Watches } from './watches.ts';
 
@@ -56,10 +56,7 @@ function createStream<Request>(request: Request) {
 
 /** A leader's heartbeat, which comes every 50 ms. */
 function receiveHeartbeat(): void {
-  const unused = { index: 0, logTerm: 0, commit: 0, hintIndex: 0, hintTerm: 0, readSequence: 0 };
-  const flags = { reject: false, transfer: false, entries: [], snapshot: null };
-  const kind = MessageKind.Heartbeat;
-  member.replica.receive({ kind, from: 8, to: 7, term: 1, ...unused, ...flags });
+  member.replica.receive(fromLeader({ kind: MessageKind.Heartbeat }));
 }
 
 /** Replaces the state with one in which `boss` is held. */

@@ -1,9 +1,11 @@
 /**
  * A member without its loop. The test calls turn(), performs the writes, and delivers the output.
  */
+
 import { join } from 'node:path';
 import { parseSettings } from '@windlass/config';
 import { LockScope } from '@windlass/lock-wire';
+import type { Message } from '@windlass/raft';
 import { createLog } from '@windlass/telemetry';
 import { openWal } from '@windlass/wal';
 import { settings as definition } from '../config.ts';
@@ -22,6 +24,13 @@ export const groupWithoutReplica = {
     throw new Error('this test has no replica');
   },
 };
+
+/** A Raft message from leader 8 to member 7. */
+export function fromLeader(fields: Pick<Message, 'kind'> & Partial<Message>): Message {
+  const unused = { index: 0, logTerm: 0, commit: 0, hintIndex: 0, hintTerm: 0, readSequence: 0 };
+  const flags = { reject: false, transfer: false, entries: [], snapshot: null };
+  return { from: 8, to: 7, term: 1, ...unused, ...flags, ...fields };
+}
 
 /** The member has joined, but hasn't received anything yet. The test must close its `wal`. */
 export async function newMember(

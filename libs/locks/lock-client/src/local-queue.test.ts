@@ -3,12 +3,11 @@ import { LockCode, LockMode, OperationKind } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
 import { createFencingGuard } from './fencing-guard.ts';
 import { nestedReaderTurns } from './session/limits.ts';
-import { ScriptedWorld, watched } from './testing/scripted.ts';
+import { openClient, watched } from './testing/scripted.ts';
 
 describe('tasks of one client', () => {
   it('wait for each other: the next request is sent when the release is confirmed', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = client.acquire('a');
     const next = watched(client.acquire('a', { waitMs: 5_000 }));
     await world.turn();
@@ -32,8 +31,7 @@ describe('tasks of one client', () => {
   });
 
   it('get a hint on timeout if another task held the lock', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = client.acquire('a');
     await world.turn();
     world.stream.grant(3, 10);
@@ -46,8 +44,7 @@ describe('tasks of one client', () => {
   });
 
   it('can hold a lock again as re-entrant, with the same token', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = client.acquire('a');
     await world.turn();
     world.stream.grant(3, 10);
@@ -68,8 +65,7 @@ describe('tasks of one client', () => {
   });
 
   it('can read together, but a reader does not overtake a writer', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const readers = Promise.all([
       client.acquire('a', { mode: 'shared' }),
       client.acquire('a', { mode: 'shared' }),
@@ -92,8 +88,7 @@ describe('tasks of one client', () => {
   });
 
   it('have one position in the queue of the lock manager if they can share the lock', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const abort = new AbortController();
     const first = watched(client.acquire('a', { mode: 'shared', signal: abort.signal }));
     const others = [
@@ -122,8 +117,7 @@ describe('tasks of one client', () => {
   });
 
   it('can try to read at the same time', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     void watched(client.acquire('a', { mode: 'shared' }));
     void watched(client.tryAcquire('a', { mode: 'shared' }));
     await world.turn();
@@ -131,15 +125,13 @@ describe('tasks of one client', () => {
   });
 
   it('get null from tryAcquire immediately if another task holds the lock', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     void watched(client.acquire('a'));
     expect(await client.tryAcquire('a')).toBeNull();
   });
 
   it('leave the local queue when they are aborted', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const first = client.acquire('a');
     const abort = new AbortController();
     const second = watched(client.acquire('a', { signal: abort.signal }));
@@ -157,8 +149,7 @@ describe('tasks of one client', () => {
   });
 
   it('are admitted once for each task that leaves: an aborted task leaves only once', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const abort = new AbortController();
     const aborted = watched(client.acquire('a', { signal: abort.signal }));
     await world.turn();
@@ -179,8 +170,7 @@ describe('tasks of one client', () => {
   });
 
   it('continue when the session with the lock is lost', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const first = client.acquire('a');
     const second = watched(client.acquire('a'));
     await world.turn();
@@ -196,8 +186,7 @@ describe('tasks of one client', () => {
   });
 
   it('can take permits of a semaphore at the same time', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const pool = client.semaphore('pool', 3);
     void watched(pool.acquire({ permits: 2 }));
     void watched(pool.acquire());
@@ -214,8 +203,7 @@ describe('readers that always overlap', () => {
 
   /** Two readers of a client hold `a`. Others wait for it at the lock manager. */
   async function reading(waiterCount: number) {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = Promise.all([client.acquire('a', shared), client.acquire('a', shared)]);
     await world.turn();
     world.stream.grant(3, 10);

@@ -3,7 +3,7 @@ import { OperationKind } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
 import type { Lock, LockClient } from './client.ts';
 import type { AcquireOptions } from './options.ts';
-import { ScriptedWorld, watched } from './testing/scripted.ts';
+import { openClient, watched } from './testing/scripted.ts';
 
 const shared = { mode: 'shared' } as const;
 
@@ -12,8 +12,7 @@ async function running(
   run: (client: LockClient, lock: Lock) => Promise<unknown>,
   options: AcquireOptions = {},
 ) {
-  const world = new ScriptedWorld();
-  const client = await world.opened();
+  const { client, world } = await openClient();
   const ran = watched(client.withLock('a', (lock) => run(client, lock), options));
   await world.turn();
   world.stream.grant(3, 10);
@@ -133,8 +132,7 @@ describe('closing a client', () => {
   });
 
   it('does not start a function whose lock was just granted', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     let hasStarted = false;
     const run = () => Promise.resolve((hasStarted = true));
     const ran = watched(client.withLock('a', run));

@@ -2,12 +2,11 @@
 import { heldPerFrameMax, LockCode, OperationKind, waitForever } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
 import { operationsMax, unacknowledgedMax } from './session/limits.ts';
-import { emptyResult, ScriptedWorld, watched } from './testing/scripted.ts';
+import { emptyResult, openClient, ScriptedWorld, watched } from './testing/scripted.ts';
 
 /** An acquire of `a` (sequence 3) was sent, and its caller has just aborted it. */
 async function withAborted() {
-  const world = new ScriptedWorld();
-  const client = await world.opened();
+  const { client, world } = await openClient();
   const abort = new AbortController();
   void watched(client.acquire('a', { signal: abort.signal }));
   await world.turn();
@@ -17,8 +16,7 @@ async function withAborted() {
 
 describe('frames', () => {
   it('contain all requests of one turn of the event loop', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const before = world.stream.frames.length;
     for (const key of ['a', 'b', 'c']) void watched(client.acquire(key));
     await Promise.resolve();
@@ -34,8 +32,7 @@ describe('frames', () => {
   });
 
   it('are split if they get too large', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const before = world.stream.frames.length;
     const metadata = new Uint8Array(4_096);
     for (let index = 0; index < 300; index += 1) {
@@ -49,8 +46,7 @@ describe('frames', () => {
   });
 
   it('acknowledge all results before the first missing one; Queued is not a final result', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     void watched(client.acquire('a'));
     void watched(client.acquire('b'));
     void watched(client.acquire('c'));
@@ -69,8 +65,7 @@ describe('frames', () => {
   });
 
   it('skip a waiting acquire if very many others complete', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const leading = watched(client.elect('leader'));
     await world.turn();
     expect(world.stream.lastFrame.operations[0]).toMatchObject({ waitMs: waitForever });
@@ -100,8 +95,7 @@ describe('frames', () => {
 
 describe('a retry', () => {
   it('sends everything without a result again, with its sequence and the remaining time', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const granted = client.acquire('granted');
     const queued = watched(client.acquire('queued', { waitMs: 9_000 }));
     const lost = watched(client.tryAcquire('lost'));
@@ -131,8 +125,7 @@ describe('a retry', () => {
   });
 
   it('queues again if its position was lost while there was no stream', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const queued = watched(client.acquire('a', { waitMs: 9_000 }));
     await world.turn();
     world.stream.respond({ sequence: 3, code: LockCode.Queued, position: 1 });
@@ -150,8 +143,7 @@ describe('a retry', () => {
   });
 
   it('uses a result only once, even if it arrives again', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = client.acquire('a');
     await world.turn();
     world.stream.grant(3, 10);
@@ -161,8 +153,7 @@ describe('a retry', () => {
   });
 
   it('follows after a pause if the node had no capacity, with the same sequence', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = watched(client.acquire('a'));
     await world.turn();
     const before = world.stream.frames.length;
@@ -181,8 +172,7 @@ describe('a retry', () => {
   });
 
   it('does not happen if a limit is really reached', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = watched(client.acquire('a'));
     await world.turn();
     world.stream.respond({
@@ -200,8 +190,7 @@ describe('a retry', () => {
 
 describe('a wait', () => {
   it('reports the queue position for each node that takes over', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const positions: number[] = [];
     const onQueued = (at: number) => void positions.push(at);
     const acquiring = client.acquire('a', { onQueued });
@@ -219,8 +208,7 @@ describe('a wait', () => {
 
 describe('the end of a wait', () => {
   it('is reported with the code from the node', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const late = watched(client.acquire('a'));
     const tried = client.tryAcquire('b');
     await world.turn();
@@ -266,8 +254,7 @@ describe('the end of a wait', () => {
   });
 
   it('cancels the acquire at the node, and releases a lock that is granted in the meantime', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const abort = new AbortController();
     const acquiring = watched(client.acquire('a', { signal: abort.signal }));
     await world.turn();
@@ -313,8 +300,7 @@ describe('the end of a wait', () => {
   });
 
   it('has no effect on a lock that is already granted', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const abort = new AbortController();
     const acquiring = client.acquire('a', { signal: abort.signal });
     await world.turn();
@@ -327,8 +313,7 @@ describe('the end of a wait', () => {
   });
 
   it('sends nothing for an acquire that was never sent', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const before = world.stream.frames.length;
     const abort = new AbortController();
     const acquiring = watched(client.acquire('a', { signal: abort.signal }));
@@ -344,8 +329,7 @@ describe('the end of a wait', () => {
 
 describe('a hold', () => {
   it('is lost when it is revoked, but others are not', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = Promise.all([client.acquire('a'), client.acquire('b')]);
     await world.turn();
     world.stream.grant(3, 10);
@@ -360,8 +344,7 @@ describe('a hold', () => {
   });
 
   it('is lost if it is revoked in the same frame that grants it', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = client.acquire('a');
     await world.turn();
     world.stream.reply({
@@ -372,8 +355,7 @@ describe('a hold', () => {
   });
 
   it('is checked after a broken connection, because it may have been revoked', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const count = heldPerFrameMax + 1;
     const acquiring = Promise.all(
       Array.from({ length: count }, (_, at) => client.acquire(`k${at}`)),
@@ -398,8 +380,7 @@ describe('a hold', () => {
   });
 
   it('is checked if its grant may be an old result', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = client.acquire('a');
     await world.turn();
     world.stream.end();
@@ -416,8 +397,7 @@ describe('a hold', () => {
   });
 
   it('is released only once, even after several calls', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = client.acquire('a');
     await world.turn();
     world.stream.grant(3, 10);
@@ -430,8 +410,7 @@ describe('a hold', () => {
   });
 
   it('is released by withLock even if the function fails', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const ran = watched(client.withLock('a', () => Promise.reject(new Error('inside'))));
     await world.turn();
     world.stream.grant(3, 10);
@@ -445,8 +424,7 @@ describe('a hold', () => {
   });
 
   it('can change the value of an election, and resign', async () => {
-    const world = new ScriptedWorld();
-    const client = await world.opened();
+    const { client, world } = await openClient();
     const acquiring = client.elect('leader', { value: 'node-1' });
     await world.turn();
     world.stream.grant(3, 10);

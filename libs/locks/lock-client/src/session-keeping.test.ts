@@ -1,19 +1,19 @@
 /** How a session is opened, kept, resumed and lost. */
 import { LockCode } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
-import { ScriptedWorld, ttlMs, watched } from './testing/scripted.ts';
+import { openClient, ScriptedWorld, ttlMs, watched } from './testing/scripted.ts';
 
 /** TTL minus 1 % + 50 ms. */
 const deadlineMs = ttlMs - 150;
 /** Holders are notified a twentieth of the TTL before that. */
 const noticeMs = deadlineMs - ttlMs / 20;
 
-async function holding(world: ScriptedWorld, options = {}) {
-  const client = await world.opened(options);
+async function holding(options = {}) {
+  const { client, world } = await openClient(options);
   const acquiring = client.acquire('invoice-42');
   await world.turn();
   world.stream.grant(3, 50);
-  return { client, lock: await acquiring };
+  return { client, lock: await acquiring, world };
 }
 
 describe('opening', () => {
@@ -66,8 +66,7 @@ describe('opening', () => {
 
 describe('deadline', () => {
   it('counts from when the acknowledged frame was sent, not from when the response came', async () => {
-    const world = new ScriptedWorld();
-    const { lock } = await holding(world);
+    const { lock, world } = await holding();
     const sentMs = world.nowMs;
     world.freeze(400);
     world.stream.renew();
@@ -75,8 +74,7 @@ describe('deadline', () => {
   });
 
   it('is not extended by grants, revocations or results', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     world.stream.renew();
     const endMs = world.nowMs + lock.remainingMs;
     world.freeze(300);
@@ -89,8 +87,7 @@ describe('deadline', () => {
   });
 
   it('counts from the latest acknowledged frame', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     const frames: number[] = [];
     const sentMs: number[] = [];
     for (const key of ['p', 'q', 'r']) {
@@ -107,8 +104,7 @@ describe('deadline', () => {
   });
 
   it('aborts the signal in time, whatever else the node sends', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     world.stream.renew();
     const renewedMs = world.nowMs;
     let abortedMs = 0;
@@ -130,8 +126,7 @@ describe('deadline', () => {
   });
 
   it('is checked after a pause, before any response is used', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     const queued = watched(client.acquire('other', { waitMs: 60_000 }));
     await world.turn();
     world.stream.renew();
@@ -147,8 +142,7 @@ describe('deadline', () => {
   });
 
   it('is extended after a pause by a renewal that was still in the socket', async () => {
-    const world = new ScriptedWorld();
-    const { lock } = await holding(world);
+    const { lock, world } = await holding();
     world.stream.renew();
     await world.pass(5_000);
     world.freeze(5_000);
@@ -160,8 +154,7 @@ describe('deadline', () => {
 
 describe('renewal', () => {
   it('is sent after a fifth of the TTL if nothing else was sent', async () => {
-    const world = new ScriptedWorld();
-    const { client } = await holding(world);
+    const { client, world } = await holding();
     world.stream.renew();
     const before = world.stream.frames.length;
     const beginMs = world.nowMs;
@@ -180,8 +173,7 @@ describe('renewal', () => {
 
 describe('the next node', () => {
   it('is the one in a redirect, and continues the session immediately', async () => {
-    const world = new ScriptedWorld();
-    const { lock } = await holding(world);
+    const { lock, world } = await holding();
     world.stream.renew();
     world.stream.reply({ redirect: 'leader:9' });
     expect(world.stream.address).toBe('leader:9');
@@ -192,8 +184,7 @@ describe('the next node', () => {
   });
 
   it('is the next address after a broken connection, within 20 ms', async () => {
-    const world = new ScriptedWorld();
-    await holding(world);
+    const { world } = await holding();
     const first = world.stream.address;
     world.stream.end();
     await world.pass(20);
@@ -219,8 +210,7 @@ describe('the next node', () => {
   });
 
   it('is tried when this one times out, even if it still names that one as the leader', async () => {
-    const world = new ScriptedWorld();
-    const { client } = await holding(world);
+    const { client, world } = await holding();
     const frozen = world.stream.address;
     void watched(client.acquire('more'));
     await world.pass(900);
@@ -256,8 +246,7 @@ describe('the next node', () => {
   });
 
   it('is tried when this one times out, even if the process is always late', async () => {
-    const world = new ScriptedWorld();
-    const { client } = await holding(world);
+    const { client, world } = await holding();
     void watched(client.acquire('more'));
     await world.turn();
     for (let late = 0; late < 5; late += 1) {
@@ -269,8 +258,7 @@ describe('the next node', () => {
   });
 
   it('is tried if a proxy rejects the client, until the session ends', async () => {
-    const world = new ScriptedWorld();
-    const { lock } = await holding(world, { addresses: ['a:1'] });
+    const { lock, world } = await holding({ addresses: ['a:1'] });
     world.stream.renew();
     for (const code of ['PermissionDenied', 'Unimplemented'] as const) {
       world.stream.end({ code });
@@ -281,8 +269,7 @@ describe('the next node', () => {
   });
 
   it('is not tried if this process was paused and the response is only late', async () => {
-    const world = new ScriptedWorld();
-    const { client } = await holding(world);
+    const { client, world } = await holding();
     void watched(client.acquire('more'));
     await world.turn();
     world.freeze(3_000);
@@ -294,8 +281,7 @@ describe('the next node', () => {
 
 describe('a session that has expired', () => {
   it('loses its locks, and waiting acquires continue in a new session', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     const waiting = watched(client.acquire('busy', { waitMs: 5_000 }));
     await world.turn();
     world.stream.respond({ sequence: 4, code: LockCode.Queued, position: 1 });
@@ -316,8 +302,7 @@ describe('a session that has expired', () => {
   });
 
   it('is closed after an outage, so that the client does not wait for its own locks', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     world.stream.end();
     await world.pass(ttlMs);
     expect(lock.signal.reason).toMatchObject({ code: 'SessionExpired' });
@@ -333,8 +318,7 @@ describe('a session that has expired', () => {
   });
 
   it('does not continue an acquire whose signal aborts with one of its locks', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     const waiting = watched(client.acquire('more', { signal: lock.signal }));
     await world.turn();
     world.stream.end({ code: 'SessionExpired', message: 'gone' });
@@ -344,8 +328,7 @@ describe('a session that has expired', () => {
   });
 
   it('has lost all locks when the first signal aborts', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     const acquiring = client.acquire('second');
     await world.turn();
     world.stream.grant(4, 51);
@@ -358,8 +341,7 @@ describe('a session that has expired', () => {
   });
 
   it('is lost if another cluster responds, and its messages are ignored', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     const waiting = watched(client.acquire('busy', { waitMs: 5_000 }));
     await world.turn();
     world.stream.end();
@@ -389,8 +371,7 @@ describe('a session that has expired', () => {
   });
 
   it('continues with nodes that do not send a cluster ID', async () => {
-    const world = new ScriptedWorld();
-    const { lock } = await holding(world);
+    const { lock, world } = await holding();
     for (const clusterId of [0, 1]) {
       world.stream.end();
       await world.pass(20);
@@ -400,8 +381,7 @@ describe('a session that has expired', () => {
   });
 
   it('makes waiting acquires fail if the client is configured so', async () => {
-    const world = new ScriptedWorld();
-    const { client } = await holding(world, { retryAcquires: false });
+    const { client, world } = await holding({ retryAcquires: false });
     const waiting = watched(client.acquire('busy'));
     await world.turn();
     world.stream.end({ code: 'SessionExpired', message: 'gone' });
@@ -410,8 +390,7 @@ describe('a session that has expired', () => {
   });
 
   it('reports releases in progress as lost, and opens no new session without a reason', async () => {
-    const world = new ScriptedWorld();
-    const { lock } = await holding(world);
+    const { lock, world } = await holding();
     const released = lock.release();
     await world.turn();
     world.stream.end({ code: 'SessionExpired', message: 'gone' });
@@ -424,8 +403,7 @@ describe('a session that has expired', () => {
 
 describe('closing', () => {
   it('ends waits and locks, sends releases before Close, and leaves no timer', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     const waiting = watched(client.acquire('busy'));
     await world.turn();
     const held = client.acquire('second');
@@ -446,8 +424,7 @@ describe('closing', () => {
   });
 
   it('ends after a second if no node responds', async () => {
-    const world = new ScriptedWorld();
-    const { client, lock } = await holding(world);
+    const { client, lock, world } = await holding();
     const released = watched(lock.release());
     const closed = watched(client.close());
     await world.pass(1_010);

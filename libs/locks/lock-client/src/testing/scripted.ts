@@ -198,6 +198,12 @@ export class ScriptedWorld {
   }
 }
 
+/** A new world, and a client with an open session in it. */
+export async function openClient(options: Partial<LockClientOptions> = {}) {
+  const world = new ScriptedWorld();
+  return { client: await world.opened(options), world };
+}
+
 /** Runs everything that only waits for promises. */
 async function settle(): Promise<void> {
   for (let round = 0; round < 20; round += 1) await Promise.resolve();
