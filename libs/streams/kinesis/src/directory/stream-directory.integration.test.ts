@@ -36,16 +36,6 @@ it('creates a missing stream, and does not change an existing one', async () => 
   expect(must(await directory.whenActive(wait)).openShardCount).toBe(3);
 });
 
-it('lists the shards after a shard', async () => {
-  const directory = await harness.createStream(4);
-  const filter = { kind: 'after-shard', shardId: 'shardId-000000000001' } as const;
-  const shards = must(await directory.listShards({ ...wait, filter }));
-  expect(shards.map(({ shardId }) => shardId)).toEqual([
-    'shardId-000000000002',
-    'shardId-000000000003',
-  ]);
-});
-
 it('starts again when the token of a page has expired', async () => {
   const { streamName } = await harness.createStream(10);
   const directory = streamDirectory(harness.proxied, { streamName, pageSize: 4 });

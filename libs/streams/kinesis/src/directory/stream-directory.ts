@@ -5,31 +5,16 @@ import {
   ListShardsCommand,
   type ListShardsCommandInput,
   type Shard as SdkShard,
-  type ShardFilter,
   type StreamDescriptionSummary,
 } from '@aws-sdk/client-kinesis';
-import {
-  assert,
-  fail,
-  formatDuration,
-  ok,
-  type Result,
-  required,
-  unreachable,
-} from '@windlass/base';
+import { assert, fail, formatDuration, ok, type Result, required } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
 import { callWithRetries, describeTimeout, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import { getStreamName, type StreamAddress, streamAddress } from './stream-address.ts';
-import type {
-  ShardListFilter,
-  StreamDirectory,
-  StreamStatus,
-  StreamSummary,
-  WaitOptions,
-} from './types.ts';
+import type { StreamDirectory, StreamStatus, StreamSummary, WaitOptions } from './types.ts';
 
 export type StreamOptions = {
   /** Name or ARN. */
@@ -84,16 +69,11 @@ function callsUntil({ timing }: Directory, { deadlineMs, signal }: WaitOptions) 
 
 async function listShards(
   directory: Directory,
-  options: WaitOptions & { readonly filter?: ShardListFilter },
+  options: WaitOptions,
 ): Promise<Result<readonly Shard[], KinesisFailure>> {
   const { address, client, pageSize } = directory;
   const { call, leftMs } = callsUntil(directory, options);
-  const { filter } = options;
-  const first: ListShardsCommandInput = {
-    ...address,
-    MaxResults: pageSize,
-    ...(filter === undefined ? {} : { ShardFilter: toShardFilter(filter) }),
-  };
+  const first: ListShardsCommandInput = { ...address, MaxResults: pageSize };
   const shards = new Map<string, Shard>();
   let input = first;
   for (let pages = 1; pages <= pagesMax; pages += 1) {
@@ -117,7 +97,7 @@ async function listShards(
     if (NextToken === undefined || NextToken === '') {
       return ok([...shards.values()].toSorted(byShardId));
     }
-    // The token includes the stream's name and the filter, so Kinesis rejects both.
+    // The token includes the stream's name, so Kinesis rejects a request with both.
     input = { ...('StreamARN' in address ? address : {}), NextToken, MaxResults: pageSize };
   }
   return fail({ kind: 'invalid', message: `ListShards returned more than ${pagesMax} pages` });
@@ -169,25 +149,6 @@ async function whenActive(
   }
   const message = `the stream is not ACTIVE after ${formatDuration(deadlineMs)}`;
   return fail({ kind: 'deadline', message });
-}
-
-function toShardFilter(filter: ShardListFilter): ShardFilter {
-  switch (filter.kind) {
-    case 'at-latest':
-      return { Type: 'AT_LATEST' };
-    case 'at-trim-horizon':
-      return { Type: 'AT_TRIM_HORIZON' };
-    case 'from-trim-horizon':
-      return { Type: 'FROM_TRIM_HORIZON' };
-    case 'at-timestamp':
-      return { Type: 'AT_TIMESTAMP', Timestamp: new Date(filter.timestampMs) };
-    case 'from-timestamp':
-      return { Type: 'FROM_TIMESTAMP', Timestamp: new Date(filter.timestampMs) };
-    case 'after-shard':
-      return { Type: 'AFTER_SHARD_ID', ShardId: filter.shardId };
-    default:
-      return unreachable(filter);
-  }
 }
 
 function toStreamSummary(sdk: StreamDescriptionSummary): StreamSummary {
