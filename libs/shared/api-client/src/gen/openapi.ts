@@ -12,7 +12,7 @@ export interface paths {
         };
         /**
          * Check that the server responds
-         * @description Needs no user, and does not check other systems. For those, use /ready.
+         * @description Needs no authentication, and does not check other systems. For those, use /ready.
          */
         get: operations["ping"];
         put?: never;
@@ -34,7 +34,7 @@ export interface paths {
         put?: never;
         /**
          * Create a deployment
-         * @description Accepts the request and responds at once. A worker then carries it out. A retry with the same X-Request-ID and payload returns the same request (200), or 409 if the deployment was deleted since. With dryRun=server, nothing is changed.
+         * @description Accepts the request and responds immediately. A worker then applies it. A retry with the same X-Request-ID and payload returns the same request (200), or 409 if the deployment was deleted since. With dryRun=server, nothing is changed.
          */
         post: operations["createDeploymentRequest"];
         delete?: never;
@@ -318,7 +318,7 @@ export interface paths {
         put?: never;
         /**
          * Take over a running Deployment
-         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. The header Warning says if another tool may still manage it.
+         * @description Reads the Deployment as a spec, and manages it under this identifier. Only its own labels and annotations change, so no pod restarts. Later changes only patch the fields that they name. If another tool may still manage it, the response has a Warning header.
          */
         post: operations["adoptDeployment"];
         delete?: never;
@@ -356,7 +356,7 @@ export interface paths {
         };
         /**
          * List the objects that have no record
-         * @description Deployments and databases of another installation, or from after the backup that was restored. Only for viewers and admins.
+         * @description Deployments and databases of another installation, or created after the backup that was restored. Only for viewers and admins.
          */
         get: operations["listUnknownObjects"];
         put?: never;
@@ -396,7 +396,7 @@ export interface paths {
         };
         /**
          * List dead letters
-         * @description Work that was given up, with the reason and the number of attempts, newest first.
+         * @description Work that failed after all retries, with the reason and the number of attempts, newest first.
          */
         get: operations["listDeadLetters"];
         put?: never;
@@ -503,7 +503,7 @@ export interface paths {
         put?: never;
         /**
          * Create a database
-         * @description Accepts the request and responds at once, even during an outage of the cluster. If the data of a deleted database with this name was kept, the database uses it.
+         * @description Accepts the request and responds immediately, even during an outage of the cluster. If the data of a deleted database with this name was kept, the database uses it.
          */
         post: operations["createDatabase"];
         delete?: never;
@@ -536,7 +536,7 @@ export interface paths {
         head?: never;
         /**
          * Change the deletion protection or the drift policy
-         * @description The drift policy says what happens to direct edits of the resource.
+         * @description The drift policy decides what happens to direct edits of the resource.
          */
         patch: operations["changeDatabase"];
         trace?: never;
@@ -573,7 +573,7 @@ export interface paths {
         put?: never;
         /**
          * Start an operation on a database
-         * @description Operations run one at a time, in order. `status` and `reason` show how each one ended.
+         * @description Operations run one at a time, in order. `status` and `reason` show the result of each one.
          */
         post: operations["startDatabaseOperation"];
         delete?: never;
@@ -610,7 +610,7 @@ export interface paths {
         put?: never;
         /**
          * Cancel an operation that has not started
-         * @description Once the operator works on it, an operation can't be stopped (409).
+         * @description Once the operator has started an operation, it can't be cancelled (409).
          */
         post: operations["cancelOperation"];
         delete?: never;
@@ -630,7 +630,7 @@ export interface paths {
         put?: never;
         /**
          * Retry an operation
-         * @description Starts a new operation with the same change, if this one ended without success.
+         * @description Starts a new operation with the same change, if this one did not succeed.
          */
         post: operations["retryOperation"];
         delete?: never;
@@ -1010,10 +1010,10 @@ export interface components {
                 };
                 /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                 database?: {
-                    /** @description Name of a database of Windlass. */
+                    /** @description Name of a database that Windlass manages. */
                     name: string;
                     /**
-                     * @description What the variable gets.
+                     * @description The connection detail that the variable gets.
                      * @enum {string}
                      */
                     key: "host" | "port" | "database" | "username" | "password";
@@ -1021,7 +1021,7 @@ export interface components {
             }[];
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
-                /** @description Put in front of the name of each variable. */
+                /** @description Prefix for the name of each variable. */
                 prefix?: string;
                 secretRef?: {
                     /** @description Name of the Secret. */
@@ -1200,7 +1200,7 @@ export interface components {
                     sizeLimit?: string;
                 };
             }[];
-            /** @description Containers that run to their end, in this order, before the main one starts. */
+            /** @description Containers that run to completion, in this order, before the main one starts. */
             initContainers?: {
                 /** @description Name of the container, unique within the pod. */
                 name: string;
@@ -1231,10 +1231,10 @@ export interface components {
                     };
                     /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                     database?: {
-                        /** @description Name of a database of Windlass. */
+                        /** @description Name of a database that Windlass manages. */
                         name: string;
                         /**
-                         * @description What the variable gets.
+                         * @description The connection detail that the variable gets.
                          * @enum {string}
                          */
                         key: "host" | "port" | "database" | "username" | "password";
@@ -1242,7 +1242,7 @@ export interface components {
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
                 envFrom?: {
-                    /** @description Put in front of the name of each variable. */
+                    /** @description Prefix for the name of each variable. */
                     prefix?: string;
                     secretRef?: {
                         /** @description Name of the Secret. */
@@ -1514,10 +1514,10 @@ export interface components {
                 };
                 /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                 database?: {
-                    /** @description Name of a database of Windlass. */
+                    /** @description Name of a database that Windlass manages. */
                     name: string;
                     /**
-                     * @description What the variable gets.
+                     * @description The connection detail that the variable gets.
                      * @enum {string}
                      */
                     key: "host" | "port" | "database" | "username" | "password";
@@ -1525,7 +1525,7 @@ export interface components {
             }[];
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
-                /** @description Put in front of the name of each variable. */
+                /** @description Prefix for the name of each variable. */
                 prefix?: string;
                 secretRef?: {
                     /** @description Name of the Secret. */
@@ -1704,7 +1704,7 @@ export interface components {
                     sizeLimit?: string;
                 };
             }[];
-            /** @description Containers that run to their end, in this order, before the main one starts. */
+            /** @description Containers that run to completion, in this order, before the main one starts. */
             initContainers?: {
                 /** @description Name of the container, unique within the pod. */
                 name: string;
@@ -1735,10 +1735,10 @@ export interface components {
                     };
                     /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                     database?: {
-                        /** @description Name of a database of Windlass. */
+                        /** @description Name of a database that Windlass manages. */
                         name: string;
                         /**
-                         * @description What the variable gets.
+                         * @description The connection detail that the variable gets.
                          * @enum {string}
                          */
                         key: "host" | "port" | "database" | "username" | "password";
@@ -1746,7 +1746,7 @@ export interface components {
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
                 envFrom?: {
-                    /** @description Put in front of the name of each variable. */
+                    /** @description Prefix for the name of each variable. */
                     prefix?: string;
                     secretRef?: {
                         /** @description Name of the Secret. */
@@ -1911,7 +1911,7 @@ export interface components {
             };
         };
         /**
-         * @description A deployment as it should be. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica.
+         * @description The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica.
          * @example {
          *       "image": "nginx:1.27",
          *       "replicas": 2
@@ -1963,10 +1963,10 @@ export interface components {
                 };
                 /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                 database?: {
-                    /** @description Name of a database of Windlass. */
+                    /** @description Name of a database that Windlass manages. */
                     name: string;
                     /**
-                     * @description What the variable gets.
+                     * @description The connection detail that the variable gets.
                      * @enum {string}
                      */
                     key: "host" | "port" | "database" | "username" | "password";
@@ -1974,7 +1974,7 @@ export interface components {
             }[];
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
-                /** @description Put in front of the name of each variable. */
+                /** @description Prefix for the name of each variable. */
                 prefix?: string;
                 secretRef?: {
                     /** @description Name of the Secret. */
@@ -2153,7 +2153,7 @@ export interface components {
                     sizeLimit?: string;
                 };
             }[];
-            /** @description Containers that run to their end, in this order, before the main one starts. */
+            /** @description Containers that run to completion, in this order, before the main one starts. */
             initContainers?: {
                 /** @description Name of the container, unique within the pod. */
                 name: string;
@@ -2184,10 +2184,10 @@ export interface components {
                     };
                     /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                     database?: {
-                        /** @description Name of a database of Windlass. */
+                        /** @description Name of a database that Windlass manages. */
                         name: string;
                         /**
-                         * @description What the variable gets.
+                         * @description The connection detail that the variable gets.
                          * @enum {string}
                          */
                         key: "host" | "port" | "database" | "username" | "password";
@@ -2195,7 +2195,7 @@ export interface components {
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
                 envFrom?: {
-                    /** @description Put in front of the name of each variable. */
+                    /** @description Prefix for the name of each variable. */
                     prefix?: string;
                     secretRef?: {
                         /** @description Name of the Secret. */
@@ -2417,10 +2417,10 @@ export interface components {
                 };
                 /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                 database?: {
-                    /** @description Name of a database of Windlass. */
+                    /** @description Name of a database that Windlass manages. */
                     name: string;
                     /**
-                     * @description What the variable gets.
+                     * @description The connection detail that the variable gets.
                      * @enum {string}
                      */
                     key: "host" | "port" | "database" | "username" | "password";
@@ -2428,7 +2428,7 @@ export interface components {
             }[] | null;
             /** @description Secrets and ConfigMaps whose keys all become environment variables. */
             envFrom?: {
-                /** @description Put in front of the name of each variable. */
+                /** @description Prefix for the name of each variable. */
                 prefix?: string;
                 secretRef?: {
                     /** @description Name of the Secret. */
@@ -2607,7 +2607,7 @@ export interface components {
                     sizeLimit?: string;
                 };
             }[] | null;
-            /** @description Containers that run to their end, in this order, before the main one starts. */
+            /** @description Containers that run to completion, in this order, before the main one starts. */
             initContainers?: {
                 /** @description Name of the container, unique within the pod. */
                 name: string;
@@ -2638,10 +2638,10 @@ export interface components {
                     };
                     /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
                     database?: {
-                        /** @description Name of a database of Windlass. */
+                        /** @description Name of a database that Windlass manages. */
                         name: string;
                         /**
-                         * @description What the variable gets.
+                         * @description The connection detail that the variable gets.
                          * @enum {string}
                          */
                         key: "host" | "port" | "database" | "username" | "password";
@@ -2649,7 +2649,7 @@ export interface components {
                 }[];
                 /** @description Secrets and ConfigMaps whose keys all become environment variables. */
                 envFrom?: {
-                    /** @description Put in front of the name of each variable. */
+                    /** @description Prefix for the name of each variable. */
                     prefix?: string;
                     secretRef?: {
                         /** @description Name of the Secret. */
@@ -2845,7 +2845,7 @@ export interface components {
              * @description Generated by the server.
              */
             id: string;
-            /** @description The X-Request-ID of the call that created it. */
+            /** @description The X-Request-ID with which it was created. */
             requestId: string;
             /** @description The user who created it. */
             userId: string;
@@ -2856,7 +2856,7 @@ export interface components {
             /** @description The team that its namespace belongs to; null: none. */
             team: string | null;
             /**
-             * @description What the newest revision asks for.
+             * @description The type of the newest revision.
              * @enum {string}
              */
             type: "CREATE" | "UPDATE" | "DELETE";
@@ -2896,13 +2896,13 @@ export interface components {
             updatedAt: string;
             /**
              * Format: date-time
-             * @description When the newest revision ended; null until then.
+             * @description When the newest revision finished; null until then.
              */
             completedAt: string | null;
             /** @description Only with ?wait. */
             waited?: {
                 /**
-                 * @description Why the wait ended.
+                 * @description The result of the wait.
                  * @enum {string}
                  */
                 outcome: "applied" | "failed" | "healthy" | "degraded" | "suspended" | "unverified" | "deleted" | "superseded" | "timeout" | "interrupted";
@@ -2938,7 +2938,7 @@ export interface components {
             /** @description The container that the spec describes. Default: the only one, or the one in the annotation kubectl.kubernetes.io/default-container. */
             container?: string;
             /**
-             * @description Confirms that this tool no longer manages the Deployment. Required if it has the marks of one.
+             * @description Confirms that this tool no longer manages the Deployment. Required if it has the labels or annotations of such a tool.
              * @enum {string}
              */
             from?: "helm" | "argocd" | "flux";
@@ -2950,7 +2950,7 @@ export interface components {
             /** @description At most 10,000. */
             items: {
                 /**
-                 * @description What it is.
+                 * @description The kind of object.
                  * @enum {string}
                  */
                 kind: "deployment" | "database";
@@ -3004,7 +3004,7 @@ export interface components {
             healthMessage: string;
             /**
              * Format: date-time
-             * @description When the health last changed. A new reason or message is no change.
+             * @description When the health last changed. A new reason or message does not count.
              */
             healthSince: string;
             /** @description The Deployment's own conditions. */
@@ -3057,7 +3057,7 @@ export interface components {
             /** @description To get the next page, send this as `cursor`, with the same filters. Null on the last page. */
             nextCursor: string | null;
         };
-        /** @description One accepted change of a deployment. */
+        /** @description One accepted change to a deployment. */
         Revision: {
             revision: number;
             /** @description The ID of its request. */
@@ -3068,7 +3068,7 @@ export interface components {
              */
             operation: "CREATE" | "UPDATE" | "SCALE" | "RESTART" | "PAUSE" | "RESUME" | "ROLLBACK" | "REPLAY" | "DELETE" | "ADOPT" | "UNADOPT";
             /**
-             * @description How it ended.
+             * @description Its result, or OPEN.
              * @enum {string}
              */
             status: "OPEN" | "SUCCESS" | "FAILURE";
@@ -3100,7 +3100,7 @@ export interface components {
             createdAt: string;
             /**
              * Format: date-time
-             * @description When it ended; null until then.
+             * @description When it finished; null until then.
              */
             endedAt: string | null;
         };
@@ -3189,7 +3189,7 @@ export interface components {
         };
         /** @description The result of a dry run. Nothing was changed. */
         DryRun: {
-            /** @description True if the same call without dryRun would be accepted. */
+            /** @description True if the same request without dryRun would be accepted. */
             valid: boolean;
             problems: {
                 /** @description A code as in problem documents, or a reason from the cluster. */
@@ -3207,7 +3207,7 @@ export interface components {
                 /** @description Null if the field is not set. */
                 after: string | null;
             }[];
-            /** @description The Deployment that would be sent; null for a deletion, an adoption and its end. */
+            /** @description The Deployment that would be sent; null for a deletion, an adoption or an unadoption. */
             manifest: {
                 [key: string]: unknown;
             } | null;
@@ -3231,7 +3231,7 @@ export interface components {
                 after: unknown;
             }[];
         };
-        /** @description Work that was given up. */
+        /** @description Work that failed after all retries. */
         DeadLetter: {
             id: string;
             /** @description The user who created the deployment, if known. */
@@ -3242,11 +3242,11 @@ export interface components {
             identifier: string | null;
             /** @description The ID of the request, if known. */
             requestId: string | null;
-            /** @description The revision that was given up, if known. */
+            /** @description The revision that failed, if known. */
             revision: number | null;
             /** @description Subject of the message. */
             subject: string;
-            /** @description Why it was given up. */
+            /** @description Why it failed. */
             reason: string;
             /** @description The number of attempts. */
             attempts: number;
@@ -3254,7 +3254,7 @@ export interface components {
             payload: string;
             /**
              * Format: date-time
-             * @description When it was given up.
+             * @description When it became a dead letter.
              */
             createdAt: string;
             /** @description Whether it can be replayed now. */
@@ -3282,7 +3282,7 @@ export interface components {
             superseded: number;
             /** @description Not replayed, because they were already replayed or dropped. */
             ended: number;
-            /** @description Not replayed, because they are no longer allowed. Replay one alone to see why. */
+            /** @description Not replayed, because they are no longer allowed. Replay one individually to see why. */
             rejected: number;
             /** @description Not replayed, because they have no request. */
             notReplayable: number;
@@ -3414,7 +3414,7 @@ export interface components {
             backupSchedule?: string | null;
         };
         /**
-         * @description Changes that take effect at once. All other changes are operations.
+         * @description Changes that take effect immediately. All other changes are operations.
          * @example {
          *       "deletionProtection": false
          *     }
@@ -3507,7 +3507,7 @@ export interface components {
              */
             status: "present" | "deleted" | "gone";
             /**
-             * @description The state in the cluster. unknown: for example, the cluster does not answer.
+             * @description The state in the cluster. unknown: for example, the cluster is unreachable.
              * @enum {string}
              */
             healthStatus: "healthy" | "degraded" | "unhealthy" | "provisioning" | "halted" | "unknown" | "missing";
@@ -3517,7 +3517,7 @@ export interface components {
             healthMessage: string;
             /**
              * Format: date-time
-             * @description When the health last changed. A new reason or message is no change.
+             * @description When the health last changed. A new reason or message does not count.
              */
             healthSince: string;
             /**
@@ -3575,7 +3575,7 @@ export interface components {
             /** @description To get the next page, send this as `cursor`, with the same filters. Null on the last page. */
             nextCursor: string | null;
         };
-        /** @description A change of a database. */
+        /** @description A change to a database. */
         DatabaseOperation: {
             /** Format: uuid */
             id: string;
@@ -3596,7 +3596,7 @@ export interface components {
              */
             origin: "user" | "drift";
             /**
-             * @description Its state: `queued`, `running`, or how it ended.
+             * @description Its state: `queued`, `running`, or its result.
              * @enum {string}
              */
             status: "queued" | "running" | "done" | "failed" | "cancelled" | "superseded" | "deadline";
@@ -3605,7 +3605,7 @@ export interface components {
              * @enum {string}
              */
             step: "queued" | "starting" | "pending" | "progressing" | "ended";
-            /** @description Why it ended with this status, or what it is waiting for. */
+            /** @description The reason for its result, or what it is waiting for. */
             reason: string;
             /** @description True until the operator has started. */
             cancellable: boolean;
@@ -3624,12 +3624,12 @@ export interface components {
             startedAt: string | null;
             /**
              * Format: date-time
-             * @description When it ends as `deadline` if it isn't done.
+             * @description When it times out, with the status `deadline`.
              */
             deadline: string;
             /**
              * Format: date-time
-             * @description When it ended.
+             * @description When it finished.
              */
             endedAt: string | null;
         };
@@ -3644,7 +3644,7 @@ export interface components {
             operation: components["schemas"]["DatabaseOperation"];
         };
         /**
-         * @description The database as it should be. Fields that are left out stay; a new database gets the defaults.
+         * @description The desired state of a database. Omitted fields keep their value; a new database gets the defaults.
          * @example {
          *       "engine": "postgres"
          *     }
@@ -3693,12 +3693,12 @@ export interface components {
         /** @description The database, and its operations in order. */
         DatabaseWithOperations: {
             database: components["schemas"]["Database"];
-            /** @description The operations that were open already, then the new ones. When all are `done`, the database matches the request. */
+            /** @description The operations that were already open, then the new ones. When all are `done`, the database matches the request. */
             operations: components["schemas"]["DatabaseOperation"][];
         };
         /** @description The result of a dry run. Nothing was changed. */
         DatabaseDryRun: {
-            /** @description True if the same call without dryRun would be accepted. */
+            /** @description True if the same request without dryRun would be accepted. */
             valid: boolean;
             problems: {
                 /** @description A code as in problem documents, or a reason from the cluster. */
@@ -3753,7 +3753,7 @@ export interface components {
             items: {
                 name: string;
                 /**
-                 * @description How it ended, or `running`.
+                 * @description Its result, or `running`.
                  * @enum {string}
                  */
                 status: "running" | "done" | "failed";
@@ -4377,7 +4377,7 @@ export interface operations {
     createDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4621,7 +4621,7 @@ export interface operations {
     putDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -4635,7 +4635,7 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description ETag that you have read. If the resource has changed since, the response is 412. */
                 "If-Match"?: string;
-                /** @description `*`: only creates. If the deployment exists, the response is 412. */
+                /** @description `*`: only creates. If the resource exists, the response is 412. */
                 "If-None-Match"?: string;
             };
             path: {
@@ -4791,7 +4791,7 @@ export interface operations {
     deleteDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5046,7 +5046,7 @@ export interface operations {
     getDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5145,7 +5145,7 @@ export interface operations {
     deleteDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5309,7 +5309,7 @@ export interface operations {
     updateDeploymentRequest: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -5944,7 +5944,7 @@ export interface operations {
     scaleDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6120,7 +6120,7 @@ export interface operations {
     restartDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6288,7 +6288,7 @@ export interface operations {
     pauseDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6456,7 +6456,7 @@ export interface operations {
     resumeDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6624,7 +6624,7 @@ export interface operations {
     rollbackDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6800,7 +6800,7 @@ export interface operations {
     adoptDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -6957,7 +6957,7 @@ export interface operations {
     unadoptDeployment: {
         parameters: {
             query?: {
-                /** @description Waits before it responds. applied: until the request has ended. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
+                /** @description Delays the response. applied: until the request has finished. rollout: until the rollout is Healthy, Degraded, Suspended or Stopped, or the deployment is gone. */
                 wait?: "applied" | "rollout";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -7920,7 +7920,7 @@ export interface operations {
     createDatabase: {
         parameters: {
             query?: {
-                /** @description ended: wait until the operation has ended. */
+                /** @description ended: wait until the operation has finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -8134,7 +8134,7 @@ export interface operations {
     putDatabase: {
         parameters: {
             query?: {
-                /** @description ended: wait until all listed operations have ended. */
+                /** @description ended: wait until all listed operations have finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -8148,7 +8148,7 @@ export interface operations {
                 "Idempotency-Key"?: string;
                 /** @description ETag that you have read. If the resource has changed since, the response is 412. */
                 "If-Match"?: string;
-                /** @description `*`: only create. If it exists, the response is 412. */
+                /** @description `*`: only creates. If the resource exists, the response is 412. */
                 "If-None-Match"?: string;
             };
             path: {
@@ -8280,7 +8280,7 @@ export interface operations {
     deleteDatabase: {
         parameters: {
             query?: {
-                /** @description ended: wait until the operation has ended. */
+                /** @description ended: wait until the operation has finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -8668,7 +8668,7 @@ export interface operations {
     startDatabaseOperation: {
         parameters: {
             query?: {
-                /** @description ended: wait until the operation has ended. */
+                /** @description ended: wait until the operation has finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -8806,7 +8806,7 @@ export interface operations {
     getOperation: {
         parameters: {
             query?: {
-                /** @description ended: wait until the operation has ended. */
+                /** @description ended: wait until the operation has finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
@@ -8907,7 +8907,7 @@ export interface operations {
             };
         };
         responses: {
-            /** @description The operation ends as `cancelled`, unless the operator starts it first. */
+            /** @description The operation will be `cancelled`, unless the operator starts it first. */
             202: {
                 headers: {
                     [name: string]: unknown;
@@ -8985,7 +8985,7 @@ export interface operations {
     retryOperation: {
         parameters: {
             query?: {
-                /** @description ended: wait until the operation has ended. */
+                /** @description ended: wait until the operation has finished. */
                 wait?: "ended";
                 /** @description Maximum time to wait. The request continues after that. */
                 timeoutSeconds?: number;
