@@ -20,15 +20,15 @@ import {
 import type { Actor } from '@windlass/postgres';
 import { type Lock, LockMode, LockScope } from '@windlass/proto/lock/v1';
 import { type ClusterWatch, watchCluster } from './cluster-watch.ts';
-import { isTransient, LockNodes } from './nodes.ts';
-import { type ForceRelease, keyBytesMax, type LockList } from './schemas.ts';
-import { createSharedCalls } from './shared-calls.ts';
 import {
   forceReleaseAction,
   type LockConnectionDeps,
   type LockDeps,
   type LocksQuery,
-} from './start.ts';
+} from './dependencies.ts';
+import { isTransient, LockNodes } from './nodes.ts';
+import { type ForceRelease, keyBytesMax, type LockList } from './schemas.ts';
+import { createSharedCalls } from './shared-calls.ts';
 
 /** A node waits for up to 3 s for an election. */
 const callDeadlineMs = 4_000;

@@ -7,6 +7,7 @@ import { pageLimitDefault } from '../http/page.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { reference } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+import { forceReleaseAction, type LockDeps } from './dependencies.ts';
 import {
   clusterQuery,
   type ForceRelease,
@@ -14,7 +15,6 @@ import {
   locksQuery,
   reasonBytesMax,
 } from './schemas.ts';
-import { forceReleaseAction, type LockDeps } from './start.ts';
 
 export const lockRoutes = [listLocksRoute, lockClusterRoute, forceReleaseRoute];
 

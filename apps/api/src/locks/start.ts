@@ -1,44 +1,6 @@
 /** Connects to the lock manager, if one is configured. Read next: connected.ts. */
-import type { Diagnosis, PartReport } from '@windlass/diagnosis';
 import { WindlassError } from '@windlass/errors';
-import type { Scope } from '@windlass/lifecycle';
-import type { LockCluster, ScopeName } from '@windlass/lock-status';
-import type { Actor, Journal } from '@windlass/postgres';
-import type { Log, Metrics } from '@windlass/telemetry';
-import type { ApiSettings } from '../config.ts';
-import type { ForceRelease, LockList } from './schemas.ts';
-
-export type LocksQuery = {
-  readonly scope: ScopeName;
-  readonly prefix: string;
-  readonly waited: boolean;
-  readonly limit: number;
-  /** Empty for the first page. */
-  readonly cursor: string;
-};
-
-/** All functions reject with a WindlassError whose detail can be shown to users. */
-export type LockDeps = {
-  /** True if LOCKS_ADDRESS is set, whether or not a node responds. */
-  readonly isConnected: boolean;
-  /** Uses the last known state if the nodes are slow. Rejects if none of them responds. */
-  readonly report: () => Promise<PartReport>;
-  /** One for each scope in which this key is held. */
-  readonly diagnose: (key: string) => Promise<readonly Diagnosis[]>;
-  readonly list: (query: LocksQuery) => Promise<LockList>;
-  readonly cluster: (scope: ScopeName) => Promise<LockCluster>;
-  readonly forceRelease: (request: ForceRelease, actor: Actor) => Promise<void>;
-};
-
-export type LockConnectionDeps = {
-  readonly settings: Pick<ApiSettings, 'locksAddress' | 'locksToken' | 'locksCaFile'>;
-  readonly scope: Scope;
-  readonly log: Log;
-  readonly metrics: Metrics;
-  readonly journal: Pick<Journal, 'audit'>;
-};
-
-export const forceReleaseAction = 'lock.force-release';
+import type { LockConnectionDeps, LockDeps } from './dependencies.ts';
 
 /** Doesn't wait for the lock manager. Only loads gRPC if one is configured. */
 export async function startLocks(deps: LockConnectionDeps): Promise<LockDeps> {

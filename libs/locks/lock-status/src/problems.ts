@@ -99,11 +99,11 @@ function diagnoseOutage(
   );
 }
 
-/** @param global null if it is unknown */
-export function reportLocks(regional: LockCluster, global: LockCluster | null): PartReport {
+/** @param globalCluster null if it is unknown */
+export function reportLocks(regional: LockCluster, globalCluster: LockCluster | null): PartReport {
   const { up, total } = countVoters(regional.nodes);
   const { lockCount: locks, waiterCount: waiters } = regional;
-  const regions = global?.regions ?? [];
+  const regions = globalCluster?.regions ?? [];
   const regionsAvailable = regions.filter(({ state }) => state === 'available').length;
   const ownLine =
     regional.state === 'working'
@@ -112,12 +112,14 @@ export function reportLocks(regional: LockCluster, global: LockCluster | null): 
   const globalLine =
     regionsAvailable > 0
       ? formatUp(regionsAvailable, regions.length, 'region')
-      : global?.state === 'working'
+      : globalCluster?.state === 'working'
         ? 'available'
         : 'unavailable';
   return {
     summary:
-      global === null || global.state === 'off' ? ownLine : `${ownLine}; GLOBAL: ${globalLine}`,
+      globalCluster === null || globalCluster.state === 'off'
+        ? ownLine
+        : `${ownLine}; GLOBAL: ${globalLine}`,
     counts: {
       nodes: total,
       nodesAnswering: up,
@@ -128,20 +130,22 @@ export function reportLocks(regional: LockCluster, global: LockCluster | null): 
     },
     problems: [
       ...regional.problems,
-      ...(global?.problems ?? []),
-      ...findPartialMembers(regional, global),
+      ...(globalCluster?.problems ?? []),
+      ...findPartialMembers(regional, globalCluster),
     ],
-    readAtMs: Math.min(Date.parse(regional.readAt), Date.parse((global ?? regional).readAt)),
+    readAtMs: Math.min(Date.parse(regional.readAt), Date.parse((globalCluster ?? regional).readAt)),
   };
 }
 
 /** The nodes of this region that are members of only one of the two Raft groups. */
-function findPartialMembers(regional: LockCluster, global: LockCluster | null): Diagnosis[] {
-  if (regional.state !== 'working' || global?.state !== 'working') return [];
+function findPartialMembers(regional: LockCluster, globalCluster: LockCluster | null): Diagnosis[] {
+  if (regional.state !== 'working' || globalCluster?.state !== 'working') return [];
   const prefix = `${regional.region}/`;
   const inRegion = new Set(regional.nodes.map(({ name }) => name));
   const inGlobal = new Set(
-    global.nodes.flatMap(({ name }) => (name.startsWith(prefix) ? name.slice(prefix.length) : [])),
+    globalCluster.nodes.flatMap(({ name }) =>
+      name.startsWith(prefix) ? name.slice(prefix.length) : [],
+    ),
   );
   const names = [...inRegion, ...inGlobal].filter(
     (name) => inRegion.has(name) !== inGlobal.has(name),

@@ -78,10 +78,13 @@ export function assembleOverview(readings: Readings, nowMs: number) {
 
 /** By severity, then by impact. Then newest first, because an old problem is probably known. */
 export function sortBySeverity(diagnoses: readonly Diagnosis[]): Diagnosis[] {
-  const getSinceMs = ({ since }: Diagnosis) => (since === null ? 0 : Date.parse(since));
   return diagnoses.toSorted(
     (left, right) => getRank(left) - getRank(right) || getSinceMs(right) - getSinceMs(left),
   );
+}
+
+function getSinceMs({ since }: Diagnosis): number {
+  return since === null ? 0 : Date.parse(since);
 }
 
 function getRank(diagnosis: Diagnosis): number {
