@@ -74,6 +74,8 @@ function shorten(name: string): string {
 }
 
 function toFirstSentence(text: string): string {
-  const [sentence = ''] = text.trim().split(/(?<=\.)(?<!\b(?:e\.g|i\.e|ex|etc)\.)\s|\n|\s+More info/i);
+  const [sentence = ''] = text
+    .trim()
+    .split(/(?<=\.)(?<!\b(?:e\.g|i\.e|ex|etc)\.)\s|\n|\s+More info/i);
   return sentence.trim().replace(/[.:,]?$/, '.');
 }

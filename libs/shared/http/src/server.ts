@@ -12,7 +12,7 @@ import {
   type SerializerCompiler,
   SerializerSelector,
 } from '@fastify/fast-json-stringify-compiler';
-import { assert } from '@windlass/base';
+import { assert, isObject } from '@windlass/base';
 import { problemMediaType, toProblem, WindlassError } from '@windlass/errors';
 import type { Health } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
@@ -40,7 +40,12 @@ import {
 } from './raw-responses.ts';
 import { checkUnsafeValues } from './request-problems.ts';
 import { securityHeaders } from './security-headers.ts';
-import { createValidatorCompiler, type SchemaOptions, type SharedSchemas } from './validators.ts';
+import {
+  createValidatorCompiler,
+  type SchemaOptions,
+  type SharedSchemas,
+  verbatimKeyword,
+} from './validators.ts';
 
 export type HttpServerOptions = {
   readonly app: string;
@@ -253,7 +258,13 @@ function logFailure(log: Log, error: WindlassError, request: FastifyRequest): vo
  * for every route added a second of CPU time to the API's start.
  */
 function createSerializerCompiler(sharedSchemas: unknown, options?: Options): SerializerCompiler {
-  const compile = SerializerSelector()(sharedSchemas, options);
+  const schemas = Object.entries(isObject(sharedSchemas) ? sharedSchemas : {}).map(
+    ([$id, schema]) => [
+      $id,
+      isObject(schema) && schema[verbatimKeyword] === true ? { $id } : schema,
+    ],
+  );
+  const compile = SerializerSelector()(Object.fromEntries(schemas), options);
   const compiled = new Map<string, Serializer>();
   return (route: RouteDefinition) => {
     const text = JSON.stringify(route.schema);

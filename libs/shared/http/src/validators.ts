@@ -21,6 +21,9 @@ const annotationKeywords = ['example', 'discriminator', 'xml', 'externalDocs'];
 /** Describes a schema's pattern in words that follow "must be": `a percentage such as 25%`. */
 export const formKeyword = 'x-form';
 
+/** Set it to true in a shared schema to send its values as they are, without a compiled serializer. */
+export const verbatimKeyword = 'x-verbatim';
+
 const commonOptions: Options = {
   // Reports all errors at once. The size of the body limits their number.
   allErrors: true,
@@ -63,7 +66,8 @@ function newAjv(
 ): Ajv {
   const ajv = new Ajv({ ...commonOptions, ...options });
   addFormats.default(ajv);
-  for (const keyword of [...annotationKeywords, formKeyword, coerceKeyword, ...keywords]) {
+  const ownKeywords = [formKeyword, coerceKeyword, verbatimKeyword];
+  for (const keyword of [...annotationKeywords, ...ownKeywords, ...keywords]) {
     ajv.addKeyword(keyword);
   }
   for (const [name, format] of Object.entries(formats)) ajv.addFormat(name, format);

@@ -4,6 +4,7 @@ import { adoptBodySchema, unknownObjectListSchema } from './adoption.ts';
 import { deadLetterSchemas } from './dead-letter.ts';
 import { deploymentSchemas } from './deployment.ts';
 import { dryRunSchema } from './dry-run.ts';
+import { podSchemas } from './pod.ts';
 import { requestSchemas } from './request.ts';
 import { deploymentSpecSchema } from './spec.ts';
 
@@ -16,4 +17,5 @@ export const schemasOfDeployments = [
   ...clusterSchemas,
   dryRunSchema,
   ...deadLetterSchemas,
+  ...podSchemas,
 ];

@@ -20,57 +20,56 @@ import {
   teamSchema,
   timestamp,
 } from '../../http/schemas/primitives.ts';
-import { imageSchema } from './container.ts';
-import { replicasSchema, specPatchProperties, specProperties } from './spec.ts';
+import { specPatchProperties, specProperties } from './spec.ts';
 
 export const identifierSchema = label(
   'Name of the deployment, unique among all users, and of the Deployment in Kubernetes.',
 );
 
-const deploymentProperties = {
-  image: imageSchema,
-  namespace: Type.Optional(namespaceSchema),
-  replicas: Type.Optional(replicasSchema),
-  ...specProperties,
+export type PutBody = Omit<DeploymentSpec, 'paused' | 'replicas' | 'restartedAt'> & {
+  readonly namespace?: string;
+  readonly replicas?: number;
 };
+export type CreateBody = PutBody & { readonly identifier: string };
 
-const createBodySchema = Type.Object(
-  { identifier: identifierSchema, ...deploymentProperties },
-  {
-    $id: 'CreateDeploymentRequest',
-    additionalProperties: false,
-    description: 'A new deployment. Defaults: the configured namespace, and 1 replica.',
-    examples: [
-      { identifier: 'web', image: 'nginx:1.27' },
-      {
-        identifier: 'shop',
-        image: 'ghcr.io/acme/shop:2.4.1',
-        namespace: 'shop',
-        replicas: 3,
-        ports: [{ name: 'http', containerPort: 8080 }],
-        env: [
-          { name: 'LOG_LEVEL', value: 'info' },
-          { name: 'DB_PASSWORD', secretKeyRef: { name: 'shop-db', key: 'password' } },
-        ],
-        resources: { requests: { cpu: '100m', memory: '128Mi' }, limits: { memory: '256Mi' } },
-        readinessProbe: { httpGet: { path: '/ready', port: 'http' }, periodSeconds: 5 },
-        service: { ports: [{ port: 80, targetPort: 'http' }] },
-      },
-    ],
-  },
-);
-export type CreateBody = Static<typeof createBodySchema>;
+const createBodySchema = {
+  $id: 'CreateDeploymentRequest',
+  type: 'object',
+  additionalProperties: false,
+  required: ['identifier', 'image'],
+  properties: { identifier: identifierSchema, namespace: namespaceSchema, ...specProperties },
+  description: 'A new deployment. Defaults: the configured namespace, and 1 replica.',
+  examples: [
+    { identifier: 'web', image: 'nginx:1.27' },
+    {
+      identifier: 'shop',
+      image: 'ghcr.io/acme/shop:2.4.1',
+      namespace: 'shop',
+      replicas: 3,
+      ports: [{ name: 'http', containerPort: 8080 }],
+      env: [
+        { name: 'LOG_LEVEL', value: 'info' },
+        { name: 'DB_PASSWORD', secretKeyRef: { name: 'shop-db', key: 'password' } },
+      ],
+      resources: { requests: { cpu: '100m', memory: '128Mi' }, limits: { memory: '256Mi' } },
+      readinessProbe: { httpGet: { path: '/ready', port: 'http' }, periodSeconds: 5 },
+      service: { ports: [{ port: 80, targetPort: 'http' }] },
+    },
+  ],
+};
 
 export const createBodyReference = reference<CreateBody>('CreateDeploymentRequest');
 
-const putBodySchema = Type.Object(deploymentProperties, {
+export const putBodySchema = {
   $id: 'PutDeploymentRequest',
+  type: 'object',
   additionalProperties: false,
+  required: ['image'],
+  properties: { namespace: namespaceSchema, ...specProperties },
   description:
     'The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica.',
   examples: [{ image: 'nginx:1.27', replicas: 2 }],
-});
-export type PutBody = Static<typeof putBodySchema>;
+};
 
 export const putBodyReference = reference<PutBody>('PutDeploymentRequest');
 

@@ -969,201 +969,181 @@ export interface components {
         DeploymentSpec: {
             /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
             image: string;
-            /** @description Number of pods. */
-            replicas: number;
-            /** @description Ports that the container listens on. */
-            ports?: {
-                /** @description Port name, unique within its list. */
-                name?: string;
-                /** @description Port number. */
-                containerPort: number;
+            /** @description Optional duration in seconds the pod may be active on the node relative to StartTime before the system will actively try to mark it failed and kill associated containers. */
+            activeDeadlineSeconds?: number;
+            affinity?: components["schemas"]["KubeAffinity"];
+            /** @description AutomountServiceAccountToken indicates whether a service account token should be automatically mounted. */
+            automountServiceAccountToken?: boolean;
+            /** @description Containers besides the main one. */
+            containers?: components["schemas"]["KubeContainer"][];
+            dnsConfig?: components["schemas"]["KubePodDNSConfig"];
+            /**
+             * @description Set DNS policy for the pod.
+             * @enum {string}
+             */
+            dnsPolicy?: "ClusterFirst" | "ClusterFirstWithHostNet" | "Default" | "None";
+            /** @description EnableServiceLinks indicates whether information about services should be injected into pod's environment variables, matching the syntax of Docker links. */
+            enableServiceLinks?: boolean;
+            /** @description HostAliases is an optional list of hosts and IPs that will be injected into the pod's hosts file if specified. */
+            hostAliases?: components["schemas"]["KubeHostAlias"][];
+            /** @description Use the host's ipc namespace. */
+            hostIPC?: boolean;
+            /** @description Host networking requested for this pod. */
+            hostNetwork?: boolean;
+            /** @description Use the host's pid namespace. */
+            hostPID?: boolean;
+            /** @description Use the host's user namespace. */
+            hostUsers?: boolean;
+            /** @description Specifies the hostname of the Pod If not specified, the pod's hostname will be set to a system-defined value. */
+            hostname?: string;
+            /** @description HostnameOverride specifies an explicit override for the pod's hostname as perceived by the pod. */
+            hostnameOverride?: string;
+            /** @description Secrets for pulling images. */
+            imagePullSecrets?: string[];
+            /** @description List of initialization containers belonging to the pod. */
+            initContainers?: components["schemas"]["KubeContainer"][];
+            /** @description NodeName indicates in which node this pod is scheduled. */
+            nodeName?: string;
+            /** @description NodeSelector is a selector which must be true for the pod to fit on a node. */
+            nodeSelector?: {
+                [key: string]: string;
+            };
+            os?: components["schemas"]["KubePodOS"];
+            /** @description Overhead represents the resource overhead associated with running a pod for a given RuntimeClass. */
+            overhead?: {
+                [key: string]: string;
+            };
+            /**
+             * @description PreemptionPolicy is the Policy for preempting pods with lower priority.
+             * @enum {string}
+             */
+            preemptionPolicy?: "Never" | "PreemptLowerPriority";
+            /** @description The priority value. */
+            priority?: number;
+            /** @description If specified, indicates the pod's priority. */
+            priorityClassName?: string;
+            /** @description If specified, all readiness gates will be evaluated for pod readiness. */
+            readinessGates?: components["schemas"]["KubePodReadinessGate"][];
+            /** @description ResourceClaims defines which ResourceClaims must be allocated and reserved before the Pod is allowed to start. */
+            resourceClaims?: components["schemas"]["KubePodResourceClaim"][];
+            resources?: components["schemas"]["KubeResourceRequirements"];
+            /**
+             * @description Restart policy for all containers within the pod.
+             * @enum {string}
+             */
+            restartPolicy?: "Always" | "Never" | "OnFailure";
+            /** @description RuntimeClassName refers to a RuntimeClass object in the node.k8s.io group, which should be used to run this pod. */
+            runtimeClassName?: string;
+            /** @description If specified, the pod will be dispatched by specified scheduler. */
+            schedulerName?: string;
+            /** @description SchedulingGates is an opaque list of values that if specified will block scheduling the pod. */
+            schedulingGates?: components["schemas"]["KubePodSchedulingGate"][];
+            schedulingGroup?: components["schemas"]["KubePodSchedulingGroup"];
+            /** @description Each field goes to the pod if Kubernetes has it there, else to the main container. */
+            securityContext?: {
+                /** @description AllowPrivilegeEscalation controls whether a process can gain more privileges than its parent process. */
+                allowPrivilegeEscalation?: boolean;
+                appArmorProfile?: components["schemas"]["KubeAppArmorProfile"];
+                capabilities?: components["schemas"]["KubeCapabilities"];
+                /** @description Run container in privileged mode. */
+                privileged?: boolean;
                 /**
-                 * @description Transport protocol; TCP by default.
+                 * @description procMount denotes the type of proc mount to use for the containers.
                  * @enum {string}
                  */
-                protocol?: "TCP" | "UDP" | "SCTP";
-                /** @description Port number. */
-                hostPort?: number;
-            }[];
-            /** @description Environment variables. */
-            env?: {
-                name: string;
-                /** @description Literal value. */
-                value?: string;
-                /** @description The value is a key of a Secret. */
-                secretKeyRef?: {
-                    /** @description Name of the Secret. */
-                    name: string;
-                    /** @description Key within the object. */
-                    key: string;
-                    /** @description Starts the pod even if the object or the key does not exist. */
-                    optional?: boolean;
-                };
-                /** @description The value is a key of a ConfigMap. */
-                configMapKeyRef?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    /** @description Key within the object. */
-                    key: string;
-                    /** @description Starts the pod even if the object or the key does not exist. */
-                    optional?: boolean;
-                };
-                /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
-                database?: {
-                    /** @description Name of a database that Windlass manages. */
-                    name: string;
-                    /**
-                     * @description The connection detail that the variable gets.
-                     * @enum {string}
-                     */
-                    key: "host" | "port" | "database" | "username" | "password";
-                };
-            }[];
-            /** @description Secrets and ConfigMaps whose keys all become environment variables. */
-            envFrom?: {
-                /** @description Prefix for the name of each variable. */
-                prefix?: string;
-                secretRef?: {
-                    /** @description Name of the Secret. */
-                    name: string;
-                    /** @description Starts the pod even if the object does not exist. */
-                    optional?: boolean;
-                };
-                configMapRef?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    /** @description Starts the pod even if the object does not exist. */
-                    optional?: boolean;
-                };
-            }[];
-            resources?: {
-                /** @description Reserved resources, such as {"cpu": "100m"}. */
-                requests?: {
-                    [key: string]: string;
-                };
-                /** @description Maximum resources. */
-                limits?: {
-                    [key: string]: string;
-                };
+                procMount?: "Default" | "Unmasked";
+                /** @description Whether this container has a read-only root filesystem. */
+                readOnlyRootFilesystem?: boolean;
+                /** @description The GID to run the entrypoint of the container process. */
+                runAsGroup?: number;
+                /** @description Indicates that the container must run as a non-root user. */
+                runAsNonRoot?: boolean;
+                /** @description The UID to run the entrypoint of the container process. */
+                runAsUser?: number;
+                seLinuxOptions?: components["schemas"]["KubeSELinuxOptions"];
+                seccompProfile?: components["schemas"]["KubeSeccompProfile"];
+                windowsOptions?: components["schemas"]["KubeWindowsSecurityContextOptions"];
+                /** @description A special supplemental group that applies to all containers in a pod. */
+                fsGroup?: number;
+                /**
+                 * @description fsGroupChangePolicy defines behavior of changing ownership and permission of the volume before being exposed inside Pod.
+                 * @enum {string}
+                 */
+                fsGroupChangePolicy?: "Always" | "OnRootMismatch";
+                /** @description seLinuxChangePolicy defines how the container's SELinux label is applied to all volumes used by the Pod. */
+                seLinuxChangePolicy?: string;
+                /** @description A list of groups applied to the first process run in each container, in addition to the container's primary GID and fsGroup (if specified). */
+                supplementalGroups?: number[];
+                /**
+                 * @description Defines how supplemental groups of the first container processes are calculated.
+                 * @enum {string}
+                 */
+                supplementalGroupsPolicy?: "Merge" | "Strict";
+                /** @description Sysctls hold a list of namespaced sysctls used for the pod. */
+                sysctls?: components["schemas"]["KubeSysctl"][];
             };
-            /** @description Replaces the entry point of the image. */
-            command?: string[];
-            /** @description Replaces the arguments of the image. */
+            /** @description Service account that the pods run as. */
+            serviceAccountName?: string;
+            /** @description If true the pod's hostname will be configured as the pod's FQDN, rather than the leaf name (the default). */
+            setHostnameAsFQDN?: boolean;
+            /** @description Share a single process namespace between all of the containers in a pod. */
+            shareProcessNamespace?: boolean;
+            /** @description If specified, the fully qualified Pod hostname will be "<hostname>.<subdomain>.<pod namespace>.svc.<cluster domain>". */
+            subdomain?: string;
+            /** @description Optional duration in seconds the pod needs to terminate gracefully. */
+            terminationGracePeriodSeconds?: number;
+            /** @description If specified, the pod's tolerations. */
+            tolerations?: components["schemas"]["KubeToleration"][];
+            /** @description TopologySpreadConstraints describes how a group of pods ought to spread across topology domains. */
+            topologySpreadConstraints?: components["schemas"]["KubeTopologySpreadConstraint"][];
+            /** @description List of volumes that can be mounted by containers belonging to the pod. */
+            volumes?: components["schemas"]["KubeVolume"][];
+            /** @description Arguments to the entrypoint. */
             args?: string[];
-            /** @description Restarts the container when it fails. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            livenessProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string;
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string}
-                     */
-                    scheme?: "HTTP" | "HTTPS";
-                };
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                };
-                grpc?: {
-                    /** @description Port number. */
-                    port: number;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string;
-                };
-                exec?: {
-                    /** @description Command to run. */
-                    command: string[];
-                };
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number;
-                /** @description Seconds between checks. */
-                periodSeconds?: number;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number;
-            };
-            /** @description Sends no traffic to the pod while it fails. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            readinessProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string;
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string}
-                     */
-                    scheme?: "HTTP" | "HTTPS";
-                };
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                };
-                grpc?: {
-                    /** @description Port number. */
-                    port: number;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string;
-                };
-                exec?: {
-                    /** @description Command to run. */
-                    command: string[];
-                };
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number;
-                /** @description Seconds between checks. */
-                periodSeconds?: number;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number;
-            };
-            /** @description Delays the other probes until it succeeds. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            startupProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string;
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string}
-                     */
-                    scheme?: "HTTP" | "HTTPS";
-                };
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                };
-                grpc?: {
-                    /** @description Port number. */
-                    port: number;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string;
-                };
-                exec?: {
-                    /** @description Command to run. */
-                    command: string[];
-                };
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number;
-                /** @description Seconds between checks. */
-                periodSeconds?: number;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number;
-            };
+            /** @description Entrypoint array. */
+            command?: string[];
+            /** @description List of environment variables to set in the container. */
+            env?: components["schemas"]["KubeEnvVar"][];
+            /** @description List of sources to populate environment variables in the container. */
+            envFrom?: components["schemas"]["KubeEnvFromSource"][];
+            /**
+             * @description Image pull policy.
+             * @enum {string}
+             */
+            imagePullPolicy?: "Always" | "IfNotPresent" | "Never";
+            lifecycle?: components["schemas"]["KubeLifecycle"];
+            livenessProbe?: components["schemas"]["KubeProbe"];
+            /** @description List of ports to expose from the container. */
+            ports?: components["schemas"]["KubeContainerPort"][];
+            readinessProbe?: components["schemas"]["KubeProbe"];
+            /** @description Resources resize policy for the container. */
+            resizePolicy?: components["schemas"]["KubeContainerResizePolicy"][];
+            /** @description Represents a list of rules to be checked to determine if the container should be restarted on exit. */
+            restartPolicyRules?: components["schemas"]["KubeContainerRestartRule"][];
+            startupProbe?: components["schemas"]["KubeProbe"];
+            /** @description Whether this container should allocate a buffer for stdin in the container runtime. */
+            stdin?: boolean;
+            /** @description Whether the container runtime should close the stdin channel after it has been opened by a single attach. */
+            stdinOnce?: boolean;
+            /** @description Optional: Path at which the file to which the container's termination message will be written is mounted into the container's filesystem. */
+            terminationMessagePath?: string;
+            /**
+             * @description Indicate how the termination message should be populated.
+             * @enum {string}
+             */
+            terminationMessagePolicy?: "FallbackToLogsOnError" | "File";
+            /** @description Whether this container should allocate a TTY for itself, also requires 'stdin' to be true. */
+            tty?: boolean;
+            /** @description volumeDevices is the list of block devices to be used by the container. */
+            volumeDevices?: components["schemas"]["KubeVolumeDevice"][];
+            /** @description Pod volumes to mount into the container's filesystem. */
+            volumeMounts?: components["schemas"]["KubeVolumeMount"][];
+            /** @description Container's working directory. */
+            workingDir?: string;
+            /** @description RestartPolicy defines the restart behavior of individual containers in a pod. */
+            containerRestartPolicy?: string;
+            podResources?: components["schemas"]["KubeResourceRequirements"];
+            containerSecurityContext?: components["schemas"]["KubeSecurityContext"];
             /** @description Labels of the deployment and its pods. */
             labels?: {
                 [key: string]: string;
@@ -1172,192 +1152,8 @@ export interface components {
             annotations?: {
                 [key: string]: string;
             };
-            /** @description Volumes and their mounts. */
-            volumes?: {
-                /** @description Name of the volume. Items with the same name mount the same volume. */
-                name: string;
-                /** @description Absolute path in the container. */
-                mountPath: string;
-                /** @description Path within the volume. */
-                subPath?: string;
-                readOnly?: boolean;
-                configMap?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    optional?: boolean;
-                };
-                secret?: {
-                    /** @description Name of the Secret. */
-                    secretName: string;
-                    optional?: boolean;
-                };
-                emptyDir?: {
-                    /**
-                     * @description Memory: uses a tmpfs.
-                     * @enum {string}
-                     */
-                    medium?: "Memory";
-                    sizeLimit?: string;
-                };
-            }[];
-            /** @description Containers that run to completion, in this order, before the main one starts. */
-            initContainers?: {
-                /** @description Name of the container, unique within the pod. */
-                name: string;
-                /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
-                image: string;
-                /** @description Environment variables. */
-                env?: {
-                    name: string;
-                    /** @description Literal value. */
-                    value?: string;
-                    /** @description The value is a key of a Secret. */
-                    secretKeyRef?: {
-                        /** @description Name of the Secret. */
-                        name: string;
-                        /** @description Key within the object. */
-                        key: string;
-                        /** @description Starts the pod even if the object or the key does not exist. */
-                        optional?: boolean;
-                    };
-                    /** @description The value is a key of a ConfigMap. */
-                    configMapKeyRef?: {
-                        /** @description Name of the ConfigMap. */
-                        name: string;
-                        /** @description Key within the object. */
-                        key: string;
-                        /** @description Starts the pod even if the object or the key does not exist. */
-                        optional?: boolean;
-                    };
-                    /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
-                    database?: {
-                        /** @description Name of a database that Windlass manages. */
-                        name: string;
-                        /**
-                         * @description The connection detail that the variable gets.
-                         * @enum {string}
-                         */
-                        key: "host" | "port" | "database" | "username" | "password";
-                    };
-                }[];
-                /** @description Secrets and ConfigMaps whose keys all become environment variables. */
-                envFrom?: {
-                    /** @description Prefix for the name of each variable. */
-                    prefix?: string;
-                    secretRef?: {
-                        /** @description Name of the Secret. */
-                        name: string;
-                        /** @description Starts the pod even if the object does not exist. */
-                        optional?: boolean;
-                    };
-                    configMapRef?: {
-                        /** @description Name of the ConfigMap. */
-                        name: string;
-                        /** @description Starts the pod even if the object does not exist. */
-                        optional?: boolean;
-                    };
-                }[];
-                resources?: {
-                    /** @description Reserved resources, such as {"cpu": "100m"}. */
-                    requests?: {
-                        [key: string]: string;
-                    };
-                    /** @description Maximum resources. */
-                    limits?: {
-                        [key: string]: string;
-                    };
-                };
-                /** @description Replaces the entry point of the image. */
-                command?: string[];
-                /** @description Replaces the arguments of the image. */
-                args?: string[];
-                volumeMounts?: {
-                    /** @description Name of one of the `volumes`. */
-                    name: string;
-                    /** @description Absolute path in the container. */
-                    mountPath: string;
-                    /** @description Path within the volume. */
-                    subPath?: string;
-                    readOnly?: boolean;
-                }[];
-                /** @description Must meet the configured Pod Security Standard. User, group and seccomp profile default to those of the main container. */
-                securityContext?: {
-                    privileged?: boolean;
-                    allowPrivilegeEscalation?: boolean;
-                    runAsNonRoot?: boolean;
-                    /** @description User ID. */
-                    runAsUser?: number;
-                    /** @description Group ID. */
-                    runAsGroup?: number;
-                    readOnlyRootFilesystem?: boolean;
-                    capabilities?: {
-                        add?: string[];
-                        drop?: string[];
-                    };
-                    seccompProfile?: {
-                        /**
-                         * @description Kind of profile.
-                         * @enum {string}
-                         */
-                        type: "RuntimeDefault" | "Unconfined" | "Localhost";
-                        /** @description Path of the profile on the node. */
-                        localhostProfile?: string;
-                    };
-                };
-            }[];
-            /** @description Labels that a node must have to run the pods. */
-            nodeSelector?: {
-                [key: string]: string;
-            };
-            /** @description Taints of nodes that the pods accept. Never those of the control plane. */
-            tolerations?: {
-                /** @description Key of the taint. */
-                key?: string;
-                /**
-                 * @description Equal by default. Exists: any value.
-                 * @enum {string}
-                 */
-                operator?: "Equal" | "Exists";
-                /** @description Value of the taint. */
-                value?: string;
-                /**
-                 * @description Default: all effects.
-                 * @enum {string}
-                 */
-                effect?: "NoSchedule" | "PreferNoSchedule" | "NoExecute";
-                /** @description Seconds until the pod is evicted (NoExecute). Default: never. */
-                tolerationSeconds?: number;
-            }[];
-            /** @description Service account that the pods run as. */
-            serviceAccountName?: string;
-            /** @description Secrets for pulling the image. */
-            imagePullSecrets?: string[];
-            /** @description Must meet the configured Pod Security Standard. */
-            securityContext?: {
-                privileged?: boolean;
-                allowPrivilegeEscalation?: boolean;
-                runAsNonRoot?: boolean;
-                /** @description User ID. */
-                runAsUser?: number;
-                /** @description Group ID. */
-                runAsGroup?: number;
-                /** @description Group ID of volumes. */
-                fsGroup?: number;
-                readOnlyRootFilesystem?: boolean;
-                capabilities?: {
-                    add?: string[];
-                    drop?: string[];
-                };
-                seccompProfile?: {
-                    /**
-                     * @description Kind of profile.
-                     * @enum {string}
-                     */
-                    type: "RuntimeDefault" | "Unconfined" | "Localhost";
-                    /** @description Path of the profile on the node. */
-                    localhostProfile?: string;
-                };
-            };
+            /** @description Number of pods. */
+            replicas: number;
             strategy?: {
                 /**
                  * @description How pods are replaced.
@@ -1375,8 +1171,6 @@ export interface components {
             progressDeadlineSeconds?: number;
             /** @description Old replica sets that are kept. */
             revisionHistoryLimit?: number;
-            /** @description Seconds that a pod has to shut down. */
-            terminationGracePeriodSeconds?: number;
             /** @description A Service of the same name in front of the pods. */
             service?: {
                 /**
@@ -1389,7 +1183,7 @@ export interface components {
                     name?: string;
                     /** @description Port number. */
                     port: number;
-                    /** @description The container's port. Default: the same port. */
+                    /** @description The container's port, by number or name. Default: the same port. */
                     targetPort?: number | string;
                     /**
                      * @description Transport protocol; TCP by default.
@@ -1469,205 +1263,185 @@ export interface components {
         CreateDeploymentRequest: {
             /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
             identifier: string;
-            /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
-            image: string;
             /** @description Kubernetes namespace. */
             namespace?: string;
-            /** @description Number of pods. */
-            replicas?: number;
-            /** @description Ports that the container listens on. */
-            ports?: {
-                /** @description Port name, unique within its list. */
-                name?: string;
-                /** @description Port number. */
-                containerPort: number;
+            /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
+            image: string;
+            /** @description Optional duration in seconds the pod may be active on the node relative to StartTime before the system will actively try to mark it failed and kill associated containers. */
+            activeDeadlineSeconds?: number;
+            affinity?: components["schemas"]["KubeAffinity"];
+            /** @description AutomountServiceAccountToken indicates whether a service account token should be automatically mounted. */
+            automountServiceAccountToken?: boolean;
+            /** @description Containers besides the main one. */
+            containers?: components["schemas"]["KubeContainer"][];
+            dnsConfig?: components["schemas"]["KubePodDNSConfig"];
+            /**
+             * @description Set DNS policy for the pod.
+             * @enum {string}
+             */
+            dnsPolicy?: "ClusterFirst" | "ClusterFirstWithHostNet" | "Default" | "None";
+            /** @description EnableServiceLinks indicates whether information about services should be injected into pod's environment variables, matching the syntax of Docker links. */
+            enableServiceLinks?: boolean;
+            /** @description HostAliases is an optional list of hosts and IPs that will be injected into the pod's hosts file if specified. */
+            hostAliases?: components["schemas"]["KubeHostAlias"][];
+            /** @description Use the host's ipc namespace. */
+            hostIPC?: boolean;
+            /** @description Host networking requested for this pod. */
+            hostNetwork?: boolean;
+            /** @description Use the host's pid namespace. */
+            hostPID?: boolean;
+            /** @description Use the host's user namespace. */
+            hostUsers?: boolean;
+            /** @description Specifies the hostname of the Pod If not specified, the pod's hostname will be set to a system-defined value. */
+            hostname?: string;
+            /** @description HostnameOverride specifies an explicit override for the pod's hostname as perceived by the pod. */
+            hostnameOverride?: string;
+            /** @description Secrets for pulling images. */
+            imagePullSecrets?: string[];
+            /** @description List of initialization containers belonging to the pod. */
+            initContainers?: components["schemas"]["KubeContainer"][];
+            /** @description NodeName indicates in which node this pod is scheduled. */
+            nodeName?: string;
+            /** @description NodeSelector is a selector which must be true for the pod to fit on a node. */
+            nodeSelector?: {
+                [key: string]: string;
+            };
+            os?: components["schemas"]["KubePodOS"];
+            /** @description Overhead represents the resource overhead associated with running a pod for a given RuntimeClass. */
+            overhead?: {
+                [key: string]: string;
+            };
+            /**
+             * @description PreemptionPolicy is the Policy for preempting pods with lower priority.
+             * @enum {string}
+             */
+            preemptionPolicy?: "Never" | "PreemptLowerPriority";
+            /** @description The priority value. */
+            priority?: number;
+            /** @description If specified, indicates the pod's priority. */
+            priorityClassName?: string;
+            /** @description If specified, all readiness gates will be evaluated for pod readiness. */
+            readinessGates?: components["schemas"]["KubePodReadinessGate"][];
+            /** @description ResourceClaims defines which ResourceClaims must be allocated and reserved before the Pod is allowed to start. */
+            resourceClaims?: components["schemas"]["KubePodResourceClaim"][];
+            resources?: components["schemas"]["KubeResourceRequirements"];
+            /**
+             * @description Restart policy for all containers within the pod.
+             * @enum {string}
+             */
+            restartPolicy?: "Always" | "Never" | "OnFailure";
+            /** @description RuntimeClassName refers to a RuntimeClass object in the node.k8s.io group, which should be used to run this pod. */
+            runtimeClassName?: string;
+            /** @description If specified, the pod will be dispatched by specified scheduler. */
+            schedulerName?: string;
+            /** @description SchedulingGates is an opaque list of values that if specified will block scheduling the pod. */
+            schedulingGates?: components["schemas"]["KubePodSchedulingGate"][];
+            schedulingGroup?: components["schemas"]["KubePodSchedulingGroup"];
+            /** @description Each field goes to the pod if Kubernetes has it there, else to the main container. */
+            securityContext?: {
+                /** @description AllowPrivilegeEscalation controls whether a process can gain more privileges than its parent process. */
+                allowPrivilegeEscalation?: boolean;
+                appArmorProfile?: components["schemas"]["KubeAppArmorProfile"];
+                capabilities?: components["schemas"]["KubeCapabilities"];
+                /** @description Run container in privileged mode. */
+                privileged?: boolean;
                 /**
-                 * @description Transport protocol; TCP by default.
+                 * @description procMount denotes the type of proc mount to use for the containers.
                  * @enum {string}
                  */
-                protocol?: "TCP" | "UDP" | "SCTP";
-                /** @description Port number. */
-                hostPort?: number;
-            }[];
-            /** @description Environment variables. */
-            env?: {
-                name: string;
-                /** @description Literal value. */
-                value?: string;
-                /** @description The value is a key of a Secret. */
-                secretKeyRef?: {
-                    /** @description Name of the Secret. */
-                    name: string;
-                    /** @description Key within the object. */
-                    key: string;
-                    /** @description Starts the pod even if the object or the key does not exist. */
-                    optional?: boolean;
-                };
-                /** @description The value is a key of a ConfigMap. */
-                configMapKeyRef?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    /** @description Key within the object. */
-                    key: string;
-                    /** @description Starts the pod even if the object or the key does not exist. */
-                    optional?: boolean;
-                };
-                /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
-                database?: {
-                    /** @description Name of a database that Windlass manages. */
-                    name: string;
-                    /**
-                     * @description The connection detail that the variable gets.
-                     * @enum {string}
-                     */
-                    key: "host" | "port" | "database" | "username" | "password";
-                };
-            }[];
-            /** @description Secrets and ConfigMaps whose keys all become environment variables. */
-            envFrom?: {
-                /** @description Prefix for the name of each variable. */
-                prefix?: string;
-                secretRef?: {
-                    /** @description Name of the Secret. */
-                    name: string;
-                    /** @description Starts the pod even if the object does not exist. */
-                    optional?: boolean;
-                };
-                configMapRef?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    /** @description Starts the pod even if the object does not exist. */
-                    optional?: boolean;
-                };
-            }[];
-            resources?: {
-                /** @description Reserved resources, such as {"cpu": "100m"}. */
-                requests?: {
-                    [key: string]: string;
-                };
-                /** @description Maximum resources. */
-                limits?: {
-                    [key: string]: string;
-                };
+                procMount?: "Default" | "Unmasked";
+                /** @description Whether this container has a read-only root filesystem. */
+                readOnlyRootFilesystem?: boolean;
+                /** @description The GID to run the entrypoint of the container process. */
+                runAsGroup?: number;
+                /** @description Indicates that the container must run as a non-root user. */
+                runAsNonRoot?: boolean;
+                /** @description The UID to run the entrypoint of the container process. */
+                runAsUser?: number;
+                seLinuxOptions?: components["schemas"]["KubeSELinuxOptions"];
+                seccompProfile?: components["schemas"]["KubeSeccompProfile"];
+                windowsOptions?: components["schemas"]["KubeWindowsSecurityContextOptions"];
+                /** @description A special supplemental group that applies to all containers in a pod. */
+                fsGroup?: number;
+                /**
+                 * @description fsGroupChangePolicy defines behavior of changing ownership and permission of the volume before being exposed inside Pod.
+                 * @enum {string}
+                 */
+                fsGroupChangePolicy?: "Always" | "OnRootMismatch";
+                /** @description seLinuxChangePolicy defines how the container's SELinux label is applied to all volumes used by the Pod. */
+                seLinuxChangePolicy?: string;
+                /** @description A list of groups applied to the first process run in each container, in addition to the container's primary GID and fsGroup (if specified). */
+                supplementalGroups?: number[];
+                /**
+                 * @description Defines how supplemental groups of the first container processes are calculated.
+                 * @enum {string}
+                 */
+                supplementalGroupsPolicy?: "Merge" | "Strict";
+                /** @description Sysctls hold a list of namespaced sysctls used for the pod. */
+                sysctls?: components["schemas"]["KubeSysctl"][];
             };
-            /** @description Replaces the entry point of the image. */
-            command?: string[];
-            /** @description Replaces the arguments of the image. */
+            /** @description Service account that the pods run as. */
+            serviceAccountName?: string;
+            /** @description If true the pod's hostname will be configured as the pod's FQDN, rather than the leaf name (the default). */
+            setHostnameAsFQDN?: boolean;
+            /** @description Share a single process namespace between all of the containers in a pod. */
+            shareProcessNamespace?: boolean;
+            /** @description If specified, the fully qualified Pod hostname will be "<hostname>.<subdomain>.<pod namespace>.svc.<cluster domain>". */
+            subdomain?: string;
+            /** @description Optional duration in seconds the pod needs to terminate gracefully. */
+            terminationGracePeriodSeconds?: number;
+            /** @description If specified, the pod's tolerations. */
+            tolerations?: components["schemas"]["KubeToleration"][];
+            /** @description TopologySpreadConstraints describes how a group of pods ought to spread across topology domains. */
+            topologySpreadConstraints?: components["schemas"]["KubeTopologySpreadConstraint"][];
+            /** @description List of volumes that can be mounted by containers belonging to the pod. */
+            volumes?: components["schemas"]["KubeVolume"][];
+            /** @description Arguments to the entrypoint. */
             args?: string[];
-            /** @description Restarts the container when it fails. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            livenessProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string;
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string}
-                     */
-                    scheme?: "HTTP" | "HTTPS";
-                };
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                };
-                grpc?: {
-                    /** @description Port number. */
-                    port: number;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string;
-                };
-                exec?: {
-                    /** @description Command to run. */
-                    command: string[];
-                };
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number;
-                /** @description Seconds between checks. */
-                periodSeconds?: number;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number;
-            };
-            /** @description Sends no traffic to the pod while it fails. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            readinessProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string;
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string}
-                     */
-                    scheme?: "HTTP" | "HTTPS";
-                };
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                };
-                grpc?: {
-                    /** @description Port number. */
-                    port: number;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string;
-                };
-                exec?: {
-                    /** @description Command to run. */
-                    command: string[];
-                };
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number;
-                /** @description Seconds between checks. */
-                periodSeconds?: number;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number;
-            };
-            /** @description Delays the other probes until it succeeds. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            startupProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string;
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string}
-                     */
-                    scheme?: "HTTP" | "HTTPS";
-                };
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                };
-                grpc?: {
-                    /** @description Port number. */
-                    port: number;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string;
-                };
-                exec?: {
-                    /** @description Command to run. */
-                    command: string[];
-                };
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number;
-                /** @description Seconds between checks. */
-                periodSeconds?: number;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number;
-            };
+            /** @description Entrypoint array. */
+            command?: string[];
+            /** @description List of environment variables to set in the container. */
+            env?: components["schemas"]["KubeEnvVar"][];
+            /** @description List of sources to populate environment variables in the container. */
+            envFrom?: components["schemas"]["KubeEnvFromSource"][];
+            /**
+             * @description Image pull policy.
+             * @enum {string}
+             */
+            imagePullPolicy?: "Always" | "IfNotPresent" | "Never";
+            lifecycle?: components["schemas"]["KubeLifecycle"];
+            livenessProbe?: components["schemas"]["KubeProbe"];
+            /** @description List of ports to expose from the container. */
+            ports?: components["schemas"]["KubeContainerPort"][];
+            readinessProbe?: components["schemas"]["KubeProbe"];
+            /** @description Resources resize policy for the container. */
+            resizePolicy?: components["schemas"]["KubeContainerResizePolicy"][];
+            /** @description Represents a list of rules to be checked to determine if the container should be restarted on exit. */
+            restartPolicyRules?: components["schemas"]["KubeContainerRestartRule"][];
+            startupProbe?: components["schemas"]["KubeProbe"];
+            /** @description Whether this container should allocate a buffer for stdin in the container runtime. */
+            stdin?: boolean;
+            /** @description Whether the container runtime should close the stdin channel after it has been opened by a single attach. */
+            stdinOnce?: boolean;
+            /** @description Optional: Path at which the file to which the container's termination message will be written is mounted into the container's filesystem. */
+            terminationMessagePath?: string;
+            /**
+             * @description Indicate how the termination message should be populated.
+             * @enum {string}
+             */
+            terminationMessagePolicy?: "FallbackToLogsOnError" | "File";
+            /** @description Whether this container should allocate a TTY for itself, also requires 'stdin' to be true. */
+            tty?: boolean;
+            /** @description volumeDevices is the list of block devices to be used by the container. */
+            volumeDevices?: components["schemas"]["KubeVolumeDevice"][];
+            /** @description Pod volumes to mount into the container's filesystem. */
+            volumeMounts?: components["schemas"]["KubeVolumeMount"][];
+            /** @description Container's working directory. */
+            workingDir?: string;
+            /** @description RestartPolicy defines the restart behavior of individual containers in a pod. */
+            containerRestartPolicy?: string;
+            podResources?: components["schemas"]["KubeResourceRequirements"];
+            containerSecurityContext?: components["schemas"]["KubeSecurityContext"];
             /** @description Labels of the deployment and its pods. */
             labels?: {
                 [key: string]: string;
@@ -1676,192 +1450,8 @@ export interface components {
             annotations?: {
                 [key: string]: string;
             };
-            /** @description Volumes and their mounts. */
-            volumes?: {
-                /** @description Name of the volume. Items with the same name mount the same volume. */
-                name: string;
-                /** @description Absolute path in the container. */
-                mountPath: string;
-                /** @description Path within the volume. */
-                subPath?: string;
-                readOnly?: boolean;
-                configMap?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    optional?: boolean;
-                };
-                secret?: {
-                    /** @description Name of the Secret. */
-                    secretName: string;
-                    optional?: boolean;
-                };
-                emptyDir?: {
-                    /**
-                     * @description Memory: uses a tmpfs.
-                     * @enum {string}
-                     */
-                    medium?: "Memory";
-                    sizeLimit?: string;
-                };
-            }[];
-            /** @description Containers that run to completion, in this order, before the main one starts. */
-            initContainers?: {
-                /** @description Name of the container, unique within the pod. */
-                name: string;
-                /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
-                image: string;
-                /** @description Environment variables. */
-                env?: {
-                    name: string;
-                    /** @description Literal value. */
-                    value?: string;
-                    /** @description The value is a key of a Secret. */
-                    secretKeyRef?: {
-                        /** @description Name of the Secret. */
-                        name: string;
-                        /** @description Key within the object. */
-                        key: string;
-                        /** @description Starts the pod even if the object or the key does not exist. */
-                        optional?: boolean;
-                    };
-                    /** @description The value is a key of a ConfigMap. */
-                    configMapKeyRef?: {
-                        /** @description Name of the ConfigMap. */
-                        name: string;
-                        /** @description Key within the object. */
-                        key: string;
-                        /** @description Starts the pod even if the object or the key does not exist. */
-                        optional?: boolean;
-                    };
-                    /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
-                    database?: {
-                        /** @description Name of a database that Windlass manages. */
-                        name: string;
-                        /**
-                         * @description The connection detail that the variable gets.
-                         * @enum {string}
-                         */
-                        key: "host" | "port" | "database" | "username" | "password";
-                    };
-                }[];
-                /** @description Secrets and ConfigMaps whose keys all become environment variables. */
-                envFrom?: {
-                    /** @description Prefix for the name of each variable. */
-                    prefix?: string;
-                    secretRef?: {
-                        /** @description Name of the Secret. */
-                        name: string;
-                        /** @description Starts the pod even if the object does not exist. */
-                        optional?: boolean;
-                    };
-                    configMapRef?: {
-                        /** @description Name of the ConfigMap. */
-                        name: string;
-                        /** @description Starts the pod even if the object does not exist. */
-                        optional?: boolean;
-                    };
-                }[];
-                resources?: {
-                    /** @description Reserved resources, such as {"cpu": "100m"}. */
-                    requests?: {
-                        [key: string]: string;
-                    };
-                    /** @description Maximum resources. */
-                    limits?: {
-                        [key: string]: string;
-                    };
-                };
-                /** @description Replaces the entry point of the image. */
-                command?: string[];
-                /** @description Replaces the arguments of the image. */
-                args?: string[];
-                volumeMounts?: {
-                    /** @description Name of one of the `volumes`. */
-                    name: string;
-                    /** @description Absolute path in the container. */
-                    mountPath: string;
-                    /** @description Path within the volume. */
-                    subPath?: string;
-                    readOnly?: boolean;
-                }[];
-                /** @description Must meet the configured Pod Security Standard. User, group and seccomp profile default to those of the main container. */
-                securityContext?: {
-                    privileged?: boolean;
-                    allowPrivilegeEscalation?: boolean;
-                    runAsNonRoot?: boolean;
-                    /** @description User ID. */
-                    runAsUser?: number;
-                    /** @description Group ID. */
-                    runAsGroup?: number;
-                    readOnlyRootFilesystem?: boolean;
-                    capabilities?: {
-                        add?: string[];
-                        drop?: string[];
-                    };
-                    seccompProfile?: {
-                        /**
-                         * @description Kind of profile.
-                         * @enum {string}
-                         */
-                        type: "RuntimeDefault" | "Unconfined" | "Localhost";
-                        /** @description Path of the profile on the node. */
-                        localhostProfile?: string;
-                    };
-                };
-            }[];
-            /** @description Labels that a node must have to run the pods. */
-            nodeSelector?: {
-                [key: string]: string;
-            };
-            /** @description Taints of nodes that the pods accept. Never those of the control plane. */
-            tolerations?: {
-                /** @description Key of the taint. */
-                key?: string;
-                /**
-                 * @description Equal by default. Exists: any value.
-                 * @enum {string}
-                 */
-                operator?: "Equal" | "Exists";
-                /** @description Value of the taint. */
-                value?: string;
-                /**
-                 * @description Default: all effects.
-                 * @enum {string}
-                 */
-                effect?: "NoSchedule" | "PreferNoSchedule" | "NoExecute";
-                /** @description Seconds until the pod is evicted (NoExecute). Default: never. */
-                tolerationSeconds?: number;
-            }[];
-            /** @description Service account that the pods run as. */
-            serviceAccountName?: string;
-            /** @description Secrets for pulling the image. */
-            imagePullSecrets?: string[];
-            /** @description Must meet the configured Pod Security Standard. */
-            securityContext?: {
-                privileged?: boolean;
-                allowPrivilegeEscalation?: boolean;
-                runAsNonRoot?: boolean;
-                /** @description User ID. */
-                runAsUser?: number;
-                /** @description Group ID. */
-                runAsGroup?: number;
-                /** @description Group ID of volumes. */
-                fsGroup?: number;
-                readOnlyRootFilesystem?: boolean;
-                capabilities?: {
-                    add?: string[];
-                    drop?: string[];
-                };
-                seccompProfile?: {
-                    /**
-                     * @description Kind of profile.
-                     * @enum {string}
-                     */
-                    type: "RuntimeDefault" | "Unconfined" | "Localhost";
-                    /** @description Path of the profile on the node. */
-                    localhostProfile?: string;
-                };
-            };
+            /** @description Number of pods. */
+            replicas?: number;
             strategy?: {
                 /**
                  * @description How pods are replaced.
@@ -1879,8 +1469,6 @@ export interface components {
             progressDeadlineSeconds?: number;
             /** @description Old replica sets that are kept. */
             revisionHistoryLimit?: number;
-            /** @description Seconds that a pod has to shut down. */
-            terminationGracePeriodSeconds?: number;
             /** @description A Service of the same name in front of the pods. */
             service?: {
                 /**
@@ -1893,7 +1481,7 @@ export interface components {
                     name?: string;
                     /** @description Port number. */
                     port: number;
-                    /** @description The container's port. Default: the same port. */
+                    /** @description The container's port, by number or name. Default: the same port. */
                     targetPort?: number | string;
                     /**
                      * @description Transport protocol; TCP by default.
@@ -1918,205 +1506,185 @@ export interface components {
          *     }
          */
         PutDeploymentRequest: {
-            /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
-            image: string;
             /** @description Kubernetes namespace. */
             namespace?: string;
-            /** @description Number of pods. */
-            replicas?: number;
-            /** @description Ports that the container listens on. */
-            ports?: {
-                /** @description Port name, unique within its list. */
-                name?: string;
-                /** @description Port number. */
-                containerPort: number;
+            /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
+            image: string;
+            /** @description Optional duration in seconds the pod may be active on the node relative to StartTime before the system will actively try to mark it failed and kill associated containers. */
+            activeDeadlineSeconds?: number;
+            affinity?: components["schemas"]["KubeAffinity"];
+            /** @description AutomountServiceAccountToken indicates whether a service account token should be automatically mounted. */
+            automountServiceAccountToken?: boolean;
+            /** @description Containers besides the main one. */
+            containers?: components["schemas"]["KubeContainer"][];
+            dnsConfig?: components["schemas"]["KubePodDNSConfig"];
+            /**
+             * @description Set DNS policy for the pod.
+             * @enum {string}
+             */
+            dnsPolicy?: "ClusterFirst" | "ClusterFirstWithHostNet" | "Default" | "None";
+            /** @description EnableServiceLinks indicates whether information about services should be injected into pod's environment variables, matching the syntax of Docker links. */
+            enableServiceLinks?: boolean;
+            /** @description HostAliases is an optional list of hosts and IPs that will be injected into the pod's hosts file if specified. */
+            hostAliases?: components["schemas"]["KubeHostAlias"][];
+            /** @description Use the host's ipc namespace. */
+            hostIPC?: boolean;
+            /** @description Host networking requested for this pod. */
+            hostNetwork?: boolean;
+            /** @description Use the host's pid namespace. */
+            hostPID?: boolean;
+            /** @description Use the host's user namespace. */
+            hostUsers?: boolean;
+            /** @description Specifies the hostname of the Pod If not specified, the pod's hostname will be set to a system-defined value. */
+            hostname?: string;
+            /** @description HostnameOverride specifies an explicit override for the pod's hostname as perceived by the pod. */
+            hostnameOverride?: string;
+            /** @description Secrets for pulling images. */
+            imagePullSecrets?: string[];
+            /** @description List of initialization containers belonging to the pod. */
+            initContainers?: components["schemas"]["KubeContainer"][];
+            /** @description NodeName indicates in which node this pod is scheduled. */
+            nodeName?: string;
+            /** @description NodeSelector is a selector which must be true for the pod to fit on a node. */
+            nodeSelector?: {
+                [key: string]: string;
+            };
+            os?: components["schemas"]["KubePodOS"];
+            /** @description Overhead represents the resource overhead associated with running a pod for a given RuntimeClass. */
+            overhead?: {
+                [key: string]: string;
+            };
+            /**
+             * @description PreemptionPolicy is the Policy for preempting pods with lower priority.
+             * @enum {string}
+             */
+            preemptionPolicy?: "Never" | "PreemptLowerPriority";
+            /** @description The priority value. */
+            priority?: number;
+            /** @description If specified, indicates the pod's priority. */
+            priorityClassName?: string;
+            /** @description If specified, all readiness gates will be evaluated for pod readiness. */
+            readinessGates?: components["schemas"]["KubePodReadinessGate"][];
+            /** @description ResourceClaims defines which ResourceClaims must be allocated and reserved before the Pod is allowed to start. */
+            resourceClaims?: components["schemas"]["KubePodResourceClaim"][];
+            resources?: components["schemas"]["KubeResourceRequirements"];
+            /**
+             * @description Restart policy for all containers within the pod.
+             * @enum {string}
+             */
+            restartPolicy?: "Always" | "Never" | "OnFailure";
+            /** @description RuntimeClassName refers to a RuntimeClass object in the node.k8s.io group, which should be used to run this pod. */
+            runtimeClassName?: string;
+            /** @description If specified, the pod will be dispatched by specified scheduler. */
+            schedulerName?: string;
+            /** @description SchedulingGates is an opaque list of values that if specified will block scheduling the pod. */
+            schedulingGates?: components["schemas"]["KubePodSchedulingGate"][];
+            schedulingGroup?: components["schemas"]["KubePodSchedulingGroup"];
+            /** @description Each field goes to the pod if Kubernetes has it there, else to the main container. */
+            securityContext?: {
+                /** @description AllowPrivilegeEscalation controls whether a process can gain more privileges than its parent process. */
+                allowPrivilegeEscalation?: boolean;
+                appArmorProfile?: components["schemas"]["KubeAppArmorProfile"];
+                capabilities?: components["schemas"]["KubeCapabilities"];
+                /** @description Run container in privileged mode. */
+                privileged?: boolean;
                 /**
-                 * @description Transport protocol; TCP by default.
+                 * @description procMount denotes the type of proc mount to use for the containers.
                  * @enum {string}
                  */
-                protocol?: "TCP" | "UDP" | "SCTP";
-                /** @description Port number. */
-                hostPort?: number;
-            }[];
-            /** @description Environment variables. */
-            env?: {
-                name: string;
-                /** @description Literal value. */
-                value?: string;
-                /** @description The value is a key of a Secret. */
-                secretKeyRef?: {
-                    /** @description Name of the Secret. */
-                    name: string;
-                    /** @description Key within the object. */
-                    key: string;
-                    /** @description Starts the pod even if the object or the key does not exist. */
-                    optional?: boolean;
-                };
-                /** @description The value is a key of a ConfigMap. */
-                configMapKeyRef?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    /** @description Key within the object. */
-                    key: string;
-                    /** @description Starts the pod even if the object or the key does not exist. */
-                    optional?: boolean;
-                };
-                /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
-                database?: {
-                    /** @description Name of a database that Windlass manages. */
-                    name: string;
-                    /**
-                     * @description The connection detail that the variable gets.
-                     * @enum {string}
-                     */
-                    key: "host" | "port" | "database" | "username" | "password";
-                };
-            }[];
-            /** @description Secrets and ConfigMaps whose keys all become environment variables. */
-            envFrom?: {
-                /** @description Prefix for the name of each variable. */
-                prefix?: string;
-                secretRef?: {
-                    /** @description Name of the Secret. */
-                    name: string;
-                    /** @description Starts the pod even if the object does not exist. */
-                    optional?: boolean;
-                };
-                configMapRef?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    /** @description Starts the pod even if the object does not exist. */
-                    optional?: boolean;
-                };
-            }[];
-            resources?: {
-                /** @description Reserved resources, such as {"cpu": "100m"}. */
-                requests?: {
-                    [key: string]: string;
-                };
-                /** @description Maximum resources. */
-                limits?: {
-                    [key: string]: string;
-                };
+                procMount?: "Default" | "Unmasked";
+                /** @description Whether this container has a read-only root filesystem. */
+                readOnlyRootFilesystem?: boolean;
+                /** @description The GID to run the entrypoint of the container process. */
+                runAsGroup?: number;
+                /** @description Indicates that the container must run as a non-root user. */
+                runAsNonRoot?: boolean;
+                /** @description The UID to run the entrypoint of the container process. */
+                runAsUser?: number;
+                seLinuxOptions?: components["schemas"]["KubeSELinuxOptions"];
+                seccompProfile?: components["schemas"]["KubeSeccompProfile"];
+                windowsOptions?: components["schemas"]["KubeWindowsSecurityContextOptions"];
+                /** @description A special supplemental group that applies to all containers in a pod. */
+                fsGroup?: number;
+                /**
+                 * @description fsGroupChangePolicy defines behavior of changing ownership and permission of the volume before being exposed inside Pod.
+                 * @enum {string}
+                 */
+                fsGroupChangePolicy?: "Always" | "OnRootMismatch";
+                /** @description seLinuxChangePolicy defines how the container's SELinux label is applied to all volumes used by the Pod. */
+                seLinuxChangePolicy?: string;
+                /** @description A list of groups applied to the first process run in each container, in addition to the container's primary GID and fsGroup (if specified). */
+                supplementalGroups?: number[];
+                /**
+                 * @description Defines how supplemental groups of the first container processes are calculated.
+                 * @enum {string}
+                 */
+                supplementalGroupsPolicy?: "Merge" | "Strict";
+                /** @description Sysctls hold a list of namespaced sysctls used for the pod. */
+                sysctls?: components["schemas"]["KubeSysctl"][];
             };
-            /** @description Replaces the entry point of the image. */
-            command?: string[];
-            /** @description Replaces the arguments of the image. */
+            /** @description Service account that the pods run as. */
+            serviceAccountName?: string;
+            /** @description If true the pod's hostname will be configured as the pod's FQDN, rather than the leaf name (the default). */
+            setHostnameAsFQDN?: boolean;
+            /** @description Share a single process namespace between all of the containers in a pod. */
+            shareProcessNamespace?: boolean;
+            /** @description If specified, the fully qualified Pod hostname will be "<hostname>.<subdomain>.<pod namespace>.svc.<cluster domain>". */
+            subdomain?: string;
+            /** @description Optional duration in seconds the pod needs to terminate gracefully. */
+            terminationGracePeriodSeconds?: number;
+            /** @description If specified, the pod's tolerations. */
+            tolerations?: components["schemas"]["KubeToleration"][];
+            /** @description TopologySpreadConstraints describes how a group of pods ought to spread across topology domains. */
+            topologySpreadConstraints?: components["schemas"]["KubeTopologySpreadConstraint"][];
+            /** @description List of volumes that can be mounted by containers belonging to the pod. */
+            volumes?: components["schemas"]["KubeVolume"][];
+            /** @description Arguments to the entrypoint. */
             args?: string[];
-            /** @description Restarts the container when it fails. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            livenessProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string;
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string}
-                     */
-                    scheme?: "HTTP" | "HTTPS";
-                };
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                };
-                grpc?: {
-                    /** @description Port number. */
-                    port: number;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string;
-                };
-                exec?: {
-                    /** @description Command to run. */
-                    command: string[];
-                };
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number;
-                /** @description Seconds between checks. */
-                periodSeconds?: number;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number;
-            };
-            /** @description Sends no traffic to the pod while it fails. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            readinessProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string;
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string}
-                     */
-                    scheme?: "HTTP" | "HTTPS";
-                };
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                };
-                grpc?: {
-                    /** @description Port number. */
-                    port: number;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string;
-                };
-                exec?: {
-                    /** @description Command to run. */
-                    command: string[];
-                };
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number;
-                /** @description Seconds between checks. */
-                periodSeconds?: number;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number;
-            };
-            /** @description Delays the other probes until it succeeds. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            startupProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string;
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string}
-                     */
-                    scheme?: "HTTP" | "HTTPS";
-                };
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port: number | string;
-                };
-                grpc?: {
-                    /** @description Port number. */
-                    port: number;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string;
-                };
-                exec?: {
-                    /** @description Command to run. */
-                    command: string[];
-                };
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number;
-                /** @description Seconds between checks. */
-                periodSeconds?: number;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number;
-            };
+            /** @description Entrypoint array. */
+            command?: string[];
+            /** @description List of environment variables to set in the container. */
+            env?: components["schemas"]["KubeEnvVar"][];
+            /** @description List of sources to populate environment variables in the container. */
+            envFrom?: components["schemas"]["KubeEnvFromSource"][];
+            /**
+             * @description Image pull policy.
+             * @enum {string}
+             */
+            imagePullPolicy?: "Always" | "IfNotPresent" | "Never";
+            lifecycle?: components["schemas"]["KubeLifecycle"];
+            livenessProbe?: components["schemas"]["KubeProbe"];
+            /** @description List of ports to expose from the container. */
+            ports?: components["schemas"]["KubeContainerPort"][];
+            readinessProbe?: components["schemas"]["KubeProbe"];
+            /** @description Resources resize policy for the container. */
+            resizePolicy?: components["schemas"]["KubeContainerResizePolicy"][];
+            /** @description Represents a list of rules to be checked to determine if the container should be restarted on exit. */
+            restartPolicyRules?: components["schemas"]["KubeContainerRestartRule"][];
+            startupProbe?: components["schemas"]["KubeProbe"];
+            /** @description Whether this container should allocate a buffer for stdin in the container runtime. */
+            stdin?: boolean;
+            /** @description Whether the container runtime should close the stdin channel after it has been opened by a single attach. */
+            stdinOnce?: boolean;
+            /** @description Optional: Path at which the file to which the container's termination message will be written is mounted into the container's filesystem. */
+            terminationMessagePath?: string;
+            /**
+             * @description Indicate how the termination message should be populated.
+             * @enum {string}
+             */
+            terminationMessagePolicy?: "FallbackToLogsOnError" | "File";
+            /** @description Whether this container should allocate a TTY for itself, also requires 'stdin' to be true. */
+            tty?: boolean;
+            /** @description volumeDevices is the list of block devices to be used by the container. */
+            volumeDevices?: components["schemas"]["KubeVolumeDevice"][];
+            /** @description Pod volumes to mount into the container's filesystem. */
+            volumeMounts?: components["schemas"]["KubeVolumeMount"][];
+            /** @description Container's working directory. */
+            workingDir?: string;
+            /** @description RestartPolicy defines the restart behavior of individual containers in a pod. */
+            containerRestartPolicy?: string;
+            podResources?: components["schemas"]["KubeResourceRequirements"];
+            containerSecurityContext?: components["schemas"]["KubeSecurityContext"];
             /** @description Labels of the deployment and its pods. */
             labels?: {
                 [key: string]: string;
@@ -2125,192 +1693,8 @@ export interface components {
             annotations?: {
                 [key: string]: string;
             };
-            /** @description Volumes and their mounts. */
-            volumes?: {
-                /** @description Name of the volume. Items with the same name mount the same volume. */
-                name: string;
-                /** @description Absolute path in the container. */
-                mountPath: string;
-                /** @description Path within the volume. */
-                subPath?: string;
-                readOnly?: boolean;
-                configMap?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    optional?: boolean;
-                };
-                secret?: {
-                    /** @description Name of the Secret. */
-                    secretName: string;
-                    optional?: boolean;
-                };
-                emptyDir?: {
-                    /**
-                     * @description Memory: uses a tmpfs.
-                     * @enum {string}
-                     */
-                    medium?: "Memory";
-                    sizeLimit?: string;
-                };
-            }[];
-            /** @description Containers that run to completion, in this order, before the main one starts. */
-            initContainers?: {
-                /** @description Name of the container, unique within the pod. */
-                name: string;
-                /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
-                image: string;
-                /** @description Environment variables. */
-                env?: {
-                    name: string;
-                    /** @description Literal value. */
-                    value?: string;
-                    /** @description The value is a key of a Secret. */
-                    secretKeyRef?: {
-                        /** @description Name of the Secret. */
-                        name: string;
-                        /** @description Key within the object. */
-                        key: string;
-                        /** @description Starts the pod even if the object or the key does not exist. */
-                        optional?: boolean;
-                    };
-                    /** @description The value is a key of a ConfigMap. */
-                    configMapKeyRef?: {
-                        /** @description Name of the ConfigMap. */
-                        name: string;
-                        /** @description Key within the object. */
-                        key: string;
-                        /** @description Starts the pod even if the object or the key does not exist. */
-                        optional?: boolean;
-                    };
-                    /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
-                    database?: {
-                        /** @description Name of a database that Windlass manages. */
-                        name: string;
-                        /**
-                         * @description The connection detail that the variable gets.
-                         * @enum {string}
-                         */
-                        key: "host" | "port" | "database" | "username" | "password";
-                    };
-                }[];
-                /** @description Secrets and ConfigMaps whose keys all become environment variables. */
-                envFrom?: {
-                    /** @description Prefix for the name of each variable. */
-                    prefix?: string;
-                    secretRef?: {
-                        /** @description Name of the Secret. */
-                        name: string;
-                        /** @description Starts the pod even if the object does not exist. */
-                        optional?: boolean;
-                    };
-                    configMapRef?: {
-                        /** @description Name of the ConfigMap. */
-                        name: string;
-                        /** @description Starts the pod even if the object does not exist. */
-                        optional?: boolean;
-                    };
-                }[];
-                resources?: {
-                    /** @description Reserved resources, such as {"cpu": "100m"}. */
-                    requests?: {
-                        [key: string]: string;
-                    };
-                    /** @description Maximum resources. */
-                    limits?: {
-                        [key: string]: string;
-                    };
-                };
-                /** @description Replaces the entry point of the image. */
-                command?: string[];
-                /** @description Replaces the arguments of the image. */
-                args?: string[];
-                volumeMounts?: {
-                    /** @description Name of one of the `volumes`. */
-                    name: string;
-                    /** @description Absolute path in the container. */
-                    mountPath: string;
-                    /** @description Path within the volume. */
-                    subPath?: string;
-                    readOnly?: boolean;
-                }[];
-                /** @description Must meet the configured Pod Security Standard. User, group and seccomp profile default to those of the main container. */
-                securityContext?: {
-                    privileged?: boolean;
-                    allowPrivilegeEscalation?: boolean;
-                    runAsNonRoot?: boolean;
-                    /** @description User ID. */
-                    runAsUser?: number;
-                    /** @description Group ID. */
-                    runAsGroup?: number;
-                    readOnlyRootFilesystem?: boolean;
-                    capabilities?: {
-                        add?: string[];
-                        drop?: string[];
-                    };
-                    seccompProfile?: {
-                        /**
-                         * @description Kind of profile.
-                         * @enum {string}
-                         */
-                        type: "RuntimeDefault" | "Unconfined" | "Localhost";
-                        /** @description Path of the profile on the node. */
-                        localhostProfile?: string;
-                    };
-                };
-            }[];
-            /** @description Labels that a node must have to run the pods. */
-            nodeSelector?: {
-                [key: string]: string;
-            };
-            /** @description Taints of nodes that the pods accept. Never those of the control plane. */
-            tolerations?: {
-                /** @description Key of the taint. */
-                key?: string;
-                /**
-                 * @description Equal by default. Exists: any value.
-                 * @enum {string}
-                 */
-                operator?: "Equal" | "Exists";
-                /** @description Value of the taint. */
-                value?: string;
-                /**
-                 * @description Default: all effects.
-                 * @enum {string}
-                 */
-                effect?: "NoSchedule" | "PreferNoSchedule" | "NoExecute";
-                /** @description Seconds until the pod is evicted (NoExecute). Default: never. */
-                tolerationSeconds?: number;
-            }[];
-            /** @description Service account that the pods run as. */
-            serviceAccountName?: string;
-            /** @description Secrets for pulling the image. */
-            imagePullSecrets?: string[];
-            /** @description Must meet the configured Pod Security Standard. */
-            securityContext?: {
-                privileged?: boolean;
-                allowPrivilegeEscalation?: boolean;
-                runAsNonRoot?: boolean;
-                /** @description User ID. */
-                runAsUser?: number;
-                /** @description Group ID. */
-                runAsGroup?: number;
-                /** @description Group ID of volumes. */
-                fsGroup?: number;
-                readOnlyRootFilesystem?: boolean;
-                capabilities?: {
-                    add?: string[];
-                    drop?: string[];
-                };
-                seccompProfile?: {
-                    /**
-                     * @description Kind of profile.
-                     * @enum {string}
-                     */
-                    type: "RuntimeDefault" | "Unconfined" | "Localhost";
-                    /** @description Path of the profile on the node. */
-                    localhostProfile?: string;
-                };
-            };
+            /** @description Number of pods. */
+            replicas?: number;
             strategy?: {
                 /**
                  * @description How pods are replaced.
@@ -2328,8 +1712,6 @@ export interface components {
             progressDeadlineSeconds?: number;
             /** @description Old replica sets that are kept. */
             revisionHistoryLimit?: number;
-            /** @description Seconds that a pod has to shut down. */
-            terminationGracePeriodSeconds?: number;
             /** @description A Service of the same name in front of the pods. */
             service?: {
                 /**
@@ -2342,7 +1724,7 @@ export interface components {
                     name?: string;
                     /** @description Port number. */
                     port: number;
-                    /** @description The container's port. Default: the same port. */
+                    /** @description The container's port, by number or name. Default: the same port. */
                     targetPort?: number | string;
                     /**
                      * @description Transport protocol; TCP by default.
@@ -2374,429 +1756,342 @@ export interface components {
             identifier?: string;
             /** @description Kubernetes namespace. */
             namespace?: string;
-            /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
             image?: string | null;
-            /** @description Number of pods. */
-            replicas?: number | null;
-            /** @description Ports that the container listens on. */
-            ports?: {
-                /** @description Port name, unique within its list. */
-                name?: string;
-                /** @description Port number. */
-                containerPort: number;
-                /**
-                 * @description Transport protocol; TCP by default.
-                 * @enum {string}
-                 */
-                protocol?: "TCP" | "UDP" | "SCTP";
-                /** @description Port number. */
-                hostPort?: number;
-            }[] | null;
-            /** @description Environment variables. */
-            env?: {
-                name: string;
-                /** @description Literal value. */
-                value?: string;
-                /** @description The value is a key of a Secret. */
-                secretKeyRef?: {
-                    /** @description Name of the Secret. */
-                    name: string;
-                    /** @description Key within the object. */
-                    key: string;
-                    /** @description Starts the pod even if the object or the key does not exist. */
-                    optional?: boolean;
-                };
-                /** @description The value is a key of a ConfigMap. */
-                configMapKeyRef?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    /** @description Key within the object. */
-                    key: string;
-                    /** @description Starts the pod even if the object or the key does not exist. */
-                    optional?: boolean;
-                };
-                /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
-                database?: {
-                    /** @description Name of a database that Windlass manages. */
-                    name: string;
-                    /**
-                     * @description The connection detail that the variable gets.
-                     * @enum {string}
-                     */
-                    key: "host" | "port" | "database" | "username" | "password";
-                };
-            }[] | null;
-            /** @description Secrets and ConfigMaps whose keys all become environment variables. */
-            envFrom?: {
-                /** @description Prefix for the name of each variable. */
-                prefix?: string;
-                secretRef?: {
-                    /** @description Name of the Secret. */
-                    name: string;
-                    /** @description Starts the pod even if the object does not exist. */
-                    optional?: boolean;
-                };
-                configMapRef?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    /** @description Starts the pod even if the object does not exist. */
-                    optional?: boolean;
-                };
-            }[] | null;
-            resources?: {
-                /** @description Reserved resources, such as {"cpu": "100m"}. */
-                requests?: {
-                    [key: string]: string | null;
+            activeDeadlineSeconds?: number | null;
+            affinity?: {
+                nodeAffinity?: {
+                    preferredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubePreferredSchedulingTerm"][] | null;
+                    requiredDuringSchedulingIgnoredDuringExecution?: {
+                        nodeSelectorTerms?: components["schemas"]["KubeNodeSelectorTerm"][] | null;
+                    } | null;
                 } | null;
-                /** @description Maximum resources. */
-                limits?: {
-                    [key: string]: string | null;
+                podAffinity?: {
+                    preferredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubeWeightedPodAffinityTerm"][] | null;
+                    requiredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubePodAffinityTerm"][] | null;
+                } | null;
+                podAntiAffinity?: {
+                    preferredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubeWeightedPodAffinityTerm"][] | null;
+                    requiredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubePodAffinityTerm"][] | null;
                 } | null;
             } | null;
-            /** @description Replaces the entry point of the image. */
-            command?: string[] | null;
-            /** @description Replaces the arguments of the image. */
-            args?: string[] | null;
-            /** @description Restarts the container when it fails. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            livenessProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string | null;
-                    /** @description Port, by number or name. */
-                    port?: number | string | null;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string|null}
-                     */
-                    scheme?: "HTTP" | "HTTPS" | null;
-                } | null;
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port?: number | string | null;
-                } | null;
-                grpc?: {
-                    /** @description Port number. */
-                    port?: number | null;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string | null;
-                } | null;
-                exec?: {
-                    /** @description Command to run. */
-                    command?: string[] | null;
-                } | null;
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number | null;
-                /** @description Seconds between checks. */
-                periodSeconds?: number | null;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number | null;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number | null;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number | null;
+            automountServiceAccountToken?: boolean | null;
+            containers?: components["schemas"]["KubeContainer"][] | null;
+            dnsConfig?: {
+                nameservers?: string[] | null;
+                options?: components["schemas"]["KubePodDNSConfigOption"][] | null;
+                searches?: string[] | null;
             } | null;
-            /** @description Sends no traffic to the pod while it fails. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            readinessProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string | null;
-                    /** @description Port, by number or name. */
-                    port?: number | string | null;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string|null}
-                     */
-                    scheme?: "HTTP" | "HTTPS" | null;
-                } | null;
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port?: number | string | null;
-                } | null;
-                grpc?: {
-                    /** @description Port number. */
-                    port?: number | null;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string | null;
-                } | null;
-                exec?: {
-                    /** @description Command to run. */
-                    command?: string[] | null;
-                } | null;
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number | null;
-                /** @description Seconds between checks. */
-                periodSeconds?: number | null;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number | null;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number | null;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number | null;
-            } | null;
-            /** @description Delays the other probes until it succeeds. Exactly one of httpGet, tcpSocket, grpc and exec. */
-            startupProbe?: {
-                httpGet?: {
-                    /** @description Path; / by default. */
-                    path?: string | null;
-                    /** @description Port, by number or name. */
-                    port?: number | string | null;
-                    /**
-                     * @description HTTP by default.
-                     * @enum {string|null}
-                     */
-                    scheme?: "HTTP" | "HTTPS" | null;
-                } | null;
-                tcpSocket?: {
-                    /** @description Port, by number or name. */
-                    port?: number | string | null;
-                } | null;
-                grpc?: {
-                    /** @description Port number. */
-                    port?: number | null;
-                    /** @description Name of the gRPC service to check. */
-                    service?: string | null;
-                } | null;
-                exec?: {
-                    /** @description Command to run. */
-                    command?: string[] | null;
-                } | null;
-                /** @description Seconds before the first check. */
-                initialDelaySeconds?: number | null;
-                /** @description Seconds between checks. */
-                periodSeconds?: number | null;
-                /** @description Timeout of a check, in seconds. */
-                timeoutSeconds?: number | null;
-                /** @description Successes in a row until the probe succeeds. */
-                successThreshold?: number | null;
-                /** @description Failures in a row until the probe fails. */
-                failureThreshold?: number | null;
-            } | null;
-            /** @description Labels of the deployment and its pods. */
-            labels?: {
-                [key: string]: string | null;
-            } | null;
-            /** @description Annotations of the deployment and its pods. */
-            annotations?: {
-                [key: string]: string | null;
-            } | null;
-            /** @description Volumes and their mounts. */
-            volumes?: {
-                /** @description Name of the volume. Items with the same name mount the same volume. */
-                name: string;
-                /** @description Absolute path in the container. */
-                mountPath: string;
-                /** @description Path within the volume. */
-                subPath?: string;
-                readOnly?: boolean;
-                configMap?: {
-                    /** @description Name of the ConfigMap. */
-                    name: string;
-                    optional?: boolean;
-                };
-                secret?: {
-                    /** @description Name of the Secret. */
-                    secretName: string;
-                    optional?: boolean;
-                };
-                emptyDir?: {
-                    /**
-                     * @description Memory: uses a tmpfs.
-                     * @enum {string}
-                     */
-                    medium?: "Memory";
-                    sizeLimit?: string;
-                };
-            }[] | null;
-            /** @description Containers that run to completion, in this order, before the main one starts. */
-            initContainers?: {
-                /** @description Name of the container, unique within the pod. */
-                name: string;
-                /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
-                image: string;
-                /** @description Environment variables. */
-                env?: {
-                    name: string;
-                    /** @description Literal value. */
-                    value?: string;
-                    /** @description The value is a key of a Secret. */
-                    secretKeyRef?: {
-                        /** @description Name of the Secret. */
-                        name: string;
-                        /** @description Key within the object. */
-                        key: string;
-                        /** @description Starts the pod even if the object or the key does not exist. */
-                        optional?: boolean;
-                    };
-                    /** @description The value is a key of a ConfigMap. */
-                    configMapKeyRef?: {
-                        /** @description Name of the ConfigMap. */
-                        name: string;
-                        /** @description Key within the object. */
-                        key: string;
-                        /** @description Starts the pod even if the object or the key does not exist. */
-                        optional?: boolean;
-                    };
-                    /** @description The API fills in value or secretKeyRef from this database, and replaces those that were sent. */
-                    database?: {
-                        /** @description Name of a database that Windlass manages. */
-                        name: string;
-                        /**
-                         * @description The connection detail that the variable gets.
-                         * @enum {string}
-                         */
-                        key: "host" | "port" | "database" | "username" | "password";
-                    };
-                }[];
-                /** @description Secrets and ConfigMaps whose keys all become environment variables. */
-                envFrom?: {
-                    /** @description Prefix for the name of each variable. */
-                    prefix?: string;
-                    secretRef?: {
-                        /** @description Name of the Secret. */
-                        name: string;
-                        /** @description Starts the pod even if the object does not exist. */
-                        optional?: boolean;
-                    };
-                    configMapRef?: {
-                        /** @description Name of the ConfigMap. */
-                        name: string;
-                        /** @description Starts the pod even if the object does not exist. */
-                        optional?: boolean;
-                    };
-                }[];
-                resources?: {
-                    /** @description Reserved resources, such as {"cpu": "100m"}. */
-                    requests?: {
-                        [key: string]: string;
-                    };
-                    /** @description Maximum resources. */
-                    limits?: {
-                        [key: string]: string;
-                    };
-                };
-                /** @description Replaces the entry point of the image. */
-                command?: string[];
-                /** @description Replaces the arguments of the image. */
-                args?: string[];
-                volumeMounts?: {
-                    /** @description Name of one of the `volumes`. */
-                    name: string;
-                    /** @description Absolute path in the container. */
-                    mountPath: string;
-                    /** @description Path within the volume. */
-                    subPath?: string;
-                    readOnly?: boolean;
-                }[];
-                /** @description Must meet the configured Pod Security Standard. User, group and seccomp profile default to those of the main container. */
-                securityContext?: {
-                    privileged?: boolean;
-                    allowPrivilegeEscalation?: boolean;
-                    runAsNonRoot?: boolean;
-                    /** @description User ID. */
-                    runAsUser?: number;
-                    /** @description Group ID. */
-                    runAsGroup?: number;
-                    readOnlyRootFilesystem?: boolean;
-                    capabilities?: {
-                        add?: string[];
-                        drop?: string[];
-                    };
-                    seccompProfile?: {
-                        /**
-                         * @description Kind of profile.
-                         * @enum {string}
-                         */
-                        type: "RuntimeDefault" | "Unconfined" | "Localhost";
-                        /** @description Path of the profile on the node. */
-                        localhostProfile?: string;
-                    };
-                };
-            }[] | null;
-            /** @description Labels that a node must have to run the pods. */
+            /** @enum {string|null} */
+            dnsPolicy?: "ClusterFirst" | "ClusterFirstWithHostNet" | "Default" | "None" | null;
+            enableServiceLinks?: boolean | null;
+            hostAliases?: components["schemas"]["KubeHostAlias"][] | null;
+            hostIPC?: boolean | null;
+            hostNetwork?: boolean | null;
+            hostPID?: boolean | null;
+            hostUsers?: boolean | null;
+            hostname?: string | null;
+            hostnameOverride?: string | null;
+            imagePullSecrets?: string[] | null;
+            initContainers?: components["schemas"]["KubeContainer"][] | null;
+            nodeName?: string | null;
             nodeSelector?: {
                 [key: string]: string | null;
             } | null;
-            /** @description Taints of nodes that the pods accept. Never those of the control plane. */
-            tolerations?: {
-                /** @description Key of the taint. */
-                key?: string;
-                /**
-                 * @description Equal by default. Exists: any value.
-                 * @enum {string}
-                 */
-                operator?: "Equal" | "Exists";
-                /** @description Value of the taint. */
-                value?: string;
-                /**
-                 * @description Default: all effects.
-                 * @enum {string}
-                 */
-                effect?: "NoSchedule" | "PreferNoSchedule" | "NoExecute";
-                /** @description Seconds until the pod is evicted (NoExecute). Default: never. */
-                tolerationSeconds?: number;
-            }[] | null;
-            /** @description Service account that the pods run as. */
-            serviceAccountName?: string | null;
-            /** @description Secrets for pulling the image. */
-            imagePullSecrets?: string[] | null;
-            /** @description Must meet the configured Pod Security Standard. */
+            os?: {
+                name?: string | null;
+            } | null;
+            overhead?: {
+                [key: string]: string | null;
+            } | null;
+            /** @enum {string|null} */
+            preemptionPolicy?: "Never" | "PreemptLowerPriority" | null;
+            priority?: number | null;
+            priorityClassName?: string | null;
+            readinessGates?: components["schemas"]["KubePodReadinessGate"][] | null;
+            resourceClaims?: components["schemas"]["KubePodResourceClaim"][] | null;
+            resources?: {
+                claims?: components["schemas"]["KubeResourceClaim"][] | null;
+                limits?: {
+                    [key: string]: string | null;
+                } | null;
+                requests?: {
+                    [key: string]: string | null;
+                } | null;
+            } | null;
+            /** @enum {string|null} */
+            restartPolicy?: "Always" | "Never" | "OnFailure" | null;
+            runtimeClassName?: string | null;
+            schedulerName?: string | null;
+            schedulingGates?: components["schemas"]["KubePodSchedulingGate"][] | null;
+            schedulingGroup?: {
+                podGroupName?: string | null;
+            } | null;
             securityContext?: {
-                privileged?: boolean | null;
                 allowPrivilegeEscalation?: boolean | null;
-                runAsNonRoot?: boolean | null;
-                /** @description User ID. */
-                runAsUser?: number | null;
-                /** @description Group ID. */
-                runAsGroup?: number | null;
-                /** @description Group ID of volumes. */
-                fsGroup?: number | null;
-                readOnlyRootFilesystem?: boolean | null;
+                appArmorProfile?: {
+                    localhostProfile?: string | null;
+                    /** @enum {string|null} */
+                    type?: "Localhost" | "RuntimeDefault" | "Unconfined" | null;
+                } | null;
                 capabilities?: {
                     add?: string[] | null;
                     drop?: string[] | null;
                 } | null;
+                privileged?: boolean | null;
+                /** @enum {string|null} */
+                procMount?: "Default" | "Unmasked" | null;
+                readOnlyRootFilesystem?: boolean | null;
+                runAsGroup?: number | null;
+                runAsNonRoot?: boolean | null;
+                runAsUser?: number | null;
+                seLinuxOptions?: {
+                    level?: string | null;
+                    role?: string | null;
+                    type?: string | null;
+                    user?: string | null;
+                } | null;
                 seccompProfile?: {
-                    /**
-                     * @description Kind of profile.
-                     * @enum {string|null}
-                     */
-                    type?: "RuntimeDefault" | "Unconfined" | "Localhost" | null;
-                    /** @description Path of the profile on the node. */
                     localhostProfile?: string | null;
+                    /** @enum {string|null} */
+                    type?: "Localhost" | "RuntimeDefault" | "Unconfined" | null;
+                } | null;
+                windowsOptions?: {
+                    gmsaCredentialSpec?: string | null;
+                    gmsaCredentialSpecName?: string | null;
+                    hostProcess?: boolean | null;
+                    runAsUserName?: string | null;
+                } | null;
+                fsGroup?: number | null;
+                /** @enum {string|null} */
+                fsGroupChangePolicy?: "Always" | "OnRootMismatch" | null;
+                seLinuxChangePolicy?: string | null;
+                supplementalGroups?: number[] | null;
+                /** @enum {string|null} */
+                supplementalGroupsPolicy?: "Merge" | "Strict" | null;
+                sysctls?: components["schemas"]["KubeSysctl"][] | null;
+            } | null;
+            serviceAccountName?: string | null;
+            setHostnameAsFQDN?: boolean | null;
+            shareProcessNamespace?: boolean | null;
+            subdomain?: string | null;
+            terminationGracePeriodSeconds?: number | null;
+            tolerations?: components["schemas"]["KubeToleration"][] | null;
+            topologySpreadConstraints?: components["schemas"]["KubeTopologySpreadConstraint"][] | null;
+            volumes?: components["schemas"]["KubeVolume"][] | null;
+            args?: string[] | null;
+            command?: string[] | null;
+            env?: components["schemas"]["KubeEnvVar"][] | null;
+            envFrom?: components["schemas"]["KubeEnvFromSource"][] | null;
+            /** @enum {string|null} */
+            imagePullPolicy?: "Always" | "IfNotPresent" | "Never" | null;
+            lifecycle?: {
+                postStart?: {
+                    exec?: {
+                        command?: string[] | null;
+                    } | null;
+                    httpGet?: {
+                        host?: string | null;
+                        httpHeaders?: components["schemas"]["KubeHTTPHeader"][] | null;
+                        path?: string | null;
+                        port?: number | string | null;
+                        /** @enum {string|null} */
+                        scheme?: "HTTP" | "HTTPS" | null;
+                    } | null;
+                    sleep?: {
+                        seconds?: number | null;
+                    } | null;
+                    tcpSocket?: {
+                        host?: string | null;
+                        port?: number | string | null;
+                    } | null;
+                } | null;
+                preStop?: {
+                    exec?: {
+                        command?: string[] | null;
+                    } | null;
+                    httpGet?: {
+                        host?: string | null;
+                        httpHeaders?: components["schemas"]["KubeHTTPHeader"][] | null;
+                        path?: string | null;
+                        port?: number | string | null;
+                        /** @enum {string|null} */
+                        scheme?: "HTTP" | "HTTPS" | null;
+                    } | null;
+                    sleep?: {
+                        seconds?: number | null;
+                    } | null;
+                    tcpSocket?: {
+                        host?: string | null;
+                        port?: number | string | null;
+                    } | null;
+                } | null;
+                /** @enum {string|null} */
+                stopSignal?: "SIGABRT" | "SIGALRM" | "SIGBUS" | "SIGCHLD" | "SIGCLD" | "SIGCONT" | "SIGFPE" | "SIGHUP" | "SIGILL" | "SIGINT" | "SIGIO" | "SIGIOT" | "SIGKILL" | "SIGPIPE" | "SIGPOLL" | "SIGPROF" | "SIGPWR" | "SIGQUIT" | "SIGRTMAX" | "SIGRTMAX-1" | "SIGRTMAX-10" | "SIGRTMAX-11" | "SIGRTMAX-12" | "SIGRTMAX-13" | "SIGRTMAX-14" | "SIGRTMAX-2" | "SIGRTMAX-3" | "SIGRTMAX-4" | "SIGRTMAX-5" | "SIGRTMAX-6" | "SIGRTMAX-7" | "SIGRTMAX-8" | "SIGRTMAX-9" | "SIGRTMIN" | "SIGRTMIN+1" | "SIGRTMIN+10" | "SIGRTMIN+11" | "SIGRTMIN+12" | "SIGRTMIN+13" | "SIGRTMIN+14" | "SIGRTMIN+15" | "SIGRTMIN+2" | "SIGRTMIN+3" | "SIGRTMIN+4" | "SIGRTMIN+5" | "SIGRTMIN+6" | "SIGRTMIN+7" | "SIGRTMIN+8" | "SIGRTMIN+9" | "SIGSEGV" | "SIGSTKFLT" | "SIGSTOP" | "SIGSYS" | "SIGTERM" | "SIGTRAP" | "SIGTSTP" | "SIGTTIN" | "SIGTTOU" | "SIGURG" | "SIGUSR1" | "SIGUSR2" | "SIGVTALRM" | "SIGWINCH" | "SIGXCPU" | "SIGXFSZ" | null;
+            } | null;
+            livenessProbe?: {
+                exec?: {
+                    command?: string[] | null;
+                } | null;
+                failureThreshold?: number | null;
+                grpc?: {
+                    port?: number | null;
+                    service?: string | null;
+                } | null;
+                httpGet?: {
+                    host?: string | null;
+                    httpHeaders?: components["schemas"]["KubeHTTPHeader"][] | null;
+                    path?: string | null;
+                    port?: number | string | null;
+                    /** @enum {string|null} */
+                    scheme?: "HTTP" | "HTTPS" | null;
+                } | null;
+                initialDelaySeconds?: number | null;
+                periodSeconds?: number | null;
+                successThreshold?: number | null;
+                tcpSocket?: {
+                    host?: string | null;
+                    port?: number | string | null;
+                } | null;
+                terminationGracePeriodSeconds?: number | null;
+                timeoutSeconds?: number | null;
+            } | null;
+            ports?: components["schemas"]["KubeContainerPort"][] | null;
+            readinessProbe?: {
+                exec?: {
+                    command?: string[] | null;
+                } | null;
+                failureThreshold?: number | null;
+                grpc?: {
+                    port?: number | null;
+                    service?: string | null;
+                } | null;
+                httpGet?: {
+                    host?: string | null;
+                    httpHeaders?: components["schemas"]["KubeHTTPHeader"][] | null;
+                    path?: string | null;
+                    port?: number | string | null;
+                    /** @enum {string|null} */
+                    scheme?: "HTTP" | "HTTPS" | null;
+                } | null;
+                initialDelaySeconds?: number | null;
+                periodSeconds?: number | null;
+                successThreshold?: number | null;
+                tcpSocket?: {
+                    host?: string | null;
+                    port?: number | string | null;
+                } | null;
+                terminationGracePeriodSeconds?: number | null;
+                timeoutSeconds?: number | null;
+            } | null;
+            resizePolicy?: components["schemas"]["KubeContainerResizePolicy"][] | null;
+            restartPolicyRules?: components["schemas"]["KubeContainerRestartRule"][] | null;
+            startupProbe?: {
+                exec?: {
+                    command?: string[] | null;
+                } | null;
+                failureThreshold?: number | null;
+                grpc?: {
+                    port?: number | null;
+                    service?: string | null;
+                } | null;
+                httpGet?: {
+                    host?: string | null;
+                    httpHeaders?: components["schemas"]["KubeHTTPHeader"][] | null;
+                    path?: string | null;
+                    port?: number | string | null;
+                    /** @enum {string|null} */
+                    scheme?: "HTTP" | "HTTPS" | null;
+                } | null;
+                initialDelaySeconds?: number | null;
+                periodSeconds?: number | null;
+                successThreshold?: number | null;
+                tcpSocket?: {
+                    host?: string | null;
+                    port?: number | string | null;
+                } | null;
+                terminationGracePeriodSeconds?: number | null;
+                timeoutSeconds?: number | null;
+            } | null;
+            stdin?: boolean | null;
+            stdinOnce?: boolean | null;
+            terminationMessagePath?: string | null;
+            /** @enum {string|null} */
+            terminationMessagePolicy?: "FallbackToLogsOnError" | "File" | null;
+            tty?: boolean | null;
+            volumeDevices?: components["schemas"]["KubeVolumeDevice"][] | null;
+            volumeMounts?: components["schemas"]["KubeVolumeMount"][] | null;
+            workingDir?: string | null;
+            containerRestartPolicy?: string | null;
+            podResources?: {
+                claims?: components["schemas"]["KubeResourceClaim"][] | null;
+                limits?: {
+                    [key: string]: string | null;
+                } | null;
+                requests?: {
+                    [key: string]: string | null;
                 } | null;
             } | null;
+            containerSecurityContext?: {
+                allowPrivilegeEscalation?: boolean | null;
+                appArmorProfile?: {
+                    localhostProfile?: string | null;
+                    /** @enum {string|null} */
+                    type?: "Localhost" | "RuntimeDefault" | "Unconfined" | null;
+                } | null;
+                capabilities?: {
+                    add?: string[] | null;
+                    drop?: string[] | null;
+                } | null;
+                privileged?: boolean | null;
+                /** @enum {string|null} */
+                procMount?: "Default" | "Unmasked" | null;
+                readOnlyRootFilesystem?: boolean | null;
+                runAsGroup?: number | null;
+                runAsNonRoot?: boolean | null;
+                runAsUser?: number | null;
+                seLinuxOptions?: {
+                    level?: string | null;
+                    role?: string | null;
+                    type?: string | null;
+                    user?: string | null;
+                } | null;
+                seccompProfile?: {
+                    localhostProfile?: string | null;
+                    /** @enum {string|null} */
+                    type?: "Localhost" | "RuntimeDefault" | "Unconfined" | null;
+                } | null;
+                windowsOptions?: {
+                    gmsaCredentialSpec?: string | null;
+                    gmsaCredentialSpecName?: string | null;
+                    hostProcess?: boolean | null;
+                    runAsUserName?: string | null;
+                } | null;
+            } | null;
+            labels?: {
+                [key: string]: string | null;
+            } | null;
+            annotations?: {
+                [key: string]: string | null;
+            } | null;
+            replicas?: number | null;
             strategy?: {
-                /**
-                 * @description How pods are replaced.
-                 * @enum {string|null}
-                 */
+                /** @enum {string|null} */
                 type?: "RollingUpdate" | "Recreate" | null;
-                /** @description Extra pods during an update (RollingUpdate). */
                 maxSurge?: number | string | null;
-                /** @description Pods that may be missing during an update (RollingUpdate). */
                 maxUnavailable?: number | string | null;
             } | null;
-            /** @description Seconds that a pod must be ready before it counts as available. */
             minReadySeconds?: number | null;
-            /** @description Seconds without progress after which a rollout is Degraded. */
             progressDeadlineSeconds?: number | null;
-            /** @description Old replica sets that are kept. */
             revisionHistoryLimit?: number | null;
-            /** @description Seconds that a pod has to shut down. */
-            terminationGracePeriodSeconds?: number | null;
-            /** @description A Service of the same name in front of the pods. */
             service?: {
-                /**
-                 * @description ClusterIP by default.
-                 * @enum {string|null}
-                 */
+                /** @enum {string|null} */
                 type?: "ClusterIP" | "NodePort" | "LoadBalancer" | null;
                 ports?: {
                     /** @description Port name; required if there are several ports. */
                     name?: string;
                     /** @description Port number. */
                     port: number;
-                    /** @description The container's port. Default: the same port. */
+                    /** @description The container's port, by number or name. Default: the same port. */
                     targetPort?: number | string;
                     /**
                      * @description Transport protocol; TCP by default.
@@ -2805,11 +2100,8 @@ export interface components {
                     protocol?: "TCP" | "UDP" | "SCTP";
                 }[] | null;
             } | null;
-            /** @description An Ingress of the same name, for the first port of `service`. */
             ingress?: {
-                /** @description Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it. */
                 host?: string | null;
-                /** @description Matches this path and all below it; / by default. */
                 path?: string | null;
             } | null;
         };
@@ -3290,6 +2582,1098 @@ export interface components {
             notFound: number;
             /** @description True if there may be more. Call it again for the rest. */
             more: boolean;
+        };
+        KubeAWSElasticBlockStoreVolumeSource: {
+            /** @description fsType is the filesystem type of the volume that you want to mount. */
+            fsType?: string;
+            /** @description partition is the partition in the volume that you want to mount. */
+            partition?: number;
+            /** @description readOnly value true will force the readOnly setting in VolumeMounts. */
+            readOnly?: boolean;
+            /** @description volumeID is unique ID of the persistent disk resource in AWS (Amazon EBS volume). */
+            volumeID: string;
+        };
+        KubeAffinity: {
+            nodeAffinity?: components["schemas"]["KubeNodeAffinity"];
+            podAffinity?: components["schemas"]["KubePodAffinity"];
+            podAntiAffinity?: components["schemas"]["KubePodAntiAffinity"];
+        };
+        KubeAppArmorProfile: {
+            /** @description localhostProfile indicates a profile loaded on the node that should be used. */
+            localhostProfile?: string;
+            /**
+             * @description type indicates which kind of AppArmor profile will be applied.
+             * @enum {string}
+             */
+            type: "Localhost" | "RuntimeDefault" | "Unconfined";
+        };
+        KubeAzureDiskVolumeSource: {
+            /**
+             * @description cachingMode is the Host Caching mode: None, Read Only, Read Write.
+             * @enum {string}
+             */
+            cachingMode?: "None" | "ReadOnly" | "ReadWrite";
+            /** @description diskName is the Name of the data disk in the blob storage. */
+            diskName: string;
+            /** @description diskURI is the URI of data disk in the blob storage. */
+            diskURI: string;
+            /** @description fsType is Filesystem type to mount. */
+            fsType?: string;
+            /**
+             * @description kind expected values are Shared: multiple blob disks per storage account  Dedicated: single blob disk per storage account  Managed: azure managed data disk (only in managed availability set).
+             * @enum {string}
+             */
+            kind?: "Dedicated" | "Managed" | "Shared";
+            /** @description readOnly Defaults to false (read/write). */
+            readOnly?: boolean;
+        };
+        KubeAzureFileVolumeSource: {
+            /** @description readOnly defaults to false (read/write). */
+            readOnly?: boolean;
+            /** @description secretName is the  name of secret that contains Azure Storage Account Name and Key. */
+            secretName: string;
+            /** @description shareName is the azure share Name. */
+            shareName: string;
+        };
+        KubeCSIVolumeSource: {
+            /** @description driver is the name of the CSI driver that handles this volume. */
+            driver: string;
+            /** @description fsType to mount. */
+            fsType?: string;
+            nodePublishSecretRef?: components["schemas"]["KubeLocalObjectReference"];
+            /** @description readOnly specifies a read-only configuration for the volume. */
+            readOnly?: boolean;
+            /** @description volumeAttributes stores driver-specific properties that are passed to the CSI driver. */
+            volumeAttributes?: {
+                [key: string]: string;
+            };
+        };
+        KubeCapabilities: {
+            /** @description Added capabilities. */
+            add?: string[];
+            /** @description Removed capabilities. */
+            drop?: string[];
+        };
+        KubeCephFSVolumeSource: {
+            /** @description monitors is Required: Monitors is a collection of Ceph monitors. */
+            monitors: string[];
+            /** @description path is Optional: Used as the mounted root, rather than the full Ceph tree, default is /. */
+            path?: string;
+            /** @description readOnly is Optional: Defaults to false (read/write). */
+            readOnly?: boolean;
+            /** @description secretFile is Optional: SecretFile is the path to key ring for User, default is /etc/ceph/user.secret. */
+            secretFile?: string;
+            secretRef?: components["schemas"]["KubeLocalObjectReference"];
+            /** @description user is optional: User is the rados user name, default is admin. */
+            user?: string;
+        };
+        KubeCinderVolumeSource: {
+            /** @description fsType is the filesystem type to mount. */
+            fsType?: string;
+            /** @description readOnly defaults to false (read/write). */
+            readOnly?: boolean;
+            secretRef?: components["schemas"]["KubeLocalObjectReference"];
+            /** @description volumeID used to identify the volume in cinder. */
+            volumeID: string;
+        };
+        KubeClusterTrustBundleProjection: {
+            labelSelector?: components["schemas"]["KubeLabelSelector"];
+            /** @description Select a single ClusterTrustBundle by object name. */
+            name?: string;
+            /** @description If true, don't block pod startup if the referenced ClusterTrustBundle(s) aren't available. */
+            optional?: boolean;
+            /** @description Relative path from the volume root to write the bundle. */
+            path: string;
+            /** @description Select all ClusterTrustBundles that match this signer name. */
+            signerName?: string;
+        };
+        KubeConfigMapEnvSource: {
+            /** @description Name of the ConfigMap. */
+            name: string;
+            /** @description Specify whether the ConfigMap must be defined. */
+            optional?: boolean;
+        };
+        KubeConfigMapKeySelector: {
+            /** @description The key to select. */
+            key: string;
+            /** @description Name of the ConfigMap. */
+            name: string;
+            /** @description Specify whether the ConfigMap or its key must be defined. */
+            optional?: boolean;
+        };
+        KubeConfigMapProjection: {
+            /** @description items if unspecified, each key-value pair in the Data field of the referenced ConfigMap will be projected into the volume as a file whose name is the key and content is the value. */
+            items?: components["schemas"]["KubeKeyToPath"][];
+            /** @description Name of the ConfigMap. */
+            name: string;
+            /** @description optional specify whether the ConfigMap or its keys must be defined. */
+            optional?: boolean;
+        };
+        KubeConfigMapVolumeSource: {
+            /** @description defaultMode is optional: mode bits used to set permissions on created files by default. */
+            defaultMode?: number;
+            /** @description items if unspecified, each key-value pair in the Data field of the referenced ConfigMap will be projected into the volume as a file whose name is the key and content is the value. */
+            items?: components["schemas"]["KubeKeyToPath"][];
+            /** @description Name of the ConfigMap. */
+            name: string;
+            /** @description optional specify whether the ConfigMap or its keys must be defined. */
+            optional?: boolean;
+        };
+        KubeContainer: {
+            /** @description Arguments to the entrypoint. */
+            args?: string[];
+            /** @description Entrypoint array. */
+            command?: string[];
+            /** @description List of environment variables to set in the container. */
+            env?: components["schemas"]["KubeEnvVar"][];
+            /** @description List of sources to populate environment variables in the container. */
+            envFrom?: components["schemas"]["KubeEnvFromSource"][];
+            /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
+            image: string;
+            /**
+             * @description Image pull policy.
+             * @enum {string}
+             */
+            imagePullPolicy?: "Always" | "IfNotPresent" | "Never";
+            lifecycle?: components["schemas"]["KubeLifecycle"];
+            livenessProbe?: components["schemas"]["KubeProbe"];
+            /** @description Name of the container, unique within the pod. */
+            name: string;
+            /** @description List of ports to expose from the container. */
+            ports?: components["schemas"]["KubeContainerPort"][];
+            readinessProbe?: components["schemas"]["KubeProbe"];
+            /** @description Resources resize policy for the container. */
+            resizePolicy?: components["schemas"]["KubeContainerResizePolicy"][];
+            resources?: components["schemas"]["KubeResourceRequirements"];
+            /** @description RestartPolicy defines the restart behavior of individual containers in a pod. */
+            restartPolicy?: string;
+            /** @description Represents a list of rules to be checked to determine if the container should be restarted on exit. */
+            restartPolicyRules?: components["schemas"]["KubeContainerRestartRule"][];
+            securityContext?: components["schemas"]["KubeSecurityContext"];
+            startupProbe?: components["schemas"]["KubeProbe"];
+            /** @description Whether this container should allocate a buffer for stdin in the container runtime. */
+            stdin?: boolean;
+            /** @description Whether the container runtime should close the stdin channel after it has been opened by a single attach. */
+            stdinOnce?: boolean;
+            /** @description Optional: Path at which the file to which the container's termination message will be written is mounted into the container's filesystem. */
+            terminationMessagePath?: string;
+            /**
+             * @description Indicate how the termination message should be populated.
+             * @enum {string}
+             */
+            terminationMessagePolicy?: "FallbackToLogsOnError" | "File";
+            /** @description Whether this container should allocate a TTY for itself, also requires 'stdin' to be true. */
+            tty?: boolean;
+            /** @description volumeDevices is the list of block devices to be used by the container. */
+            volumeDevices?: components["schemas"]["KubeVolumeDevice"][];
+            /** @description Pod volumes to mount into the container's filesystem. */
+            volumeMounts?: components["schemas"]["KubeVolumeMount"][];
+            /** @description Container's working directory. */
+            workingDir?: string;
+        };
+        KubeContainerPort: {
+            /** @description Number of port to expose on the pod's IP address. */
+            containerPort: number;
+            /** @description What host IP to bind the external port to. */
+            hostIP?: string;
+            /** @description Number of port to expose on the host. */
+            hostPort?: number;
+            /** @description If specified, this must be an IANA_SVC_NAME and unique within the pod. */
+            name?: string;
+            /**
+             * @description Protocol for port.
+             * @enum {string}
+             */
+            protocol?: "SCTP" | "TCP" | "UDP";
+        };
+        KubeContainerResizePolicy: {
+            /** @description Name of the resource to which this resource resize policy applies. */
+            resourceName: string;
+            /** @description Restart policy to apply when specified resource is resized. */
+            restartPolicy: string;
+        };
+        KubeContainerRestartRule: {
+            /** @description Specifies the action taken on a container exit if the requirements are satisfied. */
+            action: string;
+            exitCodes?: components["schemas"]["KubeContainerRestartRuleOnExitCodes"];
+        };
+        KubeContainerRestartRuleOnExitCodes: {
+            /** @description Represents the relationship between the container exit code(s) and the specified values. */
+            operator: string;
+            /** @description Specifies the set of values to check for container exit codes. */
+            values?: number[];
+        };
+        KubeDownwardAPIProjection: {
+            /** @description Items is a list of DownwardAPIVolume file. */
+            items?: components["schemas"]["KubeDownwardAPIVolumeFile"][];
+        };
+        KubeDownwardAPIVolumeFile: {
+            fieldRef?: components["schemas"]["KubeObjectFieldSelector"];
+            /** @description Optional: mode bits used to set permissions on this file, must be an octal value between 0000 and 0777 or a decimal value between 0 and 511. */
+            mode?: number;
+            /** @description Required: Path is  the relative path name of the file to be created. */
+            path: string;
+            resourceFieldRef?: components["schemas"]["KubeResourceFieldSelector"];
+        };
+        KubeDownwardAPIVolumeSource: {
+            /** @description Optional: mode bits to use on created files by default. */
+            defaultMode?: number;
+            /** @description Items is a list of downward API volume file. */
+            items?: components["schemas"]["KubeDownwardAPIVolumeFile"][];
+        };
+        KubeEmptyDirVolumeSource: {
+            /** @description medium represents what type of storage medium should back this directory. */
+            medium?: string;
+            /** @description sizeLimit is the total amount of local storage required for this EmptyDir volume. */
+            sizeLimit?: string;
+        };
+        KubeEnvFromSource: {
+            configMapRef?: components["schemas"]["KubeConfigMapEnvSource"];
+            /** @description Optional text to prepend to the name of each environment variable. */
+            prefix?: string;
+            secretRef?: components["schemas"]["KubeSecretEnvSource"];
+        };
+        KubeEnvVar: {
+            /** @description Name of the environment variable. */
+            name: string;
+            /** @description Variable references $(VAR_NAME) are expanded using the previously defined environment variables in the container and any service environment variables. */
+            value?: string;
+            valueFrom?: components["schemas"]["KubeEnvVarSource"];
+            secretKeyRef?: components["schemas"]["KubeSecretKeySelector"];
+            configMapKeyRef?: components["schemas"]["KubeConfigMapKeySelector"];
+            /** @description The API fills in value or secretKeyRef from this database, and replaces those sent. */
+            database?: {
+                /** @description Name of a database that Windlass manages. */
+                name: string;
+                /**
+                 * @description The connection detail that the variable gets.
+                 * @enum {string}
+                 */
+                key: "host" | "port" | "database" | "username" | "password";
+            };
+        };
+        KubeEnvVarSource: {
+            configMapKeyRef?: components["schemas"]["KubeConfigMapKeySelector"];
+            fieldRef?: components["schemas"]["KubeObjectFieldSelector"];
+            fileKeyRef?: components["schemas"]["KubeFileKeySelector"];
+            resourceFieldRef?: components["schemas"]["KubeResourceFieldSelector"];
+            secretKeyRef?: components["schemas"]["KubeSecretKeySelector"];
+        };
+        KubeEphemeralVolumeSource: {
+            volumeClaimTemplate?: components["schemas"]["KubePersistentVolumeClaimTemplate"];
+        };
+        KubeExecAction: {
+            /** @description Command is the command line to execute inside the container, the working directory for the command  is root ('/') in the container's filesystem. */
+            command?: string[];
+        };
+        KubeFCVolumeSource: {
+            /** @description fsType is the filesystem type to mount. */
+            fsType?: string;
+            /** @description lun is Optional: FC target lun number. */
+            lun?: number;
+            /** @description readOnly is Optional: Defaults to false (read/write). */
+            readOnly?: boolean;
+            /** @description targetWWNs is Optional: FC target worldwide names (WWNs). */
+            targetWWNs?: string[];
+            /** @description wwids Optional: FC volume world wide identifiers (wwids) Either wwids or combination of targetWWNs and lun must be set, but not both simultaneously. */
+            wwids?: string[];
+        };
+        KubeFileKeySelector: {
+            /** @description The key within the env file. */
+            key: string;
+            /** @description Specify whether the file or its key must be defined. */
+            optional?: boolean;
+            /** @description The path within the volume from which to select the file. */
+            path: string;
+            /** @description The name of the volume mount containing the env file. */
+            volumeName: string;
+        };
+        KubeFlexVolumeSource: {
+            /** @description driver is the name of the driver to use for this volume. */
+            driver: string;
+            /** @description fsType is the filesystem type to mount. */
+            fsType?: string;
+            /** @description options is Optional: this field holds extra command options if any. */
+            options?: {
+                [key: string]: string;
+            };
+            /** @description readOnly is Optional: defaults to false (read/write). */
+            readOnly?: boolean;
+            secretRef?: components["schemas"]["KubeLocalObjectReference"];
+        };
+        KubeFlockerVolumeSource: {
+            /** @description datasetName is Name of the dataset stored as metadata -> name on the dataset for Flocker should be considered as deprecated. */
+            datasetName?: string;
+            /** @description datasetUUID is the UUID of the dataset. */
+            datasetUUID?: string;
+        };
+        KubeGCEPersistentDiskVolumeSource: {
+            /** @description fsType is filesystem type of the volume that you want to mount. */
+            fsType?: string;
+            /** @description partition is the partition in the volume that you want to mount. */
+            partition?: number;
+            /** @description pdName is unique name of the PD resource in GCE. */
+            pdName: string;
+            /** @description readOnly here will force the ReadOnly setting in VolumeMounts. */
+            readOnly?: boolean;
+        };
+        KubeGRPCAction: {
+            /** @description Port number of the gRPC service. */
+            port: number;
+            /** @description Service is the name of the service to place in the gRPC HealthCheckRequest (see https://github.com/grpc/grpc/blob/master/doc/health-checking.md). */
+            service?: string;
+        };
+        KubeGitRepoVolumeSource: {
+            /** @description directory is the target directory name. */
+            directory?: string;
+            /** @description repository is the URL. */
+            repository: string;
+            /** @description revision is the commit hash for the specified revision. */
+            revision?: string;
+        };
+        KubeGlusterfsVolumeSource: {
+            /** @description endpoints is the endpoint name that details Glusterfs topology. */
+            endpoints: string;
+            /** @description path is the Glusterfs volume path. */
+            path: string;
+            /** @description readOnly here will force the Glusterfs volume to be mounted with read-only permissions. */
+            readOnly?: boolean;
+        };
+        KubeHTTPGetAction: {
+            /** @description Host name to connect to, defaults to the pod IP. */
+            host?: string;
+            /** @description Custom headers to set in the request. */
+            httpHeaders?: components["schemas"]["KubeHTTPHeader"][];
+            /** @description Path to access on the HTTP server. */
+            path?: string;
+            /** @description Name or number of the port to access on the container. */
+            port: number | string;
+            /**
+             * @description Scheme to use for connecting to the host.
+             * @enum {string}
+             */
+            scheme?: "HTTP" | "HTTPS";
+        };
+        KubeHTTPHeader: {
+            /** @description The header field name. */
+            name: string;
+            /** @description The header field value. */
+            value: string;
+        };
+        KubeHostAlias: {
+            /** @description Hostnames for the above IP address. */
+            hostnames?: string[];
+            /** @description IP address of the host file entry. */
+            ip: string;
+        };
+        KubeHostPathVolumeSource: {
+            /** @description path of the directory on the host. */
+            path: string;
+            /**
+             * @description type for HostPath Volume Defaults to "".
+             * @enum {string}
+             */
+            type?: "" | "BlockDevice" | "CharDevice" | "Directory" | "DirectoryOrCreate" | "File" | "FileOrCreate" | "Socket";
+        };
+        KubeISCSIVolumeSource: {
+            /** @description chapAuthDiscovery defines whether support iSCSI Discovery CHAP authentication. */
+            chapAuthDiscovery?: boolean;
+            /** @description chapAuthSession defines whether support iSCSI Session CHAP authentication. */
+            chapAuthSession?: boolean;
+            /** @description fsType is the filesystem type of the volume that you want to mount. */
+            fsType?: string;
+            /** @description initiatorName is the custom iSCSI Initiator Name. */
+            initiatorName?: string;
+            /** @description iqn is the target iSCSI Qualified Name. */
+            iqn: string;
+            /** @description iscsiInterface is the interface Name that uses an iSCSI transport. */
+            iscsiInterface?: string;
+            /** @description lun represents iSCSI Target Lun number. */
+            lun: number;
+            /** @description portals is the iSCSI Target Portal List. */
+            portals?: string[];
+            /** @description readOnly here will force the ReadOnly setting in VolumeMounts. */
+            readOnly?: boolean;
+            secretRef?: components["schemas"]["KubeLocalObjectReference"];
+            /** @description targetPortal is iSCSI Target Portal. */
+            targetPortal: string;
+        };
+        KubeImageVolumeSource: {
+            /**
+             * @description Policy for pulling OCI objects.
+             * @enum {string}
+             */
+            pullPolicy?: "Always" | "IfNotPresent" | "Never";
+            /** @description Image reference, such as `nginx:1.27` or `ghcr.io/acme/web@sha256:…`. */
+            reference: string;
+        };
+        KubeKeyToPath: {
+            /** @description key is the key to project. */
+            key: string;
+            /** @description mode is Optional: mode bits used to set permissions on this file. */
+            mode?: number;
+            /** @description path is the relative path of the file to map the key to. */
+            path: string;
+        };
+        KubeLabelSelector: {
+            /** @description matchExpressions is a list of label selector requirements. */
+            matchExpressions?: components["schemas"]["KubeLabelSelectorRequirement"][];
+            /** @description matchLabels is a map of {key,value} pairs. */
+            matchLabels?: {
+                [key: string]: string;
+            };
+        };
+        KubeLabelSelectorRequirement: {
+            /** @description key is the label key that the selector applies to. */
+            key: string;
+            /** @description operator represents a key's relationship to a set of values. */
+            operator: string;
+            /** @description values is an array of string values. */
+            values?: string[];
+        };
+        KubeLifecycle: {
+            postStart?: components["schemas"]["KubeLifecycleHandler"];
+            preStop?: components["schemas"]["KubeLifecycleHandler"];
+            /**
+             * @description StopSignal defines which signal will be sent to a container when it is being stopped.
+             * @enum {string}
+             */
+            stopSignal?: "SIGABRT" | "SIGALRM" | "SIGBUS" | "SIGCHLD" | "SIGCLD" | "SIGCONT" | "SIGFPE" | "SIGHUP" | "SIGILL" | "SIGINT" | "SIGIO" | "SIGIOT" | "SIGKILL" | "SIGPIPE" | "SIGPOLL" | "SIGPROF" | "SIGPWR" | "SIGQUIT" | "SIGRTMAX" | "SIGRTMAX-1" | "SIGRTMAX-10" | "SIGRTMAX-11" | "SIGRTMAX-12" | "SIGRTMAX-13" | "SIGRTMAX-14" | "SIGRTMAX-2" | "SIGRTMAX-3" | "SIGRTMAX-4" | "SIGRTMAX-5" | "SIGRTMAX-6" | "SIGRTMAX-7" | "SIGRTMAX-8" | "SIGRTMAX-9" | "SIGRTMIN" | "SIGRTMIN+1" | "SIGRTMIN+10" | "SIGRTMIN+11" | "SIGRTMIN+12" | "SIGRTMIN+13" | "SIGRTMIN+14" | "SIGRTMIN+15" | "SIGRTMIN+2" | "SIGRTMIN+3" | "SIGRTMIN+4" | "SIGRTMIN+5" | "SIGRTMIN+6" | "SIGRTMIN+7" | "SIGRTMIN+8" | "SIGRTMIN+9" | "SIGSEGV" | "SIGSTKFLT" | "SIGSTOP" | "SIGSYS" | "SIGTERM" | "SIGTRAP" | "SIGTSTP" | "SIGTTIN" | "SIGTTOU" | "SIGURG" | "SIGUSR1" | "SIGUSR2" | "SIGVTALRM" | "SIGWINCH" | "SIGXCPU" | "SIGXFSZ";
+        };
+        KubeLifecycleHandler: {
+            exec?: components["schemas"]["KubeExecAction"];
+            httpGet?: components["schemas"]["KubeHTTPGetAction"];
+            sleep?: components["schemas"]["KubeSleepAction"];
+            tcpSocket?: components["schemas"]["KubeTCPSocketAction"];
+        };
+        KubeLocalObjectReference: {
+            /** @description Name of the referent. */
+            name?: string;
+        };
+        KubeManagedFieldsEntry: {
+            /** @description APIVersion defines the version of this resource that this field set applies to. */
+            apiVersion?: string;
+            /** @description FieldsType is the discriminator for the different fields format and version. */
+            fieldsType?: string;
+            /** @description FieldsV1 holds the first JSON version format as described in the "FieldsV1" type. */
+            fieldsV1?: Record<string, never>;
+            /** @description Manager is an identifier of the workflow managing these fields. */
+            manager?: string;
+            /** @description Operation is the type of operation which lead to this ManagedFieldsEntry being created. */
+            operation?: string;
+            /** @description Subresource is the name of the subresource used to update that object, or empty string if the object was updated through the main resource. */
+            subresource?: string;
+            /** @description Time is the timestamp of when the ManagedFields entry was added. */
+            time?: string | null;
+        };
+        KubeNFSVolumeSource: {
+            /** @description path that is exported by the NFS server. */
+            path: string;
+            /** @description readOnly here will force the NFS export to be mounted with read-only permissions. */
+            readOnly?: boolean;
+            /** @description server is the hostname or IP address of the NFS server. */
+            server: string;
+        };
+        KubeNodeAffinity: {
+            /** @description The scheduler will prefer to schedule pods to nodes that satisfy the affinity expressions specified by this field, but it may choose a node that violates one or more of the expressions. */
+            preferredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubePreferredSchedulingTerm"][];
+            requiredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubeNodeSelector"];
+        };
+        KubeNodeSelector: {
+            /** @description Required. */
+            nodeSelectorTerms: components["schemas"]["KubeNodeSelectorTerm"][];
+        };
+        KubeNodeSelectorRequirement: {
+            /** @description The label key that the selector applies to. */
+            key: string;
+            /**
+             * @description Represents a key's relationship to a set of values.
+             * @enum {string}
+             */
+            operator: "DoesNotExist" | "Exists" | "Gt" | "In" | "Lt" | "NotIn";
+            /** @description An array of string values. */
+            values?: string[];
+        };
+        KubeNodeSelectorTerm: {
+            /** @description A list of node selector requirements by node's labels. */
+            matchExpressions?: components["schemas"]["KubeNodeSelectorRequirement"][];
+            /** @description A list of node selector requirements by node's fields. */
+            matchFields?: components["schemas"]["KubeNodeSelectorRequirement"][];
+        };
+        KubeObjectFieldSelector: {
+            /** @description Version of the schema the FieldPath is written in terms of, defaults to "v1". */
+            apiVersion?: string;
+            /** @description Path of the field to select in the specified API version. */
+            fieldPath: string;
+        };
+        KubeObjectMeta: {
+            /** @description Annotations is an unstructured key value map stored with a resource that may be set by external tools to store and retrieve arbitrary metadata. */
+            annotations?: {
+                [key: string]: string;
+            };
+            /** @description CreationTimestamp is a timestamp representing the server time when this object was created. */
+            creationTimestamp?: string | null;
+            /** @description Number of seconds allowed for this object to gracefully terminate before it will be removed from the system. */
+            deletionGracePeriodSeconds?: number;
+            /** @description DeletionTimestamp is RFC 3339 date and time at which this resource will be deleted. */
+            deletionTimestamp?: string | null;
+            /** @description Must be empty before the object is deleted from the registry. */
+            finalizers?: string[];
+            /** @description GenerateName is an optional prefix, used by the server, to generate a unique name ONLY IF the Name field has not been provided. */
+            generateName?: string;
+            /** @description A sequence number representing a specific generation of the desired state. */
+            generation?: number;
+            /** @description Map of string keys and values that can be used to organize and categorize (scope and select) objects. */
+            labels?: {
+                [key: string]: string;
+            };
+            /** @description ManagedFields maps workflow-id and version to the set of fields that are managed by that workflow. */
+            managedFields?: components["schemas"]["KubeManagedFieldsEntry"][];
+            /** @description Name must be unique within a namespace. */
+            name?: string;
+            /** @description Namespace defines the space within which each name must be unique. */
+            namespace?: string;
+            /** @description List of objects depended by this object. */
+            ownerReferences?: components["schemas"]["KubeOwnerReference"][];
+            /** @description An opaque value that represents the internal version of this object that can be used by clients to determine when objects have changed. */
+            resourceVersion?: string;
+            /** @description Deprecated: selfLink is a legacy read-only field that is no longer populated by the system. */
+            selfLink?: string;
+            /** @description UID is the unique in time and space value for this object. */
+            uid?: string;
+        };
+        KubeOwnerReference: {
+            /** @description API version of the referent. */
+            apiVersion: string;
+            /** @description If true, AND if the owner has the "foregroundDeletion" finalizer, then the owner cannot be deleted from the key-value store until this reference is removed. */
+            blockOwnerDeletion?: boolean;
+            /** @description If true, this reference points to the managing controller. */
+            controller?: boolean;
+            /** @description Kind of the referent. */
+            kind: string;
+            /** @description Name of the referent. */
+            name: string;
+            /** @description UID of the referent. */
+            uid: string;
+        };
+        KubePersistentVolumeClaimSpec: {
+            /** @description accessModes contains the desired access modes the volume should have. */
+            accessModes?: ("ReadOnlyMany" | "ReadWriteMany" | "ReadWriteOnce" | "ReadWriteOncePod")[];
+            dataSource?: components["schemas"]["KubeTypedLocalObjectReference"];
+            dataSourceRef?: components["schemas"]["KubeTypedObjectReference"];
+            resources?: components["schemas"]["KubeVolumeResourceRequirements"];
+            selector?: components["schemas"]["KubeLabelSelector"];
+            /** @description storageClassName is the name of the StorageClass required by the claim. */
+            storageClassName?: string;
+            /** @description volumeAttributesClassName may be used to set the VolumeAttributesClass used by this claim. */
+            volumeAttributesClassName?: string;
+            /**
+             * @description volumeMode defines what type of volume is required by the claim.
+             * @enum {string}
+             */
+            volumeMode?: "Block" | "Filesystem";
+            /** @description volumeName is the binding reference to the PersistentVolume backing this claim. */
+            volumeName?: string;
+        };
+        KubePersistentVolumeClaimTemplate: {
+            metadata?: components["schemas"]["KubeObjectMeta"];
+            spec: components["schemas"]["KubePersistentVolumeClaimSpec"];
+        };
+        KubePersistentVolumeClaimVolumeSource: {
+            /** @description claimName is the name of a PersistentVolumeClaim in the same namespace as the pod using this volume. */
+            claimName: string;
+            /** @description readOnly Will force the ReadOnly setting in VolumeMounts. */
+            readOnly?: boolean;
+        };
+        KubePhotonPersistentDiskVolumeSource: {
+            /** @description fsType is the filesystem type to mount. */
+            fsType?: string;
+            /** @description pdID is the ID that identifies Photon Controller persistent disk. */
+            pdID: string;
+        };
+        KubePodAffinity: {
+            /** @description The scheduler will prefer to schedule pods to nodes that satisfy the affinity expressions specified by this field, but it may choose a node that violates one or more of the expressions. */
+            preferredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubeWeightedPodAffinityTerm"][];
+            /** @description If the affinity requirements specified by this field are not met at scheduling time, the pod will not be scheduled onto the node. */
+            requiredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubePodAffinityTerm"][];
+        };
+        KubePodAffinityTerm: {
+            labelSelector?: components["schemas"]["KubeLabelSelector"];
+            /** @description MatchLabelKeys is a set of pod label keys to select which pods will be taken into consideration. */
+            matchLabelKeys?: string[];
+            /** @description MismatchLabelKeys is a set of pod label keys to select which pods will be taken into consideration. */
+            mismatchLabelKeys?: string[];
+            namespaceSelector?: components["schemas"]["KubeLabelSelector"];
+            /** @description namespaces specifies a static list of namespace names that the term applies to. */
+            namespaces?: string[];
+            /** @description This pod should be co-located (affinity) or not co-located (anti-affinity) with the pods matching the labelSelector in the specified namespaces, where co-located is defined as running on a node whose value of the label with key topologyKey matches that of any node on which any of the selected pods is running. */
+            topologyKey: string;
+        };
+        KubePodAntiAffinity: {
+            /** @description The scheduler will prefer to schedule pods to nodes that satisfy the anti-affinity expressions specified by this field, but it may choose a node that violates one or more of the expressions. */
+            preferredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubeWeightedPodAffinityTerm"][];
+            /** @description If the anti-affinity requirements specified by this field are not met at scheduling time, the pod will not be scheduled onto the node. */
+            requiredDuringSchedulingIgnoredDuringExecution?: components["schemas"]["KubePodAffinityTerm"][];
+        };
+        KubePodCertificateProjection: {
+            /** @description Write the certificate chain at this path in the projected volume. */
+            certificateChainPath?: string;
+            /** @description Write the credential bundle at this path in the projected volume. */
+            credentialBundlePath?: string;
+            /** @description Write the key at this path in the projected volume. */
+            keyPath?: string;
+            /** @description The type of keypair Kubelet will generate for the pod. */
+            keyType: string;
+            /** @description maxExpirationSeconds is the maximum lifetime permitted for the certificate. */
+            maxExpirationSeconds?: number;
+            /** @description Kubelet's generated CSRs will be addressed to this signer. */
+            signerName: string;
+            /** @description userAnnotations allow pod authors to pass additional information to the signer implementation. */
+            userAnnotations?: {
+                [key: string]: string;
+            };
+        };
+        KubePodDNSConfig: {
+            /** @description A list of DNS name server IP addresses. */
+            nameservers?: string[];
+            /** @description A list of DNS resolver options. */
+            options?: components["schemas"]["KubePodDNSConfigOption"][];
+            /** @description A list of DNS search domains for host-name lookup. */
+            searches?: string[];
+        };
+        KubePodDNSConfigOption: {
+            /** @description Name is this DNS resolver option's name. */
+            name?: string;
+            /** @description Value is this DNS resolver option's value. */
+            value?: string;
+        };
+        KubePodOS: {
+            /** @description Name is the name of the operating system. */
+            name: string;
+        };
+        KubePodReadinessGate: {
+            /** @description ConditionType refers to a condition in the pod's condition list with matching type. */
+            conditionType: string;
+        };
+        KubePodResourceClaim: {
+            /** @description Name uniquely identifies this resource claim inside the pod. */
+            name: string;
+            /** @description ResourceClaimName is the name of a ResourceClaim object in the same namespace as this pod. */
+            resourceClaimName?: string;
+            /** @description ResourceClaimTemplateName is the name of a ResourceClaimTemplate object in the same namespace as this pod. */
+            resourceClaimTemplateName?: string;
+        };
+        KubePodSchedulingGate: {
+            /** @description Name of the scheduling gate. */
+            name: string;
+        };
+        KubePodSchedulingGroup: {
+            /** @description PodGroupName specifies the name of the standalone PodGroup object that represents the runtime instance of this group. */
+            podGroupName?: string;
+        };
+        KubePortworxVolumeSource: {
+            /** @description fSType represents the filesystem type to mount Must be a filesystem type supported by the host operating system. */
+            fsType?: string;
+            /** @description readOnly defaults to false (read/write). */
+            readOnly?: boolean;
+            /** @description volumeID uniquely identifies a Portworx volume. */
+            volumeID: string;
+        };
+        KubePreferredSchedulingTerm: {
+            preference: components["schemas"]["KubeNodeSelectorTerm"];
+            /** @description Weight associated with matching the corresponding nodeSelectorTerm, in the range 1-100. */
+            weight: number;
+        };
+        KubeProbe: {
+            exec?: components["schemas"]["KubeExecAction"];
+            /** @description Minimum consecutive failures for the probe to be considered failed after having succeeded. */
+            failureThreshold?: number;
+            grpc?: components["schemas"]["KubeGRPCAction"];
+            httpGet?: components["schemas"]["KubeHTTPGetAction"];
+            /** @description Number of seconds after the container has started before liveness probes are initiated. */
+            initialDelaySeconds?: number;
+            /** @description How often (in seconds) to perform the probe. */
+            periodSeconds?: number;
+            /** @description Minimum consecutive successes for the probe to be considered successful after having failed. */
+            successThreshold?: number;
+            tcpSocket?: components["schemas"]["KubeTCPSocketAction"];
+            /** @description Optional duration in seconds the pod needs to terminate gracefully upon probe failure. */
+            terminationGracePeriodSeconds?: number;
+            /** @description Number of seconds after which the probe times out. */
+            timeoutSeconds?: number;
+        };
+        KubeProjectedVolumeSource: {
+            /** @description defaultMode are the mode bits used to set permissions on created files by default. */
+            defaultMode?: number;
+            /** @description sources is the list of volume projections. */
+            sources?: components["schemas"]["KubeVolumeProjection"][];
+        };
+        KubeQuobyteVolumeSource: {
+            /** @description group to map volume access to Default is no group. */
+            group?: string;
+            /** @description readOnly here will force the Quobyte volume to be mounted with read-only permissions. */
+            readOnly?: boolean;
+            /** @description registry represents a single or multiple Quobyte Registry services specified as a string as host:port pair (multiple entries are separated with commas) which acts as the central registry for volumes. */
+            registry: string;
+            /** @description tenant owning the given Quobyte volume in the Backend Used with dynamically provisioned Quobyte volumes, value is set by the plugin. */
+            tenant?: string;
+            /** @description user to map volume access to Defaults to serivceaccount user. */
+            user?: string;
+            /** @description volume is a string that references an already created Quobyte volume by name. */
+            volume: string;
+        };
+        KubeRBDVolumeSource: {
+            /** @description fsType is the filesystem type of the volume that you want to mount. */
+            fsType?: string;
+            /** @description image is the rados image name. */
+            image: string;
+            /** @description keyring is the path to key ring for RBDUser. */
+            keyring?: string;
+            /** @description monitors is a collection of Ceph monitors. */
+            monitors: string[];
+            /** @description pool is the rados pool name. */
+            pool?: string;
+            /** @description readOnly here will force the ReadOnly setting in VolumeMounts. */
+            readOnly?: boolean;
+            secretRef?: components["schemas"]["KubeLocalObjectReference"];
+            /** @description user is the rados user name. */
+            user?: string;
+        };
+        KubeResourceClaim: {
+            /** @description Name must match the name of one entry in pod.spec.resourceClaims of the Pod where this field is used. */
+            name: string;
+            /** @description Request is the name chosen for a request in the referenced claim. */
+            request?: string;
+        };
+        KubeResourceFieldSelector: {
+            /** @description Container name: required for volumes, optional for env vars. */
+            containerName?: string;
+            /** @description Specifies the output format of the exposed resources, defaults to "1". */
+            divisor?: string;
+            /** @description Required: resource to select. */
+            resource: string;
+        };
+        KubeResourceRequirements: {
+            /** @description Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container. */
+            claims?: components["schemas"]["KubeResourceClaim"][];
+            /** @description Limits describes the maximum amount of compute resources allowed. */
+            limits?: {
+                [key: string]: string;
+            };
+            /** @description Requests describes the minimum amount of compute resources required. */
+            requests?: {
+                [key: string]: string;
+            };
+        };
+        KubeSELinuxOptions: {
+            /** @description Level is SELinux level label that applies to the container. */
+            level?: string;
+            /** @description Role is a SELinux role label that applies to the container. */
+            role?: string;
+            /** @description Type is a SELinux type label that applies to the container. */
+            type?: string;
+            /** @description User is a SELinux user label that applies to the container. */
+            user?: string;
+        };
+        KubeScaleIOVolumeSource: {
+            /** @description fsType is the filesystem type to mount. */
+            fsType?: string;
+            /** @description gateway is the host address of the ScaleIO API Gateway. */
+            gateway: string;
+            /** @description protectionDomain is the name of the ScaleIO Protection Domain for the configured storage. */
+            protectionDomain?: string;
+            /** @description readOnly Defaults to false (read/write). */
+            readOnly?: boolean;
+            secretRef: components["schemas"]["KubeLocalObjectReference"];
+            /** @description sslEnabled Flag enable/disable SSL communication with Gateway, default false. */
+            sslEnabled?: boolean;
+            /** @description storageMode indicates whether the storage for a volume should be ThickProvisioned or ThinProvisioned. */
+            storageMode?: string;
+            /** @description storagePool is the ScaleIO Storage Pool associated with the protection domain. */
+            storagePool?: string;
+            /** @description system is the name of the storage system as configured in ScaleIO. */
+            system: string;
+            /** @description volumeName is the name of a volume already created in the ScaleIO system that is associated with this volume source. */
+            volumeName?: string;
+        };
+        KubeSeccompProfile: {
+            /** @description localhostProfile indicates a profile defined in a file on the node should be used. */
+            localhostProfile?: string;
+            /**
+             * @description type indicates which kind of seccomp profile will be applied.
+             * @enum {string}
+             */
+            type: "Localhost" | "RuntimeDefault" | "Unconfined";
+        };
+        KubeSecretEnvSource: {
+            /** @description Name of the Secret. */
+            name: string;
+            /** @description Specify whether the Secret must be defined. */
+            optional?: boolean;
+        };
+        KubeSecretKeySelector: {
+            /** @description The key of the secret to select from. */
+            key: string;
+            /** @description Name of the Secret. */
+            name: string;
+            /** @description Specify whether the Secret or its key must be defined. */
+            optional?: boolean;
+        };
+        KubeSecretProjection: {
+            /** @description items if unspecified, each key-value pair in the Data field of the referenced Secret will be projected into the volume as a file whose name is the key and content is the value. */
+            items?: components["schemas"]["KubeKeyToPath"][];
+            /** @description Name of the Secret. */
+            name: string;
+            /** @description optional field specify whether the Secret or its key must be defined. */
+            optional?: boolean;
+        };
+        KubeSecretVolumeSource: {
+            /** @description defaultMode is Optional: mode bits used to set permissions on created files by default. */
+            defaultMode?: number;
+            /** @description items If unspecified, each key-value pair in the Data field of the referenced Secret will be projected into the volume as a file whose name is the key and content is the value. */
+            items?: components["schemas"]["KubeKeyToPath"][];
+            /** @description optional field specify whether the Secret or its keys must be defined. */
+            optional?: boolean;
+            /** @description Name of the Secret. */
+            secretName: string;
+        };
+        KubeSecurityContext: {
+            /** @description AllowPrivilegeEscalation controls whether a process can gain more privileges than its parent process. */
+            allowPrivilegeEscalation?: boolean;
+            appArmorProfile?: components["schemas"]["KubeAppArmorProfile"];
+            capabilities?: components["schemas"]["KubeCapabilities"];
+            /** @description Run container in privileged mode. */
+            privileged?: boolean;
+            /**
+             * @description procMount denotes the type of proc mount to use for the containers.
+             * @enum {string}
+             */
+            procMount?: "Default" | "Unmasked";
+            /** @description Whether this container has a read-only root filesystem. */
+            readOnlyRootFilesystem?: boolean;
+            /** @description The GID to run the entrypoint of the container process. */
+            runAsGroup?: number;
+            /** @description Indicates that the container must run as a non-root user. */
+            runAsNonRoot?: boolean;
+            /** @description The UID to run the entrypoint of the container process. */
+            runAsUser?: number;
+            seLinuxOptions?: components["schemas"]["KubeSELinuxOptions"];
+            seccompProfile?: components["schemas"]["KubeSeccompProfile"];
+            windowsOptions?: components["schemas"]["KubeWindowsSecurityContextOptions"];
+        };
+        KubeServiceAccountTokenProjection: {
+            /** @description audience is the intended audience of the token. */
+            audience?: string;
+            /** @description expirationSeconds is the requested duration of validity of the service account token. */
+            expirationSeconds?: number;
+            /** @description path is the path relative to the mount point of the file to project the token into. */
+            path: string;
+        };
+        KubeSleepAction: {
+            /** @description Seconds is the number of seconds to sleep. */
+            seconds: number;
+        };
+        KubeStorageOSVolumeSource: {
+            /** @description fsType is the filesystem type to mount. */
+            fsType?: string;
+            /** @description readOnly defaults to false (read/write). */
+            readOnly?: boolean;
+            secretRef?: components["schemas"]["KubeLocalObjectReference"];
+            /** @description volumeName is the human-readable name of the StorageOS volume. */
+            volumeName?: string;
+            /** @description volumeNamespace specifies the scope of the volume within StorageOS. */
+            volumeNamespace?: string;
+        };
+        KubeSysctl: {
+            /** @description Name of a property to set. */
+            name: string;
+            /** @description Value of a property to set. */
+            value: string;
+        };
+        KubeTCPSocketAction: {
+            /** @description Optional: Host name to connect to, defaults to the pod IP. */
+            host?: string;
+            /** @description Number or name of the port to access on the container. */
+            port: number | string;
+        };
+        KubeToleration: {
+            /**
+             * @description Effect indicates the taint effect to match.
+             * @enum {string}
+             */
+            effect?: "NoExecute" | "NoSchedule" | "PreferNoSchedule";
+            /** @description Key is the taint key that the toleration applies to. */
+            key?: string;
+            /**
+             * @description Operator represents a key's relationship to the value.
+             * @enum {string}
+             */
+            operator?: "Equal" | "Exists" | "Gt" | "Lt";
+            /** @description TolerationSeconds represents the period of time the toleration (which must be of effect NoExecute, otherwise this field is ignored) tolerates the taint. */
+            tolerationSeconds?: number;
+            /** @description Value is the taint value the toleration matches to. */
+            value?: string;
+        };
+        KubeTopologySpreadConstraint: {
+            labelSelector?: components["schemas"]["KubeLabelSelector"];
+            /** @description MatchLabelKeys is a set of pod label keys to select the pods over which spreading will be calculated. */
+            matchLabelKeys?: string[];
+            /** @description MaxSkew describes the degree to which pods may be unevenly distributed. */
+            maxSkew: number;
+            /** @description MinDomains indicates a minimum number of eligible domains. */
+            minDomains?: number;
+            /**
+             * @description NodeAffinityPolicy indicates how we will treat Pod's nodeAffinity/nodeSelector when calculating pod topology spread skew.
+             * @enum {string}
+             */
+            nodeAffinityPolicy?: "Honor" | "Ignore";
+            /**
+             * @description NodeTaintsPolicy indicates how we will treat node taints when calculating pod topology spread skew.
+             * @enum {string}
+             */
+            nodeTaintsPolicy?: "Honor" | "Ignore";
+            /** @description TopologyKey is the key of node labels. */
+            topologyKey: string;
+            /**
+             * @description WhenUnsatisfiable indicates how to deal with a pod if it doesn't satisfy the spread constraint.
+             * @enum {string}
+             */
+            whenUnsatisfiable: "DoNotSchedule" | "ScheduleAnyway";
+        };
+        KubeTypedLocalObjectReference: {
+            /** @description APIGroup is the group for the resource being referenced. */
+            apiGroup?: string;
+            /** @description Kind is the type of resource being referenced. */
+            kind: string;
+            /** @description Name is the name of resource being referenced. */
+            name: string;
+        };
+        KubeTypedObjectReference: {
+            /** @description APIGroup is the group for the resource being referenced. */
+            apiGroup?: string;
+            /** @description Kind is the type of resource being referenced. */
+            kind: string;
+            /** @description Name is the name of resource being referenced. */
+            name: string;
+            /** @description Namespace is the namespace of resource being referenced Note that when a namespace is specified, a gateway.networking.k8s.io/ReferenceGrant object is required in the referent namespace to allow that namespace's owner to accept the reference. */
+            namespace?: string;
+        };
+        KubeVolume: {
+            awsElasticBlockStore?: components["schemas"]["KubeAWSElasticBlockStoreVolumeSource"];
+            azureDisk?: components["schemas"]["KubeAzureDiskVolumeSource"];
+            azureFile?: components["schemas"]["KubeAzureFileVolumeSource"];
+            cephfs?: components["schemas"]["KubeCephFSVolumeSource"];
+            cinder?: components["schemas"]["KubeCinderVolumeSource"];
+            configMap?: components["schemas"]["KubeConfigMapVolumeSource"];
+            csi?: components["schemas"]["KubeCSIVolumeSource"];
+            downwardAPI?: components["schemas"]["KubeDownwardAPIVolumeSource"];
+            emptyDir?: components["schemas"]["KubeEmptyDirVolumeSource"];
+            ephemeral?: components["schemas"]["KubeEphemeralVolumeSource"];
+            fc?: components["schemas"]["KubeFCVolumeSource"];
+            flexVolume?: components["schemas"]["KubeFlexVolumeSource"];
+            flocker?: components["schemas"]["KubeFlockerVolumeSource"];
+            gcePersistentDisk?: components["schemas"]["KubeGCEPersistentDiskVolumeSource"];
+            gitRepo?: components["schemas"]["KubeGitRepoVolumeSource"];
+            glusterfs?: components["schemas"]["KubeGlusterfsVolumeSource"];
+            hostPath?: components["schemas"]["KubeHostPathVolumeSource"];
+            image?: components["schemas"]["KubeImageVolumeSource"];
+            iscsi?: components["schemas"]["KubeISCSIVolumeSource"];
+            /** @description Name of the volume. Items with the same name mount the same volume. */
+            name: string;
+            nfs?: components["schemas"]["KubeNFSVolumeSource"];
+            persistentVolumeClaim?: components["schemas"]["KubePersistentVolumeClaimVolumeSource"];
+            photonPersistentDisk?: components["schemas"]["KubePhotonPersistentDiskVolumeSource"];
+            portworxVolume?: components["schemas"]["KubePortworxVolumeSource"];
+            projected?: components["schemas"]["KubeProjectedVolumeSource"];
+            quobyte?: components["schemas"]["KubeQuobyteVolumeSource"];
+            rbd?: components["schemas"]["KubeRBDVolumeSource"];
+            scaleIO?: components["schemas"]["KubeScaleIOVolumeSource"];
+            secret?: components["schemas"]["KubeSecretVolumeSource"];
+            storageos?: components["schemas"]["KubeStorageOSVolumeSource"];
+            vsphereVolume?: components["schemas"]["KubeVsphereVirtualDiskVolumeSource"];
+            /** @description If set, the main container mounts it here. */
+            mountPath?: string;
+            /**
+             * @description mountPropagation determines how mounts are propagated from the host to container and the other way around.
+             * @enum {string}
+             */
+            mountPropagation?: "Bidirectional" | "HostToContainer" | "None";
+            /** @description Mounted read-only if true, read-write otherwise (false or unspecified). */
+            readOnly?: boolean;
+            /** @description RecursiveReadOnly specifies whether read-only mounts should be handled recursively. */
+            recursiveReadOnly?: string;
+            /** @description Path within the volume from which the container's volume should be mounted. */
+            subPath?: string;
+            /** @description Expanded path within the volume from which the container's volume should be mounted. */
+            subPathExpr?: string;
+        };
+        KubeVolumeDevice: {
+            /** @description devicePath is the path inside of the container that the device will be mapped to. */
+            devicePath: string;
+            /** @description name must match the name of a persistentVolumeClaim in the pod. */
+            name: string;
+        };
+        KubeVolumeMount: {
+            /** @description Path within the container at which the volume should be mounted. */
+            mountPath: string;
+            /**
+             * @description mountPropagation determines how mounts are propagated from the host to container and the other way around.
+             * @enum {string}
+             */
+            mountPropagation?: "Bidirectional" | "HostToContainer" | "None";
+            /** @description This must match the Name of a Volume. */
+            name: string;
+            /** @description Mounted read-only if true, read-write otherwise (false or unspecified). */
+            readOnly?: boolean;
+            /** @description RecursiveReadOnly specifies whether read-only mounts should be handled recursively. */
+            recursiveReadOnly?: string;
+            /** @description Path within the volume from which the container's volume should be mounted. */
+            subPath?: string;
+            /** @description Expanded path within the volume from which the container's volume should be mounted. */
+            subPathExpr?: string;
+        };
+        KubeVolumeProjection: {
+            clusterTrustBundle?: components["schemas"]["KubeClusterTrustBundleProjection"];
+            configMap?: components["schemas"]["KubeConfigMapProjection"];
+            downwardAPI?: components["schemas"]["KubeDownwardAPIProjection"];
+            podCertificate?: components["schemas"]["KubePodCertificateProjection"];
+            secret?: components["schemas"]["KubeSecretProjection"];
+            serviceAccountToken?: components["schemas"]["KubeServiceAccountTokenProjection"];
+        };
+        KubeVolumeResourceRequirements: {
+            /** @description Limits describes the maximum amount of compute resources allowed. */
+            limits?: {
+                [key: string]: string;
+            };
+            /** @description Requests describes the minimum amount of compute resources required. */
+            requests?: {
+                [key: string]: string;
+            };
+        };
+        KubeVsphereVirtualDiskVolumeSource: {
+            /** @description fsType is filesystem type to mount. */
+            fsType?: string;
+            /** @description storagePolicyID is the storage Policy Based Management (SPBM) profile ID associated with the StoragePolicyName. */
+            storagePolicyID?: string;
+            /** @description storagePolicyName is the storage Policy Based Management (SPBM) profile name. */
+            storagePolicyName?: string;
+            /** @description volumePath is the path that identifies vSphere volume vmdk. */
+            volumePath: string;
+        };
+        KubeWeightedPodAffinityTerm: {
+            podAffinityTerm: components["schemas"]["KubePodAffinityTerm"];
+            /** @description weight associated with matching the corresponding podAffinityTerm, in the range 1-100. */
+            weight: number;
+        };
+        KubeWindowsSecurityContextOptions: {
+            /** @description GMSACredentialSpec is where the GMSA admission webhook (https://github.com/kubernetes-sigs/windows-gmsa) inlines the contents of the GMSA credential spec named by the GMSACredentialSpecName field. */
+            gmsaCredentialSpec?: string;
+            /** @description GMSACredentialSpecName is the name of the GMSA credential spec to use. */
+            gmsaCredentialSpecName?: string;
+            /** @description HostProcess determines if a container should be run as a 'Host Process' container. */
+            hostProcess?: boolean;
+            /** @description The UserName in Windows to run the entrypoint of the container process. */
+            runAsUserName?: string;
         };
         /** @description An entry of the audit trail. Entries are never changed. */
         AuditEntry: {
