@@ -4,13 +4,7 @@
  */
 import { Type } from 'typebox';
 import { integer, label, oneOf, subdomain } from '../../http/schemas/primitives.ts';
-import {
-  type JsonSchema,
-  mapProperties,
-  type Properties,
-  podProperties,
-  podSchemas,
-} from './pod.ts';
+import { type JsonSchema, mapProperties, podProperties, podSchemas } from './pod.ts';
 
 const closed = { additionalProperties: false } as const;
 const portsMax = 64;
@@ -89,7 +83,7 @@ const ingress = Type.Object(
 );
 
 /** The fields that users can set. */
-export const specProperties: Properties = {
+export const specProperties: Readonly<Record<string, object>> = {
   ...podProperties,
   replicas: replicasSchema,
   strategy,
