@@ -133,6 +133,7 @@ describe.each(['api', 'single-pod'] as const)('users of the chart %s', (chart) =
         '/console/deployments/web',
         '/openapi.json',
         '/runbooks/quota',
+        '/schema.json',
       ];
       expect(forUsers.filter((path) => !isPublished(path))).toEqual([]);
       const internal = ['/metrics', '/health', '/ready', '/info', '/actuator/info'];

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { generateOpenapiDocument } from './generate-openapi.ts';
+import { formatFileSchema } from './openapi/file-schema.ts';
 
 /** Takes seconds, because it builds the whole API. */
 const assembled = generateOpenapiDocument();
@@ -11,6 +12,11 @@ it('openapi.json matches the routes (npm run openapi --workspace @windlass/app-a
   );
   expect(checkedIn).toEqual(await assembled);
 }, 120_000);
+
+it("the command line's schema.json matches the bodies (the same command)", async () => {
+  const file = new URL('../../cli/src/gen/schema.json', import.meta.url);
+  expect(await readFile(file, 'utf8')).toBe(formatFileSchema());
+});
 
 it('every operation has a unique ID, a summary, a tag and a problem document', async () => {
   const { paths } = await assembled;

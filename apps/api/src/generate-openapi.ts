@@ -1,6 +1,6 @@
 /**
  * Generates the OpenAPI document from the routes, without connecting to anything. `npm run openapi`
- * runs this file to update openapi.json, and a test compares the two.
+ * runs this file to update openapi.json and the command line's schema.json. A test checks both.
  */
 import { writeFile } from 'node:fs/promises';
 import { AssertionError } from '@windlass/base';
@@ -8,6 +8,7 @@ import { createHttpServer } from '@windlass/http';
 import { createHealth } from '@windlass/lifecycle';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import type { FastifyInstance } from 'fastify';
+import { formatFileSchema } from './openapi/file-schema.ts';
 import { type ApiServerOptions, addApi } from './server.ts';
 
 /** The parts of the document that tests read. */
@@ -67,4 +68,5 @@ function createPlaceholder(name: string): unknown {
 if (import.meta.main) {
   const file = new URL('../openapi.json', import.meta.url);
   await writeFile(file, `${JSON.stringify(await generateOpenapiDocument(), null, 2)}\n`);
+  await writeFile(new URL('../../cli/src/gen/schema.json', import.meta.url), formatFileSchema());
 }

@@ -31,6 +31,7 @@ import type { LockDeps } from './locks/dependencies.ts';
 import { lockRoutes } from './locks/routes.ts';
 import { lockSchemas } from './locks/schemas.ts';
 import { openapiOptions } from './openapi/description.ts';
+import { formatFileSchema } from './openapi/file-schema.ts';
 import { serveSwaggerUi } from './openapi/swagger-ui.ts';
 import { overviewRoutes } from './overview/routes.ts';
 import { overviewSchemas } from './overview/schemas.ts';
@@ -82,6 +83,7 @@ Paths relative to this URL:
 Console:           console/
 Documentation:     swagger/index.html
 OpenAPI document:  openapi.json
+Schema of files:   schema.json
 Runbooks:          runbooks/
 Health:            api/v1/ping
 `;
@@ -89,7 +91,8 @@ Health:            api/v1/ping
 export async function addApi(server: FastifyInstance, options: ApiServerOptions): Promise<void> {
   for (const schema of namedSchemas) server.addSchema(schema);
   await server.register(swagger, openapiOptions);
-  serveDocument(server);
+  serveDocument(server, '/openapi.json', () => JSON.stringify(server.swagger()));
+  serveDocument(server, '/schema.json', formatFileSchema);
   await serveSwaggerUi(server);
   serveStartPage(server);
   serveRunbooks(server);
@@ -130,10 +133,10 @@ function serveStartPage(server: FastifyInstance): void {
 }
 
 /** Generated once, after the last route was added. */
-function serveDocument(server: FastifyInstance): void {
+function serveDocument(server: FastifyInstance, path: string, generate: () => string): void {
   let text: string | null = null;
-  server.get('/openapi.json', { schema: { hide: true } }, (_request, reply) => {
-    text ??= JSON.stringify(server.swagger());
+  server.get(path, { schema: { hide: true } }, (_request, reply) => {
+    text ??= generate();
     return reply.type('application/json; charset=utf-8').send(text);
   });
 }

@@ -159,6 +159,7 @@ describe.concurrent('windlass', () => {
     expect(await failing('deploy deploy/api --image api:3')).toMatch(
       /^3 .*would undo.*name=fetch/s,
     );
+    expect(await windlass('export api')).toContain('name: fetch\n    image: curl:1-fixed');
   });
 
   it('applies files, and exports them again', async () => {
@@ -233,7 +234,9 @@ describe.concurrent('windlass', () => {
   it('adopts a Deployment, and unadopts it', async () => {
     await kubectl('create deployment cart --image cart:1');
     const adopt = `adopt ${servers[2].namespace}/cart`;
-    expect(await windlass(`${adopt} --dry-run`)).toContain('would be adopted');
+    expect(await windlass(`${adopt} --dry-run`)).toBe(
+      'deployment cart would be adopted: nothing changes, and no pod restarts\n',
+    );
     await kubectl('annotate deployment cart meta.helm.sh/release-name=cart');
     const dryRunFromHelm = () => failing(`${adopt} --from helm --dry-run`);
     expect(await dryRunFromHelm()).not.toContain('warning');

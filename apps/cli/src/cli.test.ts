@@ -1,7 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Schemas } from '@windlass/api-client';
 import { describe, expect, it } from 'vitest';
-import { stringify } from 'yaml';
 import { chooseTarget, parseContexts, type Sources } from './config.ts';
 import { withTokenRenewal } from './connect.ts';
 import { toYaml } from './output.ts';
@@ -175,13 +174,14 @@ it('reads a duration as kubectl and Helm write it', () => {
 });
 
 describe('the values of a file', () => {
-  const read = (text: string) => parseDocuments('a.yaml', `deployment: 1\n${text}`)[0]?.body;
+  const read = (text: string, kind = 'deployment') =>
+    parseDocuments('a.yaml', `${kind}: 1\n${text}`)[0]?.body;
 
   it.each(['17', '17.10', '0755', '1e3', '0x1F', '12345678901234567890', 'True', 'no', '.inf'])(
     'keep the text %s',
     (text) => {
-      expect(read(`version: ${text}\nargs: [${text}]\nlabels: {${text}: ${text}}`)).toEqual({
-        version: text,
+      expect(read(`version: ${text}`, 'database')).toEqual({ version: text });
+      expect(read(`args: [${text}]\nlabels: {${text}: ${text}}`)).toEqual({
         args: [text],
         labels: { [text]: text },
       });
@@ -191,42 +191,28 @@ describe('the values of a file', () => {
   it.each([
     ['replicas: &n 2\nenv: [{value: *n}]', { replicas: 2, env: [{ value: '2' }] }],
     [
-      'labels: &a {port: 1}\nconfig: {<<: *a, optional: on}',
-      { config: { port: '1', optional: 'on' } },
+      'labels: &a {port: 1}\nnodeSelector: {<<: *a, optional: on}',
+      { nodeSelector: { port: '1', optional: 'on' } },
     ],
-    ['config:\n  save:\nenv:\n- value:', { config: { save: '' }, env: [{ value: '' }] }],
-    ['env:\nversion: ~\nresources: {limits: }', { resources: {} }],
-    ['backupSchedule: null\r\n---\r\n', { backupSchedule: null }],
+    ['annotations:\n  save:\nenv:\n- value:', { annotations: { save: '' }, env: [{ value: '' }] }],
+    ['env:\nimage: ~\nresources: {limits: }', { resources: {} }],
+    [
+      'containers: [{name: 1, tty: yes, livenessProbe: {httpGet: {port: 80, path: 1}}}]',
+      {
+        containers: [{ name: '1', tty: true, livenessProbe: { httpGet: { port: 80, path: '1' } } }],
+      },
+    ],
+    ['volumes: [{secret: {defaultMode: 0400}}]', { volumes: [{ secret: { defaultMode: 0o400 } }] }],
+    ['newer: {a: 1}\nconstructor: 1', { newer: { a: 1 }, constructor: 1 }],
   ])('are read from %j', (text, body) => {
     const { labels: _labels, ...found } = read(text) ?? {};
-    expect(found).toStrictEqual(body);
+    expect(found).toEqual(body);
+    expect(Object.keys(found)).toEqual(Object.keys(body));
   });
 
-  it('get the type that the API needs, in all fields', () => {
-    const file = new URL('../../api/openapi.json', import.meta.url);
-    const { schemas } = JSON.parse(readFileSync(file, 'utf8')).components;
-    type Schema = {
-      type: string | string[];
-      enum?: unknown;
-      items?: Schema;
-      properties?: Record<string, Schema>;
-      additionalProperties?: Schema;
-    };
-    /** With 1 and `yes` in YAML, and as the API needs them. */
-    const sample = (schema: Schema, isYaml: boolean): unknown => {
-      const { type, items, properties = { any: schema.additionalProperties } } = schema;
-      if (items) return [sample(items, isYaml)];
-      if (type === 'object') {
-        const members = Object.entries(properties).filter(([, each]) => !each?.enum);
-        return Object.fromEntries(
-          members.map(([name, each]) => [name, each && sample(each, isYaml)]),
-        );
-      }
-      if (type === 'boolean') return isYaml ? 'yes' : true;
-      return isYaml || type.includes('integer') ? 1 : '1';
-    };
-    for (const schema of [schemas.PutDeploymentRequest, schemas.PutDatabase]) {
-      expect(read(stringify(sample(schema, true)))).toEqual(sample(schema, false));
-    }
+  it('are null only where null is a value', () => {
+    const text = 'version: ~\nconfig: {a: 1, save: }\nbackupSchedule: null\r\n---\r\n';
+    const body = { config: { a: '1', save: '' }, backupSchedule: null };
+    expect(read(text, 'database')).toStrictEqual(body);
   });
 });

@@ -158,7 +158,7 @@ spec:
       http:
         paths:
           {{- /* Only the paths that users need. Metrics and health checks are only for the cluster. */}}
-          {{- range $path, $type := dict "/" "Exact" "/api" "Prefix" "/console" "Prefix" "/openapi.json" "Exact" "/runbooks" "Prefix" "/swagger" "Prefix" }}
+          {{- range $path, $type := dict "/" "Exact" "/api" "Prefix" "/console" "Prefix" "/openapi.json" "Exact" "/runbooks" "Prefix" "/schema.json" "Exact" "/swagger" "Prefix" }}
           - path: {{ $path }}
             pathType: {{ $type }}
             backend:

@@ -20,7 +20,13 @@ function prepare(scripts: { docker: string; podman: string }, charts = ['lockmgr
   const checkout = testCheckout();
   const { root } = checkout;
   const chartFolders = charts.map((chart) => `deploy/charts/${chart}`);
-  const others = ['Dockerfile', 'deploy/images', 'deploy/library-chart', 'deploy/observability'];
+  const others = [
+    'Dockerfile',
+    'deploy/images',
+    'deploy/library-chart',
+    'deploy/observability',
+    'apps/cli/src/gen',
+  ];
   for (const path of [...others, ...chartFolders]) {
     cpSync(join(repository, path), join(root, path), { recursive: true, verbatimSymlinks: true });
   }
@@ -85,7 +91,7 @@ it('without a registry, packs charts that find their images, and sends nothing',
   const observability = ['README.md', 'dashboard.json', 'prometheus-rule.yaml', 'rules.yaml'].map(
     (file) => `observability/${file}`,
   );
-  const files = ['CHANGELOG.md', ...charts.map(getFile), ...observability];
+  const files = ['CHANGELOG.md', ...charts.map(getFile), ...observability, 'schema.json'];
   expect(output('cat', 'SHA256SUMS')).toBe(output('env', ...sha256sum, ...files));
 });
 

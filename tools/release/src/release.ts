@@ -75,6 +75,7 @@ async function writeFiles(options: ReleaseOptions, folders: Folders, notes: stri
   const { source, outDir } = folders;
   await mkdir(outDir, { recursive: true });
   await writeFile(join(outDir, 'CHANGELOG.md'), packedReadme(notes, version));
+  await cp(join(source, 'apps/cli/src/gen/schema.json'), join(outDir, 'schema.json'));
   await packObservability(folders, version);
   report('Packing the charts');
   // The first call of tools/bin/helm compiles it, and shows the progress.

@@ -25,6 +25,7 @@ describe('header mode on loopback', () => {
       const { status } = await api.call(null, 'GET', `/swagger/${asset}`);
       expect({ asset, status }).toEqual({ asset, status: 200 });
     }
+    expect((await api.call(null, 'GET', '/schema.json')).body).toHaveProperty('definitions');
     const document = await api.call(null, 'GET', '/openapi.json');
     expect(document.body.openapi).toBe('3.1.0');
     await eventually(async () => (await api.call(null, 'GET', '/ready')).status === 200);

@@ -24,7 +24,9 @@ export async function adoptDeployment(
   const read = await readAdoption(deps, command.caller, input);
   if (read.ok) {
     const result = await acceptAdoption(deps, command, input, read.value);
-    return { result, warning: read.value.warning };
+    const { warning, omissions } = read.value;
+    if (!('valid' in result)) return { result, warning };
+    return { result: { ...result, warnings: [...omissions] }, warning };
   }
   if (command.isDryRun) return { result: toRejectedDryRun(read.error), warning: null };
   throw read.error;

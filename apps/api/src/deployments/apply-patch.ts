@@ -3,17 +3,13 @@ import { fail, isObject, ok, type Result } from '@windlass/base';
 import { type DeploymentSpec, mergeSpec, type SpecChange } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { toFieldProblems } from '@windlass/http';
 import type { PatchBody } from './schemas/request.ts';
 
 /** A compiled schema, with the same interface as in ajv. */
 export type SpecValidator = {
   (value: unknown): boolean;
-  errors?: readonly SchemaError[] | null;
-};
-type SchemaError = {
-  readonly instancePath: string;
-  readonly message?: string;
-  readonly params: Readonly<Record<string, unknown>>;
+  errors?: Parameters<typeof toFieldProblems>[0] | null;
 };
 
 export function applyPatch(
@@ -28,8 +24,7 @@ export function applyPatch(
   ];
   if (immutable.length > 0) return fail(invalidChange(immutable));
   const merged = mergeSpec(current.spec, changes);
-  if (!validateSpec(merged))
-    return fail(invalidChange((validateSpec.errors ?? []).map(toFieldProblem)));
+  if (!validateSpec(merged)) return fail(invalidChange(listSchemaProblems(validateSpec)));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the shape was checked above
   const spec = merged as DeploymentSpec;
   // The patch names both host and path. Otherwise, if an earlier change fails, the result could be
@@ -54,22 +49,11 @@ export function immutableProblem(field: string, present: string): FieldProblem {
   return { field, message: `can't be changed from ${present}: ${remedy}` };
 }
 
-/**
- * After a valid patch, the only likely error is a missing field, which the patch removed or
- * omitted.
- */
-export function toFieldProblem(error: SchemaError): FieldProblem {
-  const parent = error.instancePath
-    .split('/')
-    .slice(1)
-    .map((token) => (/^\d+$/.test(token) ? `[${token}]` : `.${token}`))
-    .join('')
-    .replace(/^\./, '');
-  const missing = error.params['missingProperty'];
-  if (typeof missing === 'string') {
-    return { field: parent === '' ? missing : `${parent}.${missing}`, message: 'is required' };
-  }
-  return { field: parent, message: error.message ?? 'is not valid' };
+const problemsMax = 100;
+
+/** Why the last value was invalid. */
+export function listSchemaProblems({ errors }: SpecValidator): readonly FieldProblem[] {
+  return toFieldProblems(errors ?? [], 'body', problemsMax);
 }
 
 export function invalidChange(fields: readonly FieldProblem[]): WindlassError {

@@ -28,26 +28,37 @@ type DeploymentObjects = {
   readonly pods: readonly Pod[];
 };
 
+/** `live` is null if the Deployment doesn't exist, or only has the right name. */
+export async function readLiveDeployment(
+  deps: Pick<DeploymentDeps, 'kube' | 'requests'>,
+  known: Pick<DeploymentRecord, 'namespace' | 'identifier' | 'requestId'> & { uid?: string },
+  options = { deadlineMs: clusterDeadlineMs },
+) {
+  const { namespace, identifier, uid, requestId } = known;
+  const names = { identifier, adopted: await deps.requests.getAdopted(identifier) };
+  const key = { namespace, name: objectName(names), ...options };
+  const live = await orNull(requireKube(deps.kube).get(deployments, key));
+  const isOurs =
+    live !== null &&
+    (live.metadata.uid === uid || readOwnership(live.metadata).requestId === requestId);
+  return { names, live: isOurs ? live : null };
+}
+
 /**
  * Lists by the Deployment's selector, then filters by owner. The selector alone could also match
  * the pods of another Deployment, or those of the identifier's former owner.
  */
 export async function readDeploymentObjects(
   deps: Pick<DeploymentDeps, 'kube' | 'requests'>,
-  { namespace, identifier, uid, requestId }: DeploymentRecord,
+  record: DeploymentRecord,
   signal?: AbortSignal,
 ): Promise<DeploymentObjects> {
   const kube = requireKube(deps.kube);
-  const names = { identifier, adopted: await deps.requests.getAdopted(identifier) };
-  const container = containerName(names);
+  const { namespace } = record;
   const options = { deadlineMs: clusterDeadlineMs, ...(signal && { signal }) };
-  const deployment = await orNull(
-    kube.get(deployments, { namespace, name: objectName(names), ...options }),
-  );
-  const { metadata = {} } = deployment ?? {};
-  const isOurs = metadata.uid === uid || readOwnership(metadata).requestId === requestId;
-  if (deployment === null || !isOurs)
-    return { container, deployment: null, replicaSets: [], pods: [] };
+  const { names, live: deployment } = await readLiveDeployment(deps, record, options);
+  const container = containerName(names);
+  if (deployment === null) return { container, deployment, replicaSets: [], pods: [] };
   // List the pods first, so that the second list includes all of their replica sets.
   const selected = await listPods(
     kube,

@@ -6,6 +6,7 @@ import {
   adoptionNamespaceViolations,
   checkAdoption,
   type DeploymentSpec,
+  listOmissions,
   type Ownership,
   readOwnership,
 } from '@windlass/deployment-model';
@@ -18,7 +19,7 @@ import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/
 import type { Caller } from '../http/caller.ts';
 import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
-import { type SpecValidator, toFieldProblem } from './apply-patch.ts';
+import { listSchemaProblems, type SpecValidator } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { identifierTaken } from './errors.ts';
 import type { AdoptBody } from './schemas/adoption.ts';
@@ -38,6 +39,8 @@ export type Adoption = {
   readonly former: Ownership | null;
   /** Another tool may still manage it. */
   readonly warning: string | null;
+  /** What stays on the Deployment, but isn't in the spec. */
+  readonly omissions: readonly FieldProblem[];
 };
 
 /** @throws WindlassError if the Deployment doesn't exist, or the cluster isn't available */
@@ -83,7 +86,7 @@ export async function readAdoption(
   // Otherwise, each later change would be rejected. What the pods already have counts as allowed.
   if (!validateSpec(podsSpec)) {
     const detail = `The ${title} has values that Windlass does not support. Change them with kubectl first.`;
-    return fail(invalid(detail, (validateSpec.errors ?? []).map(toFieldProblem)));
+    return fail(invalid(detail, listSchemaProblems(validateSpec)));
   }
   const owners = await deps.readDatabaseOwners([identifier]);
   const rejection =
@@ -93,7 +96,8 @@ export async function readAdoption(
   if (rejection !== null) return fail(rejection);
   const former = takeover ? readOwnership(live.metadata) : null;
   const warning = takeover ? null : await findAdoptionWarning(requireKube(deps.kube), live);
-  return ok({ spec, adopted, isMarked: isManaged(live.metadata), former, warning });
+  const omissions = listOmissions(live, spec, { identifier, adopted });
+  return ok({ spec, adopted, isMarked: isManaged(live.metadata), former, warning, omissions });
 }
 
 /** After an unadoption, the pods no longer count towards a quota. Null if the caller can do this. */

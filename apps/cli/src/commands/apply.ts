@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { decodeText } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
-import { Failure, getRootMessage, toFailure } from '../failure.ts';
+import { Failure, getRootMessage, orNull, toFailure } from '../failure.ts';
 import { toYaml, type View } from '../output.ts';
 import type { Session } from '../session.ts';
 import {
@@ -18,8 +18,8 @@ import {
 } from '../text/documents.ts';
 import { formatFields } from '../text/lines.ts';
 import { finishOperation } from './databases.ts';
-import { assertValid, dryRunView } from './deployments.ts';
-import { fetchDatabase, fetchRequest, notFound, splitName } from './names.ts';
+import { assertValid, dryRunView, printWarnings } from './deployments.ts';
+import { fetchDatabase, fetchRequest, notFound, splitName, withId } from './names.ts';
 import { finish } from './rollout.ts';
 import { timedOut, type WaitOptions } from './wait.ts';
 
@@ -189,6 +189,14 @@ async function dryRunDeployment(
   return dryRunView(name, isNew ? 'created' : 'updated', dryRun);
 }
 
+async function fetchLiveSpec(session: Session, { identifier, spec }: Schemas['DeploymentRequest']) {
+  const path = '/api/v1/deployments/{id}/export';
+  const message = "is the stored one, because this version of the API can't export what runs";
+  const found = await orNull(bodyOf(session.api.GET(path, withId(identifier))));
+  printWarnings(session, identifier, found?.warnings ?? [{ field: 'spec', message }]);
+  return found?.spec ?? spec;
+}
+
 /** A name without a kind exports both the database and the deployment, if both exist. */
 export async function exportAll(session: Session, texts: readonly string[]): Promise<void> {
   const documents = new Map<string, object>();
@@ -201,12 +209,10 @@ export async function exportAll(session: Session, texts: readonly string[]): Pro
     const exists = database !== null && database.status !== 'deleted';
     if (!exists && request === null) throw notFound(kind ?? 'deployment or database', name);
     if (exists) documents.set(`database/${name}`, databaseDocument(database));
-    if (request?.status === 'FAILURE') {
-      session.out.note(
-        `warning: The last change to ${name} failed, so this spec may differ from what is running.`,
-      );
+    if (request !== null) {
+      const spec = await fetchLiveSpec(session, request);
+      documents.set(`deployment/${name}`, deploymentDocument({ ...request, spec }));
     }
-    if (request !== null) documents.set(`deployment/${name}`, deploymentDocument(request));
   }
   const items = [...documents.values()];
   const { io, out } = session;

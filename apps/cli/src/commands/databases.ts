@@ -98,7 +98,9 @@ async function fetchDependents({ api }: Session, name: string): Promise<string[]
   const found: string[] = [];
   const requests = api.list('/api/v1/deployments/requests', { query: { namespace, limit: 200 } });
   for await (const { identifier, type, spec } of requests) {
-    const variables = [spec, ...(spec.initContainers ?? [])].flatMap(({ env = [] }) => env);
+    const variables = [spec, ...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap(
+      ({ env = [] }) => env,
+    );
     const isUsed = variables.some(({ database }) => database?.name === name);
     if (isUsed && type !== 'DELETE') found.push(identifier);
   }

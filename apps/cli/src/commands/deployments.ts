@@ -204,8 +204,19 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const [, warning] =
     /299 - "([^"]*)"/.exec((await call).response.headers.get('warning') ?? '') ?? [];
   if (warning !== undefined) session.out.note(`warning: ${warning}`);
-  if ('valid' in response) session.out.print(dryRunView(id, 'adopted', response));
-  else await report(session, response, options);
+  if (!('valid' in response)) return report(session, response, options);
+  const view = dryRunView(id, 'adopted', response);
+  const lines = [`deployment ${id} would be adopted: nothing changes, and no pod restarts`];
+  session.out.print({ ...view, lines });
+  printWarnings(session, id, response.warnings ?? []);
+}
+
+export function printWarnings(
+  { out }: Session,
+  name: string,
+  warnings: Schemas['DeploymentExport']['warnings'],
+): void {
+  for (const { field, message } of warnings) out.note(`warning: ${name}: ${field} ${message}.`);
 }
 
 /** @throws Failure if the API would reject the change */

@@ -3,7 +3,7 @@ import type { Schemas } from '@windlass/api-client';
 import { isObject } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
 import { Failure, getRootMessage } from '../failure.ts';
-import { readValues } from './yaml-values.ts';
+import { readDocuments } from './yaml-values.ts';
 
 export type Document = {
   readonly kind: 'deployment' | 'database';
@@ -16,17 +16,14 @@ export type Document = {
 export function parseDocuments(file: string, text: string): Document[] {
   return parseAllDocuments(text, { merge: true, logLevel: 'error' }).flatMap((parsed, index) => {
     const location = `${file}, document ${index + 1}`;
-    let value: unknown;
+    let items: readonly unknown[];
     try {
       if (parsed.errors[0] !== undefined) throw parsed.errors[0];
-      value = readValues(parsed);
+      items = readDocuments(parsed);
     } catch (error) {
       throw new Failure('usage', `${location}: ${getRootMessage(error).replace(/:?\n.*/s, '')}`);
     }
-    if (value === null) return [];
-    // As `export -o json` prints them.
-    const items = isObject(value) && Array.isArray(value['items']) ? value['items'] : [value];
-    return items.map((item: unknown) => toDocument(item, location));
+    return items.map((item) => toDocument(item, location));
   });
 }
 
@@ -58,13 +55,13 @@ export function orderDocuments(documents: readonly Document[]): Document[] {
   );
 }
 
-/** Replaces each variable that names a database, also in init containers. */
+/** Replaces each variable that names a database, in all containers. */
 export function mapDatabaseVariables(
   container: object,
   change: (variable: Readonly<Record<string, unknown>>, database: unknown) => object,
 ): Record<string, unknown> {
   const changed: Record<string, unknown> = { ...container };
-  const { env, initContainers } = changed;
+  const { env } = changed;
   if (Array.isArray(env)) {
     changed['env'] = env.map((variable: unknown) =>
       isObject(variable) && isObject(variable['database'])
@@ -72,8 +69,10 @@ export function mapDatabaseVariables(
         : variable,
     );
   }
-  if (Array.isArray(initContainers)) {
-    changed['initContainers'] = initContainers.map((each: unknown) =>
+  for (const name of ['containers', 'initContainers']) {
+    const list = changed[name];
+    if (!Array.isArray(list)) continue;
+    changed[name] = list.map((each: unknown) =>
       isObject(each) ? mapDatabaseVariables(each, change) : each,
     );
   }
@@ -84,9 +83,22 @@ export function mapDatabaseVariables(
 export function deploymentDocument(
   request: Pick<Schemas['DeploymentRequest'], 'identifier' | 'namespace' | 'spec'>,
 ): object {
-  const { paused: _paused, restartedAt: _restartedAt, image, ...spec } = request.spec;
+  const { paused: _paused, restartedAt: _restartedAt, ...spec } = request.spec;
   const portable = mapDatabaseVariables(spec, ({ name, database }) => ({ name, database }));
-  return { deployment: request.identifier, namespace: request.namespace, image, ...portable };
+  return { deployment: request.identifier, namespace: request.namespace, ...sortFields(portable) };
+}
+
+/** PostgreSQL sorts fields by their length. People look for the name first. */
+function sortFields(fields: object): object {
+  const sort = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.map(sort);
+    return isObject(value) ? sortFields(value) : value;
+  };
+  const toKey = (name: string) => ['name', 'image', 'replicas'].indexOf(name) + 1 || name;
+  const members = Object.entries(fields).toSorted(([left], [right]) =>
+    String(toKey(left)) < String(toKey(right)) ? -1 : 1,
+  );
+  return Object.fromEntries(members.map(([name, value]) => [name, sort(value)]));
 }
 
 export function databaseDocument(database: Schemas['Database']): object {

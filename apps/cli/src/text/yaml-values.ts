@@ -1,20 +1,20 @@
 /**
- * Gives each value of a YAML document the type of its field. YAML itself guesses the type from the
- * text, so it would turn the version 17.10 into the number 17.1. A test compares these lists with
- * the OpenAPI document.
+ * Gives each value of a YAML document the type that its field has in the schema. YAML itself guesses
+ * the type from the text, so it would turn the version 17.10 into the number 17.1.
  */
 import { isObject } from '@windlass/base';
 import { type Document, visit } from 'yaml';
+import fileSchema from '../gen/schema.json' with { type: 'json' };
 
-const toSet = (names: string): ReadonlySet<string> => new Set(names.split(/\s+/));
+type Schema = {
+  readonly $ref?: string;
+  readonly type?: string | readonly string[];
+  readonly items?: Schema;
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly additionalProperties?: boolean | Schema;
+};
 
-/** Strings, and lists of strings. */
-const textFields = toSet(`add args backup backupSchedule command cpu database deployment drop host
-  image imagePullSecrets key localhostProfile memory mountPath name namespace path prefix secretName
-  service serviceAccountName sizeLimit storage storageClass subPath value version`);
-const textMaps = toSet('annotations config labels limits nodeSelector requests');
-const booleanFields = toSet(`allowPrivilegeEscalation deletionProtection optional privileged
-  readOnly readOnlyRootFilesystem runAsNonRoot`);
+const definitions: Readonly<Record<string, Schema>> = fileSchema.definitions;
 
 /** A scalar whose field isn't known yet. With an anchor, it can be in several fields. */
 class Untyped {
@@ -27,7 +27,8 @@ class Untyped {
   }
 }
 
-export function readValues(document: Document): unknown {
+/** The documents in it: one, none, or the `items` that `export -o json` prints. */
+export function readDocuments(document: Document): readonly unknown[] {
   visit(document, {
     Scalar: (position, node) => {
       // A symbol is the merge key.
@@ -36,23 +37,45 @@ export function readValues(document: Document): unknown {
       node.value = position === 'key' ? source : new Untyped(value, source);
     },
   });
-  return toTyped(document.toJS(), '');
+  const root: unknown = document.toJS();
+  if (root === null || isNull(root)) return [];
+  const items = isObject(root) && Array.isArray(root['items']) ? root['items'] : [root];
+  return items.map((item: unknown) =>
+    toTyped(
+      item,
+      definitions[
+        isObject(item) && Object.keys(item)[0] === 'database' ? 'database' : 'deployment'
+      ],
+    ),
+  );
 }
 
-function toTyped(value: unknown, field: string): unknown {
-  if (value instanceof Untyped) return textFields.has(field) ? value.text : value.value;
-  // kubectl reads YAML 1.1, which has more words for booleans.
-  if (typeof value === 'string' && booleanFields.has(field)) {
-    return /^(?:y|yes|on|n|no|off)$/i.test(value) ? /^(?:y|on)/i.test(value) : value;
-  }
-  if (Array.isArray(value)) return value.map((item) => toTyped(item, field));
-  if (!isObject(value)) return value;
+function isNull(value: unknown): boolean {
+  return value instanceof Untyped && value.value === null;
+}
+
+/** A field that the schema lacks keeps YAML's type: the API may be newer. */
+function toTyped(value: unknown, { $ref, ...own }: Schema = {}): unknown {
+  const schema = definitions[$ref?.split('/').at(-1) ?? ''] ?? own;
+  if (Array.isArray(value)) return value.map((item) => toTyped(item, schema.items));
+  if (value instanceof Untyped || !isObject(value)) return toScalar(value, [schema.type].flat());
+  const { properties = {}, additionalProperties: values } = schema;
   const members = Object.entries(value).flatMap(([key, member]) => {
-    const name = textMaps.has(field) ? 'value' : key;
-    const isNull = member instanceof Untyped && member.value === null;
-    if (!isNull || name === 'value') return [[key, toTyped(member, name)]];
-    // As in kubectl, an empty field is unset. Only for backupSchedule is null a value.
-    return name === 'backupSchedule' ? [[key, null]] : [];
+    if (typeof values === 'object') return [[key, toTyped(member, values)]];
+    const field = Object.hasOwn(properties, key) ? properties[key] : undefined;
+    if (!isNull(member) || key === 'value') return [[key, toTyped(member, field)]];
+    // As in kubectl, an empty field is unset, unless null is one of its values.
+    return field?.type?.includes('null') ? [[key, null]] : [];
   });
   return Object.fromEntries(members);
+}
+
+/** kubectl reads YAML 1.1, which has more words for booleans, and in which the file mode 0400 is octal. */
+function toScalar(value: unknown, types: readonly unknown[]): unknown {
+  if (value instanceof Untyped) {
+    if (!types.includes('integer')) return types.includes('string') ? value.text : value.value;
+    return /^0[0-7]+$/.test(value.text) ? Number.parseInt(value.text, 8) : value.value;
+  }
+  const isWord = typeof value === 'string' && /^(?:y|yes|on|n|no|off)$/i.test(value);
+  return isWord && types[0] === 'boolean' ? /^(?:y|on)/i.test(value) : value;
 }

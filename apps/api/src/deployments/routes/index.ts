@@ -2,6 +2,7 @@
 import { adoptionRoutes } from './adoption.ts';
 import { changeDeploymentRoutes } from './change.ts';
 import { createRequestRoute } from './create.ts';
+import { exportDeploymentRoute } from './export.ts';
 import { observeDeploymentRoutes } from './observe.ts';
 import { deploymentOperationRoutes } from './operations.ts';
 import { putDeploymentRoute } from './put.ts';
@@ -15,6 +16,7 @@ export const deploymentRoutes = [
   ...changeDeploymentRoutes,
   ...readDeploymentRoutes,
   ...observeDeploymentRoutes,
+  exportDeploymentRoute,
   ...deploymentOperationRoutes,
   ...adoptionRoutes,
 ];

@@ -23,7 +23,7 @@ import {
   teamSchema,
   timestamp,
 } from '../../http/schemas/primitives.ts';
-import { specChangesSchema } from './dry-run.ts';
+import { specChangesSchema, warningsSchema } from './dry-run.ts';
 
 const conditionSchema = Type.Object({
   type: Type.String(),
@@ -185,7 +185,18 @@ export function presentRevision(record: ListedRevision): Revision {
   };
 }
 
+const exportSchema = Type.Object(
+  {
+    spec: reference<DeploymentSpec>('DeploymentSpec'),
+    warnings: warningsSchema(
+      "What differs from the stored spec, what a spec can't express, and what a new deployment can't have.",
+    ),
+  },
+  { $id: 'DeploymentExport', description: 'A deployment as it is in the cluster.' },
+);
+
 export const deploymentSchemas = [
+  exportSchema,
   deploymentSchema,
   deploymentListSchema,
   revisionSchema,

@@ -13,10 +13,17 @@ export function specChangesSchema(description: string) {
   return Type.Array(change, { description });
 }
 
+export function warningsSchema(description: string) {
+  return Type.Array(Type.Object({ field: Type.String(), message: Type.String() }), { description });
+}
+
 export const dryRunSchema = Type.Object(
   {
     ...dryRunProperties,
     changes: specChangesSchema('What would change in the spec.'),
+    warnings: Type.Optional(
+      warningsSchema("Only for an adoption: what stays on the Deployment, but isn't in the spec."),
+    ),
     manifest: Type.Unsafe<unknown>({
       type: ['object', 'null'],
       additionalProperties: true,

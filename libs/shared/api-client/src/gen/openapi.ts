@@ -213,6 +213,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/deployments/{id}/export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Get the spec of what is in the cluster
+         * @description Includes changes that were made with kubectl. If the Deployment can't be read, it returns the stored spec with a warning.
+         */
+        get: operations["exportDeployment"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/deployments/{id}/scale": {
         parameters: {
             query?: never;
@@ -2255,6 +2275,15 @@ export interface components {
                 installation: string | null;
             }[];
         };
+        /** @description A deployment as it is in the cluster. */
+        DeploymentExport: {
+            spec: components["schemas"]["DeploymentSpec"];
+            /** @description What differs from the stored spec, what a spec can't express, and what a new deployment can't have. */
+            warnings: {
+                field: string;
+                message: string;
+            }[];
+        };
         /** @description A deployment, with its state in the cluster. */
         Deployment: {
             /** @description Name, unique among all users. */
@@ -2498,6 +2527,11 @@ export interface components {
                 before: string | null;
                 /** @description Null if the field is not set. */
                 after: string | null;
+            }[];
+            /** @description Only for an adoption: what stays on the Deployment, but isn't in the spec. */
+            warnings?: {
+                field: string;
+                message: string;
             }[];
             /** @description The Deployment that would be sent; null for a deletion, an adoption or an unadoption. */
             manifest: {
@@ -6300,6 +6334,84 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
+    exportDeployment: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A body for PUT, and what it lacks. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DeploymentExport"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            403: components["responses"]["forbidden"];
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
             413: components["responses"]["body-too-large"];
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];

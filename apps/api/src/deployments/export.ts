@@ -1,0 +1,64 @@
+/** Describes a deployment as it is in the cluster, in a form that PUT accepts. */
+import { chooseExport, type DeploymentSpec, listOmissions } from '@windlass/deployment-model';
+import { type RequestRecord, readRunningSpec } from '@windlass/deployment-store';
+import { type FieldProblem, WindlassError } from '@windlass/errors';
+import { clusterDeadlineMs, fromCluster, requireKube } from '../cluster/connection.ts';
+import { type Caller, toScope } from '../http/caller.ts';
+import { listSchemaProblems, type SpecValidator } from './apply-patch.ts';
+import { readLiveDeployment } from './cluster.ts';
+import { checkCreation } from './create.ts';
+import type { DeploymentDeps } from './dependencies.ts';
+import { requireRequest } from './find.ts';
+
+type Export = { readonly spec: DeploymentSpec; readonly warnings: readonly FieldProblem[] };
+
+export async function exportDeployment(
+  deps: DeploymentDeps,
+  caller: Caller,
+  identifier: string,
+  validateSpec: SpecValidator,
+): Promise<Export> {
+  const request = await requireRequest(deps.requests, toScope(caller), { identifier });
+  // After the loss of a cluster, users need the export most.
+  const found = await readExport(deps, request).catch((error: unknown) => {
+    if (!(error instanceof WindlassError)) throw error;
+    const message = `is the stored one, and may differ from what runs. ${error.message}`;
+    return {
+      spec: request.spec,
+      warnings: [{ field: 'spec', message: message.replace(/\.$/, '') }],
+    };
+  });
+  const { paused: _paused, restartedAt: _restartedAt, ...spec } = found.spec;
+  const problems = validateSpec(spec)
+    ? await listRejections(deps, caller, request, spec)
+    : listSchemaProblems(validateSpec);
+  const rejections = problems.map(({ field, message }) => ({
+    field,
+    message: `would be rejected in a new deployment: it ${message}`,
+  }));
+  return { spec, warnings: [...found.warnings, ...rejections] };
+}
+
+/** @throws WindlassError if the Deployment can't be read */
+async function readExport(deps: DeploymentDeps, request: RequestRecord): Promise<Export> {
+  const { identifier, namespace, id: requestId } = request;
+  const { names, live } = await readLiveDeployment(deps, { identifier, namespace, requestId });
+  if (live === null) throw new WindlassError('not-found', 'The Deployment is not in the cluster.');
+  const options = { deadlineMs: clusterDeadlineMs };
+  const running = await fromCluster(readRunningSpec(requireKube(deps.kube), names, live, options));
+  const { spec, warnings } = chooseExport(request.spec, running);
+  return { spec, warnings: [...warnings, ...listOmissions(live, spec, names)] };
+}
+
+/** What the deployment may only keep because it already has it. */
+async function listRejections(
+  deps: DeploymentDeps,
+  caller: Caller,
+  { identifier, namespace }: RequestRecord,
+  spec: DeploymentSpec,
+): Promise<readonly FieldProblem[]> {
+  const { rejection } = await checkCreation(deps, caller, { ...spec, identifier, namespace });
+  const problems = rejection?.fields ?? [];
+  // A viewer can't create anything here, so the other problems would mislead.
+  return problems.some(({ field }) => field === 'namespace') ? [] : problems;
+}

@@ -1,0 +1,33 @@
+import type { SpecProblem } from '@windlass/base';
+import { compact, toFields } from '../pod/fields.ts';
+import { readPod, toPod } from '../pod/index.ts';
+import { type DeploymentSpec, isSameSpec, withDatabasesOf } from '../spec/index.ts';
+
+/**
+ * The stored spec if it describes the Deployment, because it has the form that the user chose.
+ * Otherwise the live one: after an edit with kubectl, a failed change, or an adoption by a version
+ * that couldn't read all fields.
+ */
+export function chooseExport(
+  stored: DeploymentSpec,
+  live: DeploymentSpec,
+): { readonly spec: DeploymentSpec; readonly warnings: readonly SpecProblem[] } {
+  const spec = withDatabasesOf(live, [stored]);
+  const [before, after] = [toComparable(stored), toComparable(live)];
+  const changed = Object.keys({ ...before, ...after }).filter((name) => {
+    const pick = (fields: object) => compact({ [name]: toFields(fields)[name] });
+    const base = { image: '', replicas: 0 };
+    return !isSameSpec({ ...base, ...pick(before) }, { ...base, ...pick(after) });
+  });
+  const message = 'differs from the stored spec. The export has what is in the cluster';
+  const warnings = changed.toSorted().map((field) => ({ field, message }));
+  return { spec: changed.length === 0 ? stored : spec, warnings };
+}
+
+/** A pod can be written in several ways, for example with or without shorthands. */
+function toComparable(spec: DeploymentSpec): object {
+  const { replicas, strategy, minReadySeconds, progressDeadlineSeconds } = spec;
+  const { revisionHistoryLimit, service, ingress } = spec;
+  const rollout = { replicas, strategy, minReadySeconds, progressDeadlineSeconds };
+  return { ...readPod(toPod(spec, ''), ''), ...rollout, revisionHistoryLimit, service, ingress };
+}

@@ -1,0 +1,75 @@
+import { canonicalJson, labelNames, type SpecProblem } from '@windlass/base';
+import type { Deployment } from '@windlass/kube-types';
+import { getMember } from '../pod/fields.ts';
+import {
+  containerName,
+  type DeploymentNames,
+  type DeploymentSpec,
+  memberPath,
+  objectName,
+  selectorLabels,
+} from '../spec/index.ts';
+
+/** Records of Windlass, kubectl and Kubernetes, which no copy needs. */
+const bookkeeping =
+  /^(?:windlass\.dev\/|deployment\.kubernetes\.io\/|kubectl\.kubernetes\.io\/(?:last-applied-configuration|restartedAt)$)/;
+
+/**
+ * What the Deployment has, but a new one with this spec wouldn't have. Fields are paths in the
+ * Deployment.
+ */
+export function listOmissions(
+  live: Deployment,
+  spec: DeploymentSpec,
+  names: DeploymentNames,
+): readonly SpecProblem[] {
+  const { identifier } = names;
+  const { selector, template, paused } = live.spec ?? {};
+  const { labels, annotations } = template?.metadata ?? {};
+  const matchLabels = selectorLabels(names);
+  const newLabels = { ...spec.labels, ...matchLabels };
+  const { [labelNames.managedBy]: _manager, ...ownLabels } = live.metadata.labels ?? {};
+  const main = containerName(names);
+  const renamed = `A copy is named ${identifier}`;
+  const pod = 'spec.template.spec';
+  const others = [
+    objectName(names) !== identifier && omit('metadata.name', objectName(names), renamed),
+    canonicalJson(selector ?? null) !== canonicalJson({ matchLabels }) &&
+      omit('spec.selector', selector, 'A copy selects its pods by the labels of Windlass'),
+    paused === true && omit('spec.paused', true, "A copy isn't paused"),
+    main !== identifier && omit(`${pod}.containers[name=${main}].name`, main, renamed),
+    template?.spec?.containers.findIndex(({ name }) => name === main) !== 0 &&
+      omit(`${pod}.containers[name=${main}]`, 'its position', 'In a copy, it comes first'),
+    template?.spec?.enableServiceLinks === undefined &&
+      spec.enableServiceLinks !== true &&
+      omit(`${pod}.enableServiceLinks`, 'unset', 'A copy gets no variables for Services'),
+  ];
+  const noEndpoints = "A Service that selects this label won't find the pods of a copy";
+  return [
+    ...listEntries('spec.template.metadata.labels', labels, newLabels, noEndpoints),
+    ...listEntries('spec.template.metadata.annotations', annotations, spec.annotations),
+    ...listEntries('metadata.labels', ownLabels, newLabels),
+    ...listEntries('metadata.annotations', live.metadata.annotations, spec.annotations),
+    ...others.filter((each) => each !== false),
+  ];
+}
+
+function listEntries(
+  path: string,
+  live: Readonly<Record<string, string>> = {},
+  desired: object = {},
+  effect = 'A copy lacks it',
+): readonly SpecProblem[] {
+  return Object.entries(live)
+    .filter(([name, value]) => !bookkeeping.test(name) && getMember(desired, name) !== value)
+    .map(([name, value]) => omit(memberPath(path, name), value, effect));
+}
+
+/** Annotations can hold whole documents. */
+const valueLengthMax = 100;
+
+function omit(field: string, value: unknown, effect: string): SpecProblem {
+  const text = typeof value === 'string' ? value : JSON.stringify(value);
+  const shown = text.length > valueLengthMax ? `${text.slice(0, valueLengthMax)}…` : text;
+  return { field, message: `(${shown.toWellFormed()}) is not in the spec. ${effect}` };
+}
