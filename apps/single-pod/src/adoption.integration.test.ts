@@ -56,6 +56,8 @@ function shell(script: string): Promise<string> {
   const env = {
     KUBECONFIG: kubeconfigPath,
     KUBECACHEDIR: folder.path,
+    WINDLASS_URL: new URL(api).origin,
+    WINDLASS_USER: 'admin',
     api,
     as: 'X-User-ID: admin',
     json: 'Content-Type: application/json',
@@ -216,7 +218,7 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     const scaled = { ...original, spec: { ...original.spec, replicas: 2 } };
     await rollOut('POST', 'web/scale', { replicas: 2 });
     expect(await podUids(selector, 2)).toEqual(expect.arrayContaining([...pods]));
-    await rollOut('PATCH', `requests/${saved('adopted.json').id}`, { image: 'shop:2' });
+    await shell(`sed 's/^image:.*/image: shop:2/; /^replicas:/d' web.yaml | windlass apply -f -`);
     expect((await deployment()).spec).toEqual(withImage(scaled, 0, 'shop:2').spec);
     await rollOut('POST', 'web/rollback');
     expect((await deployment()).spec).toEqual(scaled.spec);
@@ -227,7 +229,7 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     await shell('helm -n $ns install web $chart --set image=shop:1,replicas=1');
     const pods = await podUids(selector, 1);
     const original = await deployment();
-    expect((await call('POST', 'web/adopt', { namespace })).detail).toContain('"from": "helm"');
+    expect((await call('POST', 'web/adopt', { namespace })).detail).toContain('--from helm');
     await step('get values');
     await step('delete secret');
     await step('"from": "helm"');
@@ -247,7 +249,7 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     const pods = await podUids('app=web', 1);
     const original = await deployment();
     const rejected = await call('POST', 'web/adopt', { namespace, from: 'helm' });
-    expect(rejected.detail).toContain('"from": "argocd"');
+    expect(rejected.detail).toContain('--from argocd');
     await step('"from": "argocd"');
     await operate('app=web', original, pods);
 

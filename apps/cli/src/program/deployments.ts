@@ -52,7 +52,7 @@ export function addDeployCommands(program: Command, run: Run): void {
   define(
     program,
     'export <name...>',
-    'Print deployments and databases as YAML for `apply`',
+    'Print deployments and databases as YAML for `apply`\n\nA deployment is printed as it is in the cluster, including changes made with kubectl. Warnings list these changes, and what the file cannot express.',
     'export orders checkout > shop.yaml',
     'export checkout | windlass apply -f - --context eu',
   ).action((names: string[]) => run(files, (cmd, session) => cmd.exportAll(session, names)));
