@@ -224,6 +224,7 @@ function consumeRevisions(
                 holdsClaim,
                 backupSecret: settings.backupEncryptionSecret,
                 teams,
+                findSpec: revisions.findSpec,
                 recordFound: (object) => recordFound(sync, claim, object),
                 catchUp: (object) => catchUp(sync, claim, object, claim),
                 isUnknown: async (object) =>

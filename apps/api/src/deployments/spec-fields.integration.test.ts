@@ -2,7 +2,7 @@
  * The rules for envFrom, init containers, tolerations, ingress and databases in env, on every
  * endpoint that sets a spec.
  */
-import { nobody, readRunningFields, toDeployment } from '@windlass/deployment-model';
+import { readRunningFields, toPod } from '@windlass/deployment-model';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
 import {
@@ -149,7 +149,7 @@ describe('a variable that names a database', () => {
     const { env, filled } = await createDatabase('undone');
     const made = await create({ identifier: 'undone', env });
     await finishOldestRevision(api, 'undone');
-    const { template } = toDeployment(made.body.spec, nobody).spec;
+    const template = toPod(made.body.spec, '');
     await showDeployment(api, made.body, { running: readRunningFields(template, '') });
     await patch(made.body.id, { env: null });
     await finishOldestRevision(api, 'undone');

@@ -9,7 +9,9 @@
  */
 import {
   type DeploymentIdentity,
+  type DeploymentSpec,
   dependencyProblems,
+  findUnexpectedRevision,
   hostViolations,
   type PlannedCall,
   planDeletion,
@@ -43,6 +45,7 @@ export type AttemptDeps = RecordChecks & {
   readonly kube: KubeClient;
   readonly teams: Pick<TeamStore, 'listNamespaces'>;
   readonly signal: AbortSignal;
+  readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
   /** Confirms that this worker still has the claim. */
   readonly holdsClaim: () => Promise<boolean>;
   /**
@@ -180,7 +183,9 @@ async function readAndWrite(
       : await readDeploymentState(kube, change, { signal });
   const stopped = await checkRecords(deps, claim, state, isFirstAttempt);
   if (stopped !== null) return stopped;
-  const plan = planRevision(change, state);
+  const shown = findUnexpectedRevision(change, state);
+  const unexpectedSpec = shown === null ? null : await deps.findSpec(claim.identifier, shown);
+  const plan = planRevision(change, unexpectedSpec === null ? state : { ...state, unexpectedSpec });
   if (plan.kind === 'obstacle') return toObstacleOutcome(plan);
   if (takesOverBackupSecret(claim, state, deps.backupSecret)) return rejectBackupSecret(deps);
   const lostHost = await checkHost(deps, claim, state, plan.calls);

@@ -38,7 +38,7 @@ import { getRequest, listRequests, listRevisions } from './requests/read-request
 import type { RequestStore } from './requests/requests.ts';
 import { createClaimRevision } from './revisions/claim-revision.ts';
 import { createFinishRevision } from './revisions/finish-revision.ts';
-import { findNamespace, findStalled } from './revisions/read-queue.ts';
+import { findNamespace, findSpec, findStalled } from './revisions/read-queue.ts';
 import type { RevisionQueue } from './revisions/revisions.ts';
 import { releaseRevision, renewClaim } from './revisions/update-claim.ts';
 import { countDeadLetters, countDeployments, readStalledRevisions } from './status/count.ts';
@@ -84,6 +84,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       finishRevision: withErrorConversion(createFinishRevision(postgres)),
       releaseRevision: bound(releaseRevision),
       findNamespace: bound(findNamespace),
+      findSpec: bound(findSpec),
       findStalled: bound(findStalled),
     },
     observed: {

@@ -3,7 +3,7 @@
 import { isObject } from '@windlass/base';
 import type { Deployment } from '@windlass/kube-types';
 import { type ClusterState, createdFor } from '../changes/index.ts';
-import { itemsOf } from '../changes/merge-patch.ts';
+import { type Fields, toItems } from '../pod/fields.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
 import { readSpec } from './read-spec.ts';
 
@@ -14,7 +14,7 @@ export function readOwnSpec(
   others: Pick<ClusterState, 'service' | 'ingress'>,
 ): DeploymentSpec {
   const service = createdFor(live, others.service)?.spec;
-  const [rule] = itemsOf(createdFor(live, others.ingress)?.spec?.['rules']);
+  const [rule] = toItems(createdFor(live, others.ingress)?.spec?.['rules']);
   const restartedAt = live.spec?.template?.metadata?.annotations?.[annotationNames.restartedAt];
   const spec = {
     ...readSpec(live, container),
@@ -27,13 +27,11 @@ export function readOwnSpec(
   return spec as DeploymentSpec;
 }
 
-type Fields = Readonly<Record<string, unknown>>;
-
 /** Without the defaults of Kubernetes. */
 function readService({ type, ports }: Fields): object {
   return {
     ...(type !== 'ClusterIP' && { type }),
-    ports: itemsOf(ports).map(({ name, port, targetPort, protocol }) => ({
+    ports: toItems(ports).map(({ name, port, targetPort, protocol }) => ({
       ...(name !== undefined && { name }),
       port,
       ...(targetPort !== port && { targetPort }),
@@ -43,6 +41,6 @@ function readService({ type, ports }: Fields): object {
 }
 
 function readRule({ host, http }: Fields): object {
-  const [{ path = '/' } = {}] = isObject(http) ? itemsOf(http['paths']) : [];
+  const [{ path = '/' } = {}] = isObject(http) ? toItems(http['paths']) : [];
   return { host, ...(path !== '/' && { path }) };
 }

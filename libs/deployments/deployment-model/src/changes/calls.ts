@@ -1,27 +1,36 @@
 /** What the plans for the Deployment, the Service and the Ingress have in common. */
 
-import { isObject, labelNames } from '@windlass/base';
+import { isObject } from '@windlass/base';
 import type { KubeObject } from '@windlass/kube-types';
-import { type DeploymentIdentity, readOwnership } from '../spec/index.ts';
+import { type Fields, toFields } from '../pod/fields.ts';
+import {
+  type DeploymentIdentity,
+  ownAnnotations,
+  ownLabels,
+  readOwnership,
+} from '../spec/index.ts';
 import type { ClusterState, PlannedCall, PlannedKind, WantedChange } from './objects.ts';
 import { isOursHere } from './ownership.ts';
 
-/** Other tools, such as Helm, overwrite the managed-by label. With this, each change sets it again. */
-export function unmarked<T extends KubeObject>(manifest: T): T {
-  const labels = { ...manifest.metadata.labels, [labelNames.managedBy]: '' };
-  return { ...manifest, metadata: { ...manifest.metadata, labels } };
-}
-
-/** An identity without a user. It differs from the real one, so its labels and annotations are always written. */
-export function nobody(identity: DeploymentIdentity): DeploymentIdentity {
-  return { ...identity, userId: '', userLabel: '', requestId: '', revision: 0 };
+/** Each change sets our marks again, because tools such as Helm overwrite them. */
+export function nameMetadata(
+  identity: DeploymentIdentity,
+  { labels, annotations }: Fields,
+): Fields {
+  return {
+    labels: { ...toFields(labels), ...ownLabels(identity) },
+    annotations: { ...toFields(annotations), ...ownAnnotations(identity) },
+  };
 }
 
 export function patchCall(kind: PlannedKind, live: KubeObject, patch: unknown): PlannedCall | null {
   if (!isObject(patch)) return null;
   const { resourceVersion } = live.metadata;
-  const metadata = isObject(patch['metadata']) ? patch['metadata'] : {};
-  return { kind, verb: 'patch', patch: { ...patch, metadata: { ...metadata, resourceVersion } } };
+  return {
+    kind,
+    verb: 'patch',
+    patch: { ...patch, metadata: { ...toFields(patch['metadata']), resourceVersion } },
+  };
 }
 
 export function deletion(kind: PlannedKind, { metadata }: KubeObject): PlannedCall {

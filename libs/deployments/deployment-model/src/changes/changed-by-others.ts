@@ -8,16 +8,17 @@
  * Nobody owns a removed field. So a field also counts if it has changed since the last revision was
  * written. What a webhook did to that write is no such change.
  */
-import { canonicalJson, isObject, parseQuantityNanos } from '@windlass/base';
+import { canonicalJson, isObject } from '@windlass/base';
+import { type Fields, getMember, toFields } from '../pod/fields.ts';
+import { readPod } from '../pod/index.ts';
 import {
   annotationNames,
-  applyMergePatch,
   type DeploymentSpec,
-  nobody,
   readRolloutFields,
-  readRunningFields,
-  toDeployment,
+  specDefaults,
+  toDeploymentSpec,
 } from '../spec/index.ts';
+import { reapply } from './plan-deployment.ts';
 
 /** A Deployment as a worker has last read it. */
 export type SeenDeployment = {
@@ -39,13 +40,18 @@ export function wasLost({ isMissing, outsideFields }: SeenDeployment): boolean {
   return isMissing || outsideFields.includes(`metadata.annotations.${annotationNames.revision}`);
 }
 
-/** Whether somebody has changed or removed one of these fields since the last revision. */
-export function wasEdited(fields: object, { beforeEdits, running }: SeenDeployment): boolean {
-  return Object.entries(fields)
-    .filter(([name]) => name in beforeEdits && name in running)
-    .some(([name, wanted]) =>
-      hasMovedAway(wanted, memberOf(beforeEdits, name), memberOf(running, name)),
-    );
+/**
+ * Whether somebody has changed or removed one of these fields since the last revision.
+ *
+ * @param last stands in for what isn't known about the cluster
+ */
+export function wasEdited(fields: Fields, last: DeploymentSpec, seen: SeenDeployment): boolean {
+  if (Object.keys(seen.beforeEdits).length === 0) return false;
+  const [now, next] = predict(fields, last, seen).map((spec) => ({
+    ...readPod(toFields(spec['template']), seen.container),
+    ...readRolloutFields(spec),
+  }));
+  return hasMovedAway(next, seen.beforeEdits, now);
 }
 
 /** As in a merge patch, objects count member by member, and lists as a whole. */
@@ -53,62 +59,37 @@ function hasMovedAway(wanted: unknown, before: unknown, now: unknown): boolean {
   if (!isObject(wanted)) {
     return [wanted, before].every((value) => canonicalJson(value) !== canonicalJson(now));
   }
-  return Object.entries(wanted).some(([name, member]) =>
-    hasMovedAway(member, memberOf(before, name), memberOf(now, name)),
+  return Object.keys({ ...wanted, ...toFields(now) }).some((name) =>
+    hasMovedAway(getMember(wanted, name), getMember(before, name), getMember(now, name)),
   );
 }
 
-function memberOf(value: unknown, name: string): unknown {
-  return isObject(value) ? value[name] : undefined;
-}
-
-/**
- * Whether setting these fields would overwrite a change of somebody else.
- *
- * @param last stands in for what isn't known about the cluster
- */
+/** Whether setting these fields would overwrite a value that another manager owns. */
 export function isChangedByOthers(
-  fields: Partial<DeploymentSpec>,
+  fields: Fields,
   last: DeploymentSpec,
-  { container, running, labels, outsideFields }: SeenDeployment,
+  seen: SeenDeployment,
 ): boolean {
+  const { labels, outsideFields } = seen;
   if (outsideFields.length === 0) return false;
-  const now = replaced(last, running);
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only compared, never sent
-  const next = applyMergePatch(now, fields) as DeploymentSpec;
+  const [now, next] = predict(fields, last, seen);
   const nextLabels = Object.entries(labels).map(([name, old]) => [
     name,
-    fields.labels?.[name] ?? old,
+    getMember(fields['labels'], name) ?? old,
   ]);
-  const before = { ...manifestOf(now, container), metadata: { labels } };
-  const after = {
-    ...manifestOf(next, container),
-    metadata: { labels: Object.fromEntries(nextLabels) },
-  };
-  return outsideFields.some((path) => textAt(before, path) !== textAt(after, path));
+  const before = { metadata: { labels }, spec: now };
+  const after = { metadata: { labels: Object.fromEntries(nextLabels) }, spec: next };
+  return outsideFields.some(
+    (path) =>
+      canonicalJson(valueAt(before, `.${path}`)) !== canonicalJson(valueAt(after, `.${path}`)),
+  );
 }
 
-/** Without the defaults of Kubernetes, so that it doesn't matter whether a spec names them. */
-function manifestOf(spec: DeploymentSpec, container: string): object {
-  const identity = { ...nobody, identifier: container };
-  const written = toDeployment(spec, identity).spec;
-  const read = { ...readRunningFields(written.template, container), ...readRolloutFields(written) };
-  return toDeployment(replaced(spec, read), identity);
-}
-
-function replaced(spec: DeploymentSpec, fields: object): DeploymentSpec {
-  const members = Object.entries({ ...spec, ...fields }).filter(([, value]) => value !== null);
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only compared, never sent
-  return Object.fromEntries(members) as DeploymentSpec;
-}
-
-/** Kubernetes writes the quantity 0.5 as 500m. */
-const quantityPath = /\.resources\.(?:requests|limits)\.|\.sizeLimit$/;
-
-function textAt(manifest: object, path: string): string {
-  const value = valueAt(manifest, `.${path}`);
-  const isQuantity = typeof value === 'string' && quantityPath.test(path);
-  return isQuantity ? String(parseQuantityNanos(value)) : canonicalJson(value);
+/** The `spec` of the Deployment as it is, and as the planner would leave it. */
+function predict(fields: Fields, last: DeploymentSpec, { container, running }: SeenDeployment) {
+  const known = Object.entries({ ...last, ...running }).filter(([, value]) => value !== null);
+  const now = toDeploymentSpec({ ...specDefaults, ...Object.fromEntries(known) }, container);
+  return [now, reapply(now, fields, container)];
 }
 
 /** @param path of members and list items, such as `.ports[containerPort=80,protocol=TCP].name` */

@@ -1,9 +1,16 @@
 /** Finds the pod template that a rollback restores. Like `kubectl rollout undo`, that includes the changes of others. */
 import { canonicalJson } from '@windlass/base';
 import type { PodTemplate, ReplicaSet } from '@windlass/kube-types';
+import { toFields } from '../pod/fields.ts';
 import { readPod } from '../pod/index.ts';
-import { type DeploymentIdentity, readOwnership, readRestored } from '../spec/index.ts';
+import {
+  containerName,
+  type DeploymentIdentity,
+  readOwnership,
+  readRestored,
+} from '../spec/index.ts';
 import type { WantedChange } from './objects.ts';
+import { reapply } from './plan-deployment.ts';
 
 const revisionName = 'deployment.kubernetes.io/revision';
 
@@ -24,7 +31,10 @@ export function formerTemplate(
     .map(getTemplate)
     .filter((template) => hashPod(template) === restored?.podHash)
     .find((template) => toMetadataKey(readPod(template, '')) === toMetadataKey(spec));
-  return found ?? null;
+  if (found === undefined || !restored?.isNamed) return found ?? null;
+  // The user has asked for this revision's spec, so it overrides what others had changed. A restart is no part of it.
+  const { restartedAt: _restartedAt, ...fields } = spec;
+  return toFields(reapply({ template: found }, fields, containerName(identity))['template']);
 }
 
 function toMetadataKey({ labels = {}, annotations = {} }): string {

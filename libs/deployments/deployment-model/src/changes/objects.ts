@@ -28,6 +28,8 @@ export type ClusterState = {
   readonly autoscaler: string | null;
   /** The pods that a rollback restores. Null for all other changes, and if Kubernetes no longer has them. */
   readonly formerTemplate: PodTemplate | null;
+  /** The spec of the revision that `findUnexpectedRevision` finds, if there is a record of it. */
+  readonly unexpectedSpec?: DeploymentSpec;
   /** Hash of the Deployment's pod template. Only for an adoption. */
   readonly podHash?: string;
 };

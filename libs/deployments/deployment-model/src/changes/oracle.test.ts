@@ -1,15 +1,9 @@
 /** Compares the planner with the one before the three-way merge, on random specs, edits with kubectl, and changes. */
 // oxlint-disable typescript/no-explicit-any, typescript/no-unsafe-member-access -- temporary, and all JSON
 // biome-ignore-all lint/suspicious/noExplicitAny: temporary, and all JSON
-import { isObject, type Random, seededRandom } from '@windlass/base';
+import { canonicalJson, isObject, type Random, seededRandom } from '@windlass/base';
 import { expect, it } from 'vitest';
-import {
-  applyMergePatch,
-  diffManifests,
-  toDeployment,
-  toIngress,
-  toService,
-} from '../spec/index.ts';
+import { applyMergePatch, toDeployment, toIngress, toService } from '../spec/index.ts';
 import { planChange } from './plan-change.ts';
 import { planPut } from './plan-put.ts';
 import { planChange as oldPlanChange } from './testing/oracle/plan-change.ts';
@@ -228,7 +222,7 @@ function generate(seed: number) {
     isRevisionOurs: true,
     autoscaler,
     formerTemplate: null,
-    shownSpec: shown,
+    ...(kind === 'unexpected' && { unexpectedSpec: shown }),
   };
   return { kind, isAdopted, edited, change, state };
 }
@@ -251,7 +245,47 @@ function run(planner: typeof planChange, { change, state }: ReturnType<typeof ge
 type Difference = ReturnType<typeof generate> & { path: string; before: any; after: any };
 
 /** The differences that the design names. `before` is the result of the old planner. */
-const intended: Record<string, (difference: Difference) => boolean> = {};
+const intended: Record<string, (difference: Difference) => boolean> = {
+  "others' items stay in keyed lists": ({ path, before }) =>
+    before === null &&
+    /\.(?:env|volumes|volumeMounts|initContainers|imagePullSecrets)\.theirs\./i.test(path),
+  "others' items stay behind the items that they followed": ({ path, before, after }) =>
+    path.endsWith('.order') &&
+    new Set(
+      [before, after].map((order) =>
+        order
+          .split(',')
+          .filter((name: string) => !/theirs|IP|claim/i.test(name))
+          .join(),
+      ),
+    ).size === 1,
+  "the Service's type stays if it is neither named nor changed": ({ kind, path, after }) =>
+    kind === 'patch' && path === 'Service.spec.type' && after === '"LoadBalancer"',
+  'null removes the whole object': ({ path, after, change: { patch } }) =>
+    after === null &&
+    ['resources', 'readinessProbe', 'nodeSelector'].some(
+      (name) => path.includes(`.${name}.`) && (patch as any)?.[name] === null,
+    ),
+  'a changed init container replaces the live one': ({ path, after, isAdopted }) =>
+    !isAdopted && after === null && path.endsWith('.workingDir'),
+  "an unexpected revision's fields, or those of the applied one, are removed": ({
+    kind,
+    path,
+    after,
+    change,
+  }) =>
+    /all|unexpected/.test(kind) &&
+    (!/theirs/i.test(path) || /theirs/i.test(JSON.stringify(change.applied))) &&
+    (after === null || path === 'Service.spec.type'),
+  "setting all fields leaves others' fields alone": ({ kind, path, after, state }) =>
+    /all|unexpected/.test(kind) &&
+    after !== null &&
+    after === toLeaves({ Deployment: state.deployment })[path],
+  'setting all fields sets every field of the spec': ({ kind, path, after, change }) =>
+    /all|unexpected/.test(kind) &&
+    after !== null &&
+    after === toLeaves({ Deployment: store(toDeployment(change.spec, change.identity)) })[path],
+};
 
 it('renders the same manifests', () => {
   for (let seed = 0; seed < cases; seed += 1) {
@@ -265,10 +299,16 @@ it('plans the same, apart from the intended differences', () => {
   const unexplained: string[] = [];
   for (let seed = 0; seed < cases; seed += 1) {
     const input = generate(seed);
-    const differences = diffManifests(
-      byName(run(oldPlanChange, input)),
-      byName(run(planChange, input)),
-    );
+    const [old, next] = [toLeaves(run(oldPlanChange, input)), toLeaves(run(planChange, input))];
+    const differences = Object.keys({ ...old, ...next })
+      .map((path) => ({ path, before: old[path] ?? null, after: next[path] ?? null }))
+      .filter(({ before, after }) => before !== after)
+      // Other items are a difference of their own.
+      .filter(
+        ({ path, before, after }) =>
+          !path.endsWith('.order') ||
+          before?.split(',').sort().join() === after?.split(',').sort().join(),
+      );
     const reasons = differences.map((difference) => {
       const reason = Object.keys(intended).find((name) =>
         intended[name]?.({ ...input, ...difference }),
@@ -287,14 +327,18 @@ it('plans the same, apart from the intended differences', () => {
   expect(unexplained.length).toBe(0);
 }, 200_000);
 
-/** Lists as objects, so that one more item is one difference. Our items also have an order. */
-function byName(value: any): any {
-  if (isObject(value))
-    return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, byName(each)]));
-  if (!Array.isArray(value) || !value.every((item) => item?.name)) return value;
-  const order = value.map(({ name }) => name).filter((name) => !/theirs|IP|claim/i.test(name));
-  return {
-    ...Object.fromEntries(value.map((item) => [item.name, byName(item)])),
-    order: order.join(),
-  };
+/** Items count by name, so that one more item changes no other. The list's order is a leaf too. */
+function toLeaves(value: any, path = ''): Record<string, string> {
+  const isKeyed = Array.isArray(value) && value.every((item) => item?.name);
+  if (!isKeyed && (!isObject(value) || Object.keys(value).length === 0))
+    return { [path.slice(1)]: canonicalJson(value) };
+  const members = isKeyed
+    ? [...value.map((item) => [item.name, item]), ['order', value.map(({ name }) => name).join()]]
+    : Object.entries(value);
+  return Object.assign(
+    {},
+    ...members.map(([name, each]) =>
+      name === 'order' ? { [`${path.slice(1)}.order`]: each } : toLeaves(each, `${path}.${name}`),
+    ),
+  );
 }

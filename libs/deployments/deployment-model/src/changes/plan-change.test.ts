@@ -63,7 +63,7 @@ describe('a change', () => {
     expect(template.spec.volumes).toEqual([{ name: 'theirs' }]);
   });
 
-  it('sets its fields even to their previous values, and removes what others have added there', () => {
+  it('sets its fields even to their previous values, and keeps the variables of others', () => {
     const edited = { image: 'nginx:edited', args: ['--theirs'], env: [{ name: 'THEIRS' }] };
     const deployment = live(toDeployment(spec, identity), container(edited), {
       spec: { replicas: 5 },
@@ -71,7 +71,9 @@ describe('a change', () => {
     const patch = { image: spec.image, args: null, env: spec.env, replicas: 2 };
     const { template, replicas } = after({ patch }, deployment).spec;
     expect(replicas).toBe(2);
-    expect(template.spec.containers).toEqual([{ name: 'web', image: spec.image, env: spec.env }]);
+    expect(template.spec.containers).toEqual([
+      { name: 'web', image: spec.image, env: [...edited.env, ...(spec.env ?? [])] },
+    ]);
   });
 
   it('removes fields that are null: one label, or all labels of the spec', () => {
@@ -90,23 +92,6 @@ describe('a change', () => {
     const none = labelsAfter({ labels: null });
     expect(none).toMatchObject({ theirs: 'yes', 'windlass.dev/user': 'ada' });
     expect(Object.keys(none)).toHaveLength(4);
-  });
-
-  it('removes labels and annotations of the pods that others have added, if it is a rollback', () => {
-    const restartedAt = 'kubectl.kubernetes.io/restartedAt';
-    const annotations = { inject: 'on', [restartedAt]: 'now' };
-    const deployment = live(toDeployment(spec, identity), {
-      metadata: { labels: { tier: 'bad', theirs: 'yes' } },
-      spec: { template: { metadata: { labels: { tier: 'bad' }, annotations } } },
-    });
-    const patch = { labels: null, annotations: null };
-    const { metadata, spec: rolledBack } = after({ operation: 'ROLLBACK', patch }, deployment);
-    expect(metadata.labels).toMatchObject({ theirs: 'yes' });
-    expect(metadata.labels).not.toHaveProperty('tier');
-    expect(rolledBack.template.metadata.labels).not.toHaveProperty('tier');
-    expect(rolledBack.template.metadata.annotations).toEqual({ [restartedAt]: 'now' });
-    const updated = after({ patch: { image: 'b' } }, deployment).spec.template.metadata;
-    expect(updated).toMatchObject({ labels: { tier: 'bad' }, annotations });
   });
 
   it('of one field of a probe keeps the others, unless the kind changes', () => {
@@ -156,6 +141,14 @@ describe('a change', () => {
     const noted = applyMergePatch(template, { metadata: { annotations: { note: 'a' } } });
     sets.push(named(11, noted as object));
     expect(former('high')).toEqual(template);
+    // A named revision's own fields come on top.
+    const patch = { restores: { podHash: 'h', isNamed: true } };
+    const own = formerTemplate(
+      { spec: { ...spec, args: ['-v'] }, identity, patch },
+      sets.slice(1),
+      () => 'h',
+    );
+    expect(own?.spec).toMatchObject({ priorityClassName: 'high', containers: [{ args: ['-v'] }] });
     const change = { operation: 'ROLLBACK', patch: { image: spec.image, labels: null } };
     const back = after(change, bad, { formerTemplate: template });
     expect(back.spec.template).toEqual(template);
@@ -224,7 +217,7 @@ describe('a change', () => {
     expect(all?.type).toBe('RollingUpdate');
   });
 
-  it('keeps variables and mounts that a spec cannot have, even if it replaces the lists', () => {
+  it('keeps the variables and mounts of others in their places, even if it sets the lists', () => {
     const podIp = { name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } };
     const mount = { name: 'claim', mountPath: '/data' };
     const claim = { name: 'claim', persistentVolumeClaim: { claimName: 'data' } };
@@ -248,23 +241,17 @@ describe('a change', () => {
     expect(own.env).toEqual(env);
   });
 
-  it('removes what others have added to a list that it sets', () => {
-    const mounts = { volumeMounts: [{ name: 'theirs', mountPath: '/theirs' }] };
-    const volumes = [{ name: 'theirs', configMap: { name: 'gone' } }];
-    const deployment = live(
-      toDeployment(spec, identity),
-      container({ image: spec.image, ...mounts }),
-      { spec: { template: { spec: { volumes, imagePullSecrets: [{ name: 'theirs' }] } } } },
-    );
-    const patch = { volumes: null, imagePullSecrets: null };
-    const pod = after({ patch }, deployment).spec.template.spec;
-    expect([pod.volumes, pod.imagePullSecrets]).toEqual([[], []]);
-    expect(after({ patch: { image: 'b' } }, deployment).spec.template.spec).toMatchObject({
-      volumes,
-    });
+  it('removes a variable of others once a spec has named and dropped it', () => {
+    const env = [{ name: 'THEIRS', value: '1' }];
+    const deployment = live(toDeployment({ ...spec, env }, identity));
+    const envAfter = (before: DeploymentSpec) =>
+      after({ patch: { env: null }, applied: { revision: 1, spec: before } }, deployment).spec
+        .template.spec.containers[0].env;
+    expect(envAfter(spec)).toEqual(env);
+    expect(envAfter({ ...spec, env })).toBeUndefined();
   });
 
-  it('replaces lists as a whole, and removes what is no longer in them', () => {
+  it('removes the items that its lists no longer have', () => {
     const volume = (name: string) => ({ name, mountPath: `/${name}`, emptyDir: {} });
     const before = { ...spec, volumes: [volume('old')], imagePullSecrets: ['old'], args: ['old'] };
     const applied = { revision: 1, spec: before };
@@ -276,7 +263,7 @@ describe('a change', () => {
     };
     for (const none of [null, []]) {
       const pod = podAfter({ volumes: none, imagePullSecrets: none, args: none, env: none });
-      expect([pod.volumes, pod.imagePullSecrets]).toEqual([[], []]);
+      expect(pod.volumes ?? pod.imagePullSecrets).toBeUndefined();
       expect(pod.containers).toEqual([
         { name: 'web', image: spec.image, resources: spec.resources },
       ]);
@@ -310,10 +297,12 @@ describe('a change', () => {
 
 describe('an unexpected revision in the cluster', () => {
   const stray = { ...identity, revision: 9 };
-  const deployment = live(toDeployment({ ...spec, image: 'stray', args: ['stray'] }, stray));
+  const unexpectedSpec = { ...spec, image: 'stray', args: ['stray'] };
+  const deployment = live(toDeployment(unexpectedSpec, stray));
 
   it('is replaced completely if it is ours', () => {
-    const { containers } = after({ patch: { replicas: 3 } }, deployment).spec.template.spec;
+    const { containers } = after({ patch: { replicas: 3 } }, deployment, { unexpectedSpec }).spec
+      .template.spec;
     expect(containers[0]).toMatchObject({ image: spec.image });
     expect(containers[0].args).toBeUndefined();
   });

@@ -1,17 +1,17 @@
 /** Plans the call for the Ingress of a deployment. */
 import type { Ingress } from '@windlass/kube-types';
-import { type DeploymentSpec, type IngressManifest, toIngress } from '../spec/index.ts';
-import { nobody, patchCall, removal, unmarked, wasRemoved } from './calls.ts';
-import { itemsOf, mergePatch } from './merge-patch.ts';
+import { type IngressManifest, toIngress } from '../spec/index.ts';
+import { nameMetadata, patchCall, removal, wasRemoved } from './calls.ts';
+import { merge, toMergePatch } from './merge.ts';
 import type { ClusterState, PlannedCall, WantedChange } from './objects.ts';
+import type { Baseline } from './plan-deployment.ts';
 
-/** @param named the spec to compare with (see `contrarySpec`) */
 export function planIngress(
   change: WantedChange,
   state: ClusterState,
-  named: DeploymentSpec,
+  { before, named }: Baseline,
 ): PlannedCall | null {
-  const { identity, spec, applied } = change;
+  const { identity, spec } = change;
   const wanted = toIngress(spec, identity);
   const { ingress: live } = state;
   if (wanted === null) return removal('Ingress', live, change);
@@ -20,16 +20,21 @@ export function planIngress(
       ? null
       : { kind: 'Ingress', verb: 'create', object: wanted };
   }
-  // A change of the Service only replaces the rules if its port is another one.
-  const { service } = applied?.spec ?? {};
-  const contrary = toIngress({ ...named, ...(service && { service }) }, nobody(identity));
-  const before = contrary === null ? undefined : unmarked(withCertificate(contrary, live));
-  return patchCall('Ingress', live, mergePatch(live, before, withCertificate(wanted, live)));
+  const old = toIngress(before, identity);
+  const sides = {
+    before: old && withCertificate(old, live),
+    after: withCertificate(wanted, live),
+    named: {
+      metadata: nameMetadata(identity, { labels: named['labels'] }),
+      spec: named['ingress'] && wanted.spec,
+    },
+  };
+  return patchCall('Ingress', live, toMergePatch(live, merge(live, sides)));
 }
 
 /** A spec can't name a certificate, so the one that somebody else has chosen stays. */
 function withCertificate(manifest: IngressManifest, { spec }: Ingress): IngressManifest {
-  const [theirs] = itemsOf(spec?.['tls']);
+  const [theirs] = spec?.tls ?? [];
   const [ours] = manifest.spec.tls ?? [];
   return { ...manifest, spec: { ...manifest.spec, tls: [{ ...theirs, ...ours }] } };
 }

@@ -40,6 +40,7 @@ describe('a PUT, compared with the last spec', () => {
   const volume = { name: 'v', mountPath: '/v' };
   const init = { name: 'i', image: 'i:1' };
   const service = { ports: [{ port: 80 }] };
+  const spread = { maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable: 'DoNotSchedule' };
   type Pair = readonly [Partial<PutSpec>, Partial<PutSpec>];
 
   it.each<Pair>([
@@ -47,6 +48,10 @@ describe('a PUT, compared with the last spec', () => {
     [{}, { args: [], labels: {}, securityContext: { capabilities: { add: [] } } }],
     [{}, { strategy: { type: 'RollingUpdate', maxSurge: '25%', maxUnavailable: '25%' } }],
     [{}, { minReadySeconds: 0, progressDeadlineSeconds: 600, revisionHistoryLimit: 10 }],
+    [
+      {},
+      { dnsPolicy: 'ClusterFirst', enableServiceLinks: false, hostNetwork: false, affinity: {} },
+    ],
     [{}, { serviceAccountName: 'default', terminationGracePeriodSeconds: 30 }],
     [
       { resources: { limits: { cpu: '500m' } } },
@@ -89,6 +94,16 @@ describe('a PUT, compared with the last spec', () => {
     [{}, { securityContext: { runAsUser: 0 } }],
     [{}, { securityContext: { allowPrivilegeEscalation: false } }],
     [{}, { terminationGracePeriodSeconds: 0 }],
+    [{}, { enableServiceLinks: true }],
+    [{}, { automountServiceAccountToken: false }],
+    [
+      { volumes: [{ name: 'v', hostPath: { path: '' } }] },
+      { volumes: [{ name: 'v', hostPath: { path: '/' } }] },
+    ],
+    [
+      { topologySpreadConstraints: [spread] },
+      { topologySpreadConstraints: [{ ...spread, labelSelector: {} }] },
+    ],
     [{ args: ['a'] }, { args: ['a', ''] }],
     [{ service }, { service: { ports: [{ port: 80, targetPort: 81 }] } }],
   ])('finds a difference between %j and %j', (left, right) => {
@@ -152,13 +167,14 @@ describe('a PUT, compared with the cluster', () => {
     resources: { limits: { cpu: '0.5' } },
     readinessProbe: { tcpSocket: { port: 80 }, periodSeconds: 10 },
     labels: { app: 'shop', 'app.kubernetes.io/part-of': 'shop' },
+    lifecycle: { preStop: { sleep: { seconds: 5 } } },
+    containers: [{ name: 'proxy', image: 'proxy:1', imagePullPolicy: 'IfNotPresent' }],
     minReadySeconds: 5,
     strategy: { type: 'RollingUpdate', maxSurge: '25%' },
   };
   const edits: readonly (readonly [string, Partial<DeploymentSpec>])[] = [
     [`${container}.image`, { image: 'nginx:edited' }],
     [`${container}.env[name=MODE].value`, { env: [{ ...mode, value: 'slow' }] }],
-    [`${container}.env[name=DEBUG].name`, { env: [mode, { name: 'DEBUG', value: '1' }] }],
     [`${container}.ports[containerPort=80,protocol=TCP].name`, { ports: [{ containerPort: 80 }] }],
     [`${container}.resources.limits.cpu`, { resources: { limits: { cpu: '2' } } }],
     [
@@ -214,6 +230,7 @@ describe('a PUT, compared with the cluster', () => {
       ...body,
       replicas: 7,
       args: ['-v'],
+      env: [mode, { name: 'DEBUG', value: '1' }],
       labels: { ...body.labels, extra: 'yes' },
       resources: { limits: { cpu: '0.5', memory: '1Gi' } },
     };
@@ -221,6 +238,7 @@ describe('a PUT, compared with the cluster', () => {
       'spec.replicas',
       'metadata.labels.extra',
       `${container}.args`,
+      `${container}.env[name=DEBUG].name`,
       `${container}.resources.limits.memory`,
     ];
     const cluster = seen(runs, ...paths);

@@ -1,18 +1,18 @@
 /** Plans the call for the Service of a deployment. */
 
-import { isObject } from '@windlass/base';
 import type { Service } from '@windlass/kube-types';
-import { type DeploymentSpec, type ServiceManifest, toService } from '../spec/index.ts';
-import { nobody, patchCall, removal, unmarked, wasRemoved } from './calls.ts';
-import { itemsOf, mergePatch } from './merge-patch.ts';
+import { toFields, toItems } from '../pod/fields.ts';
+import { type ServiceManifest, toService } from '../spec/index.ts';
+import { nameMetadata, patchCall, removal, wasRemoved } from './calls.ts';
+import { merge, toMergePatch } from './merge.ts';
 import type { ClusterState, PlannedCall, WantedChange } from './objects.ts';
+import type { Baseline } from './plan-deployment.ts';
 import { podSelector } from './pod-selector.ts';
 
-/** @param named the spec to compare with (see `contrarySpec`) */
 export function planService(
   change: WantedChange,
   state: ClusterState,
-  named: DeploymentSpec,
+  { before, named }: Baseline,
 ): PlannedCall | null {
   const { identity, spec } = change;
   const selector = state.deployment === null ? undefined : podSelector(state.deployment);
@@ -24,12 +24,18 @@ export function planService(
       ? null
       : { kind: 'Service', verb: 'create', object: wanted };
   }
-  const contrary = toService(named, nobody(identity), selector);
-  const old = contrary === null ? undefined : unmarked(withForeignPorts(contrary, live));
+  const old = toService(before, identity, selector);
   // The default type must not replace the type that somebody else has chosen.
-  const before =
-    old !== undefined && namesServiceType(change) ? { ...old, spec: { ports: [] } } : old;
-  return patchCall('Service', live, mergePatch(live, before, withForeignPorts(wanted, live)));
+  const { type } = toFields(named['service']);
+  const sides = {
+    before: old && withForeignPorts(old, live),
+    after: withForeignPorts(wanted, live),
+    named: {
+      metadata: nameMetadata(identity, { labels: named['labels'] }),
+      spec: named['service'] && { type, ports: wanted.spec.ports },
+    },
+  };
+  return patchCall('Service', live, toMergePatch(live, merge(live, sides)));
 }
 
 /**
@@ -39,7 +45,7 @@ export function planService(
  */
 function withForeignPorts(manifest: ServiceManifest, { spec }: Service): ServiceManifest {
   const { ports = [] } = manifest.spec;
-  const live = itemsOf(spec?.['ports']);
+  const live = toItems(spec?.['ports']);
   const former = new Map<(typeof ports)[number], (typeof live)[number]>();
   for (const field of ['name', 'port', 'targetPort'] as const) {
     for (const port of ports) {
@@ -57,15 +63,4 @@ function withForeignPorts(manifest: ServiceManifest, { spec }: Service): Service
     return { ...foreign, ...port };
   });
   return { ...manifest, spec: { ...manifest.spec, ports: merged } };
-}
-
-/** Also true if a rollback removes the type, because its patch then doesn't contain it. */
-function namesServiceType({ patch, spec, applied }: WantedChange): boolean {
-  const named = patch === null ? spec : patch;
-  if (applied !== null && serviceTypeOf(applied.spec) !== serviceTypeOf(spec)) return true;
-  return 'service' in named && isObject(named.service) && 'type' in named.service;
-}
-
-function serviceTypeOf({ service }: DeploymentSpec): string {
-  return service?.type ?? 'ClusterIP';
 }

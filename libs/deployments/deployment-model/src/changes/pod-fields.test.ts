@@ -42,7 +42,7 @@ describe('envFrom, initContainers, nodeSelector and tolerations', () => {
   it('are set if a change names them, even to their previous values', () => {
     const pod = podAfter(fields, edit);
     expect(pod.containers[0].envFrom).toEqual(fields.envFrom);
-    expect(pod.initContainers).toEqual([migrate]);
+    expect(pod.initContainers).toEqual(edited.initContainers);
     expect(pod.tolerations).toEqual(fields.tolerations);
     expect(pod.nodeSelector).toEqual({ disk: 'ssd', zone: 'a' });
   });
@@ -50,8 +50,8 @@ describe('envFrom, initContainers, nodeSelector and tolerations', () => {
   it('are removed by null', () => {
     const patch = { envFrom: null, initContainers: null, nodeSelector: null, tolerations: null };
     const { containers, initContainers, tolerations, nodeSelector } = podAfter(patch, edit);
-    expect(containers[0].envFrom ?? initContainers ?? tolerations).toBeUndefined();
-    expect(nodeSelector).toEqual({});
+    expect(containers[0].envFrom ?? nodeSelector ?? tolerations).toBeUndefined();
+    expect(initContainers).toEqual([edited.initContainers[0]]);
     expect(podAfter({ nodeSelector: { disk: null } }, edit).nodeSelector).toEqual({ zone: 'a' });
   });
 
@@ -91,18 +91,11 @@ describe('a new list of init containers', () => {
     expect(pod.initContainers).toEqual([proxy, first, migrate]);
   });
 
-  it("of adopted pods keeps what a spec can't have, and removes the rest", () => {
+  it("of adopted pods keeps what the spec doesn't have", () => {
     const podIp = { name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } };
     const foreign = { workingDir: '/app', volumeMounts: [{ name: 'claim', mountPath: '/data' }] };
     const edit = {
-      initContainers: [
-        {
-          ...migrate,
-          ...foreign,
-          env: [podIp, { name: 'OLD' }],
-          securityContext: { privileged: true },
-        },
-      ],
+      initContainers: [{ ...migrate, ...foreign, env: [podIp] }],
       volumes: [{ name: 'claim', persistentVolumeClaim: { claimName: 'data' } }],
     };
     const env = [{ name: 'ADDRESS', value: '$(POD_IP):80' }];
@@ -141,5 +134,34 @@ describe('a new list of init containers', () => {
     const volumes = [{ name: 'host', hostPath: { path: '/' } }];
     const edit = { initContainers: [{ ...migrate, ...rights }], volumes };
     expect(podAfter({ initContainers: [newer] }, edit).initContainers).toEqual([newer]);
+  });
+});
+
+describe('a field that needs no code', () => {
+  const lifecycle = { preStop: { sleep: { seconds: 5 } } };
+  const web = { name: 'web', image: spec.image };
+
+  it('is set, replaced if its kind changes, and removed', () => {
+    const edit = {
+      containers: [{ ...web, lifecycle: { preStop: { exec: { command: ['a'] } } } }],
+      dnsPolicy: 'None',
+    };
+    const pod = podAfter({ lifecycle, dnsPolicy: null, podResources: spec.resources }, edit);
+    expect(pod.containers).toEqual([{ ...web, lifecycle }]);
+    expect([pod.dnsPolicy, pod.resources]).toEqual([undefined, spec.resources]);
+  });
+
+  it("doesn't give a new sidecar the rights of one with the same name", () => {
+    const proxy = { name: 'proxy', image: 'proxy:1' };
+    const edit = { containers: [web, { ...proxy, securityContext: { privileged: true } }] };
+    expect(podAfter({ containers: [proxy] }, edit, adoptedIdentity).containers).toEqual([
+      web,
+      proxy,
+    ]);
+  });
+
+  it('is not confused with a label of the same name', () => {
+    const nodeSelector = { env: 'a', exec: 'b', strategy: 'c', value: '', ports: 'd' };
+    expect(podAfter({ nodeSelector }).nodeSelector).toEqual({ disk: 'ssd', ...nodeSelector });
   });
 });

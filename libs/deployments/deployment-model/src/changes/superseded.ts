@@ -35,7 +35,7 @@ export function isOverwritten({ spec, patch }: AwaitedRevision, seen: SeenDeploy
   const written = Object.entries(fields).filter(([name]) => name in (patch ?? spec));
   return (
     wasLost(seen) ||
-    wasEdited(fields, seen) ||
+    wasEdited(fields, spec, seen) ||
     isChangedByOthers(Object.fromEntries(written), spec, seen)
   );
 }

@@ -1,4 +1,4 @@
-/** What Kubernetes fills in. A default that is missing here only makes exports longer. */
+/** What Kubernetes fills in. If a default is missing here, exports get longer, and an equal PUT may add a revision. */
 import { isObject } from '@windlass/base';
 import { type Fields, getMember } from './fields.ts';
 
@@ -16,6 +16,7 @@ const defaults: Fields = {
     restartPolicy: 'Always',
     schedulerName: 'default-scheduler',
     terminationGracePeriodSeconds: 30,
+    volumeMode: 'Filesystem',
   },
   containers: container,
   initContainers: container,
@@ -27,6 +28,8 @@ const defaults: Fields = {
   ports: { protocol: 'TCP' },
   fieldRef: { apiVersion: 'v1' },
   resourceFieldRef: { divisor: '0' },
+  serviceAccountToken: { expirationSeconds: 3600 },
+  hostPath: { type: '' },
   configMap: files,
   secret: files,
   projected: files,
@@ -37,9 +40,12 @@ const defaults: Fields = {
 export function withoutDefaults(value: unknown, name: string): unknown {
   if (Array.isArray(value)) return value.map((item) => withoutDefaults(item, name));
   if (!isObject(value)) return value;
+  const own = getMember(defaults, name);
   const isDefault = (member: string, each: unknown) =>
-    each === getMember(getMember(defaults, name), member) ||
-    (member === 'imagePullPolicy' && each === getPullPolicy(value['image']));
+    // Before 1.34, Kubernetes sends `creationTimestamp: null` in the templates of claims.
+    each === null ||
+    each === getMember(own, member) ||
+    (own === container && member === 'imagePullPolicy' && each === getPullPolicy(value['image']));
   const members = Object.entries(value)
     .filter(([member, each]) => !isDefault(member, each))
     .map(([member, each]) => [member, withoutDefaults(each, member)]);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DatabaseKey } from '../pod/index.ts';
-import { databaseKeys } from '../pod/index.ts';
+import { databaseKeys, toPod } from '../pod/index.ts';
 import {
   type DatabaseConnection,
   databaseNames,
@@ -9,8 +9,6 @@ import {
   fillFromDatabases,
   withDatabasesOf,
 } from './database-variables.ts';
-import { toDeployment } from './deployment-manifest.ts';
-import { nobody } from './runs-the-same.ts';
 
 const secret = { name: 'orders-x-auth', usernameKey: 'user', passwordKey: 'pass' };
 const orders = {
@@ -39,7 +37,7 @@ it('fills in each key, also in init containers, and sends only that to the clust
     { name: 'username', valueFrom: { secretKeyRef: { name: secret.name, key: 'user' } } },
     { name: 'password', valueFrom: { secretKeyRef: { name: secret.name, key: 'pass' } } },
   ];
-  const pod = toDeployment(filled, nobody).spec.template.spec;
+  const pod = toPod(filled, 'web').spec;
   expect([pod.containers[0]?.env, pod.initContainers?.[0]?.env]).toEqual([expected, expected]);
 });
 

@@ -13,10 +13,9 @@ export {
   type VariableUser,
   withDatabasesOf,
 } from './database-variables.ts';
-export { toDeployment } from './deployment-manifest.ts';
+export { specDefaults, toDeployment, toDeploymentSpec } from './deployment-manifest.ts';
 export { describeRevision, specDifferences } from './describe-change.ts';
 export { diffManifests } from './diff-manifests.ts';
-export { everyField } from './every-field.ts';
 export { ingressAddress, ingressUrl, toIngress } from './ingress-manifest.ts';
 export type * from './manifest-types.ts';
 export { applyMergePatch, mergeSpec } from './merge-spec.ts';
@@ -51,16 +50,10 @@ export {
 export { type RolloutFields, readRolloutFields } from './rollout-fields.ts';
 export {
   containerOf,
-  foreignInitParts,
-  foreignParts,
-  isSameInit,
-  keptMount,
-  keptVolume,
   type RunningFields,
   readRunningFields,
 } from './running-fields.ts';
-export { nobody, runsTheSame } from './runs-the-same.ts';
-export { isSameSpec } from './same-spec.ts';
+export { isEquivalent, isSameSpec, runsTheSame } from './same-spec.ts';
 export { toService } from './service-manifest.ts';
 export { memberPath, within } from './spec-problem.ts';
 export * from './types.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { operationChange, rebasedSpec } from './operation-change.ts';
-import { runsTheSame } from './runs-the-same.ts';
+import { runsTheSame } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
 const current: DeploymentSpec = { image: 'nginx:1.28', replicas: 4, args: ['-v'] };

@@ -1,6 +1,6 @@
 /** Chooses the version that a rollback restores. A version is a pod template that has run. */
 import { canonicalJson } from '@windlass/base';
-import { runsTheSame } from './runs-the-same.ts';
+import { runsTheSame } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
 export type RunningSpec = {

@@ -1,13 +1,11 @@
 /** The reverse of deployment-manifest.ts: reads pods in the cluster in the form of a spec. */
 
-import { canonicalJson } from '@windlass/base';
 import type {
   Container,
   EnvVar,
   PodSpec,
   PodTemplate,
   Probe,
-  Volume,
   VolumeMount,
 } from '@windlass/kube-types';
 import type { EnvironmentVariable } from '../pod/index.ts';
@@ -129,66 +127,6 @@ function isPlain(container: Container, { volumes = [] }: PodSpec): boolean {
 
 function ofUsers(names: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(names).filter(([name]) => isUserName(name)));
-}
-
-/**
- * What a spec can't have in its container: variables such as the pod's IP address, and mounts of claims or of single
- * files. Others have added them.
- */
-export function foreignParts(
-  pod: PodSpec,
-  name: string,
-): { readonly env: readonly EnvVar[]; readonly volumeMounts: readonly VolumeMount[] } {
-  const { env = [], volumeMounts = [] } = containerOf(pod, name);
-  return {
-    env: env.filter((variable) => readVariable(variable).length === 0),
-    volumeMounts: volumeMounts.filter((mount) => readVolume(pod, mount.name) === null),
-  };
-}
-
-/**
- * The same for an init container. Null if a spec can't have it at all.
- *
- * @param main the name of the main container
- */
-export function foreignInitParts(
-  container: Container,
-  pod: PodSpec,
-  main: string,
-): ReturnType<typeof foreignParts> | null {
-  if (!isPlain(container, pod)) return null;
-  const { env = [], volumeMounts = [] } = container;
-  return {
-    env: env.filter((variable) => readVariable(variable).length === 0),
-    volumeMounts: volumeMounts.filter((mount) => !isSpecVolume(pod, main, mount.name)),
-  };
-}
-
-/** Whether the wanted init container runs what the live one does. Only its resources may differ. */
-export function isSameInit(
-  wanted: Container,
-  live: Container,
-  pod: PodSpec,
-  main: string,
-): boolean {
-  const { volumeMounts = [] } = wanted;
-  const keyOf = (container: Container) =>
-    canonicalJson({ ...readInitContainer(container, pod, main), resources: null });
-  const hasNewVolume = volumeMounts.some(({ name }) => !isSpecVolume(pod, main, name));
-  return !hasNewVolume && keyOf(wanted) === keyOf(live);
-}
-
-/** The live mount, with details such as `subPathExpr`, if a spec shows it as the wanted one. Otherwise, the wanted one. */
-export function keptMount(wanted: VolumeMount, live: readonly VolumeMount[] = []): VolumeMount {
-  const key = canonicalJson(known(wanted, mountDefaults));
-  return live.find((mount) => canonicalJson(known(mount, mountDefaults)) === key) ?? wanted;
-}
-
-/** The same for a volume, with details such as `defaultMode`. */
-export function keptVolume(wanted: Volume, pod: PodSpec): Volume {
-  const live = pod.volumes?.find(({ name }) => name === wanted.name);
-  const key = canonicalJson(readVolume({ containers: [], volumes: [wanted] }, wanted.name));
-  return live !== undefined && canonicalJson(readVolume(pod, live.name)) === key ? live : wanted;
 }
 
 /** Others may have added containers before ours. */

@@ -1,54 +1,82 @@
-/** Compares specs by their meaning: Kubernetes fills in defaults, and writes 0.5 as 500m. */
+/** Compares by meaning: Kubernetes fills in defaults, leaves out empty values, and writes 0.5 as 500m. */
 import { canonicalJson, isObject, parseQuantityNanos } from '@windlass/base';
+import { withoutDefaults } from '../pod/defaults.ts';
+import { getMember } from '../pod/fields.ts';
+import { toPod } from '../pod/index.ts';
+import { specDefaults } from './deployment-manifest.ts';
 import type { DeploymentSpec } from './types.ts';
 
 /**
- * By the name of the field, at any depth. `securityContext` has none, because an explicit `false`
- * means something to admission policies.
+ * Values that mean the same as none, by the name of the field at any depth. `securityContext` has none, because an
+ * explicit `false` means something to admission policies. If one is missing, an equal PUT may add a revision.
  */
-const defaults: ReadonlyMap<string, readonly unknown[]> = new Map(
-  Object.entries({
-    failureThreshold: [3],
-    initialDelaySeconds: [0],
-    maxSurge: ['25%'],
-    maxUnavailable: ['25%'],
-    minReadySeconds: [0],
-    operator: ['Equal'],
-    optional: [false],
-    path: ['/', ''],
-    periodSeconds: [10],
-    progressDeadlineSeconds: [600],
-    protocol: ['TCP'],
-    readOnly: [false],
-    revisionHistoryLimit: [10],
-    scheme: ['HTTP'],
-    service: [''],
-    serviceAccountName: ['default'],
-    successThreshold: [1],
-    terminationGracePeriodSeconds: [30],
-    timeoutSeconds: [1],
-    type: ['ClusterIP', 'RollingUpdate'],
-    value: [''],
-  }),
-);
+const implied: Readonly<Record<string, readonly unknown[]>> = {
+  effect: [''],
+  enableServiceLinks: [true],
+  hostIPC: [false],
+  hostNetwork: [false],
+  hostPID: [false],
+  initialDelaySeconds: [0],
+  maxSurge: ['25%'],
+  maxUnavailable: ['25%'],
+  medium: [''],
+  minReadySeconds: [0],
+  operator: ['Equal'],
+  optional: [false],
+  path: [''],
+  paused: [false],
+  progressDeadlineSeconds: [600],
+  readOnly: [false],
+  revisionHistoryLimit: [10],
+  serviceAccount: ['default'],
+  serviceAccountName: ['default'],
+  stdin: [false],
+  subPath: [''],
+  tty: [false],
+  type: ['ClusterIP', 'RollingUpdate'],
+  value: [''],
+};
 
 /** Users choose the names in these. */
-const textMaps: ReadonlySet<string> = new Set(['labels', 'annotations', 'nodeSelector']);
+const textMap = /^(?:labels|annotations|nodeSelector|matchLabels|volumeAttributes)$/;
+
+/** Other empty objects have a meaning: `emptyDir: {}` is a volume, and `namespaceSelector: {}` selects everything. */
+export const sameIfEmpty =
+  /^(?:labels|annotations|metadata|nodeSelector|affinity|lifecycle|strategy|rollingUpdate|capabilities|requests|limits|resources|podResources|securityContext|containerSecurityContext)$/;
 
 export function isSameSpec(left: DeploymentSpec, right: DeploymentSpec): boolean {
-  return canonicalJson(normalize(left)) === canonicalJson(normalize(right));
+  return isEquivalent({ ...specDefaults, ...left }, { ...specDefaults, ...right }, 'spec');
 }
 
-/** Without defaults, and without empty lists and objects. */
-function normalize(value: unknown, name = '', parent = ''): unknown {
-  if (Array.isArray(value)) return value.map((item) => normalize(item));
-  const isQuantity = name === 'sizeLimit' || parent === 'requests' || parent === 'limits';
-  if (isQuantity) return String(parseQuantityNanos(String(value)));
-  if (!isObject(value) || textMaps.has(name)) return value;
+/** Whether both specs have the same pods, apart from the time of the last restart. */
+export function runsTheSame(left: DeploymentSpec, right: DeploymentSpec): boolean {
+  const render = (spec: DeploymentSpec) => toPod({ ...specDefaults, ...spec }, '');
+  return isEquivalent(render(left), render(right), 'template');
+}
+
+/** @param name of both values in their parent, such as `containers` */
+export function isEquivalent(left: unknown, right: unknown, name: string): boolean {
+  const toKey = (value: unknown) => canonicalJson(normalize(withoutDefaults(value, name), name));
+  return toKey(left) === toKey(right);
+}
+
+function normalize(value: unknown, name: string, parent = ''): unknown {
+  if (Array.isArray(value)) return value.map((item) => normalize(item, name));
+  if (
+    typeof value === 'string' &&
+    (/^(?:sizeLimit|divisor)$/.test(name) || /^(?:requests|limits)$/.test(parent))
+  ) {
+    return String(parseQuantityNanos(value) ?? value);
+  }
+  if (!isObject(value) || textMap.test(name)) return value;
   const members = Object.entries(value)
-    .filter(([key, member]) => !defaults.get(key)?.includes(member))
-    .filter(([key, member]) => key !== 'targetPort' || member !== value['port'])
     .map(([key, member]) => [key, normalize(member, key, name)] as const)
-    .filter(([, member]) => !['{}', '[]'].includes(canonicalJson(member)));
+    .filter(([key, member]) => {
+      if (Array.isArray(member)) return member.length > 0;
+      if (isObject(member)) return Object.keys(member).length > 0 || !sameIfEmpty.test(key);
+      if (key === 'targetPort') return member !== value['port'];
+      if (name === 'ingress' && key === 'path') return member !== '/';
+      return ![getMember(implied, key)].flat().includes(member);
+    });
   return Object.fromEntries(members);
 }

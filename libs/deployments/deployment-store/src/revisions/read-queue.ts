@@ -1,6 +1,7 @@
 /** Reads the queue of revisions without claiming one. */
+import type { DeploymentSpec } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
-import type { Model } from '@windlass/postgres/sql';
+import { fromJson, type Model } from '@windlass/postgres/sql';
 
 /**
  * Identifiers whose oldest open revision hasn't been touched for this time, longest first. Touched
@@ -42,4 +43,14 @@ export async function findNamespace(
     select: { namespace: true },
   });
   return row?.namespace ?? null;
+}
+
+export async function findSpec(
+  { prisma }: Postgres,
+  identifier: string,
+  revision: number,
+): Promise<DeploymentSpec | null> {
+  const where = { identifier_revision: { identifier, revision } };
+  const row = await prisma.revision.findUnique({ where, select: { spec: true } });
+  return row === null ? null : fromJson(row.spec);
 }

@@ -24,6 +24,8 @@ export type RevisionQueue = {
   ) => Promise<boolean>;
   /** Null if the identifier is unknown. */
   readonly findNamespace: (identifier: string) => Promise<string | null>;
+  /** Null if there is no such revision. */
+  readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
   /** Identifiers whose oldest open revision hasn't been touched for this time. */
   readonly findStalled: (idleMs: number, limit: number) => Promise<readonly string[]>;
 };

@@ -1,0 +1,122 @@
+/** Plans the call for a Deployment that exists, and decides which fields a change sets. */
+import { canonicalJson } from '@windlass/base';
+import type { Deployment } from '@windlass/kube-types';
+import { type Fields, getMember, toFields, toItems } from '../pod/fields.ts';
+import {
+  applyMergePatch,
+  containerName,
+  type DeploymentSpec,
+  readOwnership,
+  specDefaults,
+  toDeployment,
+  toDeploymentSpec,
+} from '../spec/index.ts';
+import { nameMetadata, patchCall } from './calls.ts';
+import { inLiveOrder, merge, toMergePatch } from './merge.ts';
+import type { ClusterState, PlannedCall, WantedChange } from './objects.ts';
+import { podSelector } from './pod-selector.ts';
+
+/** The spec that the cluster got last, and the fields that the change sets even if they are the same in both specs. */
+export type Baseline = { readonly before: DeploymentSpec; readonly named: Fields };
+
+/** If the cluster has an unexpected revision, the change sets all its fields. */
+export function findBaseline(change: WantedChange, state: ClusterState): Baseline {
+  const { spec, patch, applied } = change;
+  if (applied !== null && patch !== null && findUnexpectedRevision(change, state) === null) {
+    return { before: applied.spec, named: { ...patch } };
+  }
+  const named = { paused: null, strategy: null, ...patch, ...spec };
+  return { before: state.unexpectedSpec ?? applied?.spec ?? spec, named };
+}
+
+/** A revision of ours that the cluster shouldn't have, such as one that was given up but still arrived. */
+export function findUnexpectedRevision(
+  { identity, applied }: WantedChange,
+  { deployment, isRevisionOurs }: ClusterState,
+): number | null {
+  if (deployment === null || !isRevisionOurs) return null;
+  const { revision } = readOwnership(deployment.metadata);
+  return revision === applied?.revision || revision === identity.revision ? null : revision;
+}
+
+/** @param keepsReplicas an autoscaler has set the number */
+export function planDeployment(
+  { identity, spec }: WantedChange,
+  { before, named }: Baseline,
+  live: Deployment,
+  {
+    formerTemplate,
+    keepsReplicas,
+  }: Pick<ClusterState, 'formerTemplate'> & { readonly keepsReplicas: boolean },
+): PlannedCall | null {
+  const main = containerName(identity);
+  // In these cases, the spec's labels and annotations are those of the pods. The Deployment only gets their changes.
+  const isOfPods = Boolean(identity.adopted) || formerTemplate !== null;
+  const sides = {
+    before: toDeployment(before, identity, podSelector(live)),
+    after: toDeployment(spec, identity, podSelector(live)),
+    named: {
+      metadata: nameMetadata(identity, isOfPods ? {} : named),
+      spec: nameSpec(named, live.spec, main),
+    },
+  };
+  // Only teams and admins adopt, and earlier versions have left out many details of these containers.
+  const isMerged = (list: string, { name }: Fields) =>
+    isContainerList(list) && (Boolean(identity.adopted) || name === main);
+  const merged = toFields(merge(live, sides, isMerged));
+  const { template, replicas, ...settings } = toFields(merged['spec']);
+  const wanted = {
+    ...settings,
+    replicas: keepsReplicas ? live.spec?.replicas : replicas,
+    template: formerTemplate ?? withMountedVolumes(template, live),
+  };
+  return patchCall('Deployment', live, toMergePatch(live, { ...merged, spec: wanted }));
+}
+
+/** The `spec` of a Deployment, after a change that sets these fields to the values that they had before. */
+export function reapply(live: Fields, fields: Fields, main: string): Fields {
+  const after = toDeploymentSpec({ ...specDefaults, ...fields }, main);
+  const sides = { before: after, after, named: nameSpec(fields, live, main) };
+  return toFields(merge(live, sides, isContainerList, 'spec'));
+}
+
+function nameSpec(named: Fields, live: unknown, main: string): Fields {
+  // An empty list removes a field, like null.
+  const fields = Object.entries(named).map(([name, value]) => [
+    name,
+    Array.isArray(value) && value.length === 0 ? null : value,
+  ]);
+  // Earlier versions have adopted the container's own user and profile as `securityContext`. The pod must not get them.
+  const containers = toItems(getPod(getMember(live, 'template'))['containers']);
+  const own = containers.find(({ name }) => name === main)?.['securityContext'];
+  const isOwn = ([name, value]: [string, unknown]) =>
+    value !== null &&
+    !named['containerSecurityContext'] &&
+    canonicalJson(value) === canonicalJson(getMember(own, name));
+  const shared = Object.entries(toFields(named['securityContext'])).filter((each) => !isOwn(each));
+  return toDeploymentSpec(
+    { ...Object.fromEntries(fields), securityContext: Object.fromEntries(shared) },
+    main,
+  );
+}
+
+/** A removed volume stays as long as others mount it. */
+function withMountedVolumes(template: unknown, live: Deployment): unknown {
+  const { containers, initContainers, volumes } = getPod(template);
+  const used = toItems([containers, initContainers].flat())
+    .flatMap(({ volumeMounts, volumeDevices }) => toItems([volumeMounts, volumeDevices].flat()))
+    .map(({ name }) => name);
+  const present = toItems(live.spec?.template.spec?.volumes);
+  const isMissing = ({ name }: Fields) =>
+    used.includes(name) && !toItems(volumes).some((each) => each['name'] === name);
+  const all = inLiveOrder([...toItems(volumes), ...present.filter(isMissing)], present);
+  return present.some(isMissing) ? applyMergePatch(template, { spec: { volumes: all } }) : template;
+}
+
+function isContainerList(list: string): boolean {
+  return list === 'containers' || list === 'initContainers';
+}
+
+function getPod(template: unknown): Fields {
+  return toFields(getMember(template, 'spec'));
+}
