@@ -50,7 +50,9 @@ export async function dryRunChange(deps: DeploymentDeps, outcome: Outcome): Prom
     uid: seen?.uid ?? null,
     operation: input.operation,
   });
-  const changes = [...specDifferences(request.spec, change.spec)];
+  // An adoption only records what already runs.
+  const isAdoption = input.operation === Operation.Adopt;
+  const changes = isAdoption ? [] : [...specDifferences(request.spec, change.spec)];
   return { ...result, changes, valid: result.problems.length === 0 };
 }
 
@@ -94,7 +96,7 @@ export async function dryRunCreation(
     ...(ownerId === undefined ? listQuotaProblems(deps.quota, used, spec) : []),
     ...result.problems,
   ];
-  const changes = [...specDifferences(null, spec)];
+  const changes = adopted === null ? [...specDifferences(null, spec)] : [];
   return { ...result, changes, valid: problems.length === 0, problems };
 }
 
