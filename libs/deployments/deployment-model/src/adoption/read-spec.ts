@@ -1,5 +1,6 @@
 import type { Deployment } from '@windlass/kube-types';
-import { type DeploymentSpec, readRolloutFields, readRunningFields } from '../spec/index.ts';
+import { readPod } from '../pod/index.ts';
+import { type DeploymentSpec, readRolloutFields } from '../spec/index.ts';
 
 /**
  * What a Deployment runs, without the defaults of Kubernetes. It leaves out `paused`, which a PUT can't have. Kubernetes
@@ -10,7 +11,7 @@ export function readSpec(
   container: string,
 ): DeploymentSpec {
   const fields = Object.entries({
-    ...readRunningFields(spec.template, container),
+    ...readPod(spec.template, container),
     ...readRolloutFields(spec),
     replicas: spec.replicas ?? 1,
   }).filter(([, value]) => value !== null);

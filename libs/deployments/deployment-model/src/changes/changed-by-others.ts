@@ -25,7 +25,7 @@ export type SeenDeployment = {
   readonly isMissing: boolean;
   /** Name of our container. */
   readonly container: string;
-  /** Its fields in the form of a spec. Null: not set. Left out: not known. */
+  /** See `readRunningFields`. Empty if it is unknown. */
   readonly running: object;
   /** `running` right after the last revision. Empty if it hasn't changed since. */
   readonly beforeEdits: object;
@@ -43,7 +43,7 @@ export function wasLost({ isMissing, outsideFields }: SeenDeployment): boolean {
 /**
  * Whether somebody has changed or removed one of these fields since the last revision.
  *
- * @param last stands in for what isn't known about the cluster
+ * @param last stands in for the fields that an earlier version hasn't read
  */
 export function wasEdited(fields: Fields, last: DeploymentSpec, seen: SeenDeployment): boolean {
   if (Object.keys(seen.beforeEdits).length === 0) return false;
@@ -87,7 +87,8 @@ export function isChangedByOthers(
 
 /** The `spec` of the Deployment as it is, and as the planner would leave it. */
 function predict(fields: Fields, last: DeploymentSpec, { container, running }: SeenDeployment) {
-  const known = Object.entries({ ...last, ...running }).filter(([, value]) => value !== null);
+  const all = 'containers' in running ? running : { ...last, ...running };
+  const known = Object.entries(all).filter(([, value]) => value !== null);
   const now = toDeploymentSpec({ ...specDefaults, ...Object.fromEntries(known) }, container);
   return [now, reapply(now, fields, container)];
 }

@@ -175,6 +175,14 @@ describe('a PUT, compared with the cluster', () => {
   const edits: readonly (readonly [string, Partial<DeploymentSpec>])[] = [
     [`${container}.image`, { image: 'nginx:edited' }],
     [`${container}.env[name=MODE].value`, { env: [{ ...mode, value: 'slow' }] }],
+    [
+      `${container}.lifecycle.preStop.sleep.seconds`,
+      { lifecycle: { preStop: { sleep: { seconds: 9 } } } },
+    ],
+    [
+      'spec.template.spec.containers[name=proxy].image',
+      { containers: [{ name: 'proxy', image: 'proxy:edited' }] },
+    ],
     [`${container}.ports[containerPort=80,protocol=TCP].name`, { ports: [{ containerPort: 80 }] }],
     [`${container}.resources.limits.cpu`, { resources: { limits: { cpu: '2' } } }],
     [
@@ -202,6 +210,8 @@ describe('a PUT, compared with the cluster', () => {
     ['a variable', { env: [] }],
     ['a label', { labels: { app: 'shop' } }],
     ['the resources', { resources: {} }],
+    ['a sidecar', { containers: [] }],
+    ['a hook', { lifecycle: {} }],
     ['minReadySeconds', { minReadySeconds: 0 }],
   ])('undoes the removal of %s since the last revision', (_what, removal) => {
     expect(put(body, body, edited(body, { ...body, ...removal }))?.spec).toEqual(body);
@@ -249,6 +259,26 @@ describe('a PUT, compared with the cluster', () => {
   it('ignores fields that an older worker has not recorded', () => {
     const cluster = { ...seen(body, 'spec.minReadySeconds'), running: {} };
     expect(put(body, body, { seen: cluster })).toBeNull();
+  });
+
+  it('finds no edit if the reading after an upgrade has more fields than the spec and the one before', () => {
+    const podIp = { name: 'IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } };
+    const own = { runAsUser: 1000 };
+    const last = { ...spec, securityContext: own };
+    const runs = {
+      ...spec,
+      env: [podIp, mode],
+      containerSecurityContext: own,
+      containers: [{ name: 'a', image: 'a:1' }],
+    };
+    const cluster = seen(
+      runs,
+      `${container}.env[name=IP].name`,
+      `${container}.securityContext.runAsUser`,
+    );
+    expect(
+      put(last, last, { seen: { ...cluster, beforeEdits: { ...last, args: null } } }),
+    ).toBeNull();
   });
 
   it('undoes a change once, while the cluster still shows it', () => {

@@ -11,6 +11,7 @@ it.each([
   ['UPDATE', { env }, {}, { env }, ['env.MODE']],
   ['UPDATE', {}, { image: 'web:2' }, { image: 'web:2', env, replicas: 5, paused: true }, []],
   ['UPDATE', {}, { replicas: 5 }, {}, ['replicas']],
+  ['UPDATE', {}, { dnsPolicy: 'Default' }, { dnsPolicy: 'None' }, ['dnsPolicy']],
   ['SCALE', {}, {}, { replicas: 5 }, ['replicas']],
   ['PAUSE', {}, { paused: true }, {}, ['paused']],
   ['RESTART', {}, restarted(2026), restarted(2027), []],

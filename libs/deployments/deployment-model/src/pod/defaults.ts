@@ -16,8 +16,14 @@ const defaults: Fields = {
     restartPolicy: 'Always',
     schedulerName: 'default-scheduler',
     terminationGracePeriodSeconds: 30,
+    // Of a claim's template.
     volumeMode: 'Filesystem',
+    // Of a Deployment.
+    minReadySeconds: 0,
+    progressDeadlineSeconds: 600,
+    revisionHistoryLimit: 10,
   },
+  rollingUpdate: { maxSurge: '25%', maxUnavailable: '25%' },
   containers: container,
   initContainers: container,
   livenessProbe: probe,

@@ -1,4 +1,5 @@
 /** A pod as the flat fields of a spec. It knows no Deployment. Pure. Start with types.ts, then read to-pod.ts. */
+export { listOtherContainers } from './containers.ts';
 export { readPod } from './read-pod.ts';
 export { toPod } from './to-pod.ts';
 export * from './types.ts';

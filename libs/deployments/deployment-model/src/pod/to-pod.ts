@@ -69,6 +69,6 @@ function isFirstMount({ name }: Fields, index: number, volumes: readonly Fields[
   return volumes.findIndex((volume) => volume['name'] === name) === index;
 }
 
-export function withoutMount(volume: Fields): Fields {
+function withoutMount(volume: Fields): Fields {
   return { name: volume['name'], ...split(volume, mountNames)[1] };
 }

@@ -1,13 +1,14 @@
 /**
  * The rules for a spec that a JSON schema can't express: unique names, references to other fields, and
- * fields that exclude each other. Kubernetes has no reason to reject a spec that passes them.
+ * fields that exclude each other. They cover the common fields. Kubernetes judges the values of the others.
  */
 
 import type { SpecProblem } from '@windlass/base';
+import { listOtherContainers } from '../pod/index.ts';
+import { containerProblems } from './checks/containers.ts';
 import { dependencyProblems } from './checks/dependencies.ts';
 import { environmentProblems, pullSecretProblems } from './checks/environment.ts';
 import { ingressProblems } from './checks/ingress.ts';
-import { initContainerProblems } from './checks/init-containers.ts';
 import { metadataProblems } from './checks/metadata.ts';
 import { portProblems } from './checks/ports.ts';
 import { probeProblems } from './checks/probes.ts';
@@ -28,7 +29,7 @@ const checks = [
   metadataProblems,
   volumeProblems,
   securityProblems,
-  initContainerProblems,
+  containerProblems,
   schedulingProblems,
   rolloutProblems,
   ingressProblems,
@@ -49,19 +50,22 @@ const apiServerName = 'kubernetes';
 /**
  * The problems of an identifier, which must already be an RFC 1123 label. Before Kubernetes 1.36, the
  * name of a Service must start with a letter (RFC 1035), so the identifier must too if there is a Service.
+ *
+ * @param main the name of the main container
  */
 export function checkIdentifier(
   identifier: string,
-  spec: Pick<DeploymentSpec, 'service' | 'initContainers'>,
+  spec: Pick<DeploymentSpec, 'service' | 'initContainers' | 'containers'>,
+  main = identifier,
 ): readonly SpecProblem[] {
   const field = 'identifier';
   if (reservedIdentifiers.includes(identifier)) {
     return [{ field, message: `must not be ${identifier}, because the API uses this name` }];
   }
-  const namesake = spec.initContainers?.findIndex(({ name }) => name === identifier) ?? -1;
-  if (namesake >= 0) {
-    const message = `must not be ${identifier}, because the main container has this name`;
-    return [{ field: `initContainers[${namesake}].name`, message }];
+  const namesake = listOtherContainers(spec).find(({ container }) => container.name === main);
+  if (namesake !== undefined) {
+    const message = `must not be ${main}, because the main container has this name`;
+    return [{ field: `${namesake.field}.name`, message }];
   }
   if (spec.service === undefined) return [];
   if (identifier === apiServerName) {

@@ -25,9 +25,10 @@ const connections = new Map<string, DatabaseConnection | null>([
 ]);
 const from = (name: string, key: DatabaseKey) => ({ name: key, database: { name, key } });
 
-it('fills in each key, also in init containers, and sends only that to the cluster', () => {
+it('fills in each key, in every container, and sends only that to the cluster', () => {
   const env = databaseKeys.map((key) => from('orders', key));
-  const spec = { image: 'a', replicas: 1, env, initContainers: [{ name: 'i', image: 'a', env }] };
+  const others = [{ name: 'i', image: 'a', env }];
+  const spec = { image: 'a', replicas: 1, env, initContainers: others, containers: others };
   const filled = fillFromDatabases(spec, connections);
   expect(filled.env).toMatchObject(env);
   const expected = [
@@ -38,7 +39,8 @@ it('fills in each key, also in init containers, and sends only that to the clust
     { name: 'password', valueFrom: { secretKeyRef: { name: secret.name, key: 'pass' } } },
   ];
   const pod = toPod(filled, 'web').spec;
-  expect([pod.containers[0]?.env, pod.initContainers?.[0]?.env]).toEqual([expected, expected]);
+  const all = [...pod.containers, ...(pod.initContainers ?? [])];
+  expect(all.map((each) => each.env)).toEqual([expected, expected, expected]);
 });
 
 it('replaces what another region has filled in, and leaves the rest of a change alone', () => {

@@ -4,7 +4,7 @@
  * again, also to a region where the database has another address.
  */
 import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
-import type { DatabaseKey, EnvironmentVariable } from '../pod/index.ts';
+import { type DatabaseKey, type EnvironmentVariable, listOtherContainers } from '../pod/index.ts';
 
 /** Each one costs a query. */
 export const databasesPerSpecMax = 20;
@@ -28,14 +28,13 @@ export type DatabaseConnections = ReadonlyMap<string, DatabaseConnection | null>
 /** A spec or a change. Null removes a field. */
 export type VariableUser = {
   readonly env?: readonly EnvironmentVariable[] | null;
-  readonly initContainers?:
-    | readonly { readonly name: string; readonly env?: readonly EnvironmentVariable[] }[]
-    | null;
-};
+} & Partial<Record<'initContainers' | 'containers', readonly Container[] | null>>;
+
+type Container = { readonly name: string; readonly env?: readonly EnvironmentVariable[] };
 
 /** The databases to look up. Further ones are problems. */
 export function databaseNames(spec: VariableUser): readonly string[] {
-  const names = variablesOf(spec).flatMap(({ variable }) => variable.database?.name ?? []);
+  const names = listVariables(spec).flatMap(({ variable }) => variable.database?.name ?? []);
   return [...new Set(names)].slice(0, databasesPerSpecMax);
 }
 
@@ -47,7 +46,7 @@ export function fillFromDatabases<Spec extends VariableUser>(
   return mapVariables(spec, (variable) => {
     const { value: _value, secretKeyRef: _secretKeyRef, ...others } = variable;
     const connection = variable.database && connections.get(variable.database.name);
-    const source = connection && variable.database && sourceOf(connection, variable.database.key);
+    const source = connection && variable.database && toSource(connection, variable.database.key);
     return source?.ok === true ? { ...others, ...source.value } : variable;
   });
 }
@@ -59,7 +58,7 @@ export function databaseProblems(
   namespace: string,
 ): readonly SpecProblem[] {
   const lookedUp = databaseNames(spec);
-  return variablesOf(spec).flatMap(({ variable: { database }, field }) => {
+  return listVariables(spec).flatMap(({ variable: { database }, field }) => {
     if (database === undefined) return [];
     const { name, key } = database;
     const problem = (member: string, message: string) => [
@@ -77,7 +76,7 @@ export function databaseProblems(
     if (connection === null) {
       return problem('name', `must be a database with an address; ${name} has no operator yet`);
     }
-    const source = sourceOf(connection, key);
+    const source = toSource(connection, key);
     if (!source.ok) return problem('key', source.error);
     if ('value' in source.value || connection.namespace === namespace) return [];
     return problem(
@@ -98,23 +97,23 @@ export function withDatabasesOf<Spec extends VariableUser>(
   earlier: readonly VariableUser[],
 ): Spec {
   const own = new Set(
-    variablesOf(spec).map(({ variable, container }) => keyOf(variable, container)),
+    listVariables(spec).map(({ variable, container }) => toKey(variable, container)),
   );
   const [closest] = earlier
     .map((each) =>
-      variablesOf(each).map(
-        ({ variable, container }) => [keyOf(variable, container), variable] as const,
+      listVariables(each).map(
+        ({ variable, container }) => [toKey(variable, container), variable] as const,
       ),
     )
     .map((variables) => new Map(variables.filter(([key]) => own.has(key))))
     .toSorted((left, right) => right.size - left.size);
   return mapVariables(spec, (variable, container) => {
-    const database = closest?.get(keyOf(variable, container))?.database;
+    const database = closest?.get(toKey(variable, container))?.database;
     return database === undefined ? variable : { ...variable, database };
   });
 }
 
-function sourceOf(
+function toSource(
   { host, port, database, secret }: DatabaseConnection,
   key: DatabaseKey,
 ): Result<Pick<EnvironmentVariable, 'value' | 'secretKeyRef'>, string> {
@@ -137,7 +136,7 @@ function sourceOf(
 }
 
 /** The same for a variable as the cluster has it. */
-function keyOf(
+function toKey(
   { database: _database, ...variable }: EnvironmentVariable,
   container: string,
 ): string {
@@ -145,14 +144,18 @@ function keyOf(
 }
 
 /** `container` is empty for the main container. */
-function variablesOf({ env, initContainers }: VariableUser) {
+function listVariables(spec: VariableUser) {
   return [
-    ...(env ?? []).map((variable, index) => ({ variable, container: '', field: `env[${index}]` })),
-    ...(initContainers ?? []).flatMap(({ name, env: own = [] }, place) =>
-      own.map((variable, index) => ({
+    ...(spec.env ?? []).map((variable, index) => ({
+      variable,
+      container: '',
+      field: `env[${index}]`,
+    })),
+    ...listOtherContainers(spec).flatMap(({ container: { name, env = [] }, field }) =>
+      env.map((variable, index) => ({
         variable,
         container: name,
-        field: `initContainers[${place}].env[${index}]`,
+        field: `${field}.env[${index}]`,
       })),
     ),
   ];
@@ -162,13 +165,14 @@ function mapVariables<Spec extends VariableUser>(
   spec: Spec,
   change: (variable: EnvironmentVariable, container: string) => EnvironmentVariable,
 ): Spec {
-  const mapped = <Container extends Pick<VariableUser, 'env'>>(
-    container: Container,
-    name: string,
-  ) =>
-    container.env
-      ? { ...container, env: container.env.map((each) => change(each, name)) }
-      : container;
-  const initContainers = spec.initContainers?.map((each) => mapped(each, each.name));
-  return { ...mapped(spec, ''), ...(initContainers && { initContainers }) };
+  const mapped = <User extends Pick<VariableUser, 'env'>>(user: User, name: string) =>
+    user.env ? { ...user, env: user.env.map((each) => change(each, name)) } : user;
+  const [initContainers, containers] = [spec.initContainers, spec.containers].map((list) =>
+    list?.map((each) => mapped(each, each.name)),
+  );
+  return {
+    ...mapped(spec, ''),
+    ...(initContainers && { initContainers }),
+    ...(containers && { containers }),
+  };
 }

@@ -44,3 +44,21 @@ it('lists differences with their values, the image first', () => {
     { field: 'env.DB_URL', before: null, after: 'secret checkout/db' },
   ]);
 });
+
+it('describes any field, and never shows the value of a variable of a sidecar', () => {
+  const withProxy = (value: string) => ({
+    image: 'a',
+    replicas: 1,
+    containers: [{ name: 'proxy', image: 'b', env: [{ name: 'TOKEN', value }] }],
+  });
+  const from = (fieldPath: string) => [{ name: 'IP', valueFrom: { fieldRef: { fieldPath } } }];
+  const before = { ...withProxy('old'), env: from('status.podIP') };
+  const after = {
+    ...withProxy('new'),
+    env: from('status.hostIP'),
+    lifecycle: { preStop: { sleep: { seconds: 5 } } },
+  };
+  expect(describeRevision('UPDATE', before, after)).toBe(
+    'containers.0.env TOKEN changed, env IP changed, lifecycle.preStop.sleep.seconds set to 5',
+  );
+});

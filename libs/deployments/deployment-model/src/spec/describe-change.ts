@@ -1,6 +1,7 @@
 /** What a revision changes, in the words of the spec. `diffManifests` does this for Kubernetes objects. */
-import { isObject } from '@windlass/base';
+import { canonicalJson, isObject } from '@windlass/base';
 import type { EnvironmentVariable } from '../pod/index.ts';
+import { sameIfEmpty } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
 export type SpecDifference = {
@@ -21,8 +22,8 @@ export function specDifferences(
   before: DeploymentSpec | null,
   after: DeploymentSpec,
 ): readonly SpecDifference[] {
-  const old = new Map(before === null ? [] : fieldsOf(before));
-  const next = new Map(fieldsOf(after));
+  const old = new Map(before === null ? [] : flatten(before));
+  const next = new Map(flatten(after));
   const others = [...old.keys(), ...next.keys()].sort();
   return [...new Set(['image', ...others])]
     .map((field) => ({ field, before: old.get(field) ?? null, after: next.get(field) ?? null }))
@@ -46,7 +47,7 @@ export function describeRevision(
   }
   const phrases = specDifferences(before, after)
     .filter(({ field }) => field !== 'restartedAt')
-    .map(phraseOf);
+    .map(toPhrase);
   const more = phrases.length - fieldsNamedMax;
   const named = phrases.slice(0, fieldsNamedMax).join(', ') || 'the same spec again';
   const text = more > 0 ? `${named} and ${more} more` : named;
@@ -62,8 +63,8 @@ const operationWords: Readonly<Record<string, string>> = {
   UNADOPT: 'given back, and left running',
 };
 
-function phraseOf({ field, before, after }: SpecDifference): string {
-  const name = field.replace(/^env\./, 'env ');
+function toPhrase({ field, before, after }: SpecDifference): string {
+  const name = field.replace(/(?<=^|\d\.)env\./, 'env ');
   if (after === null) return `${name} removed`;
   const isShown = (value: string) => name === field && value.length <= valueLengthMax;
   if (before === null) return isShown(after) ? `${name} set to ${after}` : `${name} added`;
@@ -83,21 +84,26 @@ function withoutCommonName(before: string, after: string): readonly string[] {
 
 type Field = readonly [name: string, value: string];
 
-function fieldsOf({ env = [], ...others }: DeploymentSpec): readonly Field[] {
-  return [
-    ...env.map((variable): Field => [`env.${variable.name}`, sourceOf(variable)]),
-    ...Object.entries(others).flatMap(([name, value]) => flattened(name, value)),
-  ];
-}
-
-function sourceOf({ value = '', secretKeyRef, configMapKeyRef }: EnvironmentVariable): string {
-  if (secretKeyRef) return `secret ${secretKeyRef.name}/${secretKeyRef.key}`;
-  return configMapKeyRef ? `config map ${configMapKeyRef.name}/${configMapKeyRef.key}` : value;
-}
-
-function flattened(path: string, value: unknown): readonly Field[] {
+/** Variables count by name, in every container. */
+function flatten(value: unknown, path = ''): readonly Field[] {
+  const name = path.slice(path.lastIndexOf('.') + 1);
+  if (name === 'env' && Array.isArray(value)) {
+    return value.map((variable: EnvironmentVariable) => [
+      `${path}.${variable.name}`,
+      formatSource(variable),
+    ]);
+  }
   if (typeof value === 'string') return [[path, value]];
   const isListOfObjects = Array.isArray(value) && value.some(isObject);
   if (!isListOfObjects && !isObject(value)) return [[path, JSON.stringify(value)]];
-  return Object.entries(value).flatMap(([key, member]) => flattened(`${path}.${key}`, member));
+  const members = Object.entries(value);
+  if (members.length === 0 && !sameIfEmpty.test(name)) return [[path, '{}']];
+  return members.flatMap(([key, member]) => flatten(member, path === '' ? key : `${path}.${key}`));
+}
+
+function formatSource({ value = '', valueFrom, ...shorthand }: EnvironmentVariable): string {
+  const { secretKeyRef, configMapKeyRef } = valueFrom ?? shorthand;
+  if (secretKeyRef) return `secret ${secretKeyRef.name}/${secretKeyRef.key}`;
+  if (configMapKeyRef) return `config map ${configMapKeyRef.name}/${configMapKeyRef.key}`;
+  return valueFrom === undefined ? value : canonicalJson(valueFrom);
 }

@@ -47,12 +47,7 @@ export {
   type RunningSpec,
   rollbackTarget,
 } from './rollback-target.ts';
-export { type RolloutFields, readRolloutFields } from './rollout-fields.ts';
-export {
-  containerOf,
-  type RunningFields,
-  readRunningFields,
-} from './running-fields.ts';
+export { readRolloutFields, readRunningFields } from './running-fields.ts';
 export { isEquivalent, isSameSpec, runsTheSame } from './same-spec.ts';
 export { toService } from './service-manifest.ts';
 export { memberPath, within } from './spec-problem.ts';

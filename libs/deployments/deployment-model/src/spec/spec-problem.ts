@@ -11,17 +11,17 @@ export function memberPath(parent: string, name: string): string {
 /** A problem for each item whose key occurs earlier in the list. Null keys are ignored. */
 export function duplicateProblems<Item>(
   items: readonly Item[],
-  keyOf: (item: Item) => string | null,
-  fieldOf: (index: number) => string,
+  getKey: (item: Item) => string | null,
+  getField: (index: number) => string,
   what: string,
 ): readonly SpecProblem[] {
   const seen = new Set<string>();
   return items.flatMap((item, index) => {
-    const key = keyOf(item);
+    const key = getKey(item);
     if (key === null) return [];
     const repeated = seen.has(key);
     seen.add(key);
-    return repeated ? [{ field: fieldOf(index), message: `repeats the ${what} ${key}` }] : [];
+    return repeated ? [{ field: getField(index), message: `repeats the ${what} ${key}` }] : [];
   });
 }
 

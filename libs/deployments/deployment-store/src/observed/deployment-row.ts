@@ -57,6 +57,9 @@ export const writeNewer = `
          tombstone = excluded.tombstone, synced_at = now(),
          running_before_edits = CASE
            WHEN d.revision <> excluded.revision THEN NULL
+           -- Earlier versions read fewer fields, which is no edit.
+           WHEN d.running -> 'containers' IS NULL AND d.generation = excluded.generation
+           THEN d.running_before_edits
            WHEN d.running <> excluded.running THEN coalesce(d.running_before_edits, d.running)
            ELSE d.running_before_edits END,
          looks = CASE WHEN d.resource_version = excluded.resource_version THEN d.looks ELSE 0 END,

@@ -1,10 +1,5 @@
 /** The copy of the cluster's state, as the workers write it. Resource versions order the writes. */
-import type {
-  Adopted,
-  DeploymentSpec,
-  RolloutFields,
-  RunningFields,
-} from '@windlass/deployment-model';
+import type { Adopted, DeploymentSpec, PodFields } from '@windlass/deployment-model';
 import type { DeploymentRecord } from '../requests/requests.ts';
 
 export type ObservedStore = {
@@ -71,7 +66,7 @@ export type ObservedDeployment = Omit<
   /** The windlass.dev/installation annotation. Null if it is absent. */
   readonly installation: string | null;
   /** What its pods run. Differs from the revision's spec after changes outside of Windlass. */
-  readonly running: RunningFields & Partial<RolloutFields>;
+  readonly running: PodFields;
   /** Hash of the whole pod spec. */
   readonly podHash: string;
   /** Of the container that the health refers to, if it has exited. */

@@ -81,8 +81,10 @@ SELECT spec, pod_hash AS "podHash", to_jsonb(revisions) AS revisions, ${hasCrash
 
 /** Earlier versions of Windlass read working specs from the cluster, so their variables don't name their databases. */
 const variablesStatement = `
-SELECT spec -> 'env' AS env, spec -> 'initContainers' AS "initContainers" FROM revisions
+SELECT spec -> 'env' AS env, spec -> 'initContainers' AS "initContainers",
+       spec -> 'containers' AS containers
+  FROM revisions
  WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS'
- GROUP BY 1, 2
+ GROUP BY 1, 2, 3
  ORDER BY max(revision) DESC
  LIMIT ${workingSpecsMax}`;

@@ -1,5 +1,7 @@
 /** Fields that need other fields. Kubernetes would accept them without, but do something else. */
 import type { SpecProblem } from '@windlass/base';
+import { type ContainerFields, listOtherContainers } from '../../pod/index.ts';
+import { within } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';
 
 /**
@@ -20,16 +22,27 @@ function incompleteIngress({ ingress, service }: DeploymentSpec): readonly SpecP
 }
 
 /** Others may have added further volumes to the pods, which the policy has never seen. */
-function unknownVolumes({
-  initContainers = [],
-  volumes = [],
-}: DeploymentSpec): readonly SpecProblem[] {
-  const known = new Set(volumes.map(({ name }) => name));
-  return initContainers.flatMap(({ volumeMounts = [] }, container) =>
-    volumeMounts.flatMap(({ name }, mount) => {
-      if (known.has(name)) return [];
-      const field = `initContainers[${container}].volumeMounts[${mount}].name`;
-      return [{ field, message: `must be the name of one of the volumes, not ${name}` }];
-    }),
-  );
+function unknownVolumes(spec: DeploymentSpec): readonly SpecProblem[] {
+  const known = new Set(spec.volumes?.map(({ name }) => name));
+  const check = (container: Pick<ContainerFields, 'env' | 'volumeDevices' | 'volumeMounts'>) => {
+    const { env = [], volumeDevices = [], volumeMounts = [] } = container;
+    return [
+      ...volumeMounts.map(({ name }, index) => ({ name, field: `volumeMounts[${index}].name` })),
+      ...volumeDevices.map(({ name }, index) => ({ name, field: `volumeDevices[${index}].name` })),
+      ...env.map(({ valueFrom }, index) => ({
+        name: valueFrom?.fileKeyRef?.volumeName,
+        field: `env[${index}].valueFrom.fileKeyRef.volumeName`,
+      })),
+    ]
+      .filter(({ name }) => name !== undefined && !known.has(name))
+      .map(({ name, field }) => ({
+        field,
+        message: `must be the name of one of the volumes, not ${name}`,
+      }));
+  };
+  const others = listOtherContainers(spec);
+  return [
+    ...check(spec),
+    ...others.flatMap(({ container, field }) => within(field, check(container))),
+  ];
 }

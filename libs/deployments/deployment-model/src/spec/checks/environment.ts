@@ -11,7 +11,11 @@ export function environmentProblems({
   return [
     ...env.flatMap((variable, index) => [
       ...nameProblems(variable.name, `env[${index}].name`),
-      ...exactlyOneProblem(variable, ['value', 'secretKeyRef', 'configMapKeyRef'], `env[${index}]`),
+      ...exactlyOneProblem(
+        variable,
+        ['value', 'secretKeyRef', 'configMapKeyRef', 'valueFrom'],
+        `env[${index}]`,
+      ),
     ]),
     // Kubernetes accepts duplicates and uses the last one. But others then can't use server-side apply on the object.
     ...duplicateProblems(

@@ -28,14 +28,15 @@ export function portProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   ];
 }
 
-/** The port names that probes and the Service can refer to. */
-export function portNames(spec: DeploymentSpec): ReadonlySet<string> {
-  return new Set((spec.ports ?? []).flatMap((port) => port.name ?? []));
+export function portNames(
+  ...containers: readonly Pick<DeploymentSpec, 'ports'>[]
+): ReadonlySet<string> {
+  return new Set(containers.flatMap(({ ports = [] }) => ports.flatMap((port) => port.name ?? [])));
 }
 
 function serviceProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   const ports = spec.service?.ports ?? [];
-  const known = portNames(spec);
+  const known = portNames(spec, ...(spec.containers ?? []), ...(spec.initContainers ?? []));
   return [
     ...ports.flatMap((port, index) => {
       const field = `service.ports[${index}]`;

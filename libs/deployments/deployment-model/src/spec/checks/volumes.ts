@@ -1,63 +1,76 @@
 /** Volumes and where they are mounted. */
-
 import { canonicalJson, parseQuantityNanos, type SpecProblem } from '@windlass/base';
-import type { VolumeMount } from '@windlass/kube-types';
-import type { Volume } from '../../pod/index.ts';
-import { duplicateProblems, exactlyOneProblem } from '../spec-problem.ts';
-import type { DeploymentSpec } from '../types.ts';
+import { mountNames } from '../../pod/field-names.ts';
+import { split } from '../../pod/fields.ts';
+import type { PodFields, Volume } from '../../pod/index.ts';
+import { duplicateProblems, within } from '../spec-problem.ts';
 
-export function volumeProblems(spec: DeploymentSpec): readonly SpecProblem[] {
+export function volumeProblems(spec: PodFields): readonly SpecProblem[] {
   const volumes = spec.volumes ?? [];
   return [
-    ...volumes.flatMap((volume, index) => oneVolumeProblems(volume, `volumes[${index}]`)),
+    ...volumes.flatMap((volume, index) => checkVolume(volume, `volumes[${index}]`)),
     ...duplicateProblems(
       volumes,
       (volume) => (isFurtherMount(volume, volumes) ? null : volume.name),
       (index) => `volumes[${index}].name`,
       'name',
     ),
-    ...duplicateProblems(
-      volumes,
-      (volume) => volume.mountPath ?? null,
-      (index) => `volumes[${index}].mountPath`,
-      'path',
-    ),
+    ...mountProblems(spec),
   ];
 }
 
 /** A volume can be mounted several times, for example with different sub-paths. */
 function isFurtherMount(volume: Volume, volumes: readonly Volume[]): boolean {
   const first = volumes.find(({ name }) => name === volume.name) ?? volume;
-  return first !== volume && sourceOf(first) === sourceOf(volume);
+  const [left, right] = [first, volume].map((each) => canonicalJson(split(each, mountNames)[1]));
+  return first !== volume && left === right;
 }
 
-function sourceOf({ configMap, secret, emptyDir }: Volume): string {
-  return canonicalJson([configMap ?? null, secret ?? null, emptyDir ?? null]);
+/** The mounts of one container. */
+export function mountProblems(
+  container: Pick<PodFields, 'volumes' | 'volumeMounts'>,
+): readonly SpecProblem[] {
+  const mounts = (['volumes', 'volumeMounts'] as const).flatMap((list) =>
+    (container[list] ?? []).map((mount, index) => ({ ...mount, field: `${list}[${index}]` })),
+  );
+  return [
+    ...mounts.flatMap((mount) => within(mount.field, checkMount(mount))),
+    ...duplicateProblems(
+      mounts,
+      (mount) => mount.mountPath ?? null,
+      (index) => `${mounts[index]?.field}.mountPath`,
+      'path',
+    ),
+  ];
 }
 
-export function mountProblems(mount: Partial<VolumeMount>, field: string): readonly SpecProblem[] {
+function checkMount({ mountPath = '/', subPath = '' }: Volume): readonly SpecProblem[] {
   const problems: SpecProblem[] = [];
-  if (mount.mountPath?.startsWith('/') === false) {
-    problems.push({ field: `${field}.mountPath`, message: 'must be an absolute path' });
-  }
-  if (mount.mountPath?.includes(':')) {
-    problems.push({ field: `${field}.mountPath`, message: "must not contain ':'" });
-  }
-  const subPath = mount.subPath ?? '';
+  if (!mountPath.startsWith('/'))
+    problems.push({ field: 'mountPath', message: 'must be an absolute path' });
+  if (mountPath.includes(':'))
+    problems.push({ field: 'mountPath', message: "must not contain ':'" });
   if (subPath.startsWith('/') || subPath.split('/').includes('..')) {
-    const message = "must be a relative path without '..'";
-    problems.push({ field: `${field}.subPath`, message });
+    problems.push({ field: 'subPath', message: "must be a relative path without '..'" });
   }
   return problems;
 }
 
-function oneVolumeProblems(volume: Volume, field: string): readonly SpecProblem[] {
-  const problems = [
-    ...exactlyOneProblem(volume, ['configMap', 'secret', 'emptyDir'], field),
-    ...mountProblems(volume, field),
-  ];
-  const sizeLimit = volume.emptyDir?.sizeLimit;
-  if (sizeLimit !== undefined && parseQuantityNanos(sizeLimit) === null) {
+function checkVolume(volume: Volume, field: string): readonly SpecProblem[] {
+  const [mount = [], sources = []] = split(volume, mountNames).map((each) => Object.keys(each));
+  const problems: SpecProblem[] = [];
+  if (sources.length !== 1) {
+    const found = sources.length === 0 ? 'none is' : `${sources.join(' and ')} are`;
+    problems.push({
+      field,
+      message: `must set exactly one source, such as configMap, secret or emptyDir; ${found} set`,
+    });
+  }
+  const option = mount.find((name) => name !== 'name');
+  if (option !== undefined && volume.mountPath === undefined) {
+    problems.push({ field: `${field}.mountPath`, message: `is required if ${option} is set` });
+  }
+  if (parseQuantityNanos(volume.emptyDir?.sizeLimit ?? '0') === null) {
     const message = 'must be a quantity such as 64Mi, at least 0';
     problems.push({ field: `${field}.emptyDir.sizeLimit`, message });
   }

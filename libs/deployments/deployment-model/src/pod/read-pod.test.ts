@@ -1,21 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { toDeployment } from './deployment-manifest.ts';
-import { readRunningFields } from './running-fields.ts';
-import type { DeploymentSpec } from './types.ts';
+import { readPod } from './read-pod.ts';
+import { toPod } from './to-pod.ts';
+import type { PodFields } from './types.ts';
 
-const identity = {
-  identifier: 'web',
-  namespace: 'default',
-  userId: 'ada',
-  userLabel: 'ada',
-  requestId: 'r-1',
-  installation: 'i-1',
-  revision: 1,
-};
-
-describe('readRunningFields', () => {
-  it('is the reverse of the manifest', () => {
-    const pods: Omit<DeploymentSpec, 'replicas'> = {
+describe('readPod', () => {
+  it('is the reverse of toPod', () => {
+    const pods: PodFields = {
       image: 'nginx:1.28',
       command: ['nginx'],
       args: ['-v'],
@@ -60,6 +50,14 @@ describe('readRunningFields', () => {
           securityContext: { runAsUser: 0 },
         },
       ],
+      containers: [
+        { name: 'proxy', image: 'proxy:1', imagePullPolicy: 'Always', securityContext: {} },
+      ],
+      lifecycle: { preStop: { sleep: { seconds: 5 } } },
+      containerSecurityContext: { runAsUser: 8 },
+      containerRestartPolicy: 'Always',
+      podResources: { limits: { cpu: '2' } },
+      affinity: {},
       nodeSelector: { disk: 'ssd' },
       tolerations: [{ key: 'gpu', operator: 'Exists', effect: 'NoSchedule' }],
       serviceAccountName: 'web',
@@ -68,12 +66,20 @@ describe('readRunningFields', () => {
       labels: { team: 'shop' },
       annotations: { 'example.com/inject': 'on' },
     };
-    const { template } = toDeployment({ ...pods, replicas: 1 }, identity).spec;
+    const template = toPod(pods, 'web');
     expect(template.spec.volumes).toHaveLength(3);
-    expect(readRunningFields(template, 'web')).toEqual(pods);
+    expect(template.spec).toMatchObject({
+      containers: [
+        { restartPolicy: 'Always', securityContext: { runAsUser: 8, privileged: false } },
+        { name: 'proxy' },
+      ],
+      resources: pods.podResources,
+      securityContext: { runAsUser: 7 },
+    });
+    expect(readPod(template, 'web')).toEqual(pods);
   });
 
-  it('leaves out defaults, other containers, and what a spec cannot have', () => {
+  it('only leaves out defaults and reserved names', () => {
     const probe = { httpGet: { path: '/', port: 80, scheme: 'HTTP' }, timeoutSeconds: 1 };
     const fieldRef = { apiVersion: 'v1', fieldPath: 'status.podIP' };
     const ours = {
@@ -92,13 +98,29 @@ describe('readRunningFields', () => {
       terminationGracePeriodSeconds: 30,
     };
     const metadata = { annotations: { 'kubectl.kubernetes.io/restartedAt': '2026-12-21' } };
-    const set = Object.entries(readRunningFields({ metadata, spec: pod }, 'web')).filter(
-      ([, value]) => value !== null,
-    );
-    expect(Object.fromEntries(set)).toEqual({
+    expect(readPod({ metadata, spec: pod }, 'web')).toEqual({
       image: 'nginx:1.28',
-      env: [{ name: 'EMPTY', value: '' }],
+      env: [
+        { name: 'EMPTY', value: '' },
+        { name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } },
+      ],
       livenessProbe: { httpGet: { port: 80 } },
+      containers: [pod.containers[0]],
+      initContainers: pod.initContainers,
+      volumes: [{ ...pod.volumes[0], mountPath: '/data' }],
     });
+  });
+
+  it.each([
+    ['ab', 'ba', true],
+    ['abc', 'ac', false],
+    ['ab', 'aba', false],
+  ])('keeps the order of the volumes %s and the mounts %s', (names, mounted, isSeparate) => {
+    const volumes = names.split('').map((name) => ({ name, emptyDir: {} }));
+    const volumeMounts = mounted.split('').map((name, index) => ({ name, mountPath: `/${index}` }));
+    const spec = { containers: [{ name: 'web', image: 'web:1', volumeMounts }], volumes };
+    const fields = readPod({ spec }, 'web');
+    expect('volumeMounts' in fields).toBe(isSeparate);
+    expect(toPod(fields, 'web').spec).toEqual(spec);
   });
 });

@@ -1,0 +1,31 @@
+/** Init containers and sidecars. They have the same rules as the main container. */
+import type { SpecProblem } from '@windlass/base';
+import { type ContainerFields, listOtherContainers } from '../../pod/index.ts';
+import { duplicateProblems, within } from '../spec-problem.ts';
+import type { DeploymentSpec } from '../types.ts';
+import { environmentProblems } from './environment.ts';
+import { resourceProblems } from './resources.ts';
+import { securityProblems } from './security.ts';
+import { mountProblems } from './volumes.ts';
+
+export function containerProblems(spec: DeploymentSpec): readonly SpecProblem[] {
+  const others = listOtherContainers(spec);
+  return [
+    ...others.flatMap(({ container, field }) => within(field, checkContainer(container))),
+    ...duplicateProblems(
+      others,
+      ({ container }) => container.name,
+      (index) => `${others[index]?.field}.name`,
+      'name',
+    ),
+  ];
+}
+
+function checkContainer(container: ContainerFields): readonly SpecProblem[] {
+  return [
+    ...environmentProblems(container),
+    ...resourceProblems(container),
+    ...securityProblems(container),
+    ...mountProblems({ volumeMounts: container.volumeMounts ?? [] }),
+  ];
+}
