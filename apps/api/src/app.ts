@@ -285,6 +285,7 @@ function toSafetyPolicy(settings: ApiSettings): SafetyPolicy {
         : settings.namespaceAllowList,
     ownNamespace: settings.ownNamespace,
     secretsShared: settings.sharedSecrets,
+    podFieldsAllowed: settings.podFieldsAllowed,
     metadataAllowed: settings.metadataAllowList,
     serviceTypesAllowed: settings.serviceTypes,
   };

@@ -14,7 +14,7 @@ import {
   setting,
   telemetrySettings,
 } from '@windlass/config';
-import { imagePatternProblem } from '@windlass/deployment-model';
+import { checkImagePattern } from '@windlass/deployment-model';
 import { allowedHostPattern } from './auth/allowed-hosts.ts';
 import { jwtAlgorithms } from './auth/jwt-mode.ts';
 import { isAddressRange, isLoopback } from './auth/trusted-proxies.ts';
@@ -187,6 +187,14 @@ const safetySettings = {
     itemForm: 'names, `*` as a wildcard',
     description:
       "Secrets and service accounts that all users' deployments can use. They can always use the Secrets of their owner's databases, and the account `default`. In a team's namespace, they can use all.",
+  }),
+  podFieldsAllowed: setting.list({
+    env: 'POD_FIELDS_ALLOWED',
+    default: [],
+    itemPattern: /^[A-Za-z*][A-Za-z0-9*]*$/,
+    itemForm: 'field names, `*` as a wildcard',
+    description:
+      'Fields of a pod that all users can set, in addition to the harmless ones, such as `priorityClassName`, `csi` or `nfs`. They can then have any value.',
   }),
   metadataAllowList: setting.list({
     env: 'METADATA_ALLOW_LIST',
@@ -390,7 +398,7 @@ function imagePatternProblems(given: {
   readonly imageAllowList: readonly string[];
 }): readonly SettingProblem[] {
   return given.imageAllowList.flatMap((pattern) => {
-    const problem = imagePatternProblem(pattern);
+    const problem = checkImagePattern(pattern);
     if (problem === null) return [];
     return [{ env: 'IMAGE_ALLOW_LIST', message: `${JSON.stringify(pattern)} ${problem}` }];
   });

@@ -1,7 +1,7 @@
 /** Decides in which namespaces users may create resources. */
 import {
+  checkNamespace,
   type NamespaceContext,
-  namespaceViolations,
   type SafetyPolicy,
 } from '@windlass/deployment-model';
 import type { WindlassError } from '@windlass/errors';
@@ -12,7 +12,7 @@ import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
 export type NamespaceAdmission = (context: NamespaceContext) => WindlassError | null;
 
 export function createNamespaceAdmission(policy: SafetyPolicy): NamespaceAdmission {
-  return (context) => toPolicyError(namespaceViolations(context, policy).map(violationProblem));
+  return (context) => toPolicyError(checkNamespace(context, policy).map(violationProblem));
 }
 
 /** What the policy must know about a namespace and the caller. Part of every `PolicyContext`. */

@@ -1,6 +1,6 @@
 /** With `from`, the user claims that a tool no longer manages a Deployment. This verifies it. */
 import { isManaged, labelNames } from '@windlass/base';
-import { managingTool, Tool, toolTitles } from '@windlass/deployment-model';
+import { findManagingTool, Tool, toolTitles } from '@windlass/deployment-model';
 import { type Deployment, type KubeClient, KubeError, secrets } from '@windlass/kube';
 import { clusterDeadlineMs } from '../cluster/connection.ts';
 
@@ -12,7 +12,7 @@ export async function findAdoptionWarning(
   kube: KubeClient,
   live: Deployment,
 ): Promise<string | null> {
-  const tool = managingTool(live);
+  const tool = findManagingTool(live);
   const { labels = {}, annotations = {} } = live.metadata;
   const manager = isManaged(live.metadata) ? undefined : labels[labelNames.managedBy];
   const title = tool === null ? manager : toolTitles[tool];

@@ -1,11 +1,6 @@
 /** Changes an existing deployment: a patch, an operation or a deletion. Each one adds a revision. */
 import { fail, ok, type Result } from '@windlass/base';
-import {
-  Operation,
-  operationChange,
-  type SpecChange,
-  secretNames,
-} from '@windlass/deployment-model';
+import { Operation, operationChange, type SpecChange } from '@windlass/deployment-model';
 import {
   addRevision,
   type CurrentRequest,
@@ -95,19 +90,18 @@ async function planChange(
   change: Change,
 ): Promise<Result<SpecChange, WindlassError>> {
   const { spec, isDeployed } = current;
-  /** If the Deployment doesn't exist, any change creates it, so all of its Secrets are new. */
-  const admit = async (planned: SpecChange, newSecrets: readonly string[]) => {
-    const secrets = isDeployed ? newSecrets : [...newSecrets, ...secretNames(spec)];
-    const error = await admitChange(deps, tx, caller, current, planned, secrets);
+  const admit = async (planned: SpecChange) => {
+    const error = await admitChange(deps, tx, caller, current, planned);
     return error === null ? ok(planned) : fail(error);
   };
-  const admitIfAbsent = (planned: SpecChange) => (isDeployed ? ok(planned) : admit(planned, []));
+  // If the Deployment doesn't exist, any change creates it.
+  const admitIfAbsent = (planned: SpecChange) => (isDeployed ? ok(planned) : admit(planned));
   switch (change.operation) {
     case Operation.Update: {
       const error = change.checkNamespace(current.namespace);
       if (error !== null) return fail(error);
       const patched = applyPatch(current, change.filled, change.validateSpec);
-      return patched.ok ? admit(patched.value, secretNames(change.filled)) : patched;
+      return patched.ok ? admit(patched.value) : patched;
     }
     case Operation.Scale:
       return admitIfAbsent(operationChange('SCALE', spec, change.body));
@@ -121,7 +115,7 @@ async function planChange(
       const restored = await findRollbackSpec(tx, current, revision);
       if (restored === null) throw noRollbackTarget(current, revision);
       // The policy may have changed since that revision.
-      return admit(operationChange('ROLLBACK', spec, restored), secretNames(restored.spec));
+      return admit(operationChange('ROLLBACK', spec, restored));
     }
     case Operation.Delete:
       return ok({ spec, patch: {} });

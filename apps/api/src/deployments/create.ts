@@ -1,6 +1,6 @@
 /** Creates a deployment: checks it, then saves its request with the first revision. */
 import { newUuid } from '@windlass/base';
-import { type Adopted, type DeploymentSpec, secretNames } from '@windlass/deployment-model';
+import { type Adopted, type DeploymentSpec, listObjectNames } from '@windlass/deployment-model';
 import type { AcceptOutcome } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
 import type { WriteContext } from '@windlass/postgres';
@@ -64,7 +64,7 @@ export async function checkCreation(
 ): Promise<Creation> {
   const withDefaults = { ...fields, replicas: fields.replicas ?? replicasDefault };
   const { filled: spec, checkNamespace } = await fillVariables(deps, caller, withDefaults);
-  const owners = await deps.readDatabaseOwners([...secretNames(spec), identifier]);
+  const owners = await deps.readDatabaseOwners([...listObjectNames(spec), identifier]);
   const databaseOwners = classifyOwners(caller.userId, owners);
   const context = { ...buildNamespaceContext(caller, namespace), databaseOwners, present: [] };
   const rejection =

@@ -26,9 +26,9 @@ export type DeploymentDeps = {
   /**
    * For the checks of an adoption that `admission` doesn't cover: its namespace and its pod spec.
    */
-  readonly policy: Pick<SafetyPolicy, 'podSecurity' | 'ownNamespace'>;
+  readonly policy: SafetyPolicy;
   /**
-   * The owners of the databases that these Secrets, accounts or Services belong to. A deployment
+   * The owners of the databases that these Secrets, accounts, claims or Services belong to. A deployment
    * must not use those of another user, or take the name of such a Service.
    */
   readonly readDatabaseOwners: (

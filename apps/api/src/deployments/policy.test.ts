@@ -9,6 +9,7 @@ const admit = createAdmission({
   namespacesAllowed: ['default', 'team-*'],
   ownNamespace: null,
   secretsShared: [],
+  podFieldsAllowed: [],
   metadataAllowed: [],
   serviceTypesAllowed: [],
 });

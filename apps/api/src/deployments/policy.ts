@@ -6,12 +6,14 @@
 import {
   checkIdentifier,
   checkPolicy,
+  checkSelectorLabels,
   checkSpec,
   type DeploymentSpec,
+  listObjectNames,
   type PolicyContext,
+  predictPod,
   type SafetyPolicy,
   type SpecChange,
-  selectorLabelProblems,
 } from '@windlass/deployment-model';
 import type { CurrentRequest } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
@@ -50,26 +52,25 @@ export function createAdmission(policy: SafetyPolicy): Admission {
   };
 }
 
-/**
- * Checks a change of an existing deployment. Null if it is accepted.
- *
- * @param secrets the Secrets and accounts that the change names
- */
+/** Checks a change of an existing deployment. Null if it is accepted. */
 export async function admitChange(
   deps: DeploymentDeps,
   tx: Transaction,
   caller: Caller,
   current: CurrentRequest,
   { spec, patch }: SpecChange,
-  secrets: readonly string[],
 ): Promise<WindlassError | null> {
-  const problems = current.adopted === null ? [] : selectorLabelProblems(current.adopted, spec);
+  const problems = current.adopted === null ? [] : checkSelectorLabels(current.adopted, spec);
   if (problems.length > 0) return invalidChange(problems);
-  const owners = await deps.readDatabaseOwners(secrets, tx);
+  const { running, isDeployed } = current;
+  const after = predictPod(running, { before: current.spec, after: spec, patch });
+  const names = new Set([spec, after].flatMap(listObjectNames));
+  const owners = await deps.readDatabaseOwners([...names], tx);
   return deps.admission(spec, current.identifier, {
     ...buildNamespaceContext(caller, current.namespace),
     databaseOwners: classifyOwners(current.userId, owners),
     present: findPresent(current, patch),
+    ...(isDeployed && running.image !== undefined && { pods: { before: running, after } }),
   });
 }
 

@@ -2,13 +2,7 @@
  * Creates a deployment, or updates it if it differs from the body. `planPut` of deployment-model
  * decides what an update changes.
  */
-import {
-  isDeleted,
-  Operation,
-  planPut,
-  RequestStatus,
-  secretNames,
-} from '@windlass/deployment-model';
+import { isDeleted, Operation, planPut, RequestStatus } from '@windlass/deployment-model';
 import {
   addRevision,
   type ChangeInput,
@@ -96,7 +90,7 @@ function updateExisting(
     if (blocked !== null) return blocked;
     const error =
       checkNamespace(record.namespace) ??
-      (await admitChange(deps, tx, command.caller, current, change, secretNames(spec)));
+      (await admitChange(deps, tx, command.caller, current, change));
     if (error !== null) return { kind: 'rejected', error };
     return addRevision(tx, locked, input, change);
   });

@@ -2,12 +2,14 @@
 import { fail, isManaged, ok, type Result, required } from '@windlass/base';
 import {
   type Adopted,
-  type AdoptionRefusal,
-  adoptionNamespaceViolations,
+  type AdoptionRejection,
+  checkAdopter,
   checkAdoption,
   type DeploymentSpec,
+  listObjectNames,
   type Ownership,
   readOwnership,
+  readPod,
 } from '@windlass/deployment-model';
 import { type CurrentRequest, computePodHash, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
@@ -21,6 +23,7 @@ import { findAdoptionWarning } from './adoption-warning.ts';
 import { type SpecValidator, toFieldProblem } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { identifierTaken } from './errors.ts';
+import { classifyOwners } from './policy.ts';
 import type { AdoptBody } from './schemas/adoption.ts';
 
 export type AdoptInput = {
@@ -60,14 +63,15 @@ export async function readAdoption(
   const title = `Deployment ${namespace}/${name}`;
   if (live === null) throw new WindlassError('not-found', `The cluster has no ${title}.`);
   const installation = await deps.installation();
-  const { podSecurity } = deps.policy;
-  const isAdmin = caller.role === 'admin';
+  const pod = readPod(live.spec?.template ?? {}, '');
+  const owners = await deps.readDatabaseOwners([...listObjectNames(pod), identifier]);
   const checked = checkAdoption(live, {
     container,
     from,
     installation,
-    podSecurity,
-    isAdmin,
+    policy: deps.policy,
+    databaseOwners: classifyOwners(caller.userId, owners),
+    isAdmin: caller.role === 'admin',
     ...takeover,
   });
   if (!checked.ok) return fail(toError(checked.error, title));
@@ -85,7 +89,6 @@ export async function readAdoption(
     const detail = `The ${title} has values that Windlass does not support. Change them with kubectl first.`;
     return fail(invalid(detail, (validateSpec.errors ?? []).map(toFieldProblem)));
   }
-  const owners = await deps.readDatabaseOwners([identifier]);
   const rejection =
     deps.admission(spec, identifier, { ...context, databaseOwners: new Map(), present: [spec] }) ??
     // As for a creation: a later Service would have this name.
@@ -117,7 +120,7 @@ export function checkAdoptionNamespace(
   namespace: string,
 ): WindlassError | null {
   const context = buildNamespaceContext(caller, namespace);
-  const violations = adoptionNamespaceViolations(context, caller.role === 'admin', policy);
+  const violations = checkAdopter(context, caller.role === 'admin', policy);
   return toPolicyError(violations.map(violationProblem));
 }
 
@@ -136,7 +139,7 @@ export async function readServiceRequest(
   return readOwnership(service.metadata).requestId;
 }
 
-function toError(rejection: AdoptionRefusal, title: string): WindlassError {
+function toError(rejection: AdoptionRejection, title: string): WindlassError {
   switch (rejection.kind) {
     case 'conflict':
       return new WindlassError('conflict', `The ${title} ${rejection.message}`);

@@ -1,6 +1,6 @@
 /** Replays dead letters: each replay adds a revision with the same change. */
 
-import { Operation, secretNames } from '@windlass/deployment-model';
+import { Operation } from '@windlass/deployment-model';
 import {
   addReplay,
   lockDeadLetter,
@@ -110,6 +110,6 @@ async function admitReplay(
   if (operation === Operation.Unadopt) return checkUnadoption(deps, caller, current);
   return (
     (operation === Operation.Adopt ? checkAdoptionNamespace(deps, caller, namespace) : null) ??
-    admitChange(deps, tx, caller, current, change, secretNames(change.spec))
+    admitChange(deps, tx, caller, current, change)
   );
 }

@@ -8,13 +8,13 @@
  * read.
  */
 import {
+  checkHost,
   type DeploymentIdentity,
   dependencyProblems,
-  hostViolations,
   type PlannedCall,
   planDeletion,
   planRevision,
-  podSecretNames,
+  readPod,
   secretNames,
   type WantedChange,
 } from '@windlass/deployment-model';
@@ -27,6 +27,7 @@ import {
   type KubeClient,
   KubeError,
   type KubeObject,
+  type PodTemplate,
   toUserLabel,
 } from '@windlass/kube';
 import type { TeamStore } from '@windlass/postgres';
@@ -109,24 +110,24 @@ function addsBackupSecret(
   return secretNames(changed).some((name) => `${namespace}/${name}` === backupSecret);
 }
 
-/** Adoptions and rollbacks take whole pod templates, which have more ways to read a Secret. */
+/** Adoptions and rollbacks take whole pod templates from the cluster, so the change doesn't show their Secrets. */
 function takesOverBackupSecret(
   { namespace, operation }: ClaimedRevision,
   { deployment, formerTemplate }: DeploymentState,
   backupSecret: string | null,
 ): boolean {
-  const readsSecret = (pod: unknown) =>
-    podSecretNames(pod).some((name) => `${namespace}/${name}` === backupSecret);
-  const present = deployment?.spec?.template?.spec;
+  const readsSecret = (pod?: PodTemplate | null) =>
+    secretNames(readPod(pod ?? {}, '')).some((name) => `${namespace}/${name}` === backupSecret);
+  const present = deployment?.spec?.template;
   if (operation === 'ADOPT') return readsSecret(present);
-  return readsSecret(formerTemplate?.spec) && !readsSecret(present);
+  return readsSecret(formerTemplate) && !readsSecret(present);
 }
 
 /**
  * The team may have lost the host while the change was queued. And the API lets a deployment keep
  * its host, but can't know whether the Ingress was deleted or edited.
  */
-async function checkHost(
+async function checkLostHost(
   { teams }: AttemptDeps,
   { namespace, spec }: ClaimedRevision,
   { ingress: live }: DeploymentState,
@@ -141,7 +142,7 @@ async function checkHost(
     (http?.paths ?? []).map(({ path = '/' }) => ({ ingress: { host, path } })),
   );
   const team = { isOpen: true, hosts: found.hosts };
-  const [violation] = hostViolations(spec, { namespace, team, present });
+  const [violation] = checkHost(spec, { namespace, team, present });
   if (violation === undefined) return null;
   const message = `The Ingress is no longer allowed: ${violation.field} ${violation.message}.`;
   return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
@@ -183,7 +184,7 @@ async function readAndWrite(
   const plan = planRevision(change, state);
   if (plan.kind === 'obstacle') return toObstacleOutcome(plan);
   if (takesOverBackupSecret(claim, state, deps.backupSecret)) return rejectBackupSecret(deps);
-  const lostHost = await checkHost(deps, claim, state, plan.calls);
+  const lostHost = await checkLostHost(deps, claim, state, plan.calls);
   if (lostHost !== null) return lostHost;
   if (operation !== 'ADOPT' && state.deployment !== null) await deps.recordFound(state.deployment);
   if (!(await deps.holdsClaim())) return nothingToDo;

@@ -1,16 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { live } from '../changes/testing/plan.ts';
+import type { PodPolicy } from '../policy/index.ts';
 import { type AdoptionInput, checkAdoption } from './check-adoption.ts';
-import { adoptionNamespaceViolations } from './namespace.ts';
-import { podSecretNames } from './pod-secrets.ts';
+import { checkAdopter } from './namespace.ts';
 
 const app = { name: 'app', image: 'shop:1' };
 const proxy = { name: 'proxy', image: 'envoy:1' };
+const policy: PodPolicy = {
+  podSecurity: 'baseline',
+  imagesAllowed: [],
+  imageVersionRequired: false,
+  secretsShared: [],
+  podFieldsAllowed: [],
+};
 const input: AdoptionInput = {
   container: null,
   from: null,
   installation: 'i-1',
-  podSecurity: 'baseline',
+  policy,
+  databaseOwners: new Map([['orders-x7k2p-1', 'self']]),
   isAdmin: false,
 };
 
@@ -113,8 +121,12 @@ describe('conflicts', () => {
 describe('Pod Security', () => {
   const sidecar = (fields: object) => ({ containers: [app, { ...proxy, ...fields }] });
   const secured = (securityContext: object) => sidecar({ securityContext });
-  const brokenBy = (edit: object, podSecurity: AdoptionInput['podSecurity']) => {
-    const checked = check(edit, { container: 'app', podSecurity });
+  const brokenBy = (edit: object, podSecurity: PodPolicy['podSecurity']) => {
+    const checked = check(edit, {
+      container: 'app',
+      policy: { ...policy, podSecurity },
+      isAdmin: true,
+    });
     const violations = 'violations' in checked ? checked.violations : [];
     return violations.map(({ field }) => field.replace('spec.template.', ''));
   };
@@ -152,12 +164,12 @@ describe('Pod Security', () => {
       'containers[1].securityContext.appArmorProfile.type',
       secured({ appArmorProfile: { type: 'Unconfined' } }),
     ],
-  ])('baseline refuses %s', (field, pod) => {
+  ])('baseline rejects %s', (field, pod) => {
     expect(brokenBy(withPod(pod), 'baseline')).toEqual([`spec.${field}`]);
     expect(brokenBy(withPod(pod), 'privileged')).toEqual([]);
   });
 
-  it('baseline refuses an annotation that turns off AppArmor', () => {
+  it('baseline rejects an annotation that turns off AppArmor', () => {
     const name = 'container.apparmor.security.beta.kubernetes.io/app';
     const annotated = (value: string) => withPod({}, { annotations: { [name]: value } });
     expect(brokenBy(annotated('unconfined'), 'baseline')).toEqual([
@@ -176,7 +188,7 @@ describe('Pod Security', () => {
       ],
       volumes: [{ persistentVolumeClaim: {} }, { nfs: {} }],
     };
-    const settings = ['runAsUser', 'allowPrivilegeEscalation', 'runAsNonRoot', 'capabilities.drop'];
+    const settings = ['allowPrivilegeEscalation', 'runAsNonRoot', 'runAsUser', 'capabilities.drop'];
     expect(brokenBy(withPod(pod), 'restricted')).toEqual([
       'spec.volumes[1]',
       ...settings.map((name) => `spec.containers[1].securityContext.${name}`),
@@ -193,22 +205,66 @@ describe('reserved nodes', () => {
     ['nodeName', { nodeName: 'control-plane-1' }],
     ['priorityClassName', { priorityClassName: 'system-node-critical' }],
   ])('only admins adopt pods with this %s', (field, pod) => {
-    expect(check(withPod(pod), { podSecurity: 'privileged' })).toMatchObject({
+    expect(
+      check(withPod(pod), {
+        policy: { ...policy, podSecurity: 'privileged', podFieldsAllowed: ['*'] },
+      }),
+    ).toMatchObject({
       violations: [{ rule: 'Reserved Nodes', field: `spec.template.spec.${field}` }],
     });
     expect(check(withPod(pod), { isAdmin: true })).toMatchObject({ container: 'app' });
   });
+});
 
-  it('members adopt pods with other tolerations and priority classes', () => {
-    const pod = { tolerations: [ordinary], priorityClassName: 'high' };
+describe('the rest of the policy', () => {
+  const volume = (source: object) => ({ volumes: [{ name: 'data', ...source }] });
+
+  it.each([
+    ['priorityClassName', { priorityClassName: 'high' }],
+    ['volumes[0].csi', volume({ csi: { driver: 'secrets-store.csi.k8s.io' } })],
+    [
+      'volumes[0].persistentVolumeClaim.claimName',
+      volume({ persistentVolumeClaim: { claimName: 'orders-x7k2p-1' } }),
+    ],
+  ])('only admins adopt pods with %s', (field, pod) => {
+    expect(check(withPod(pod))).toMatchObject({
+      violations: [{ field: `spec.template.spec.${field}` }],
+    });
+    expect(check(withPod(pod), { isAdmin: true })).toMatchObject({ container: 'app' });
+  });
+
+  it('members adopt what a team can have, with the defaults of Kubernetes', () => {
+    const pod = {
+      ...volume({ persistentVolumeClaim: { claimName: 'shop' } }),
+      tolerations: [{ key: 'gpu', operator: 'Exists' }],
+      schedulerName: 'default-scheduler',
+    };
     expect(check(withPod(pod))).toMatchObject({ container: 'app' });
+  });
+
+  it("checks a sidecar's image, except in a takeover", () => {
+    const metadata = {
+      labels: { 'app.kubernetes.io/managed-by': 'windlass' },
+      annotations: { 'windlass.dev/installation': 'i-1' },
+    };
+    const edit = { ...withPod({ containers: [proxy, app] }), metadata };
+    const more = {
+      container: 'app',
+      isAdmin: true,
+      policy: { ...policy, imagesAllowed: ['shop'] },
+    };
+    expect(check(edit, more)).toMatchObject({
+      violations: [{ field: 'spec.template.spec.containers[0].image' }],
+    });
+    const takeover = { installation: 'i-1', identifier: 'shop' };
+    expect(check(edit, { ...more, takeover })).toMatchObject({ container: 'app' });
   });
 });
 
 it('members adopt in their namespaces, and admins in all that are not reserved', () => {
   const rules = (namespace: string, isOpen: boolean | null, isAdmin = false) => {
     const team = isOpen === null ? null : { isOpen, hosts: [] };
-    const violations = adoptionNamespaceViolations({ namespace, team }, isAdmin, {
+    const violations = checkAdopter({ namespace, team }, isAdmin, {
       ownNamespace: 'windlass',
     });
     return violations.map(({ rule }) => rule);
@@ -219,20 +275,4 @@ it('members adopt in their namespaces, and admins in all that are not reserved',
     'Reserved Namespace',
     'Reserved Namespace',
   ]);
-});
-
-it('finds the Secrets of all containers and volumes', () => {
-  const pod = {
-    containers: [
-      {
-        env: [{ valueFrom: { secretKeyRef: { name: 'a' } } }],
-        envFrom: [{ secretRef: { name: 'b' } }],
-      },
-    ],
-    volumes: [
-      { name: 'x', secret: { secretName: 'c' } },
-      { projected: { sources: [{ secret: { name: 'd' } }] } },
-    ],
-  };
-  expect(podSecretNames(pod)).toEqual(['a', 'b', 'c', 'd']);
 });

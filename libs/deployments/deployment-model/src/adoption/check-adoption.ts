@@ -11,15 +11,16 @@ import {
 } from '@windlass/base';
 import type { Deployment } from '@windlass/kube-types';
 import {
-  type PodSecurityLevel,
-  reservedNodeViolations,
-  templateViolations,
+  checkPod,
+  formatPath,
+  type PodPolicy,
+  type PolicyContext,
   type Violation,
 } from '../policy/index.ts';
 import { type Adopted, type DeploymentSpec, readOwnership, selectorLabels } from '../spec/index.ts';
 import { readSpec } from './read-spec.ts';
-import { selectorLabelsOf } from './selector-labels.ts';
-import { managingTool, type Tool, toolTitles } from './tools.ts';
+import { readSelectorLabels } from './selector-labels.ts';
+import { findManagingTool, type Tool, toolTitles } from './tools.ts';
 
 export type AdoptionInput = {
   /** Null: the only container, or the one that is marked as default. */
@@ -29,12 +30,13 @@ export type AdoptionInput = {
   readonly installation: string;
   /** Only for a takeover: the installation that the caller takes the Deployment from, and its identifier. */
   readonly takeover?: { readonly installation: string; readonly identifier: string };
-  readonly podSecurity: PodSecurityLevel;
-  /** Only admins adopt pods that can run on reserved nodes, because a new image would run there too. */
+  readonly policy: PodPolicy;
+  readonly databaseOwners: PolicyContext['databaseOwners'];
+  /** Others can only adopt in the namespaces of their teams. */
   readonly isAdmin: boolean;
 };
 
-export type AdoptionRefusal =
+export type AdoptionRejection =
   /** The message completes a sentence that starts with the Deployment. */
   | { readonly kind: 'conflict'; readonly message: string }
   | { readonly kind: 'invalid'; readonly problem: SpecProblem }
@@ -52,8 +54,8 @@ const defaultContainer = 'kubectl.kubernetes.io/default-container';
 export function checkAdoption(
   live: Deployment,
   input: AdoptionInput,
-): Result<Adoption, AdoptionRefusal> {
-  const message = conflictOf(live, input);
+): Result<Adoption, AdoptionRejection> {
+  const message = findConflict(live, input);
   if (message !== null) return fail({ kind: 'conflict', message });
   const template = live.spec?.template ?? {};
   const names = template.spec?.containers.flatMap(({ name }) => name ?? []) ?? [];
@@ -65,15 +67,12 @@ export function checkAdoption(
     const problem = { field: 'container', message: `must be one of ${names.join(', ')}` };
     return fail({ kind: 'invalid', problem });
   }
-  const violations = [
-    ...templateViolations(template, input.podSecurity),
-    ...(input.isAdmin ? [] : reservedNodeViolations(template)),
-  ];
+  const violations = checkTemplate(live, container, input);
   if (violations.length > 0) return fail({ kind: 'policy', violations });
   const { metadata } = live;
   const managedBy = isManaged(metadata) ? null : (metadata.labels?.[labelNames.managedBy] ?? null);
   const spec = readSpec(live, container);
-  const adoption = { container, selectorLabels: selectorLabelsOf(live), managedBy, spec };
+  const adoption = { container, selectorLabels: readSelectorLabels(live), managedBy, spec };
   if (takeover === undefined) return ok(adoption);
   const isNative =
     container === takeover.identifier &&
@@ -82,8 +81,29 @@ export function checkAdoption(
   return ok({ ...adoption, installation: takeover.installation, isNative });
 }
 
+/**
+ * Whoever can set the image gets the rights of the pods. So members only adopt what they could also create. Admins can
+ * hand out more, except for a breach of Pod Security. A takeover recovers what already runs, whatever its images are.
+ */
+function checkTemplate(
+  { metadata, spec }: Deployment,
+  main: string,
+  { policy, databaseOwners, isAdmin, takeover }: AdoptionInput,
+): readonly Violation[] {
+  const { namespace = '' } = metadata;
+  const context = { namespace, isTeam: true, databaseOwners, main, present: [], isSpec: false };
+  const template = spec?.template ?? {};
+  // The check of the spec reports this one, as `image`.
+  const mainImage = `spec.containers[${template.spec?.containers.findIndex(({ name }) => name === main)}].image`;
+  return checkPod(template, context, policy)
+    .filter(({ kind }) => !(isAdmin && kind === 'access') && !(takeover && kind === 'image'))
+    .map(({ rule, path, message }) => ({ rule, field: formatPath(path), message }))
+    .filter(({ field }) => field !== mainImage)
+    .map((violation) => ({ ...violation, field: `spec.template.${violation.field}` }));
+}
+
 /** Our own marks prove nothing, because manifests get copied. The store knows whether we manage the object. */
-function conflictOf(
+function findConflict(
   live: Deployment,
   { from, installation, takeover }: AdoptionInput,
 ): string | null {
@@ -102,7 +122,7 @@ function conflictOf(
     const ifLost = ` If that installation is lost, an admin can run \`windlass takeover ${maker}\`.`;
     return `is managed by another installation of Windlass. Unadopt it there first.${maker === null ? '' : ifLost}`;
   }
-  const tool = managingTool(live);
+  const tool = findManagingTool(live);
   if (tool === null || tool === from) return null;
   return (
     `has the marks of ${toolTitles[tool]}, which would undo changes. ` +

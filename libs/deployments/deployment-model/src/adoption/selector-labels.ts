@@ -1,5 +1,5 @@
 /**
- * Nobody can change a selector, and Kubernetes refuses pods that don't match it. This only matters after an
+ * Nobody can change a selector, and Kubernetes rejects pods that don't match it. This only matters after an
  * adoption: Deployments that we create select by labels that a spec can't have.
  */
 
@@ -7,7 +7,7 @@ import type { SpecProblem } from '@windlass/base';
 import type { Deployment } from '@windlass/kube-types';
 import { type Adopted, type DeploymentSpec, memberPath } from '../spec/index.ts';
 
-export function selectorLabelsOf({ spec }: Deployment): Adopted['selectorLabels'] {
+export function readSelectorLabels({ spec }: Deployment): Adopted['selectorLabels'] {
   const { matchLabels = {}, matchExpressions = [] } = spec?.selector ?? {};
   const keys = [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
   const labels = new Map(Object.entries(spec?.template?.metadata?.labels ?? {}));
@@ -15,7 +15,7 @@ export function selectorLabelsOf({ spec }: Deployment): Adopted['selectorLabels'
 }
 
 /** A spec may leave these labels out: they stay on the pods. */
-export function selectorLabelProblems(
+export function checkSelectorLabels(
   { selectorLabels }: Adopted,
   { labels = {} }: DeploymentSpec,
 ): readonly SpecProblem[] {

@@ -13,7 +13,7 @@ export const toolTitles: Readonly<Record<Tool, string>> = {
 };
 
 /** Flux and Argo CD also install charts, which have the marks of Helm. So Helm comes last. */
-export function managingTool({ metadata }: KubeObject): Tool | null {
+export function findManagingTool({ metadata }: KubeObject): Tool | null {
   const { labels = {}, annotations = {}, managedFields = [] } = metadata;
   const has = (name: string) => name in labels || name in annotations;
   if (has('kustomize.toolkit.fluxcd.io/name') || has('helm.toolkit.fluxcd.io/name'))

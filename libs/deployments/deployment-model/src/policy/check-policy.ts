@@ -1,33 +1,56 @@
+import type { Fields } from '../pod/fields.ts';
+import { toPod } from '../pod/index.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
-import { type AllowListContext, allowListViolations } from './allow-lists.ts';
-import { hostViolations } from './hosts.ts';
-import { imageViolations } from './images.ts';
-import { initContainerViolations } from './init-containers.ts';
-import { type NamespaceContext, namespaceViolations } from './namespaces.ts';
-import { podSecurityViolations } from './pod-security.ts';
+import { checkMetadata, checkServiceType } from './allow-lists.ts';
+import { checkPod } from './check-pod.ts';
+import { checkHost } from './hosts.ts';
+import { checkNamespace, type NamespaceContext } from './namespaces.ts';
 import type { SafetyPolicy, Violation } from './policy.ts';
-import { tolerationViolations } from './tolerations.ts';
+import type { ReferenceContext } from './references.ts';
+import { toSpecField } from './spec-field.ts';
 
-export type PolicyContext = AllowListContext & NamespaceContext;
+export type PolicyContext = NamespaceContext &
+  Pick<ReferenceContext, 'databaseOwners'> & {
+    /**
+     * What the deployment has: its spec before the change, and what its pods run with. This stays allowed, even if somebody
+     * has set it with kubectl. Empty: a new deployment.
+     */
+    readonly present: readonly Partial<DeploymentSpec>[];
+    /** The whole pod before and after the change, with what others have added. See `predictPod`. */
+    readonly pods?: { readonly before: Fields; readonly after: Fields };
+  };
 
 /**
- * All violations of the policy: first of the namespace, then of the image, the allow-lists, the Pod
- * Security Standard, and the other fields. Empty if the deployment is allowed. An existing deployment can
- * stay in its namespace, but in a team's namespace, only members can change it.
+ * All violations of the policy. Empty if the deployment is allowed. An existing deployment can stay in its namespace, but
+ * in a team's namespace, only members can change it.
  */
 export function checkPolicy(
   spec: DeploymentSpec,
   context: PolicyContext,
   policy: SafetyPolicy,
 ): readonly Violation[] {
-  const canStay = context.present.length > 0 && context.team?.isOpen !== false;
+  const { present, pods, team } = context;
+  const check = (fields: Fields, had: readonly Fields[]) => {
+    const podContext = {
+      ...context,
+      isTeam: team?.isOpen === true,
+      main: '',
+      present: had.map((each) => toPod(each, '')),
+      isSpec: fields === spec,
+    };
+    return checkPod(toPod(fields, ''), podContext, policy).map(({ rule, path, message }) => ({
+      rule,
+      field: toSpecField(fields, path),
+      message,
+    }));
+  };
+  const ofSpec = check(spec, present);
+  const canStay = present.length > 0 && team?.isOpen !== false;
   return [
-    ...(canStay ? [] : namespaceViolations(context, policy)),
-    ...imageViolations(spec, policy),
-    ...allowListViolations(spec, context, policy),
-    ...podSecurityViolations(spec, policy.podSecurity),
-    ...initContainerViolations(spec, context.present, policy),
-    ...tolerationViolations(spec, context.present),
-    ...hostViolations(spec, context),
+    ...(canStay ? [] : checkNamespace(context, policy)),
+    ...(ofSpec.length === 0 && pods ? check(pods.after, [pods.before]) : ofSpec),
+    ...checkMetadata(spec, present, policy),
+    ...checkServiceType(spec, present, policy),
+    ...checkHost(spec, context),
   ];
 }

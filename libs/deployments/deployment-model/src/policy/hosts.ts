@@ -6,18 +6,18 @@ import type { Violation } from './policy.ts';
 const annotation = 'windlass.dev/hosts';
 
 /** A deployment keeps the address that it has. Another path could take the traffic of the host's new team. */
-export function hostViolations(
+export function checkHost(
   { ingress }: DeploymentSpec,
   context: NamespaceContext & { readonly present: readonly Partial<DeploymentSpec>[] },
 ): readonly Violation[] {
   if (ingress === undefined) return [];
   const had = context.present.flatMap((spec) => spec.ingress ?? []).map(ingressAddress);
   if (had.includes(ingressAddress(ingress))) return [];
-  const message = refusalOf(ingress.host, context);
+  const message = describeRejection(ingress.host, context);
   return message === null ? [] : [{ rule: 'Ingress Hosts', field: 'ingress.host', message }];
 }
 
-function refusalOf(host: string, { namespace, team }: NamespaceContext): string | null {
+function describeRejection(host: string, { namespace, team }: NamespaceContext): string | null {
   // Others must not learn of the team, or of its hosts.
   if (team?.isOpen !== true) {
     return `can only be set in a namespace of your team. Ask an admin for a namespace with the label windlass.dev/team, and with ${host} in the annotation ${annotation}`;

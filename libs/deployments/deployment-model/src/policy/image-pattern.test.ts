@@ -1,6 +1,6 @@
 import { required } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { imagePatternProblem, matchesImage } from './image-pattern.ts';
+import { checkImagePattern, matchesImage } from './image-pattern.ts';
 import { parseImageReference } from './image-reference.ts';
 
 const digest = `sha256:${'0'.repeat(64)}`;
@@ -63,14 +63,14 @@ const table: readonly (readonly [string, readonly string[], readonly string[]])[
 describe('matchesImage', () => {
   for (const [pattern, allowed, refused] of table) {
     it(`matches ${pattern} as documented`, () => {
-      expect(imagePatternProblem(pattern)).toBeNull();
+      expect(checkImagePattern(pattern)).toBeNull();
       expect(allowed.filter((image) => !matches(pattern, image))).toEqual([]);
       expect(refused.filter((image) => matches(pattern, image))).toEqual([]);
     });
   }
 });
 
-describe('imagePatternProblem', () => {
+describe('checkImagePattern', () => {
   it.each([
     '',
     '/',
@@ -84,7 +84,7 @@ describe('imagePatternProblem', () => {
     'a b',
     'ghcr.io/acme/',
   ])('refuses %j', (pattern) => {
-    expect(imagePatternProblem(pattern)).not.toBeNull();
+    expect(checkImagePattern(pattern)).not.toBeNull();
   });
 });
 

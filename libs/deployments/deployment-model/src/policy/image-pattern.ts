@@ -18,7 +18,7 @@ import { type ImageReference, splitName } from './image-reference.ts';
 import { matchesWildcard } from './wildcard.ts';
 
 /** Why a pattern isn't valid; null if it is. For the check of the configuration. */
-export function imagePatternProblem(pattern: string): string | null {
+export function checkImagePattern(pattern: string): string | null {
   const parts = pattern.split('/');
   if (parts.some((part) => part === '')) return 'must not have an empty part between slashes';
   if (pattern.includes('@')) return 'must not contain a digest';

@@ -1,32 +1,40 @@
-/** Checks whether an image is allowed. */
-import type { DeploymentSpec } from '../spec/index.ts';
+/** Checks the images of containers and volumes. */
 import { matchesImage } from './image-pattern.ts';
 import { parseImageReference } from './image-reference.ts';
-import type { SafetyPolicy, Violation } from './policy.ts';
+import { type Found, find } from './paths.ts';
+import type { Finding, Pod } from './pod.ts';
+import type { PodPolicy } from './policy.ts';
 
-const field = 'image';
+export function checkImages({ containers, spec }: Pod, policy: PodPolicy): readonly Finding[] {
+  return [
+    ...containers.flatMap((container) => find(container, 'image')),
+    ...find(spec, 'volumes.*.image.reference'),
+  ].flatMap((found) => checkImage(found, policy));
+}
 
-/** An invalid reference is refused under every policy, because it isn't clear which image would run. */
-export function imageViolations(
-  spec: Pick<DeploymentSpec, 'image'>,
-  policy: Pick<SafetyPolicy, 'imagesAllowed' | 'imageVersionRequired'>,
-): readonly Violation[] {
-  const image = parseImageReference(spec.image);
+/** An invalid reference is rejected under every policy, because it isn't clear which image would run. */
+function checkImage(found: Found, policy: PodPolicy): readonly Finding[] {
+  const reject = (rule: string, message: string): Finding => ({
+    ...found,
+    kind: 'image',
+    rule,
+    message,
+  });
+  const image = parseImageReference(String(found.value));
   if (image === null) {
-    const message = 'must be a reference such as registry.example.com/team/app:1.2';
-    return [{ rule: 'Image Reference', field, message }];
+    return [
+      reject('Image Reference', 'must be a reference such as registry.example.com/team/app:1.2'),
+    ];
   }
-  const violations: Violation[] = [];
+  const findings: Finding[] = [];
   const { imagesAllowed } = policy;
   if (imagesAllowed.length > 0 && !imagesAllowed.some((entry) => matchesImage(entry, image))) {
     const name = `${image.registry}/${image.repository}`;
-    const message = `must be one of the allowed images, not ${name}`;
-    violations.push({ rule: 'Image Allow-List', field, message });
+    findings.push(reject('Image Allow-List', `must be one of the allowed images, not ${name}`));
   }
   const tag = image.tag ?? 'latest';
   if (policy.imageVersionRequired && image.digest === null && tag === 'latest') {
-    const message = 'must have a digest or a tag other than latest';
-    violations.push({ rule: 'Image Version', field, message });
+    findings.push(reject('Image Version', 'must have a digest or a tag other than latest'));
   }
-  return violations;
+  return findings;
 }

@@ -1,10 +1,10 @@
-/** Checks a deployment against the operator's policy. Pure. Start with policy.ts. */
-export { type SecretUser, secretNames } from './allow-lists.ts';
+/** Checks a deployment against the operator's policy. Pure. Start with policy.ts, then read check-pod.ts. */
+export { checkPod } from './check-pod.ts';
 export { checkPolicy, type PolicyContext } from './check-policy.ts';
-export { hostViolations } from './hosts.ts';
-export { imagePatternProblem } from './image-pattern.ts';
-export { isReservedNamespace, type NamespaceContext, namespaceViolations } from './namespaces.ts';
-export { podSecurityViolations } from './pod-security.ts';
-export { PodSecurityLevel, type SafetyPolicy, type Violation } from './policy.ts';
-export { templateViolations } from './template-security.ts';
-export { reservedNodeViolations } from './tolerations.ts';
+export { checkHost } from './hosts.ts';
+export { checkImagePattern } from './image-pattern.ts';
+export { checkNamespace, isReservedNamespace, type NamespaceContext } from './namespaces.ts';
+export { formatPath } from './paths.ts';
+export { type PodPolicy, PodSecurityLevel, type SafetyPolicy, type Violation } from './policy.ts';
+export { predictPod } from './predict-pod.ts';
+export { listObjectNames, secretNames } from './references.ts';

@@ -1,38 +1,38 @@
 /** Checks whether a namespace is allowed. */
 import type { SafetyPolicy, Violation } from './policy.ts';
-import { matchesWildcard } from './wildcard.ts';
+import { matchesAny } from './wildcard.ts';
 
 export type NamespaceContext = {
   readonly namespace: string;
   /** Null for a namespace without a team. `isOpen`: the caller is a member, or an admin. */
   readonly team: { readonly isOpen: boolean; readonly hosts: readonly string[] } | null;
-  /** The namespaces of the caller's teams, which a refusal lists. */
+  /** The namespaces of the caller's teams, which a rejection lists. */
   readonly callerNamespaces?: readonly string[];
 };
 
 /** Namespaces of Kubernetes. With pods in them, a user could take over the cluster. */
 const reservedNamespaces: readonly string[] = ['kube-node-lease', 'kube-public', 'kube-system'];
 
-/** More would make a refusal hard to read. */
+/** More would make a rejection hard to read. */
 const namespacesListedMax = 20;
 
 /** Allowed are the namespaces of the caller's teams, and those in the allow-list without a team. */
-export function namespaceViolations(
+export function checkNamespace(
   { namespace, team, callerNamespaces = [] }: NamespaceContext,
   policy: Pick<SafetyPolicy, 'namespacesAllowed' | 'ownNamespace'>,
 ): readonly Violation[] {
   const { namespacesAllowed } = policy;
   const field = 'namespace';
-  const owner = reservedFor(namespace, policy);
+  const owner = findOwner(namespace, policy);
   if (owner !== null) {
     const message = `must not be ${namespace}, which is reserved for ${owner}`;
     return [{ rule: 'Reserved Namespace', field, message }];
   }
-  const isListed = namespacesAllowed.some((pattern) => matchesWildcard(pattern, namespace));
+  const isListed = matchesAny(namespacesAllowed, namespace);
   if (team === null ? isListed : team.isOpen) return [];
   const shared = namespacesAllowed.filter((name) => name !== namespace);
-  const allowed = listOf([...new Set([...callerNamespaces, ...shared])]);
-  // Only mentions the team if the refusal makes no sense without it. Others needn't know of it.
+  const allowed = formatNames([...new Set([...callerNamespaces, ...shared])]);
+  // Only mentions the team if the rejection makes no sense without it. Others needn't know of it.
   const reason = isListed ? ', which belongs to a team that you are not in' : '';
   const message = `must be one of the allowed namespaces (${allowed}), not ${namespace}${reason}`;
   return [{ rule: 'Namespace Allow-List', field, message }];
@@ -42,11 +42,11 @@ export function isReservedNamespace(
   namespace: string,
   policy: Pick<SafetyPolicy, 'ownNamespace'>,
 ): boolean {
-  return reservedFor(namespace, policy) !== null;
+  return findOwner(namespace, policy) !== null;
 }
 
 /** Pods can read all Secrets of their namespace. Those of Windlass contain its database password. */
-function reservedFor(
+function findOwner(
   namespace: string,
   { ownNamespace }: Pick<SafetyPolicy, 'ownNamespace'>,
 ): string | null {
@@ -54,7 +54,7 @@ function reservedFor(
   return namespace === ownNamespace ? 'Windlass' : null;
 }
 
-function listOf(names: readonly string[]): string {
+function formatNames(names: readonly string[]): string {
   if (names.length === 0) return 'none';
   const listed = names.slice(0, namespacesListedMax).join(', ');
   const more = names.length - namespacesListedMax;

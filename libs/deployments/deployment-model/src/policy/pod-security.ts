@@ -1,33 +1,122 @@
-/**
- * Pod Security Standards (kubernetes.io/docs/concepts/security/pod-security-standards), as of v1.36.
- * Only contains the controls that a spec can violate. A spec has no fields for host namespaces, hostPath,
- * host probes, HostProcess, SELinux, /proc mounts, sysctls and volume types. AppArmor would need an
- * annotation in a reserved domain, which `checkSpec` rejects. Istio adds containers and volumes
- * because of annotations, so these count as a violation too.
- */
-import { unreachable } from '@windlass/base';
-import type { DeploymentSpec } from '../spec/index.ts';
-import { PodSecurityLevel, type Violation } from './policy.ts';
+/** The Pod Security Standards (kubernetes.io/docs/concepts/security/pod-security-standards), as of v1.36. */
+import { toFields } from '../pod/fields.ts';
+import { type Found, find, getName } from './paths.ts';
+import type { Finding, Pod } from './pod.ts';
+import { PodSecurityLevel } from './policy.ts';
 
-/** The capabilities that baseline allows. Container runtimes grant them by default. */
-export const capabilitiesBaseline: ReadonlySet<string> = new Set([
-  'AUDIT_WRITE',
-  'CHOWN',
-  'DAC_OVERRIDE',
-  'FOWNER',
-  'FSETID',
-  'KILL',
-  'MKNOD',
-  'NET_BIND_SERVICE',
-  'SETFCAP',
-  'SETGID',
-  'SETPCAP',
-  'SETUID',
-  'SYS_CHROOT',
-]);
+type Control = {
+  readonly rule: string;
+  /** In the pod and in each container, as far as Kubernetes has it there. See `find`. */
+  readonly path: string;
+  readonly allows: (value: unknown) => boolean;
+  readonly message: string;
+  /** Each container must set it, or inherit it from the pod. */
+  readonly isRequired?: true;
+};
 
-/** Annotations with which Istio's webhook changes containers and volumes of a pod. */
-const injectingAnnotations: ReadonlySet<string> = new Set([
+function allow(
+  rule: string,
+  path: string,
+  values: readonly unknown[],
+  message = 'must not be set',
+): Control {
+  return { rule, path, allows: (value) => values.includes(value), message };
+}
+
+function allowNames(rule: string, path: string, names: string): Control {
+  const values = names.split(/\s+/);
+  return allow(rule, path, values, `must be one of ${values.join(', ')}`);
+}
+
+const profiles = ['RuntimeDefault', 'Localhost'];
+const profileMessage = 'must be RuntimeDefault or Localhost';
+const seccomp = 'securityContext.seccompProfile.type';
+const addedCapabilities = 'securityContext.capabilities.add.*';
+/** Container runtimes grant these by default. */
+const defaultCapabilities =
+  `AUDIT_WRITE CHOWN DAC_OVERRIDE FOWNER FSETID KILL MKNOD NET_BIND_SERVICE SETFCAP SETGID SETPCAP
+  SETUID SYS_CHROOT`.split(/\s+/);
+const safeSysctls = `kernel.shm_rmid_forced net.ipv4.ip_local_port_range net.ipv4.ip_local_reserved_ports
+  net.ipv4.ip_unprivileged_port_start net.ipv4.ping_group_range net.ipv4.tcp_fin_timeout net.ipv4.tcp_keepalive_intvl
+  net.ipv4.tcp_keepalive_probes net.ipv4.tcp_keepalive_time net.ipv4.tcp_rmem net.ipv4.tcp_syncookies net.ipv4.tcp_wmem`;
+const seLinuxTypes = 'container_t container_init_t container_kvm_t container_engine_t';
+const restrictedVolumes =
+  'configMap csi downwardAPI emptyDir ephemeral image persistentVolumeClaim projected secret'.split(
+    ' ',
+  );
+
+const notTrue = 'must not be true';
+const bothLevels: readonly Control[] = [
+  allow('HostProcess', 'securityContext.windowsOptions.hostProcess', [false], notTrue),
+  allow('Host Namespaces', 'hostNetwork|hostPID|hostIPC', [false], notTrue),
+  allow('Privileged Containers', 'securityContext.privileged', [false], notTrue),
+  allow('HostPath Volumes', 'volumes.*.hostPath', []),
+  allow('Host Probes', 'livenessProbe|readinessProbe|startupProbe.httpGet|tcpSocket.host', []),
+  allow('Host Probes', 'lifecycle.*.httpGet|tcpSocket.host', []),
+  allow('AppArmor', 'securityContext.appArmorProfile.type', profiles, profileMessage),
+  allowNames('SELinux', 'securityContext.seLinuxOptions.type', seLinuxTypes),
+  allow('SELinux', 'securityContext.seLinuxOptions.user|role', []),
+  allow('/proc Mount Type', 'securityContext.procMount', ['Default'], 'must be Default'),
+  allowNames('Sysctls', 'securityContext.sysctls.*.name', safeSysctls),
+];
+const hostPorts = allow('Host Ports', 'ports.*.hostPort', [0]);
+
+const baseline: readonly Control[] = [
+  ...bothLevels,
+  allow(
+    'Capabilities',
+    addedCapabilities,
+    defaultCapabilities,
+    'must be one of the default capabilities',
+  ),
+  hostPorts,
+  allow('Seccomp', seccomp, profiles, `${profileMessage}, or not set`),
+];
+
+const restricted: readonly Control[] = [
+  ...bothLevels,
+  hostPorts,
+  {
+    rule: 'Volume Types',
+    path: 'volumes.*',
+    allows: (volume) =>
+      Object.keys(toFields(volume)).every(
+        (name) => name === 'name' || restrictedVolumes.includes(name),
+      ),
+    message: `must be one of the types ${restrictedVolumes.join(', ')}`,
+  },
+  {
+    ...allow(
+      'Privilege Escalation',
+      'securityContext.allowPrivilegeEscalation',
+      [false],
+      'must be false',
+    ),
+    isRequired: true,
+  },
+  {
+    ...allow('Running as Non-root', 'securityContext.runAsNonRoot', [true], 'must be true'),
+    isRequired: true,
+  },
+  {
+    rule: 'Running as Non-root user',
+    path: 'securityContext.runAsUser',
+    allows: (user) => user !== 0,
+    message: 'must not be 0',
+  },
+  { ...allow('Seccomp', seccomp, profiles, profileMessage), isRequired: true },
+  {
+    rule: 'Capabilities',
+    path: 'securityContext.capabilities.drop',
+    allows: (names) => Array.isArray(names) && names.includes('ALL'),
+    message: 'must include ALL',
+    isRequired: true,
+  },
+  allow('Capabilities', addedCapabilities, ['NET_BIND_SERVICE'], 'must be NET_BIND_SERVICE'),
+];
+
+/** Istio's webhook adds privileged containers. These annotations change them, and so do containers with their names. */
+const istioAnnotations: ReadonlySet<string> = new Set([
   'inject.istio.io/templates',
   'proxy.istio.io/overrides',
   'sidecar.istio.io/bootstrapOverride',
@@ -35,129 +124,47 @@ const injectingAnnotations: ReadonlySet<string> = new Set([
   'sidecar.istio.io/userVolume',
   'sidecar.istio.io/userVolumeMount',
 ]);
+const istioContainers: Control = {
+  rule: 'Injected Containers',
+  path: 'name',
+  allows: (name) => name !== 'istio-init' && name !== 'istio-proxy',
+  message: 'must not be the name of a container that Istio injects',
+};
 
-type Control = (spec: DeploymentSpec) => readonly Violation[];
-
-const baselineControls: readonly Control[] = [
-  injectedParts,
-  privilegedContainers,
-  capabilitiesOfBaseline,
-  hostPorts,
-  seccompOfBaseline,
-];
-/** Includes baseline, with stricter rules for capabilities and seccomp. */
-const restrictedControls: readonly Control[] = [
-  injectedParts,
-  privilegedContainers,
-  hostPorts,
-  privilegeEscalation,
-  runningAsNonRoot,
-  runningAsNonRootUser,
-  seccompOfRestricted,
-  capabilitiesOfRestricted,
-];
-
-/** All violations of the controls of this level. */
-export function podSecurityViolations(
-  spec: DeploymentSpec,
-  level: PodSecurityLevel,
-): readonly Violation[] {
-  return controlsOf(level).flatMap((control) => control(spec));
-}
-
-function controlsOf(level: PodSecurityLevel): readonly Control[] {
-  switch (level) {
-    case PodSecurityLevel.Privileged:
-      return [];
-    case PodSecurityLevel.Baseline:
-      return baselineControls;
-    case PodSecurityLevel.Restricted:
-      return restrictedControls;
-    default:
-      return unreachable(level);
-  }
-}
-
-function injectedParts(spec: DeploymentSpec): readonly Violation[] {
-  const rule = 'Injected Containers';
-  const message = 'must not be set, because it changes the containers of the pods';
-  return Object.keys(spec.annotations ?? {})
-    .filter((name) => injectingAnnotations.has(name))
-    .map((name) => ({ rule, field: `annotations[${JSON.stringify(name)}]`, message }));
-}
-
-function privilegedContainers(spec: DeploymentSpec): readonly Violation[] {
-  if (spec.securityContext?.privileged !== true) return [];
-  const rule = 'Privileged Containers';
-  return [{ rule, field: 'securityContext.privileged', message: 'must not be true' }];
-}
-
-function capabilitiesOfBaseline(spec: DeploymentSpec): readonly Violation[] {
-  const rule = 'Capabilities';
-  return addedCapabilities(
-    spec,
-    rule,
-    capabilitiesBaseline,
-    'must be one of the default capabilities',
+export function checkPodSecurity(pod: Pod, level: PodSecurityLevel): readonly Finding[] {
+  if (level === PodSecurityLevel.Privileged) return [];
+  const controls = level === PodSecurityLevel.Restricted ? restricted : baseline;
+  const inContainers = pod.containers.flatMap((container) =>
+    (container === pod.main ? controls : [...controls, istioContainers]).flatMap((control) =>
+      checkControl(pod, container, control),
+    ),
   );
+  return [...pod.annotations.flatMap(checkAnnotation), ...inContainers];
 }
 
-function hostPorts(spec: DeploymentSpec): readonly Violation[] {
-  return (spec.ports ?? []).flatMap((port, index) => {
-    if ((port.hostPort ?? 0) === 0) return [];
-    const field = `ports[${index}].hostPort`;
-    return [{ rule: 'Host Ports', field, message: 'must not be set' }];
-  });
+/** The pod's own values are reported once, with the main container. */
+function checkControl(pod: Pod, container: Found, control: Control): readonly Finding[] {
+  const { rule, path, allows, message, isRequired } = control;
+  const isMain = container === pod.main;
+  const own = find(container, path);
+  const ofPod = isMain || isRequired ? find(pod.spec, path) : [];
+  const rejected =
+    isRequired && own.length + ofPod.length === 0
+      ? [{ path: [...container.path, ...path.split('.')], value: null }]
+      : [...(isMain ? ofPod : []), ...own].filter(({ value }) => !allows(value));
+  return rejected.map((found) => ({ ...found, kind: 'pod-security', rule, message }));
 }
 
-function seccompOfBaseline(spec: DeploymentSpec): readonly Violation[] {
-  if (spec.securityContext?.seccompProfile?.type !== 'Unconfined') return [];
-  const field = 'securityContext.seccompProfile.type';
-  return [{ rule: 'Seccomp', field, message: 'must be RuntimeDefault or Localhost, or not set' }];
-}
-
-function privilegeEscalation(spec: DeploymentSpec): readonly Violation[] {
-  if (spec.securityContext?.allowPrivilegeEscalation === false) return [];
-  const field = 'securityContext.allowPrivilegeEscalation';
-  return [{ rule: 'Privilege Escalation', field, message: 'must be false' }];
-}
-
-function runningAsNonRoot(spec: DeploymentSpec): readonly Violation[] {
-  if (spec.securityContext?.runAsNonRoot === true) return [];
-  const field = 'securityContext.runAsNonRoot';
-  return [{ rule: 'Running as Non-root', field, message: 'must be true' }];
-}
-
-function runningAsNonRootUser(spec: DeploymentSpec): readonly Violation[] {
-  if (spec.securityContext?.runAsUser !== 0) return [];
-  const field = 'securityContext.runAsUser';
-  return [{ rule: 'Running as Non-root user', field, message: 'must not be 0' }];
-}
-
-function seccompOfRestricted(spec: DeploymentSpec): readonly Violation[] {
-  const type = spec.securityContext?.seccompProfile?.type;
-  if (type === 'RuntimeDefault' || type === 'Localhost') return [];
-  const field = 'securityContext.seccompProfile.type';
-  return [{ rule: 'Seccomp', field, message: 'must be RuntimeDefault or Localhost' }];
-}
-
-function capabilitiesOfRestricted(spec: DeploymentSpec): readonly Violation[] {
-  const rule = 'Capabilities';
-  const allowed = new Set(['NET_BIND_SERVICE']);
-  const added = addedCapabilities(spec, rule, allowed, 'must be NET_BIND_SERVICE');
-  if (spec.securityContext?.capabilities?.drop?.includes('ALL') === true) return added;
-  const field = 'securityContext.capabilities.drop';
-  return [{ rule, field, message: 'must include ALL' }, ...added];
-}
-
-function addedCapabilities(
-  spec: DeploymentSpec,
-  rule: string,
-  allowed: ReadonlySet<string>,
-  message: string,
-): readonly Violation[] {
-  return (spec.securityContext?.capabilities?.add ?? []).flatMap((name, index) => {
-    if (allowed.has(name)) return [];
-    return [{ rule, field: `securityContext.capabilities.add[${index}]`, message }];
-  });
+function checkAnnotation(found: Found): readonly Finding[] {
+  const name = getName(found);
+  const kind = 'pod-security';
+  if (istioAnnotations.has(name)) {
+    const message = 'must not be set, because it changes the containers of the pods';
+    return [{ ...found, kind, rule: istioContainers.rule, message }];
+  }
+  const isAppArmor = name.startsWith('container.apparmor.security.beta.kubernetes.io/');
+  if (!isAppArmor || /^(?:runtime\/default$|localhost\/)/.test(String(found.value))) return [];
+  return [
+    { ...found, kind, rule: 'AppArmor', message: 'must be runtime/default or a localhost profile' },
+  ];
 }

@@ -8,18 +8,23 @@ export const PodSecurityLevel = {
 } as const;
 export type PodSecurityLevel = (typeof PodSecurityLevel)[keyof typeof PodSecurityLevel];
 
-export type SafetyPolicy = {
+export type PodPolicy = {
   readonly podSecurity: PodSecurityLevel;
   /** Patterns of allowed images (see image-pattern.ts). Empty: all images are allowed. */
   readonly imagesAllowed: readonly string[];
-  /** Refuses images without a tag or digest, and the tag `latest`, because their content can change. */
+  /** Rejects images without a tag or digest, and the tag `latest`, because their content can change. */
   readonly imageVersionRequired: boolean;
+  /** Names of Secrets and service accounts that all users share. `*` stands for any characters. */
+  readonly secretsShared: readonly string[];
+  /** Names of fields that all users can set, besides those of pod-fields.ts, such as `csi`. `*` stands for any characters. */
+  readonly podFieldsAllowed: readonly string[];
+};
+
+export type SafetyPolicy = PodPolicy & {
   /** Names of allowed namespaces. `*` stands for any characters, but never allows a reserved one. */
   readonly namespacesAllowed: readonly string[];
   /** The namespace of Windlass itself, which is reserved too. Null outside a cluster. */
   readonly ownNamespace: string | null;
-  /** Names of Secrets and service accounts that all users share. `*` stands for any characters. */
-  readonly secretsShared: readonly string[];
   /** Names of labels and annotations with a domain, such as `sidecar.istio.io/*`. */
   readonly metadataAllowed: readonly string[];
   /** Types of Services in addition to ClusterIP, such as `LoadBalancer`. */

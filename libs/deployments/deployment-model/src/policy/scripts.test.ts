@@ -1,6 +1,6 @@
 import { type Directive, runScripts } from '@windlass/testkit';
 import type { DeploymentSpec } from '../spec/index.ts';
-import type { DatabaseOwner } from './allow-lists.ts';
+
 import { checkPolicy } from './check-policy.ts';
 import { PodSecurityLevel, type SafetyPolicy } from './policy.ts';
 
@@ -21,7 +21,7 @@ function createRun(): (directive: Directive) => string {
     }
     if (directive.name !== 'check') throw new Error(`${directive.location}: no such directive`);
     const { named } = directive;
-    const owned = (name: string, owner: DatabaseOwner) =>
+    const owned = (name: string, owner: 'self' | 'other') =>
       (named.get(name) ?? []).map((secret) => [secret, owner] as const);
     const context = {
       namespace: named.get('namespace')?.[0] ?? 'default',
@@ -50,6 +50,7 @@ function readPolicy({ named, positional }: Directive): SafetyPolicy {
     namespacesAllowed: named.get('namespaces') ?? ['default'],
     ownNamespace: named.get('own')?.[0] ?? null,
     secretsShared: named.get('shared') ?? [],
+    podFieldsAllowed: named.get('fields') ?? [],
     metadataAllowed: named.get('metadata') ?? [],
     serviceTypesAllowed: named.get('services') ?? [],
   };

@@ -26,3 +26,7 @@ export function matchesWildcard(pattern: string, text: string): boolean {
   }
   return /^\**$/.test(pattern.slice(patternAt));
 }
+
+export function matchesAny(patterns: readonly string[], text: string): boolean {
+  return patterns.some((pattern) => matchesWildcard(pattern, text));
+}

@@ -1,0 +1,154 @@
+/**
+ * A deployment keeps the rights that it has, even if they came from kubectl, or the policy has changed since. But its
+ * owner only controls the main container, and must not get at the rights of the others:
+ *
+ * - The pod and the main container keep the same values. Any container can use the Secrets that the main one can read.
+ * - A volume is only kept as a whole, and for the mounts that it has.
+ * - Another container only keeps its rights while it is unchanged, and so are its volumes and the `sharedFields`.
+ */
+import { canonicalJson } from '@windlass/base';
+import { getMember, toFields } from '../pod/fields.ts';
+import { type Found, find } from './paths.ts';
+import { type Finding, getItem, listUsers, type Pod } from './pod.ts';
+import { listSecrets } from './references.ts';
+
+type CheckedPod = Pod & { readonly findings: readonly Finding[] };
+
+/** With these, one container can enter another, or redirect its connections. */
+const sharedFields = 'shareProcessNamespace|hostAliases|dnsConfig|dnsPolicy';
+
+/** @param isSpec see `PodContext` */
+export function withoutKept(
+  pod: CheckedPod,
+  present: readonly CheckedPod[],
+  isSpec: boolean,
+): readonly Finding[] {
+  const toId = createIds();
+  const had = present.map((each) => new Set(listAllKeys(each, toId)));
+  const isKept = (keys: readonly string[]) => had.some((set) => keys.every((key) => set.has(key)));
+  const keptVolumes = new Set(
+    pod.volumes.filter((volume) => isKept(toVolumeKeys(pod, volume, toId))),
+  );
+  const findings = withoutReadableSecrets(pod, present);
+  const rejected = findings.filter((finding) => {
+    const isOfMain = () => listUsers(pod, finding).includes(pod.main);
+    if (isSpec && finding.kind !== 'access' && isOfMain()) return true;
+    const volume = finding.path[1] === 'volumes' ? getItem(pod, finding) : undefined;
+    return volume ? !keptVolumes.has(volume) : !isKept(toFindingKeys(pod, finding, toId));
+  });
+  if (rejected.length > 0) return rejected;
+
+  const withRights = new Set(
+    findings.filter(({ kind }) => kind !== 'image').flatMap((each) => listUsers(pod, each)),
+  );
+  const changedVolumes = pod.volumes.filter((volume) => !keptVolumes.has(volume));
+  return pod.containers
+    .filter((container) => container !== pod.main && withRights.has(container))
+    .flatMap((container) => {
+      const name = String(getMember(container.value, 'name'));
+      const message = `must not change, because it affects the container ${name}, which has rights that only the operator can give`;
+      return [
+        ...changedVolumes.filter((volume) => listUsers(pod, volume).includes(container)),
+        ...listSharedFields(pod).filter((field) => !isKept([toKey(pod, container, field, toId)])),
+      ].map((found): Finding => ({ ...found, kind: 'access', rule: 'Kept Containers', message }));
+    });
+}
+
+function withoutReadableSecrets(pod: CheckedPod, present: readonly Pod[]): readonly Finding[] {
+  const readable = new Set(present.flatMap(listReadableSecrets));
+  const paths = listSecrets(pod)
+    .filter(({ keys }) => keys.length > 0)
+    .filter(
+      ({ name, keys }) =>
+        readable.has(`${name}/`) || keys.every((key) => readable.has(`${name}/${key}`)),
+    )
+    .map(({ path }) => path.join());
+  const allowed = new Set(paths);
+  return pod.findings.filter(({ path }) => !allowed.has(path.join()));
+}
+
+/** What the main container can read, as `name/key`. A mount with a sub-path only shows a part of its volume. */
+function listReadableSecrets(pod: Pod): readonly string[] {
+  const isReadable = (item: Found | undefined) =>
+    item === pod.main ||
+    pod.getMounts(item).some(({ container, value }) => {
+      const { subPath, subPathExpr, mountPath } = toFields(value);
+      return container === pod.main && mountPath !== undefined && !subPath && !subPathExpr;
+    });
+  return listSecrets(pod)
+    .filter((secret) => isReadable(getItem(pod, secret)))
+    .flatMap(({ name, keys }) => keys.map((key) => `${name}/${key}`));
+}
+
+function listSharedFields({ spec }: Pod): readonly Found[] {
+  return find(spec, sharedFields).filter(({ value }) => value !== false);
+}
+
+function listAllKeys(pod: CheckedPod, toId: ToId): readonly string[] {
+  return [
+    ...pod.findings.flatMap((finding) => toFindingKeys(pod, finding, toId)),
+    ...pod.volumes.flatMap((volume) => toVolumeKeys(pod, volume, toId)),
+    ...listSharedFields(pod).flatMap((field) =>
+      pod.containers.map((container) => toKey(pod, container, field, toId)),
+    ),
+  ];
+}
+
+function toFindingKeys(pod: Pod, finding: Finding, toId: ToId): readonly string[] {
+  const { affinity, automountServiceAccountToken } = toFields(pod.spec.value);
+  const [, field] = finding.path;
+  const key = toKey(
+    pod,
+    getItem(pod, finding),
+    field === 'affinity' ? { ...finding, value: affinity } : finding,
+    toId,
+  );
+  // Pods that have an account without its token don't get the token.
+  const hasToken = field === 'serviceAccountName' && automountServiceAccountToken !== false;
+  return hasToken ? [key, `${key} token`] : [key];
+}
+
+function toVolumeKeys(pod: Pod, volume: Found, toId: ToId): readonly string[] {
+  const mounts = pod.getMounts(volume).map(({ container, value }) => {
+    const { mountPath: _path, readOnly, ...mount } = toFields(value);
+    return toKey(
+      pod,
+      container,
+      { path: [], value: { ...mount, readOnly: readOnly === true } },
+      toId,
+    );
+  });
+  return ['', ...mounts].map((mount) => `${toId(volume.value)} ${mount}`);
+}
+
+/** The same for the same value in the same container, wherever both are in their lists. */
+function toKey(pod: Pod, container: Found | undefined, { path, value }: Found, toId: ToId): string {
+  const owner = container === pod.main ? 'main' : toId(container?.value);
+  return `${owner} ${path.filter((step) => typeof step === 'string').join()} ${toId(value)}`;
+}
+
+/** The same number for equal values. A container can be in thousands of keys, so they must not contain its text. */
+type ToId = (value: unknown) => number;
+
+function createIds(): ToId {
+  const byText = new Map<string, number>();
+  const byValue = new Map<unknown, number>();
+  return (value) => {
+    const known = byValue.get(value);
+    if (known !== undefined) return known;
+    const text = canonicalJson(withoutSpelling(value));
+    const id = byText.get(text) ?? byText.size;
+    byText.set(text, id);
+    byValue.set(value, id);
+    return id;
+  };
+}
+
+/** Kubernetes rewrites quantities, which give no rights, and adds or drops empty strings. */
+function withoutSpelling(value: unknown): unknown {
+  const isIgnored = (name: string, each: unknown) =>
+    each === '' || name === 'limits' || name === 'requests' || name === 'sizeLimit';
+  return JSON.parse(
+    JSON.stringify([value], (name, each) => (isIgnored(name, each) ? undefined : each)),
+  );
+}

@@ -1,0 +1,68 @@
+/** A pod template as the rules see it, and what they find in it. */
+import type { PodTemplate } from '@windlass/kube-types';
+import { withoutDefaults } from '../pod/defaults.ts';
+import { getMember } from '../pod/fields.ts';
+import { type Found, find } from './paths.ts';
+import type { Violation } from './policy.ts';
+
+export type Pod = {
+  readonly annotations: readonly Found[];
+  /** Without the defaults of Kubernetes, so that a rendered pod equals the live one. */
+  readonly spec: Found;
+  /** The container whose image the deployment's owner can always replace. */
+  readonly main: Found | undefined;
+  /** Of all kinds, with the main container. */
+  readonly containers: readonly Found[];
+  readonly volumes: readonly Found[];
+  /** The containers and volumes, by their joined paths. */
+  readonly items: ReadonlyMap<string, Found>;
+  /** How containers use a volume: as a mount, as a device, or as a file of variables. */
+  readonly getMounts: (
+    volume: Found | undefined,
+  ) => readonly (Found & { readonly container: Found })[];
+};
+
+/** A violation, unless the deployment may keep it. Its path is in the template. */
+export type Finding = Found &
+  Omit<Violation, 'field'> & {
+    /** `access`: to something in the cluster, such as a Secret, a claim or a node. */
+    readonly kind: 'access' | 'image' | 'pod-security';
+  };
+
+/** @param main the name of the main container; if there is none with this name, the first one */
+export function parsePod({ metadata, spec: fields }: PodTemplate, main: string): Pod {
+  const spec = { path: ['spec'], value: withoutDefaults(fields, 'spec') };
+  const containers = find(spec, 'containers|initContainers|ephemeralContainers.*');
+  const volumes = find(spec, 'volumes.*');
+  const mounts = containers.flatMap((container) =>
+    ['volumeMounts|volumeDevices.*', 'env.*.valueFrom.fileKeyRef']
+      .flatMap((pattern) => find(container, pattern))
+      .map((mount) => ({ ...mount, container })),
+  );
+  const byVolume = Map.groupBy(
+    mounts,
+    ({ value }) => getMember(value, 'volumeName') ?? getMember(value, 'name'),
+  );
+  return {
+    annotations: find({ path: ['metadata'], value: metadata }, 'annotations.*'),
+    spec,
+    main: containers.find(({ value }) => getMember(value, 'name') === main) ?? containers[0],
+    containers,
+    volumes,
+    items: new Map([...containers, ...volumes].map((item) => [item.path.join(), item])),
+    getMounts: (volume) =>
+      (volume?.path[1] === 'volumes' && byVolume.get(getMember(volume.value, 'name'))) || [],
+  };
+}
+
+/** The container or volume that has this value. Undefined for a value of the pod itself. */
+export function getItem({ items }: Pod, { path }: Found): Found | undefined {
+  return items.get(path.slice(0, 3).join());
+}
+
+/** The containers that get a value. One of the pod itself counts for the main container. */
+export function listUsers(pod: Pod, found: Found): readonly (Found | undefined)[] {
+  const item = getItem(pod, found);
+  if (found.path[1] !== 'volumes') return [item ?? pod.main];
+  return pod.getMounts(item).map(({ container }) => container);
+}

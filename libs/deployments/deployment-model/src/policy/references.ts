@@ -1,0 +1,112 @@
+/** The objects of its namespace that a pod uses: Secrets, the service account, and claims. */
+import { type Fields, toFields, toItems } from '../pod/fields.ts';
+import { toPod } from '../pod/index.ts';
+import { type Found, find, getName, listChildren } from './paths.ts';
+import { type Finding, type Pod, parsePod } from './pod.ts';
+import { matchesAny } from './wildcard.ts';
+
+export type ReferenceContext = {
+  readonly isTeam: boolean;
+  /** Those of `listObjectNames` that belong to databases: of the deployment's owner, or of another user. */
+  readonly databaseOwners: ReadonlyMap<string, 'self' | 'other'>;
+};
+
+export type SecretReference = Found & {
+  readonly name: string;
+  /** The keys that containers can read. An empty string stands for all. None if only the node uses the Secret. */
+  readonly keys: readonly string[];
+};
+
+/** The Secrets that a spec or a patch names, wherever they are. */
+export function secretNames(fields: object): readonly string[] {
+  return listSecrets(render({ ...fields })).map(({ name }) => name);
+}
+
+/** The names by which the Secrets, the account and the claims of a spec may belong to a database. */
+export function listObjectNames(fields: Fields): readonly string[] {
+  const pod = render(fields);
+  return [
+    ...listSecrets(pod).map(({ name }) => name),
+    ...find(pod.spec, 'serviceAccountName').map(({ value }) => String(value)),
+    ...listClaims(pod).flatMap(toOwnerNames),
+  ];
+}
+
+function render(fields: Fields): Pod {
+  return parsePod(toPod(fields, ''), '');
+}
+
+/** Goes by the names that Kubernetes gives such fields, so it also finds them in a new kind of volume. */
+export function listSecrets({ spec, containers, volumes }: Pod): readonly SecretReference[] {
+  const search = (parent: Found): readonly SecretReference[] =>
+    listChildren(parent).flatMap((found) => {
+      const { value: name } = found;
+      if (typeof name !== 'string') return search(found);
+      const isName = getName(found) === 'name' && /secret(?:Key)?(?:Ref)?$/i.test(getName(parent));
+      if (!isName && getName(found) !== 'secretName') return [];
+      return [{ ...found, name, keys: listReadableKeys(parent) }];
+    });
+  return [
+    ...[...containers, ...volumes].flatMap(search),
+    ...find(spec, 'imagePullSecrets.*.name').map((found) => ({
+      ...found,
+      name: String(found.value),
+      keys: [],
+    })),
+  ];
+}
+
+function listReadableKeys(reference: Found): readonly string[] {
+  const { key, items } = toFields(reference.value);
+  if (reference.path[1] !== 'volumes') return [typeof key === 'string' ? key : ''];
+  if (getName(reference) !== 'secret') return [];
+  const keys = toItems(items).map((item) => String(item['key']));
+  return keys.length === 0 ? [''] : keys;
+}
+
+function listClaims({ spec }: Pod): readonly Found[] {
+  return [
+    ...find(spec, 'volumes.*.persistentVolumeClaim.claimName'),
+    ...find(spec, 'volumes.*.ephemeral.volumeClaimTemplate.spec.dataSource|dataSourceRef.name'),
+  ];
+}
+
+/** A StatefulSet puts the name of its claim template first, as in KubeDB's `data-orders-x7k2p-0`. */
+function toOwnerNames({ value }: Found): readonly string[] {
+  return [String(value), String(value).replace(/^[^-]*-/, '')];
+}
+
+/** @param shared the setting SHARED_SECRETS */
+export function checkReferences(
+  pod: Pod,
+  { isTeam, databaseOwners }: ReferenceContext,
+  shared: readonly string[],
+): readonly Finding[] {
+  // A team shares all Secrets and accounts of its namespace. The worker protects that of the backups.
+  // A pattern such as * doesn't share the databases of all users with everybody.
+  const isShared = (name: string) =>
+    isTeam ||
+    (databaseOwners.get(name) === 'other' ? shared.includes(name) : matchesAny(shared, name));
+  const kind = 'access';
+  const rule = 'Shared Secrets';
+  const secrets = listSecrets(pod)
+    .filter(({ name }) => databaseOwners.get(name) !== 'self' && !isShared(name))
+    .map((found): Finding => {
+      const message = `must be a Secret of your own databases, or one that SHARED_SECRETS lists, not ${found.name}`;
+      return { path: found.path, value: [found.name, found.keys], kind, rule, message };
+    });
+  const account = find(pod.spec, 'serviceAccountName')
+    .filter(({ value }) => value !== 'default' && !isShared(String(value)))
+    .map((found): Finding => {
+      const message = `must be default, or an account that SHARED_SECRETS lists, not ${String(found.value)}`;
+      return { ...found, kind, rule, message };
+    });
+  // Not even for its owner: whoever writes these files can run programs in the database's pod.
+  const claims = listClaims(pod)
+    .filter((found) => toOwnerNames(found).some((name) => databaseOwners.has(name)))
+    .map((found): Finding => {
+      const message = `must not be ${String(found.value)}, which belongs to a database`;
+      return { ...found, kind, rule: 'Database Volumes', message };
+    });
+  return [...secrets, ...account, ...claims];
+}

@@ -1,0 +1,49 @@
+/** Translates a path in the rendered pod back to the field that the user wrote. It mirrors `toPod`. */
+import { type Fields, getMember, toItems } from '../pod/fields.ts';
+import { formatPath, type Path } from './paths.ts';
+
+export function toSpecField(spec: Fields, [root, ...path]: Path): string {
+  const [field = '', index = 0, ...rest] = path;
+  if (root === 'metadata') return `${field}[${JSON.stringify(index)}]`;
+  const at = Number(index);
+  const inList = (list: string, place: number) => [
+    list,
+    place,
+    ...inContainer(toItems(spec[list])[place], rest),
+  ];
+  switch (field) {
+    case 'containers':
+      return formatPath(at === 0 ? inMainContainer(spec, rest) : inList(field, at - 1));
+    case 'initContainers':
+      return formatPath(inList(field, at));
+    case 'volumes': {
+      const names = toItems(spec[field]).map(({ name }) => name);
+      return formatPath([field, names.indexOf([...new Set(names)][at]), ...rest]);
+    }
+    case 'imagePullSecrets':
+      return formatPath([field, index]);
+    default:
+      return formatPath(field === 'resources' ? path.with(0, 'podResources') : path);
+  }
+}
+
+function inMainContainer(spec: Fields, path: Path): Path {
+  const [field, member = ''] = path;
+  const isOwn = getMember(spec['containerSecurityContext'], String(member)) !== undefined;
+  return field === 'securityContext' && isOwn
+    ? path.with(0, 'containerSecurityContext')
+    : inContainer(spec, path);
+}
+
+/** Variables have shorthands. */
+function inContainer(container: Fields | undefined, path: Path): Path {
+  const [field, index, , source = '', ...rest] = path;
+  const variable = field === 'env' ? toItems(container?.[field])[Number(index)] : undefined;
+  if (getMember(variable, String(source)) === undefined) return path;
+  return [
+    'env',
+    Number(index),
+    variable?.['database'] === undefined ? source : 'database',
+    ...rest,
+  ];
+}
