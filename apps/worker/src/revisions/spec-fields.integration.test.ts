@@ -58,8 +58,8 @@ it('sets, changes and restores envFrom, init containers, the node selector and t
     return { image, replicas, volumes, initContainers: [{ ...migrate, image: 'migrate:2' }] };
   });
   const changed = await fetchPodSpec();
-  expect(changed).toMatchObject({ initContainers: [{ image: 'migrate:2', workingDir: '/app' }] });
-  expect(JSON.stringify(changed)).not.toMatch(/envFrom|nodeSelector|tolerations/);
+  expect(changed).toMatchObject({ initContainers: [{ image: 'migrate:2' }] });
+  expect(JSON.stringify(changed)).not.toMatch(/envFrom|nodeSelector|tolerations|workingDir/);
 
   await fixture.finished(await fixture.change(name, 'ROLLBACK'));
   expect(await fetchPodSpec()).toEqual(good);
@@ -86,6 +86,22 @@ it("doesn't roll back to a sidecar that reads the backup Secret", async () => {
 });
 
 const service = { ports: [{ port: 80 }] };
+
+it('changes nothing if Kubernetes rejects a value', async () => {
+  const name = 'judged';
+  const lifecycle = { preStop: { sleep: { seconds: 5 } } };
+  await fixture.finished(await fixture.create(name, { lifecycle, service }));
+  const before = (await fixture.find(name))?.spec;
+  expect(before?.template.spec?.containers).toMatchObject([{ lifecycle }]);
+  const wrong = { image: 'other:2', hostAliases: [{ ip: 'nowhere' }], ingress };
+  expect(await update(name, (spec) => ({ ...spec, ...wrong }))).toMatchObject({
+    status: 'FAILURE',
+    error: { code: 'refused-by-kubernetes', message: expect.stringContaining('hostAliases[0].ip') },
+  });
+  expect((await fixture.find(name))?.spec).toEqual(before);
+  expect(await findIngress(name)).toBeNull();
+});
+
 const ingress = { host: 'shop.example.com' };
 const findIngress = (name: string) =>
   findObject(fixture.kube, ingresses, { namespace: fixture.namespace, name });
