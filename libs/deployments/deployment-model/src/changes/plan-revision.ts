@@ -38,7 +38,7 @@ export function planRevision(change: WantedChange, state: ClusterState): Plan {
   const name = `${identity.namespace}/${objectName(identity)}`;
   if (deployment?.metadata.uid !== adopted.uid) {
     const message =
-      `The adopted Deployment ${name} was deleted, and a spec can't hold all its fields. ` +
+      `The adopted Deployment ${name} was deleted, and its spec doesn't have all its settings. ` +
       'Apply its manifest with kubectl, then adopt it again.';
     return { kind: 'obstacle', obstacle: Obstacle.Missing, message };
   }
