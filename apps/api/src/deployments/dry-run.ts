@@ -22,7 +22,11 @@ import type { DryRun } from './schemas/dry-run.ts';
 const listedKinds: readonly Outcome['kind'][] = ['rejected', 'quota-exceeded', 'address-taken'];
 
 /** Sends the planned change of an existing deployment to the cluster as a dry run. */
-export async function dryRunChange(deps: DeploymentDeps, outcome: Outcome): Promise<DryRun> {
+export async function dryRunChange(
+  deps: DeploymentDeps,
+  caller: Caller,
+  outcome: Outcome,
+): Promise<DryRun> {
   if (!('request' in outcome)) {
     if (listedKinds.includes(outcome.kind)) return toRejectedDryRun(toError(outcome));
     throw toError(outcome);
@@ -49,6 +53,7 @@ export async function dryRunChange(deps: DeploymentDeps, outcome: Outcome): Prom
     applied,
     uid: seen?.uid ?? null,
     operation: input.operation,
+    isTeam: caller.teams.findTeam(namespace) !== null,
   });
   const changes = [...specDifferences(request.spec, change.spec)];
   return { ...result, changes, valid: result.problems.length === 0 };

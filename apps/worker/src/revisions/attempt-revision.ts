@@ -172,7 +172,11 @@ async function readAndWrite(
 ): Promise<AttemptOutcome> {
   const { kube, signal } = deps;
   const { operation, spec } = claim;
-  const change = { ...claim, identity: toIdentity(claim) };
+  const namespaces = operation === 'ROLLBACK' ? await deps.teams.listNamespaces() : [];
+  const isTeam = namespaces.some(
+    ({ namespace, team }) => namespace === claim.namespace && team !== null,
+  );
+  const change = { ...claim, identity: toIdentity(claim), isTeam };
   const isFirstAttempt = claim.attempt === 1 && reread === 0;
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
   const state =

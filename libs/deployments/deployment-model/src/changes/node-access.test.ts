@@ -3,14 +3,14 @@ import { type DeploymentSpec, toDeployment } from '../spec/index.ts';
 import { identity, live, plan, spec } from './testing/plan.ts';
 
 /** Plans a rollback to `wanted`. The other arguments are what kubectl has added to the pods, then and now. */
-function rollBack(former: object, present: object, wanted: DeploymentSpec = spec) {
+function rollBack(former: object, present: object, wanted: DeploymentSpec = spec, isTeam = false) {
   const edited = (added: { readonly containers?: readonly object[] }) => {
     const manifest = toDeployment(wanted, identity);
     const containers = [...manifest.spec.template.spec.containers, ...(added.containers ?? [])];
     return live(manifest, { spec: { template: { spec: { ...added, containers } } } });
   };
   const formerTemplate = Reflect.get(Reflect.get(edited(former), 'spec'), 'template');
-  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' }, spec: wanted };
+  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' }, spec: wanted, isTeam };
   return plan(change, { deployment: edited(present), formerTemplate });
 }
 
@@ -26,6 +26,7 @@ it.each([
   ['capabilities.add[0]', { containers: [debug] }, {}],
   ['capabilities.add[0]', { containers: [debug] }, { containers: [{ ...debug, name: 'vpn' }] }],
   ['privileged', { initContainers: [{ name: 'tune', securityContext: { privileged: true } }] }, {}],
+  ['volumes[0].nfs', { volumes: [{ name: 'home', nfs: { server: 'nas', path: '/' } }] }, {}],
   ['nodeName', { nodeName: 'control-1' }, {}],
   ['priorityClassName', { priorityClassName: 'system-node-critical' }, {}],
 ])("a rollback doesn't restore a right that somebody has removed: %s", (name, former, present) => {
@@ -34,6 +35,14 @@ it.each([
     message: expect.stringContaining(name),
   });
   expect(rollBack(former, former).kind).toBe('calls');
+});
+
+it.each([
+  { containers: [{ name: 'agent', envFrom: [{ secretRef: { name: 'vault' } }] }] },
+  { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'theirs' } }] },
+])('only a team gets a removed Secret or claim back: %j', (former) => {
+  expect(rollBack(former, {}).kind).toBe('obstacle');
+  expect(rollBack(former, {}, spec, true).kind).toBe('calls');
 });
 
 it('a rollback keeps the rights of a container that has moved in the list', () => {

@@ -1,46 +1,47 @@
 /**
- * A rollback restores a whole replica set. The API has checked that version as the watcher saw it, but it has no record of
- * the sidecars and volumes of older versions, or of an edit that the watcher missed. So the worker checks it again.
+ * A rollback restores a whole replica set, with what others had added to it. The API has only checked the spec, so the
+ * worker checks the pod. It doesn't have the settings of the API, so it takes the strictest ones that the spec shows.
  */
 import type { PodTemplate } from '@windlass/kube-types';
-import { checkPod, formatPath, PodSecurityLevel, type Violation } from '../policy/index.ts';
+import {
+  checkPod,
+  formatPath,
+  PodSecurityLevel,
+  secretNames,
+  type Violation,
+} from '../policy/index.ts';
 import { containerName, toDeployment } from '../spec/index.ts';
 import type { WantedChange } from './objects.ts';
 
-/** Workers don't have the settings of the API, so they leave images and Secrets to it. */
-const policy = {
-  imagesAllowed: [],
-  imageVersionRequired: false,
-  secretsShared: [],
-  podFieldsAllowed: [],
-};
-
-/** What the policy rejects in the restored pods, unless the present pods or the spec have it too. */
+/** What the policy rejects in the restored pods, unless the live pods or the spec have it too. */
 export function findRestoredAccess(
-  { spec, identity }: Pick<WantedChange, 'spec' | 'identity'>,
+  { spec, identity, isTeam = false }: Pick<WantedChange, 'spec' | 'identity' | 'isTeam'>,
   restored: PodTemplate,
   live: PodTemplate,
 ): readonly Violation[] {
+  const { namespace } = identity;
+  const context = {
+    namespace,
+    isTeam,
+    databaseOwners: new Map(),
+    main: containerName(identity),
+    isSpec: false,
+  };
+  const policy = {
+    imagesAllowed: [],
+    imageVersionRequired: false,
+    secretsShared: secretNames(spec),
+    podFieldsAllowed: [],
+  };
   const check = (
     pod: PodTemplate,
     podSecurity: PodSecurityLevel,
     present: readonly PodTemplate[],
-  ) => {
-    const { namespace } = identity;
-    const context = {
-      namespace,
-      isTeam: true,
-      databaseOwners: new Map(),
-      main: containerName(identity),
-      present,
-      isSpec: false,
-    };
-    return checkPod(pod, context, { ...policy, podSecurity });
-  };
+  ) => checkPod(pod, { ...context, present }, { ...policy, podSecurity });
   const allowed = [live, toDeployment(spec, identity).spec.template];
-  const isRestricted = allowed.every((pod) =>
-    check(pod, PodSecurityLevel.Restricted, []).every(({ kind }) => kind !== 'pod-security'),
-  );
+  const isRestricted = allowed
+    .flatMap((pod) => check(pod, PodSecurityLevel.Restricted, []))
+    .every(({ kind }) => kind !== 'pod-security');
   const level = isRestricted ? PodSecurityLevel.Restricted : PodSecurityLevel.Baseline;
   return check(restored, level, allowed).map(({ rule, path, message }) => ({
     rule,

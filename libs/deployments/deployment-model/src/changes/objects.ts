@@ -11,6 +11,8 @@ export type WantedChange = {
   readonly spec: DeploymentSpec;
   /** The change as a JSON Merge Patch of the spec; null: all fields. */
   readonly patch: object | null;
+  /** Whether the namespace belongs to a team, which shares its Secrets and claims. Only a rollback needs it. */
+  readonly isTeam?: boolean;
   /** UID of the Deployment when it was last seen; null if there was none. */
   readonly uid: string | null;
   /** The revision that was applied last; null if there is none. */

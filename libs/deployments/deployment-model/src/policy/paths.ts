@@ -21,7 +21,9 @@ export function find(start: Found, pattern: string): readonly Found[] {
 }
 
 export function listChildren({ path, value }: Found): readonly Found[] {
-  const entries = Array.isArray(value) ? [...value.entries()] : Object.entries(toFields(value)).sort(([left], [right]) => (left < right ? -1 : 1));
+  const entries = Array.isArray(value)
+    ? [...value.entries()]
+    : Object.entries(toFields(value)).sort(([left], [right]) => (left < right ? -1 : 1));
   return entries.map(([step, child]) => ({ path: [...path, step], value: child })).filter(isSet);
 }
 

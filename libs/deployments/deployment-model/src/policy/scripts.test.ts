@@ -1,22 +1,28 @@
 import { type Directive, runScripts } from '@windlass/testkit';
 import type { DeploymentSpec } from '../spec/index.ts';
-
 import { checkPolicy } from './check-policy.ts';
 import { PodSecurityLevel, type SafetyPolicy } from './policy.ts';
+import { predictPod } from './predict-pod.ts';
 
 await runScripts(new URL('./testdata/', import.meta.url), () => createRun());
 
 /**
  * - `had` remembers a spec that the deployment of the next check already has.
+ * - `live` remembers its pods, with what others have added. Both last until the next `check`, or with `again`, the one after.
  * - `check` takes the policy as arguments, and a spec's fields as JSON. Only the allow-lists have defaults
- *   that refuse something.
+ *   that reject something.
  */
 function createRun(): (directive: Directive) => string {
   let present: readonly DeploymentSpec[] = [];
+  let live: DeploymentSpec | null = null;
   return (directive) => {
     const spec = { image: 'nginx:1.27', replicas: 1, ...JSON.parse(directive.input || '{}') };
     if (directive.name === 'had') {
       present = [spec];
+      return '';
+    }
+    if (directive.name === 'live') {
+      live = spec;
       return '';
     }
     if (directive.name !== 'check') throw new Error(`${directive.location}: no such directive`);
@@ -31,8 +37,19 @@ function createRun(): (directive: Directive) => string {
       callerNamespaces: named.get('member-of') ?? [],
       databaseOwners: new Map([...owned('mine', 'self'), ...owned('theirs', 'other')]),
       present,
+      ...(live && {
+        pods: {
+          before: live,
+          after: predictPod(live, {
+            before: present[0] ?? {},
+            after: spec,
+            patch: null,
+            isAdopted: directive.positional.includes('adopted'),
+          }),
+        },
+      }),
     };
-    present = [];
+    if (!directive.positional.includes('again')) [present, live] = [[], null];
     return checkPolicy(spec, context, readPolicy(directive))
       .map(({ rule, field, message }) => `${rule}: ${field} ${message}`)
       .join('\n');
