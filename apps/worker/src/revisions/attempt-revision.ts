@@ -10,7 +10,9 @@
 import {
   checkHost,
   type DeploymentIdentity,
+  type DeploymentSpec,
   dependencyProblems,
+  findUnexpectedRevision,
   type PlannedCall,
   planDeletion,
   planRevision,
@@ -44,6 +46,7 @@ export type AttemptDeps = RecordChecks & {
   readonly kube: KubeClient;
   readonly teams: Pick<TeamStore, 'listNamespaces'>;
   readonly signal: AbortSignal;
+  readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
   /** Confirms that this worker still has the claim. */
   readonly holdsClaim: () => Promise<boolean>;
   /**
@@ -185,7 +188,9 @@ async function readAndWrite(
       : await readDeploymentState(kube, change, { signal });
   const stopped = await checkRecords(deps, claim, state, isFirstAttempt);
   if (stopped !== null) return stopped;
-  const plan = planRevision(change, state);
+  const shown = findUnexpectedRevision(change, state);
+  const unexpectedSpec = shown === null ? null : await deps.findSpec(claim.identifier, shown);
+  const plan = planRevision(change, unexpectedSpec === null ? state : { ...state, unexpectedSpec });
   if (plan.kind === 'obstacle') return toObstacleOutcome(plan);
   if (takesOverBackupSecret(claim, state, deps.backupSecret)) return rejectBackupSecret(deps);
   const lostHost = await checkLostHost(deps, claim, state, plan.calls);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { DatabaseKey } from '../pod/index.ts';
-import { databaseKeys } from '../pod/index.ts';
+import { databaseKeys, toPod } from '../pod/index.ts';
 import {
   type DatabaseConnection,
   databaseNames,
@@ -9,8 +9,6 @@ import {
   fillFromDatabases,
   withDatabasesOf,
 } from './database-variables.ts';
-import { toDeployment } from './deployment-manifest.ts';
-import { nobody } from './runs-the-same.ts';
 
 const secret = { name: 'orders-x-auth', usernameKey: 'user', passwordKey: 'pass' };
 const orders = {
@@ -27,9 +25,10 @@ const connections = new Map<string, DatabaseConnection | null>([
 ]);
 const from = (name: string, key: DatabaseKey) => ({ name: key, database: { name, key } });
 
-it('fills in each key, also in init containers, and sends only that to the cluster', () => {
+it('fills in each key, in every container, and sends only that to the cluster', () => {
   const env = databaseKeys.map((key) => from('orders', key));
-  const spec = { image: 'a', replicas: 1, env, initContainers: [{ name: 'i', image: 'a', env }] };
+  const others = [{ name: 'i', image: 'a', env }];
+  const spec = { image: 'a', replicas: 1, env, initContainers: others, containers: others };
   const filled = fillFromDatabases(spec, connections);
   expect(filled.env).toMatchObject(env);
   const expected = [
@@ -39,8 +38,9 @@ it('fills in each key, also in init containers, and sends only that to the clust
     { name: 'username', valueFrom: { secretKeyRef: { name: secret.name, key: 'user' } } },
     { name: 'password', valueFrom: { secretKeyRef: { name: secret.name, key: 'pass' } } },
   ];
-  const pod = toDeployment(filled, nobody).spec.template.spec;
-  expect([pod.containers[0]?.env, pod.initContainers?.[0]?.env]).toEqual([expected, expected]);
+  const pod = toPod(filled, 'web').spec;
+  const all = [...pod.containers, ...(pod.initContainers ?? [])];
+  expect(all.map((each) => each.env)).toEqual([expected, expected, expected]);
 });
 
 it('replaces what another region has filled in, and leaves the rest of a change alone', () => {
