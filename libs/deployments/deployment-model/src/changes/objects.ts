@@ -11,6 +11,8 @@ export type WantedChange = {
   readonly spec: DeploymentSpec;
   /** The change as a JSON Merge Patch of the spec; null: all fields. */
   readonly patch: object | null;
+  /** Whether the namespace belongs to a team, which shares its Secrets and claims. Only a rollback needs it. */
+  readonly isTeam?: boolean;
   /** UID of the Deployment when it was last seen; null if there was none. */
   readonly uid: string | null;
   /** The revision that was applied last; null if there is none. */
@@ -28,6 +30,8 @@ export type ClusterState = {
   readonly autoscaler: string | null;
   /** The pods that a rollback restores. Null for all other changes, and if Kubernetes no longer has them. */
   readonly formerTemplate: PodTemplate | null;
+  /** The spec of the revision that `findUnexpectedRevision` finds, if there is a record of it. */
+  readonly unexpectedSpec?: DeploymentSpec;
   /** Hash of the Deployment's pod template. Only for an adoption. */
   readonly podHash?: string;
 };
