@@ -239,7 +239,9 @@ describe.concurrent('windlass', () => {
     );
     await kubectl('annotate deployment cart meta.helm.sh/release-name=cart');
     const dryRunFromHelm = () => failing(`${adopt} --from helm --dry-run`);
-    expect(await dryRunFromHelm()).not.toContain('warning');
+    const withoutRelease = await dryRunFromHelm();
+    expect(withoutRelease).not.toContain('warning');
+    expect(withoutRelease).toContain('spec.selector');
     await kubectl('create secret generic sh.helm.release.v1.cart.v1');
     await kubectl('label secret sh.helm.release.v1.cart.v1 owner=helm name=cart');
     expect(await dryRunFromHelm()).toMatch(/^0 .*warning: The Helm release cart still exists/s);

@@ -18,7 +18,7 @@ import {
 } from '../text/documents.ts';
 import { formatFields } from '../text/lines.ts';
 import { finishOperation } from './databases.ts';
-import { assertValid, dryRunView, printWarnings } from './deployments.ts';
+import { assertValid, dryRunView } from './deployments.ts';
 import { fetchDatabase, fetchRequest, notFound, splitName, withId } from './names.ts';
 import { finish } from './rollout.ts';
 import { timedOut, type WaitOptions } from './wait.ts';
@@ -193,7 +193,8 @@ async function fetchLiveSpec(session: Session, { identifier, spec }: Schemas['De
   const path = '/api/v1/deployments/{id}/export';
   const message = "is the stored one, because this version of the API can't export what runs";
   const found = await orNull(bodyOf(session.api.GET(path, withId(identifier))));
-  printWarnings(session, identifier, found?.warnings ?? [{ field: 'spec', message }]);
+  for (const each of found?.warnings ?? [{ field: 'spec', message }])
+    session.out.note(`warning: ${identifier}: ${each.field} ${each.message}.`);
   return found?.spec ?? spec;
 }
 

@@ -208,15 +208,9 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const view = dryRunView(id, 'adopted', response);
   const lines = [`deployment ${id} would be adopted: nothing changes, and no pod restarts`];
   session.out.print({ ...view, lines });
-  printWarnings(session, id, response.warnings ?? []);
-}
-
-export function printWarnings(
-  { out }: Session,
-  name: string,
-  warnings: Schemas['DeploymentExport']['warnings'],
-): void {
-  for (const { field, message } of warnings) out.note(`warning: ${name}: ${field} ${message}.`);
+  const { warnings = [] } = response;
+  if (warnings.length > 0) session.out.note('These stay, but an export cannot express them:');
+  for (const { field, message } of warnings) session.out.note(`  ${field} ${message}.`);
 }
 
 /** @throws Failure if the API would reject the change */

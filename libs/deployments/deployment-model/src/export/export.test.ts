@@ -39,7 +39,7 @@ it('omits nothing of a Deployment that Windlass has created', () => {
 });
 
 it('lists all that a copy of another Deployment would lack', () => {
-  const labels = { app: 'web', 'app.kubernetes.io/name': 'shop' };
+  const labels = { app: 'web', 'app.kubernetes.io/name': 'web' };
   const deployment = {
     metadata: { labels: { tier: 'a' }, annotations: { 'deployment.kubernetes.io/revision': '1' } },
     spec: {

@@ -27,10 +27,11 @@ export function listOmissions(
   const { selector, template, paused } = live.spec ?? {};
   const { labels, annotations } = template?.metadata ?? {};
   const matchLabels = selectorLabels(names);
-  const newLabels = { ...spec.labels, ...matchLabels };
+  // The name label of a copy changes with its name. Services of an adopted Deployment often select it.
+  const newLabels = { ...spec.labels, ...(!names.adopted && matchLabels) };
   const { [labelNames.managedBy]: _manager, ...ownLabels } = live.metadata.labels ?? {};
   const main = containerName(names);
-  const renamed = `A copy is named ${identifier}`;
+  const renamed = 'In a copy, it is the name of the deployment';
   const pod = 'spec.template.spec';
   const others = [
     objectName(names) !== identifier && omit('metadata.name', objectName(names), renamed),
@@ -44,7 +45,7 @@ export function listOmissions(
       spec.enableServiceLinks !== true &&
       omit(`${pod}.enableServiceLinks`, 'unset', 'A copy gets no variables for Services'),
   ];
-  const noEndpoints = "A Service that selects this label won't find the pods of a copy";
+  const noEndpoints = 'A Service that selects this label may not find the pods of a copy';
   return [
     ...listEntries('spec.template.metadata.labels', labels, newLabels, noEndpoints),
     ...listEntries('spec.template.metadata.annotations', annotations, spec.annotations),
