@@ -69,7 +69,7 @@ export async function checkCreation(
   const context = { ...buildNamespaceContext(caller, namespace), databaseOwners, present: [] };
   const rejection =
     checkNamespace(namespace) ??
-    deps.admission(spec, identifier, context) ??
+    deps.admission(spec, { identifier }, context) ??
     // A Service with the name of a halted database would get its clients' passwords.
     (owners.has(identifier) ? identifierTaken(null) : null);
   return { identifier, namespace, spec, rejection };

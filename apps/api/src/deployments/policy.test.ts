@@ -23,13 +23,13 @@ const spec: DeploymentSpec = { image: 'nginx:1.27', replicas: 1 };
 
 describe('the admission', () => {
   it('accepts a spec that breaks no rule', () => {
-    expect(admit(spec, 'web', createIn('team-a'))).toBeNull();
+    expect(admit(spec, { identifier: 'web' }, createIn('team-a'))).toBeNull();
   });
 
   it('lists all violations in one response', () => {
     const rejected = admit(
       { ...spec, image: 'redis:7', securityContext: { privileged: true } },
-      'web',
+      { identifier: 'web' },
       createIn('kube-system'),
     );
     expect(rejected?.code).toBe('policy-violation');
@@ -51,7 +51,7 @@ describe('the admission', () => {
         ],
         strategy: { type: 'Recreate', maxSurge: 1 } as DeploymentSpec['strategy'] & object,
       },
-      'requests',
+      { identifier: 'requests' },
       createIn('default'),
     );
     expect(rejected?.code).toBe('validation-failed');

@@ -8,6 +8,8 @@ import {
   checkPolicy,
   checkSelectorLabels,
   checkSpec,
+  containerName,
+  type DeploymentNames,
   type DeploymentSpec,
   listObjectNames,
   type PolicyContext,
@@ -26,15 +28,15 @@ import type { DeploymentDeps } from './dependencies.ts';
 
 export type Admission = (
   spec: DeploymentSpec,
-  identifier: string,
+  names: DeploymentNames,
   context: PolicyContext,
 ) => WindlassError | null;
 
 /** Null if accepted, `policy-violation` if only the policy is broken, else `validation-failed`. */
 export function createAdmission(policy: SafetyPolicy): Admission {
-  return (spec, identifier, context) => {
+  return (spec, names, context) => {
     const problems: readonly FieldProblem[] = [
-      ...checkIdentifier(identifier, spec),
+      ...checkIdentifier(names.identifier, spec, containerName(names)),
       ...checkSpec(spec),
       ...strategyProblems(spec),
     ];
@@ -66,7 +68,7 @@ export async function admitChange(
   const after = predictPod(running, { before: current.spec, after: spec, patch });
   const names = new Set([spec, after].flatMap(listObjectNames));
   const owners = await deps.readDatabaseOwners([...names], tx);
-  return deps.admission(spec, current.identifier, {
+  return deps.admission(spec, current, {
     ...buildNamespaceContext(caller, current.namespace),
     databaseOwners: classifyOwners(current.userId, owners),
     present: findPresent(current, patch),

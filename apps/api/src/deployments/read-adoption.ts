@@ -93,7 +93,11 @@ export async function readAdoption(
     return fail(invalid(detail, listSchemaProblems(validateSpec)));
   }
   const rejection =
-    deps.admission(spec, identifier, { ...context, databaseOwners: new Map(), present: [spec] }) ??
+    deps.admission(
+      spec,
+      { identifier, adopted },
+      { ...context, databaseOwners: new Map(), present: [spec] },
+    ) ??
     // As for a creation: a later Service would have this name.
     (owners.has(identifier) ? identifierTaken(null) : null);
   if (rejection !== null) return fail(rejection);

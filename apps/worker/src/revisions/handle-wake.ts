@@ -24,7 +24,7 @@ import type { WorkerMetrics } from '../metrics.ts';
 import { type AttemptOutcome, FailureCode } from './outcome.ts';
 
 export type HandleWakeDeps = {
-  readonly revisions: Omit<RevisionQueue, 'findNamespace' | 'findStalled'>;
+  readonly revisions: Omit<RevisionQueue, 'findNamespace' | 'findSpec' | 'findStalled'>;
   readonly log: Log;
   readonly metrics: WorkerMetrics;
   readonly workerId: string;

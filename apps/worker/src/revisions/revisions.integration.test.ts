@@ -458,6 +458,7 @@ function attemptAs(
     signal,
     holdsClaim: async () => holdsClaim(),
     recordFound: async () => undefined,
+    findSpec: async () => null,
     catchUp: async () => false,
     isUnknown: async () => false,
     mayBeFromBackup: async () => false,

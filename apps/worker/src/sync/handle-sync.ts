@@ -3,7 +3,7 @@
  * possible change. The object is read here, and doesn't overwrite a newer row.
  */
 import { isManaged } from '@windlass/base';
-import { isObjectOf, objectName, readOwnership } from '@windlass/deployment-model';
+import { belongsTo, objectName, readOwnership } from '@windlass/deployment-model';
 import type {
   DeploymentName,
   NewerObject,
@@ -66,7 +66,7 @@ export async function handleSync(
 
 /** Whether the object counts as this deployment's. Otherwise, the deployment is missing. */
 export function matchesDeployment(target: DeploymentName, { metadata }: Deployment): boolean {
-  return isManaged(metadata) && isObjectOf(metadata, target);
+  return isManaged(metadata) && belongsTo(metadata, target);
 }
 
 /** Rechecks unsettled rollouts until none is due. PostgreSQL gives each one to a single worker. */

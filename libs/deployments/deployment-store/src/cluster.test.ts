@@ -23,7 +23,13 @@ it('checks for an autoscaler if the cluster has a different number of replicas',
     // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
     readDeploymentState(
       kube as unknown as KubeClient,
-      { identity, operation: 'UPDATE', spec: { image: 'nginx', replicas }, applied: null },
+      {
+        identity,
+        operation: 'UPDATE',
+        spec: { image: 'nginx', replicas },
+        patch: {},
+        applied: null,
+      },
       {},
     );
   expect((await read(1)).autoscaler).toBe('scaler');
@@ -52,6 +58,7 @@ it('only reads an Ingress if the deployment may have one, and only needs the per
       identity: { ...identity, revision: 3 },
       operation: 'UPDATE',
       spec,
+      patch: {},
       applied: { revision: 1, spec: applied },
     };
     await readDeploymentState({ get } as unknown as KubeClient, change, {});

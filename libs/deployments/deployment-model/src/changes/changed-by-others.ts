@@ -55,12 +55,12 @@ export function wasEdited(fields: Fields, last: DeploymentSpec, seen: SeenDeploy
 }
 
 /** As in a merge patch, objects count member by member, and lists as a whole. */
-function hasMovedAway(wanted: unknown, before: unknown, now: unknown): boolean {
-  if (!isObject(wanted)) {
-    return [wanted, before].every((value) => canonicalJson(value) !== canonicalJson(now));
+function hasMovedAway(desired: unknown, before: unknown, now: unknown): boolean {
+  if (!isObject(desired)) {
+    return [desired, before].every((value) => canonicalJson(value) !== canonicalJson(now));
   }
-  return Object.keys({ ...wanted, ...toFields(now) }).some((name) =>
-    hasMovedAway(getMember(wanted, name), getMember(before, name), getMember(now, name)),
+  return Object.keys({ ...desired, ...toFields(now) }).some((name) =>
+    hasMovedAway(getMember(desired, name), getMember(before, name), getMember(now, name)),
   );
 }
 

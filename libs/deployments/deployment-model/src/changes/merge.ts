@@ -57,16 +57,16 @@ function mergeList(live: readonly Fields[], sides: Sides, isMerged: IsMerged, na
   const key = name === 'volumeMounts' ? 'mountPath' : 'name';
   const find = (list: unknown, item: Fields) =>
     toItems(list).find((each) => each[key] === item[key]);
-  const ours = toItems(sides.after).flatMap((wanted) => {
-    const present = find(live, wanted);
-    const part = mapSides(sides, (list) => find(list, wanted));
+  const ours = toItems(sides.after).flatMap((desired): readonly Fields[] => {
+    const present = find(live, desired);
+    const part = mapSides(sides, (list) => find(list, desired));
     // A rendered patch always has the main container's name.
     const isNamed = name !== 'containers' || Object.keys(toFields(part.named)).length > 1;
     const merged = merge(present, isNamed ? part : { ...part, named: undefined }, isMerged, name);
     if (!isObject(merged)) return [];
     // What others have added may be a right, which must not pass to another program.
     const isAlike = isEquivalent({ ...merged, resources: {} }, { ...present, resources: {} }, name);
-    return part.before !== undefined && (isAlike || isMerged(name, wanted)) ? merged : wanted;
+    return [part.before !== undefined && (isAlike || isMerged(name, desired)) ? merged : desired];
   });
   const theirs = live.filter((item) => !find(sides.before, item) && !find(sides.after, item));
   if (unorderedList.test(name)) return inLiveOrder([...theirs, ...ours], live);
@@ -97,12 +97,12 @@ function isEqual(left: unknown, right: unknown): boolean {
   return left === right || canonicalJson(left) === canonicalJson(right);
 }
 
-/** The JSON Merge Patch (RFC 7396) that turns the live value into the wanted one. Undefined: nothing to change. */
-export function toMergePatch(live: unknown, wanted: unknown): unknown {
-  if (isEqual(live, wanted)) return undefined;
-  if (!isObject(live) || !isObject(wanted)) return wanted ?? null;
-  const members = Object.keys({ ...live, ...wanted }).map(
-    (name) => [name, toMergePatch(getMember(live, name), getMember(wanted, name))] as const,
+/** The JSON Merge Patch (RFC 7396) that turns the live value into the desired one. Undefined: nothing to change. */
+export function toMergePatch(live: unknown, desired: unknown): unknown {
+  if (isEqual(live, desired)) return undefined;
+  if (!isObject(live) || !isObject(desired)) return desired ?? null;
+  const members = Object.keys({ ...live, ...desired }).map(
+    (name) => [name, toMergePatch(getMember(live, name), getMember(desired, name))] as const,
   );
   return Object.fromEntries(members.filter(([, patch]) => patch !== undefined));
 }

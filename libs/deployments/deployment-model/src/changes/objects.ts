@@ -26,7 +26,7 @@ export type ClusterState = {
   readonly ingress: Ingress | null;
   /** Whether Windlass wrote the Deployment's revision. False if somebody else has restored an older one. */
   readonly isRevisionOurs: boolean;
-  /** Name of a HorizontalPodAutoscaler that sets the replicas. Also null if the cluster has the wanted number. */
+  /** Name of a HorizontalPodAutoscaler that sets the replicas. Also null if the cluster has the desired number. */
   readonly autoscaler: string | null;
   /** The pods that a rollback restores. Null for all other changes, and if Kubernetes no longer has them. */
   readonly formerTemplate: PodTemplate | null;

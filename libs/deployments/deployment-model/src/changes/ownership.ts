@@ -23,8 +23,8 @@ export function isOursHere(
   const owner = metadata.ownerReferences?.find((reference) => reference.kind === 'Deployment');
   // An adoption only takes the Deployment. What it already owns, such as after an unadoption, stays until the spec has it.
   const isOlder = identity.adopted && readOwnership(metadata).requestId !== identity.requestId;
-  const isWanted = spec?.[kind === 'Service' ? 'service' : 'ingress'] !== undefined;
-  if (owner === undefined || (isOlder && !(isWanted && owner.controller))) return false;
+  const isDesired = spec?.[kind === 'Service' ? 'service' : 'ingress'] !== undefined;
+  if (owner === undefined || (isOlder && !(isDesired && owner.controller))) return false;
   return isOurs({ ...metadata, uid: owner.uid }, { ...identity, uid });
 }
 

@@ -84,8 +84,8 @@ describe('a change', () => {
     const applied = { revision: 1, spec: labelled };
     const labelsAfter = (patch: { labels: object | null }) => {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the patches are valid
-      const wanted = mergeSpec(labelled, patch) as DeploymentSpec;
-      return after({ patch, applied, spec: wanted }, deployment).metadata.labels;
+      const desired = mergeSpec(labelled, patch) as DeploymentSpec;
+      return after({ patch, applied, spec: desired }, deployment).metadata.labels;
     };
     expect(labelsAfter({ labels: { tier: null } })).toMatchObject({ team: 'shop', theirs: 'yes' });
     expect(labelsAfter({ labels: { tier: null } })).not.toHaveProperty('tier');
@@ -103,8 +103,8 @@ describe('a change', () => {
       const patch = { readinessProbe };
       const applied = { revision: 1, spec: probed };
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the patches are valid
-      const wanted = mergeSpec(probed, patch) as DeploymentSpec;
-      const changed = after({ patch, applied, spec: wanted }, deployment);
+      const desired = mergeSpec(probed, patch) as DeploymentSpec;
+      const changed = after({ patch, applied, spec: desired }, deployment);
       return changed.spec.template.spec.containers[0].readinessProbe;
     };
     expect(probeAfter({ periodSeconds: 5 })).toEqual({ ...edited, periodSeconds: 5 });
@@ -257,8 +257,8 @@ describe('a change', () => {
     const applied = { revision: 1, spec: before };
     const podAfter = (patch: object) => {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the patches are valid
-      const wanted = mergeSpec(before, patch) as DeploymentSpec;
-      return after({ patch, applied, spec: wanted }, live(toDeployment(before, identity))).spec
+      const desired = mergeSpec(before, patch) as DeploymentSpec;
+      return after({ patch, applied, spec: desired }, live(toDeployment(before, identity))).spec
         .template.spec;
     };
     for (const none of [null, []]) {

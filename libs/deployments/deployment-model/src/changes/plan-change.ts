@@ -9,9 +9,9 @@
 import { isManaged, isObject } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
 import {
+  belongsTo,
   type DeploymentIdentity,
   isMadeElsewhere,
-  isObjectOf,
   objectName,
   toDeployment,
 } from '../spec/index.ts';
@@ -92,7 +92,7 @@ export function planDeletion(
   const { identity, applied } = change;
   if (live === null) return { kind: 'calls', calls: [] };
   if (!isOursHere('Deployment', live, change)) {
-    if (identity.adopted || !isObjectOf(live.metadata, identity))
+    if (identity.adopted || !belongsTo(live.metadata, identity))
       return { kind: 'calls', calls: [] };
     // Nobody can change the selector, so it still shows who created the Deployment.
     const wasOurs = applied !== null && isManaged({ labels: live.spec?.selector?.matchLabels });

@@ -65,12 +65,12 @@ export function planDeployment(
     isContainerList(list) && (Boolean(identity.adopted) || name === main);
   const merged = toFields(merge(live, sides, isMerged));
   const { template, replicas, ...settings } = toFields(merged['spec']);
-  const wanted = {
+  const desired = {
     ...settings,
     replicas: keepsReplicas ? live.spec?.replicas : replicas,
     template: formerTemplate ?? withMountedVolumes(template, live),
   };
-  return patchCall('Deployment', live, toMergePatch(live, { ...merged, spec: wanted }));
+  return patchCall('Deployment', live, toMergePatch(live, { ...merged, spec: desired }));
 }
 
 /** The `spec` of a Deployment, after a change that sets these fields to the values that they had before. */

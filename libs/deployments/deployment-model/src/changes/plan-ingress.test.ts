@@ -15,19 +15,19 @@ const owner = { metadata: { ownerReferences: [{ kind: 'Deployment', uid: 'u-1' }
 const ours = live(toIngress(published, identity), owner);
 
 function planned(patch: object, ingress: KubeObject | null, before = published) {
-  const wanted = mergeSpec(before, patch) as DeploymentSpec;
-  return plan({ patch, spec: wanted, applied: { revision: 1, spec: before } }, { ingress });
+  const desired = mergeSpec(before, patch) as DeploymentSpec;
+  return plan({ patch, spec: desired, applied: { revision: 1, spec: before } }, { ingress });
 }
 
 /** Undefined if the plan has no call for the Ingress. */
-function callOf(...args: Parameters<typeof planned>) {
+function findCall(...args: Parameters<typeof planned>) {
   const result = planned(...args);
   if (result.kind !== 'calls') throw new Error(result.message);
   return result.calls.find(({ kind }) => kind === 'Ingress');
 }
 
 function after(patch: object, ingress: KubeObject): unknown {
-  const call = callOf(patch, ingress);
+  const call = findCall(patch, ingress);
   return call?.verb === 'patch' ? applyMergePatch(ingress, call.patch) : ingress;
 }
 
@@ -36,7 +36,7 @@ describe('the Ingress', () => {
     expect(planned({ service, ingress: published.ingress }, null, spec)).toMatchObject({
       calls: [{ kind: 'Deployment' }, { kind: 'Service' }, { kind: 'Ingress', verb: 'create' }],
     });
-    expect(callOf({ ingress: null }, ours)).toMatchObject({ verb: 'delete', uid: 'u-1' });
+    expect(findCall({ ingress: null }, ours)).toMatchObject({ verb: 'delete', uid: 'u-1' });
   });
 
   it('follows the first port of the Service', () => {
@@ -62,8 +62,8 @@ describe('the Ingress', () => {
   });
 
   it('is only created again after a deletion if the change contains it', () => {
-    expect(callOf({ image: 'b' }, null)).toBeUndefined();
-    expect(callOf({ ingress: published.ingress }, null)).toMatchObject({ verb: 'create' });
+    expect(findCall({ image: 'b' }, null)).toBeUndefined();
+    expect(findCall({ ingress: published.ingress }, null)).toMatchObject({ verb: 'create' });
   });
 
   it.each([
@@ -78,7 +78,7 @@ describe('the Ingress', () => {
       obstacle: 'foreign',
       message: expect.stringContaining('remove the ingress from the spec'),
     });
-    expect(callOf({ ingress: null }, foreign)).toBeUndefined();
+    expect(findCall({ ingress: null }, foreign)).toBeUndefined();
   });
 
   it('is only rolled back if the user names a revision', () => {

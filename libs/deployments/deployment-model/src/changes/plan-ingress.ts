@@ -12,21 +12,21 @@ export function planIngress(
   { before, named }: Baseline,
 ): PlannedCall | null {
   const { identity, spec } = change;
-  const wanted = toIngress(spec, identity);
+  const desired = toIngress(spec, identity);
   const { ingress: live } = state;
-  if (wanted === null) return removal('Ingress', live, change);
+  if (desired === null) return removal('Ingress', live, change);
   if (live === null) {
     return wasRemoved('ingress', change, state)
       ? null
-      : { kind: 'Ingress', verb: 'create', object: wanted };
+      : { kind: 'Ingress', verb: 'create', object: desired };
   }
   const old = toIngress(before, identity);
   const sides = {
     before: old && withCertificate(old, live),
-    after: withCertificate(wanted, live),
+    after: withCertificate(desired, live),
     named: {
       metadata: nameMetadata(identity, { labels: named['labels'] }),
-      spec: named['ingress'] && wanted.spec,
+      spec: named['ingress'] && desired.spec,
     },
   };
   return patchCall('Ingress', live, toMergePatch(live, merge(live, sides)));

@@ -20,13 +20,13 @@ export type PutSpec = Omit<DeploymentSpec, 'replicas' | 'paused' | 'restartedAt'
 };
 
 export type PutState = {
-  /** The newest spec that wasn't refused. */
+  /** The newest spec that wasn't rejected. */
   readonly last: DeploymentSpec;
   /** Whether the newest revision has failed. */
   readonly hasFailed: boolean;
   /** The spec that was applied last; null if there is none. */
   readonly applied: DeploymentSpec | null;
-  /** The revisions that are accepted, but haven't ended. */
+  /** The revisions that are accepted, but haven't finished. */
   readonly open: readonly SpecChange[];
   /** Null if the cluster hasn't been read since a revision was last applied. */
   readonly seen: SeenDeployment | null;
@@ -69,11 +69,11 @@ function differsInCluster(fields: object, { last, open, seen }: PutState): boole
   return wasEdited(compared, last, seen) || isChangedByOthers(compared, last, seen);
 }
 
-/** The JSON Merge Patch that turns each of the earlier values into the wanted one. */
-function withRemovals(wanted: object, earlier: readonly unknown[]): Record<string, unknown> {
+/** The JSON Merge Patch that turns each of the earlier values into the desired one. */
+function withRemovals(desired: object, earlier: readonly unknown[]): Record<string, unknown> {
   const members = earlier.filter(isObject).flatMap((each) => Object.entries(each));
   const patch = new Map<string, unknown>(members.map(([name]) => [name, null]));
-  for (const [name, value] of Object.entries(wanted)) {
+  for (const [name, value] of Object.entries(desired)) {
     const former = members.filter(([each]) => each === name).map(([, member]) => member);
     patch.set(name, isObject(value) ? withRemovals(value, former) : value);
   }

@@ -40,9 +40,9 @@ describe('the Service', () => {
     const ports = [{ ...kept, name: 'old', targetPort: 8080 }, removed];
     const exposed = live(service, { spec: { type: 'NodePort', ports } });
     const dns = { name: 'dns', port: 80, protocol: 'UDP' } as const;
-    const wanted = { ...spec, service: { ports: [{ name: 'web', port: 80 }, dns] } };
-    const change = { spec: wanted, applied: { revision: 1, spec: withService } };
-    const planned = plan({ ...change, patch: { service: wanted.service } }, { service: exposed });
+    const desired = { ...spec, service: { ports: [{ name: 'web', port: 80 }, dns] } };
+    const change = { spec: desired, applied: { revision: 1, spec: withService } };
+    const planned = plan({ ...change, patch: { service: desired.service } }, { service: exposed });
     const metadata = { resourceVersion: '7', annotations: { 'windlass.dev/revision': '2' } };
     const patch = { metadata, spec: { ports: [{ ...kept, name: 'web' }, dns] } };
     expect(planned).toMatchObject({ calls: [{}, { kind: 'Service' }] });
@@ -73,9 +73,9 @@ describe('the Service', () => {
     const exposed = live(service, {
       spec: { type: 'NodePort', ports: [{ ...before, protocol: 'TCP', nodePort: 30_080 }] },
     });
-    const wanted = { ...spec, service: { ports } };
-    const change = { spec: wanted, applied: { revision: 1, spec: withService } };
-    const planned = plan({ ...change, patch: { service: wanted.service } }, { service: exposed });
+    const desired = { ...spec, service: { ports } };
+    const change = { spec: desired, applied: { revision: 1, spec: withService } };
+    const planned = plan({ ...change, patch: { service: desired.service } }, { service: exposed });
     const [first, ...others] = ports.map((port) => ({ ...port, protocol: 'TCP' }));
     expect(planned).toHaveProperty('calls.1.patch.spec.ports', [
       { ...first, nodePort: 30_080 },

@@ -16,23 +16,23 @@ export function planService(
 ): PlannedCall | null {
   const { identity, spec } = change;
   const selector = state.deployment === null ? undefined : podSelector(state.deployment);
-  const wanted = toService(spec, identity, selector);
+  const desired = toService(spec, identity, selector);
   const { service: live } = state;
-  if (wanted === null) return removal('Service', live, change);
+  if (desired === null) return removal('Service', live, change);
   if (live === null) {
     return wasRemoved('service', change, state)
       ? null
-      : { kind: 'Service', verb: 'create', object: wanted };
+      : { kind: 'Service', verb: 'create', object: desired };
   }
   const old = toService(before, identity, selector);
   // The default type must not replace the type that somebody else has chosen.
   const { type } = toFields(named['service']);
   const sides = {
     before: old && withForeignPorts(old, live),
-    after: withForeignPorts(wanted, live),
+    after: withForeignPorts(desired, live),
     named: {
       metadata: nameMetadata(identity, { labels: named['labels'] }),
-      spec: named['service'] && { type, ports: wanted.spec.ports },
+      spec: named['service'] && { type, ports: desired.spec.ports },
     },
   };
   return patchCall('Service', live, toMergePatch(live, merge(live, sides)));

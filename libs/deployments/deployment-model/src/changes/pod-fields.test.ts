@@ -14,10 +14,10 @@ const before: DeploymentSpec = { ...spec, ...fields };
 /** The pods after a change. `edit` is what others have done to them before. */
 function podAfter(patch: object | null, edit: object = {}, names = identity) {
   const deployment = live(toDeployment(before, identity), { spec: { template: { spec: edit } } });
-  const wanted = mergeSpec(before, patch ?? {}) as DeploymentSpec;
+  const desired = mergeSpec(before, patch ?? {}) as DeploymentSpec;
   const applied = { revision: 1, spec: before };
   const planned = plan(
-    { patch, spec: wanted, applied, identity: { ...names, revision: 2 } },
+    { patch, spec: desired, applied, identity: { ...names, revision: 2 } },
     { deployment },
   );
   const [call] = planned.kind === 'calls' ? planned.calls : [];
@@ -81,7 +81,7 @@ describe('envFrom, initContainers, nodeSelector and tolerations', () => {
 describe('a new list of init containers', () => {
   const newer = { ...migrate, image: 'migrate:2' };
 
-  it('has the wanted order, and keeps sidecars in their places', () => {
+  it('has the desired order, and keeps sidecars in their places', () => {
     const proxy = { name: 'proxy', image: 'theirs', restartPolicy: 'Always' };
     const first = { name: 'first', image: 'a' };
     const pod = podAfter(

@@ -1,7 +1,7 @@
 import type { SpecProblem } from '@windlass/base';
 import { compact, toFields } from '../pod/fields.ts';
 import { readPod, toPod } from '../pod/index.ts';
-import { type DeploymentSpec, isSameSpec, withDatabasesOf } from '../spec/index.ts';
+import { type DeploymentSpec, isSameSpec, restoreDatabases } from '../spec/index.ts';
 
 /**
  * The stored spec if it describes the Deployment, because it has the form that the user chose.
@@ -12,7 +12,7 @@ export function chooseExport(
   stored: DeploymentSpec,
   live: DeploymentSpec,
 ): { readonly spec: DeploymentSpec; readonly warnings: readonly SpecProblem[] } {
-  const spec = withDatabasesOf(live, [stored]);
+  const spec = restoreDatabases(live, [stored]);
   const [before, after] = [toComparable(stored), toComparable(live)];
   const changed = Object.keys({ ...before, ...after }).filter((name) => {
     const pick = (fields: object) => compact({ [name]: toFields(fields)[name] });

@@ -1,13 +1,12 @@
 import { expect, it } from 'vitest';
-import type { DatabaseKey } from '../pod/index.ts';
-import { databaseKeys, toPod } from '../pod/index.ts';
+import { type DatabaseKey, databaseKeys, type PodFields, toPod } from '../pod/index.ts';
 import {
   type DatabaseConnection,
   databaseNames,
   databaseProblems,
   databasesPerSpecMax,
   fillFromDatabases,
-  withDatabasesOf,
+  restoreDatabases,
 } from './database-variables.ts';
 
 const secret = { name: 'orders-x-auth', usernameKey: 'user', passwordKey: 'pass' };
@@ -28,7 +27,7 @@ const from = (name: string, key: DatabaseKey) => ({ name: key, database: { name,
 it('fills in each key, in every container, and sends only that to the cluster', () => {
   const env = databaseKeys.map((key) => from('orders', key));
   const others = [{ name: 'i', image: 'a', env }];
-  const spec = { image: 'a', replicas: 1, env, initContainers: others, containers: others };
+  const spec: PodFields = { image: 'a', env, initContainers: others, containers: others };
   const filled = fillFromDatabases(spec, connections);
   expect(filled.env).toMatchObject(env);
   const expected = [
@@ -87,6 +86,6 @@ it('restores the databases from the closest earlier spec', () => {
     ],
   };
   // Both databases have the same port.
-  expect(withDatabasesOf(read, [{}, using('cache'), using('orders')])).toEqual(using('orders'));
-  expect(withDatabasesOf(read, [read, using('orders')])).toEqual(read);
+  expect(restoreDatabases(read, [{}, using('cache'), using('orders')])).toEqual(using('orders'));
+  expect(restoreDatabases(read, [read, using('orders')])).toEqual(read);
 });

@@ -92,7 +92,7 @@ export function databaseProblems(
  *
  * @param earlier newest first
  */
-export function withDatabasesOf<Spec extends VariableUser>(
+export function restoreDatabases<Spec extends VariableUser>(
   spec: Spec,
   earlier: readonly VariableUser[],
 ): Spec {

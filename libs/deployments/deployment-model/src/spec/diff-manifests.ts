@@ -64,7 +64,7 @@ function withoutIgnored(path: string, value: unknown): unknown {
   }
   if (!isObject(value)) return value;
   const kept = Object.entries(value)
-    .map(([name, member]) => [name, withoutIgnored(join(path, segmentOf(name)), member)] as const)
+    .map(([name, member]) => [name, withoutIgnored(join(path, toSegment(name)), member)] as const)
     .filter(([, member]) => member !== null);
   const emptied = kept.length === 0 && Object.keys(value).length > 0;
   return emptied ? null : Object.fromEntries(kept);
@@ -76,15 +76,15 @@ type Pair = readonly [segment: string, before: unknown, after: unknown];
 function memberPairs(before: unknown, after: unknown): readonly Pair[] | null {
   if (Array.isArray(before) && Array.isArray(after)) {
     const byName = haveNames(before) && haveNames(after);
-    return pairsOf(listMembers(before, byName), listMembers(after, byName));
+    return toPairs(listMembers(before, byName), listMembers(after, byName));
   }
   if (isObject(before) && isObject(after)) {
-    return pairsOf(objectMembers(before), objectMembers(after));
+    return toPairs(objectMembers(before), objectMembers(after));
   }
   return null;
 }
 
-function pairsOf(left: Map<string, unknown>, right: Map<string, unknown>): readonly Pair[] {
+function toPairs(left: Map<string, unknown>, right: Map<string, unknown>): readonly Pair[] {
   const segments = new Set([...left.keys(), ...right.keys()]);
   return Array.from(segments, (segment) => [
     segment,
@@ -94,25 +94,25 @@ function pairsOf(left: Map<string, unknown>, right: Map<string, unknown>): reado
 }
 
 function objectMembers(value: Record<string, unknown>): Map<string, unknown> {
-  return new Map(Object.entries(value).map(([name, member]) => [segmentOf(name), member]));
+  return new Map(Object.entries(value).map(([name, member]) => [toSegment(name), member]));
 }
 
-function segmentOf(name: string): string {
+function toSegment(name: string): string {
   return /^[A-Za-z0-9_-]+$/.test(name) ? name : `[${JSON.stringify(name)}]`;
 }
 
 function listMembers(items: readonly unknown[], byName: boolean): Map<string, unknown> {
   return new Map(
-    items.map((item, index) => [byName ? `[name=${nameOf(item) ?? ''}]` : `[${index}]`, item]),
+    items.map((item, index) => [byName ? `[name=${getName(item) ?? ''}]` : `[${index}]`, item]),
   );
 }
 
 function haveNames(items: readonly unknown[]): boolean {
-  const names = items.map(nameOf);
+  const names = items.map(getName);
   return names.every((name) => name !== null) && new Set(names).size === names.length;
 }
 
-function nameOf(item: unknown): string | null {
+function getName(item: unknown): string | null {
   return isObject(item) && typeof item['name'] === 'string' ? item['name'] : null;
 }
 

@@ -10,8 +10,8 @@ export {
   databaseNames,
   databaseProblems,
   fillFromDatabases,
+  restoreDatabases,
   type VariableUser,
-  withDatabasesOf,
 } from './database-variables.ts';
 export { specDefaults, toDeployment, toDeploymentSpec } from './deployment-manifest.ts';
 export { describeRevision, specDifferences } from './describe-change.ts';
@@ -21,10 +21,10 @@ export type * from './manifest-types.ts';
 export { applyMergePatch, mergeSpec } from './merge-spec.ts';
 export {
   annotationNames,
+  belongsTo,
   containerName,
   type DeploymentNames,
   isMadeElsewhere,
-  isObjectOf,
   isOurs,
   type Ownership,
   objectName,

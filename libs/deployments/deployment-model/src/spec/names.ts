@@ -30,10 +30,7 @@ export function containerName({ identifier, adopted }: DeploymentNames): string 
 }
 
 /** False if the object only has the right name: it has replaced the adopted one, or has another identifier. */
-export function isObjectOf(
-  metadata: ObjectMeta,
-  { identifier, adopted }: DeploymentNames,
-): boolean {
+export function belongsTo(metadata: ObjectMeta, { identifier, adopted }: DeploymentNames): boolean {
   if (adopted) return metadata.uid === adopted.uid;
   return (metadata.annotations?.[annotationNames.identifier] ?? identifier) === identifier;
 }
@@ -47,7 +44,7 @@ export function isOurs(
   known: DeploymentNames & { readonly installation: string; readonly uid: string | null },
 ): boolean {
   const { installation, uid, adopted } = known;
-  if (!isObjectOf(metadata, known)) return false;
+  if (!belongsTo(metadata, known)) return false;
   const maker = metadata.annotations?.[annotationNames.installation];
   if (maker !== undefined) return maker === installation;
   return Boolean(adopted) || (isManaged(metadata) && metadata.uid === uid);

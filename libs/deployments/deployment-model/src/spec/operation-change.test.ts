@@ -32,16 +32,16 @@ describe('operationChange', () => {
   it('rolls back to a named revision: all fields except the number of replicas and paused', () => {
     const spec = { image: 'nginx:1.27', replicas: 1, restartedAt: '2030-01-01T00:00:00.000Z' };
     const served = { ...current, service: { ports: [{ port: 80 }] } };
-    const { spec: wanted, patch } = operationChange('ROLLBACK', served, {
+    const { spec: desired, patch } = operationChange('ROLLBACK', served, {
       spec,
       podHash: 'h',
       isNamed: true,
     });
-    expect(wanted).toEqual({ ...spec, replicas: 4 });
+    expect(desired).toEqual({ ...spec, replicas: 4 });
     expect(patch).toMatchObject({ image: 'nginx:1.27', args: null, service: null });
     expect(patch).not.toHaveProperty('replicas');
     expect(patch).not.toHaveProperty('paused');
-    expect(runsTheSame(wanted, current)).toBe(false);
+    expect(runsTheSame(desired, current)).toBe(false);
   });
 
   it('rolls back only the pods if no revision is named', () => {
@@ -54,17 +54,17 @@ describe('operationChange', () => {
     } as const;
     const spec = { image: 'nginx:1.27', replicas: 1, labels: { team: 'shop' }, minReadySeconds: 9 };
     const latest = { ...current, ...beside, labels: { canary: 'yes' } };
-    const { spec: wanted, patch } = operationChange('ROLLBACK', latest, {
+    const { spec: desired, patch } = operationChange('ROLLBACK', latest, {
       spec,
       podHash: 'h',
       isNamed: false,
     });
-    expect(wanted).toEqual({ ...spec, ...beside, replicas: 4 });
+    expect(desired).toEqual({ ...spec, ...beside, replicas: 4 });
     expect(patch).toMatchObject({ image: 'nginx:1.27', labels: { team: 'shop' }, args: null });
     for (const name of Object.keys(beside)) expect(patch).not.toHaveProperty(name);
     // A change of the Service that failed in between isn't brought back.
     const base = { image: 'good', replicas: 2, workingDir: '/removed/by/the/failed/change' };
-    expect(rebasedSpec(base, 'ROLLBACK', { spec: wanted, patch })).toEqual({
+    expect(rebasedSpec(base, 'ROLLBACK', { spec: desired, patch })).toEqual({
       image: 'nginx:1.27',
       replicas: 2,
       labels: { team: 'shop' },

@@ -3,7 +3,7 @@
  * Fails the open revisions, which are based on an outdated spec, and adopts the live state as the
  * next revision.
  */
-import { isDeleted, Operation, RequestType, withDatabasesOf } from '@windlass/deployment-model';
+import { isDeleted, Operation, RequestType, restoreDatabases } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { catchUpActions, type Queryable, retryRaces } from '@windlass/postgres/sql';
 import { claimAddress } from '../requests/addresses.ts';
@@ -29,7 +29,7 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
       ? record.revision < revision && !(isDeleted(record) && record.status === 'SUCCESS')
       : await holdsClaim(client, identifier, claim);
   if (!isBehind) return false;
-  const spec = withDatabasesOf(newer.spec, [base]);
+  const spec = restoreDatabases(newer.spec, [base]);
   // If the records give the address to another deployment, this one still has its Ingress.
   await claimAddress(client, everything, record.id, spec);
   await client.$executeRawUnsafe(skipStatement, identifier, revision);

@@ -7,9 +7,9 @@ import {
   Operation,
   type Restored,
   type RunningSpec,
+  restoreDatabases,
   rollbackTarget,
   type VariableUser,
-  withDatabasesOf,
 } from '@windlass/deployment-model';
 import { fromJson, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { hasCrashed, selectVersionSpec, workingSpecsMax } from '../observed/working-specs.ts';
@@ -47,7 +47,7 @@ export async function findRollbackSpec(
   );
   if (target === null) return null;
   const earlier = await tx.$queryRawUnsafe<VariableUser[]>(variablesStatement, identifier, id);
-  return { spec: withDatabasesOf(target.spec, earlier), podHash: target.podHash, isNamed: false };
+  return { spec: restoreDatabases(target.spec, earlier), podHash: target.podHash, isNamed: false };
 }
 
 type Version = RunningSpec & { readonly revisions: number[]; readonly hasCrashed: boolean };

@@ -39,10 +39,10 @@ export const spec: DeploymentSpec = {
 };
 
 /** The object in the cluster, after edits by others: each is a JSON Merge Patch. */
-export function live(wanted: object | null, ...edits: readonly object[]): KubeObject {
+export function live(desired: object | null, ...edits: readonly object[]): KubeObject {
   const version = { metadata: { uid: 'u-1', resourceVersion: '7' } };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- it has metadata
-  return [version, ...edits].reduce(applyMergePatch, wanted) as KubeObject;
+  return [version, ...edits].reduce(applyMergePatch, desired) as KubeObject;
 }
 
 export type Change = Partial<WantedChange> & { readonly patch: object | null };

@@ -17,12 +17,12 @@ function strategyProblems(strategy: Strategy): readonly SpecProblem[] {
   const bounds = ['maxSurge', 'maxUnavailable'] as const;
   const malformed = bounds.flatMap((name) => {
     const bound = strategy[name];
-    if (typeof bound !== 'string' || percentOf(bound) !== null) return [];
+    if (typeof bound !== 'string' || parsePercent(bound) !== null) return [];
     const message = 'must be a whole number or a percentage such as 25%';
     return [{ field: `strategy.${name}`, message }];
   });
   const unavailable = strategy.maxUnavailable;
-  if (typeof unavailable === 'string' && (percentOf(unavailable) ?? 0) > 100) {
+  if (typeof unavailable === 'string' && (parsePercent(unavailable) ?? 0) > 100) {
     const message = 'must be at most 100%';
     return [...malformed, { field: 'strategy.maxUnavailable', message, limit: '100%' }];
   }
@@ -35,10 +35,10 @@ function strategyProblems(strategy: Strategy): readonly SpecProblem[] {
 }
 
 function isZero(bound: number | string | undefined): boolean {
-  return typeof bound === 'string' ? percentOf(bound) === 0 : bound === 0;
+  return typeof bound === 'string' ? parsePercent(bound) === 0 : bound === 0;
 }
 
-function percentOf(text: string): number | null {
+function parsePercent(text: string): number | null {
   return /^[0-9]{1,6}%$/.test(text) ? Number(text.slice(0, -1)) : null;
 }
 
