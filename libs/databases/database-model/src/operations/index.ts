@@ -15,6 +15,5 @@ export {
 export {
   type PutPlan,
   type PutRejection,
-  type PutTarget,
   planPut,
 } from './plan-put.ts';

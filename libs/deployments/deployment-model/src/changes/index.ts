@@ -7,7 +7,7 @@ export {
   type Plan,
   planDeletion,
 } from './plan-change.ts';
-export { type PutSpec, type PutState, planPut } from './plan-put.ts';
+export { type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';
 export { podRevision } from './pod-revision.ts';
 export { podSelector } from './pod-selector.ts';

@@ -1,5 +1,5 @@
 /** Checks a deployment against the operator's policy. Pure. Start with policy.ts. */
-export { type SecretUser, secretNames } from './allow-lists.ts';
+export { secretNames } from './allow-lists.ts';
 export { checkPolicy, type PolicyContext } from './check-policy.ts';
 export { hostViolations } from './hosts.ts';
 export { imagePatternProblem } from './image-pattern.ts';

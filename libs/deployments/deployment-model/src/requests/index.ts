@@ -3,7 +3,6 @@ export {
   isDeleted,
   nextRequestState,
   operationType,
-  type RequestRejection,
   type RequestState,
 } from './machine.ts';
 export * from './types.ts';
