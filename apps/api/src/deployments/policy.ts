@@ -62,15 +62,13 @@ export async function admitChange(
 ): Promise<WindlassError | null> {
   const problems = current.adopted === null ? [] : checkSelectorLabels(current.adopted, spec);
   if (problems.length > 0) return invalidChange(problems);
-  const { running, isDeployed } = current;
-  const after = predictPod(running, { before: current.spec, after: spec, patch });
-  const names = new Set([spec, after].flatMap(listObjectNames));
+  const names = new Set([spec, current.running].flatMap(listObjectNames));
   const owners = await deps.readDatabaseOwners([...names], tx);
   return deps.admission(spec, current.identifier, {
     ...buildNamespaceContext(caller, current.namespace),
     databaseOwners: classifyOwners(current.userId, owners),
-    present: findPresent(current, patch),
-    ...(isDeployed && running.image !== undefined && { pods: { before: running, after } }),
+    // A rollback sets all fields of the pod again.
+    ...findPresent(current, { spec, patch: patch !== null && 'restores' in patch ? null : patch }),
   });
 }
 
@@ -79,17 +77,21 @@ export async function admitChange(
  * may never have been applied, or a field may have been removed with kubectl.
  */
 function findPresent(
-  { spec, running, isDeployed }: CurrentRequest,
-  patch: SpecChange['patch'],
-): readonly Partial<DeploymentSpec>[] {
-  if (!isDeployed) return [];
+  { spec, running, isDeployed, adopted }: CurrentRequest,
+  change: SpecChange,
+): Pick<PolicyContext, 'present' | 'pods'> {
+  if (!isDeployed) return { present: [] };
   // The pods haven't been read yet.
-  if (running.image === undefined) return [spec];
-  const unchanged = Object.entries(spec).filter(
-    ([field]) =>
-      field === 'service' || field === 'ingress' || (patch !== null && !(field in patch)),
-  );
-  return [Object.fromEntries(unchanged), running];
+  if (running.image === undefined) return { present: [spec] };
+  const predicted = predictPod({ spec, running, isAdopted: adopted !== null }, change);
+  // The predicted pod has no metadata. So if the change sets it, only that of the pods counts.
+  const isSet = (field: string) => change.patch === null || field in change.patch;
+  const kept = {
+    ...spec,
+    ...(isSet('labels') && { labels: {} }),
+    ...(isSet('annotations') && { annotations: {} }),
+  };
+  return { present: [kept, running], pods: { running, predicted } };
 }
 
 /**

@@ -221,6 +221,7 @@ describe('the rest of the policy', () => {
 
   it.each([
     ['priorityClassName', { priorityClassName: 'high' }],
+    ['newField', { newField: true }],
     ['volumes[0].csi', volume({ csi: { driver: 'secrets-store.csi.k8s.io' } })],
     [
       'volumes[0].persistentVolumeClaim.claimName',

@@ -1,3 +1,4 @@
+import type { PodTemplate } from '@windlass/kube-types';
 import type { Fields } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
@@ -16,8 +17,8 @@ export type PolicyContext = NamespaceContext &
      * has set it with kubectl. Empty: a new deployment.
      */
     readonly present: readonly Partial<DeploymentSpec>[];
-    /** The whole pod before and after the change, with what others have added. See `predictPod`. */
-    readonly pods?: { readonly before: Fields; readonly after: Fields };
+    /** Its pods now, and after the change, with what others have added. See `predictPod`. */
+    readonly pods?: { readonly running: Fields; readonly predicted: PodTemplate };
   };
 
 /**
@@ -30,25 +31,25 @@ export function checkPolicy(
   policy: SafetyPolicy,
 ): readonly Violation[] {
   const { present, pods, team } = context;
-  const check = (fields: Fields, had: readonly Fields[]) => {
+  const check = (pod: PodTemplate, had: readonly Fields[], isSpec: boolean) => {
     const podContext = {
       ...context,
       isTeam: team?.isOpen === true,
       main: '',
       present: had.map((each) => toPod(each, '')),
-      isSpec: fields === spec,
+      isSpec,
     };
-    return checkPod(toPod(fields, ''), podContext, policy).map(({ rule, path, message }) => ({
+    return checkPod(pod, podContext, policy).map(({ rule, path, message }) => ({
       rule,
-      field: toSpecField(fields, path),
+      field: toSpecField(spec, path),
       message,
     }));
   };
-  const ofSpec = check(spec, present);
+  const ofSpec = check(toPod(spec, ''), present, true);
   const canStay = present.length > 0 && team?.isOpen !== false;
   return [
     ...(canStay ? [] : checkNamespace(context, policy)),
-    ...(ofSpec.length === 0 && pods ? check(pods.after, [pods.before]) : ofSpec),
+    ...(ofSpec.length === 0 && pods ? check(pods.predicted, [pods.running], false) : ofSpec),
     ...checkMetadata(spec, present, policy),
     ...checkServiceType(spec, present, policy),
     ...checkHost(spec, context),

@@ -6,8 +6,8 @@
  * - A volume is only kept as a whole, and for the mounts that it has.
  * - Another container only keeps its rights while it is unchanged, and so are its volumes and the `sharedFields`.
  */
-import { canonicalJson } from '@windlass/base';
 import { getMember, toFields } from '../pod/fields.ts';
+import { toNormalForm } from '../spec/index.ts';
 import { type Found, find } from './paths.ts';
 import { type Finding, getItem, listUsers, type Pod } from './pod.ts';
 import { listSecrets } from './references.ts';
@@ -110,13 +110,8 @@ function toFindingKeys(pod: Pod, finding: Finding, toId: ToId): readonly string[
 
 function toVolumeKeys(pod: Pod, volume: Found, toId: ToId): readonly string[] {
   const mounts = pod.getMounts(volume).map(({ container, value }) => {
-    const { mountPath: _path, readOnly, ...mount } = toFields(value);
-    return toKey(
-      pod,
-      container,
-      { path: [], value: { ...mount, readOnly: readOnly === true } },
-      toId,
-    );
+    const { mountPath: _path, ...mount } = toFields(value);
+    return toKey(pod, container, { path: [], value: mount }, toId);
   });
   return ['', ...mounts].map((mount) => `${toId(volume.value)} ${mount}`);
 }
@@ -127,7 +122,7 @@ function toKey(pod: Pod, container: Found | undefined, { path, value }: Found, t
   return `${owner} ${path.filter((step) => typeof step === 'string').join()} ${toId(value)}`;
 }
 
-/** The same number for equal values. A container can be in thousands of keys, so they must not contain its text. */
+/** The same number for equivalent values. A container can be in thousands of keys, so they must not contain its text. */
 type ToId = (value: unknown) => number;
 
 function createIds(): ToId {
@@ -136,19 +131,10 @@ function createIds(): ToId {
   return (value) => {
     const known = byValue.get(value);
     if (known !== undefined) return known;
-    const text = canonicalJson(withoutSpelling(value));
+    const text = toNormalForm(value, '');
     const id = byText.get(text) ?? byText.size;
     byText.set(text, id);
     byValue.set(value, id);
     return id;
   };
-}
-
-/** Kubernetes rewrites quantities, which give no rights, and adds or drops empty strings. */
-function withoutSpelling(value: unknown): unknown {
-  const isIgnored = (name: string, each: unknown) =>
-    each === '' || name === 'limits' || name === 'requests' || name === 'sizeLimit';
-  return JSON.parse(
-    JSON.stringify([value], (name, each) => (isIgnored(name, each) ? undefined : each)),
-  );
 }

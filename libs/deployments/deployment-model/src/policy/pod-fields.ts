@@ -16,7 +16,7 @@ const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';
 const term = 'labelSelector matchLabelKeys mismatchLabelKeys topologyKey';
 
-/** By the name of the object or list that has the fields. Below a field without an entry, nothing gives access. */
+/** By the name of the object or list that has the fields. The members of a field without an entry aren't checked. */
 const forEverybody = toTable({
   pod: `activeDeadlineSeconds affinity containers dnsConfig dnsPolicy enableServiceLinks hostAliases hostIPC hostNetwork
     hostPID hostUsers hostname imagePullSecrets initContainers nodeName nodeSelector os readinessGates resources
@@ -59,6 +59,13 @@ const forEverybody = toTable({
   secret: 'defaultMode items name optional secretName',
   projected: 'defaultMode sources',
   sources: 'configMap downwardAPI secret',
+  persistentVolumeClaim: 'claimName readOnly',
+  ephemeral: 'volumeClaimTemplate',
+  volumeClaimTemplate: 'metadata spec',
+  metadata: 'labels',
+  // Not `volumeName`, `selector` and the data sources, which reach the data of others.
+  spec: 'accessModes resources storageClassName volumeAttributesClassName volumeMode',
+  serviceAccountToken: 'audience expirationSeconds path',
   tolerations: 'effect key operator tolerationSeconds value',
   affinity: 'nodeAffinity podAffinity podAntiAffinity',
   nodeAffinity: `${preferred} ${required}`,
@@ -75,12 +82,6 @@ const forTeams = toTable({
   pod: 'automountServiceAccountToken resourceClaims setHostnameAsFQDN shareProcessNamespace subdomain',
   resources: 'claims',
   volumes: 'ephemeral persistentVolumeClaim',
-  persistentVolumeClaim: 'claimName readOnly',
-  ephemeral: 'volumeClaimTemplate',
-  volumeClaimTemplate: 'metadata spec',
-  metadata: 'labels',
-  // Not `volumeName`, `selector` and the data sources, which reach the data of others.
-  spec: 'accessModes resources storageClassName volumeAttributesClassName volumeMode',
   sources: 'serviceAccountToken',
   podAntiAffinity: required,
 });
@@ -94,7 +95,7 @@ export function checkFields(
   allowed: readonly string[],
 ): readonly Finding[] {
   const check = (parent: Found, table: string): readonly Finding[] => {
-    if (!forEverybody.has(table) && !forTeams.has(table)) return [];
+    if (!forEverybody.has(table)) return [];
     return listChildren(parent).flatMap((found) => {
       if (Array.isArray(parent.value)) return check(found, table);
       const name = getName(found);

@@ -50,13 +50,11 @@ export function checkReservedNodes({ spec }: Pod): readonly Finding[] {
 }
 
 function checkToleration({ path, value }: Found): readonly Finding[] {
-  const { key, operator, effect, value: taint } = toFields(value);
-  // Two spellings of one toleration are the same item.
-  const item = { key, operator: operator || 'Equal', value: taint || '', effect: effect || '' };
-  if (key || operator !== 'Exists') return checkKey({ path, value: item });
+  const { key, operator } = toFields(value);
+  if (key || operator !== 'Exists') return checkKey({ path, value });
   const message =
     'must be set, because the pods would tolerate all taints, also those of the control plane';
-  return [reject({ path: [...path, 'key'], value: item }, message)];
+  return [reject({ path: [...path, 'key'], value }, message)];
 }
 
 function checkKey({ path, value }: Found): readonly Finding[] {

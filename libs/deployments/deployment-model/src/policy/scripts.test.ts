@@ -1,14 +1,15 @@
 import { type Directive, runScripts } from '@windlass/testkit';
+import { predictPod } from '../changes/index.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
 import { checkPolicy } from './check-policy.ts';
 import { PodSecurityLevel, type SafetyPolicy } from './policy.ts';
-import { predictPod } from './predict-pod.ts';
 
 await runScripts(new URL('./testdata/', import.meta.url), () => createRun());
 
 /**
  * - `had` remembers a spec that the deployment of the next check already has.
  * - `live` remembers its pods, with what others have added. Both last until the next `check`, or with `again`, the one after.
+ *   `patch` limits the fields that the change names.
  * - `check` takes the policy as arguments, and a spec's fields as JSON. Only the allow-lists have defaults
  *   that reject something.
  */
@@ -29,6 +30,19 @@ function createRun(): (directive: Directive) => string {
     const { named } = directive;
     const owned = (name: string, owner: 'self' | 'other') =>
       (named.get(name) ?? []).map((secret) => [secret, owner] as const);
+    const isAdopted = directive.positional.includes('adopted');
+    const predict = (running: DeploymentSpec) =>
+      predictPod(
+        { spec: present[0] ?? {}, running, isAdopted },
+        {
+          spec,
+          patch: named.has('patch')
+            ? Object.fromEntries(
+                (named.get('patch') ?? []).map((field) => [field, spec[field] ?? null]),
+              )
+            : null,
+        },
+      );
     const context = {
       namespace: named.get('namespace')?.[0] ?? 'default',
       team: named.has('team')
@@ -37,17 +51,7 @@ function createRun(): (directive: Directive) => string {
       callerNamespaces: named.get('member-of') ?? [],
       databaseOwners: new Map([...owned('mine', 'self'), ...owned('theirs', 'other')]),
       present,
-      ...(live && {
-        pods: {
-          before: live,
-          after: predictPod(live, {
-            before: present[0] ?? {},
-            after: spec,
-            patch: null,
-            isAdopted: directive.positional.includes('adopted'),
-          }),
-        },
-      }),
+      ...(live && { pods: { running: live, predicted: predict(live) } }),
     };
     if (!directive.positional.includes('again')) [present, live] = [[], null];
     return checkPolicy(spec, context, readPolicy(directive))

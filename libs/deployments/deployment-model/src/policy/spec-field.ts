@@ -18,7 +18,9 @@ export function toSpecField(spec: Fields, [root, ...path]: Path): string {
       return formatPath(inList(field, at));
     case 'volumes': {
       const names = toItems(spec[field]).map(({ name }) => name);
-      return formatPath([field, names.indexOf([...new Set(names)][at]), ...rest]);
+      const place = names.indexOf([...new Set(names)][at]);
+      // The volumes of others follow those of the spec.
+      return formatPath([field, place < 0 ? Math.max(at, names.length) : place, ...rest]);
     }
     case 'imagePullSecrets':
       return formatPath([field, index]);

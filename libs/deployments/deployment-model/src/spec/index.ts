@@ -48,7 +48,7 @@ export {
   rollbackTarget,
 } from './rollback-target.ts';
 export { readRolloutFields, readRunningFields } from './running-fields.ts';
-export { isEquivalent, isSameSpec, runsTheSame } from './same-spec.ts';
+export { isEquivalent, isSameSpec, runsTheSame, toNormalForm } from './same-spec.ts';
 export { toService } from './service-manifest.ts';
 export { memberPath, within } from './spec-problem.ts';
 export * from './types.ts';

@@ -53,8 +53,12 @@ export function runsTheSame(left: DeploymentSpec, right: DeploymentSpec): boolea
 
 /** @param name of both values in their parent, such as `containers` */
 export function isEquivalent(left: unknown, right: unknown, name: string): boolean {
-  const toKey = (value: unknown) => canonicalJson(normalize(withoutDefaults(value, name), name));
-  return toKey(left) === toKey(right);
+  return toNormalForm(left, name) === toNormalForm(right, name);
+}
+
+/** The same text for equivalent values. */
+export function toNormalForm(value: unknown, name: string): string {
+  return canonicalJson(normalize(withoutDefaults(value, name), name));
 }
 
 function normalize(value: unknown, name: string, parent = ''): unknown {
