@@ -8,6 +8,8 @@ import {
   checkPolicy,
   checkSelectorLabels,
   checkSpec,
+  containerName,
+  type DeploymentNames,
   type DeploymentSpec,
   listObjectNames,
   type PolicyContext,
@@ -26,15 +28,15 @@ import type { DeploymentDeps } from './dependencies.ts';
 
 export type Admission = (
   spec: DeploymentSpec,
-  identifier: string,
+  names: DeploymentNames,
   context: PolicyContext,
 ) => WindlassError | null;
 
 /** Null if accepted, `policy-violation` if only the policy is broken, else `validation-failed`. */
 export function createAdmission(policy: SafetyPolicy): Admission {
-  return (spec, identifier, context) => {
+  return (spec, names, context) => {
     const problems: readonly FieldProblem[] = [
-      ...checkIdentifier(identifier, spec),
+      ...checkIdentifier(names.identifier, spec, containerName(names)),
       ...checkSpec(spec),
       ...strategyProblems(spec),
     ];
@@ -64,7 +66,7 @@ export async function admitChange(
   if (problems.length > 0) return invalidChange(problems);
   const names = new Set([spec, current.running].flatMap(listObjectNames));
   const owners = await deps.readDatabaseOwners([...names], tx);
-  return deps.admission(spec, current.identifier, {
+  return deps.admission(spec, current, {
     ...buildNamespaceContext(caller, current.namespace),
     databaseOwners: classifyOwners(current.userId, owners),
     // A rollback sets all fields of the pod again.
