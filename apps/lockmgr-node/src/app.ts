@@ -38,7 +38,7 @@ import { createRequestChecks } from './services/request-checks.ts';
 import { SessionQuota } from './services/session-quota.ts';
 import { awaitStartup } from './services/startup.ts';
 import { sampleTokens, TokenAges } from './services/token-ages.ts';
-import { UnaryLockCalls } from './services/unary-calls.ts';
+import { createUnaryLockCalls } from './services/unary-calls.ts';
 
 /** At most 50 rejected operators per second are logged. */
 const rejectionLogIntervalMs = 20;
@@ -174,10 +174,8 @@ function createGroupServices(
     quota,
   };
   const forwarding = createForwarding(shared);
-  const locks = new UnaryLockCalls(shared);
-  const get = forwarding.unary(LockService.method.get, (request, context) =>
-    locks.get(request, context),
-  );
+  const locks = createUnaryLockCalls(shared);
+  const get = forwarding.unary(LockService.method.get, locks.get);
   const catchUp = createCatchUp(calls, get, scope);
   void group.running.then((runner) =>
     sampleTokens({ ages, runner, catchUp, log: groupLog, signal: lifetime.signal }),

@@ -76,21 +76,13 @@ export function lockService(deps: LockServiceDeps): ServedService {
         }
         closeOnShutdown(calls, stream);
       },
-      openSession: unary(method.openSession, (request, context) =>
-        locks.openSession(request, context),
-      ),
-      renewSession: unary(method.renewSession, (request, context) =>
-        locks.renewSession(request, context),
-      ),
-      closeSession: unary(method.closeSession, (request, context) =>
-        locks.closeSession(request, context),
-      ),
-      acquire: unary(method.acquire, (request, context) => locks.acquire(request, context)),
-      tryAcquire: unary(method.tryAcquire, (request, context) =>
-        locks.tryAcquire(request, context),
-      ),
-      release: unary(method.release, (request, context) => locks.release(request, context)),
-      validate: unary(method.validate, (request, context) => locks.validate(request, context)),
+      openSession: unary(method.openSession, locks.openSession),
+      renewSession: unary(method.renewSession, locks.renewSession),
+      closeSession: unary(method.closeSession, locks.closeSession),
+      acquire: unary(method.acquire, locks.acquire),
+      tryAcquire: unary(method.tryAcquire, locks.tryAcquire),
+      release: unary(method.release, locks.release),
+      validate: unary(method.validate, locks.validate),
       get: unary(
         method.get,
         (request, context) =>
@@ -118,8 +110,8 @@ export function lockService(deps: LockServiceDeps): ServedService {
         },
         'operators',
       ),
-      campaign: unary(method.campaign, (request, context) => locks.campaign(request, context)),
-      proclaim: unary(method.proclaim, (request, context) => locks.proclaim(request, context)),
+      campaign: unary(method.campaign, locks.campaign),
+      proclaim: unary(method.proclaim, locks.proclaim),
       observe: async (stream) => {
         const { election: key, scope } = stream.request;
         checks.requireScope(parseScope(scope));
@@ -128,7 +120,7 @@ export function lockService(deps: LockServiceDeps): ServedService {
         closeOnShutdown(calls, stream);
         await observing;
       },
-      resign: unary(method.resign, (request, context) => locks.resign(request, context)),
+      resign: unary(method.resign, locks.resign),
     },
     { raw: ['session'] },
   );

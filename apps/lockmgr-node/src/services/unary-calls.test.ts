@@ -18,7 +18,7 @@ import { EventHistory } from './event-history.ts';
 import { createRequestChecks } from './request-checks.ts';
 import { SessionQuota } from './session-quota.ts';
 import { TokenAges } from './token-ages.ts';
-import { UnaryLockCalls } from './unary-calls.ts';
+import { createUnaryLockCalls } from './unary-calls.ts';
 
 const context = {
   metadata: new Metadata(),
@@ -27,19 +27,13 @@ const context = {
   onCancelled: () => undefined,
 };
 
-function createService(calls: LockCalls, history = new EventHistory(0)): UnaryLockCalls {
+function createService(calls: LockCalls, history = new EventHistory(0)) {
   const bounds = { ttlMinMs: 1, ttlMaxMs: 2, missingForGlobal: null };
   const checks = createRequestChecks({ ...bounds, scope: LockScope.Regional });
   const getClientAddress = createClientAddressResolver({ isNode: () => false });
   const ages = new TokenAges(() => 0);
-  return new UnaryLockCalls({
-    ages,
-    calls,
-    checks,
-    getClientAddress,
-    history,
-    quota: new SessionQuota(20),
-  });
+  const quota = new SessionQuota(20);
+  return createUnaryLockCalls({ ages, calls, checks, getClientAddress, history, quota });
 }
 
 it('returns the first response if the force-release of a hold is retried', async () => {

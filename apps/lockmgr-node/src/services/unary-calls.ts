@@ -1,5 +1,5 @@
 /**
- * The unary calls of LockService, one method for each. The leader serves them (see
+ * The unary calls of LockService, one function for each. The leader serves them (see
  * group/lock-calls.ts), and other nodes forward them (see forwarding.ts).
  */
 import { create } from '@bufbuild/protobuf';
@@ -10,43 +10,34 @@ import {
   type Operation,
   OperationKind,
   type OperationResult,
+  release,
 } from '@windlass/lock-wire';
 import {
   type AcquireRequest,
-  type AcquireResponse,
   AcquireResponseSchema,
+  AcquireSchema,
   type CampaignRequest,
-  type CampaignResponse,
   CampaignResponseSchema,
   type CloseSessionRequest,
-  type CloseSessionResponse,
   CloseSessionResponseSchema,
   type ForceReleaseRequest,
-  type ForceReleaseResponse,
   ForceReleaseResponseSchema,
   type GetRequest,
-  type GetResponse,
   GetResponseSchema,
   type OpenSessionRequest,
-  type OpenSessionResponse,
   OpenSessionResponseSchema,
   type ProclaimRequest,
-  type ProclaimResponse,
   ProclaimResponseSchema,
   type ReleaseRequest,
-  type ReleaseResponse,
   ReleaseResponseSchema,
+  ReleaseSchema,
   type RenewSessionRequest,
-  type RenewSessionResponse,
   RenewSessionResponseSchema,
   type ResignRequest,
-  type ResignResponse,
   ResignResponseSchema,
   type TryAcquireRequest,
-  type TryAcquireResponse,
   TryAcquireResponseSchema,
   type ValidateRequest,
-  type ValidateResponse,
   ValidateResponseSchema,
 } from '@windlass/proto/lock/v1';
 import { LockFailure } from '../base/lock-failure.ts';
@@ -88,256 +79,169 @@ type UnaryLockCallsDeps = {
   readonly quota: SessionQuota;
 };
 
-export class UnaryLockCalls {
-  readonly #ages: TokenAges;
-  readonly #calls: LockCalls;
-  readonly #checks: RequestChecks;
-  readonly #getClientAddress: ClientAddressResolver;
-  readonly #history: EventHistory;
-  readonly #quota: SessionQuota;
-  readonly #orphanedGrants: OrphanedGrants;
+export type UnaryLockCalls = ReturnType<typeof createUnaryLockCalls>;
 
-  constructor({ ages, calls, checks, getClientAddress, history, quota }: UnaryLockCallsDeps) {
-    this.#ages = ages;
-    this.#calls = calls;
-    this.#checks = checks;
-    this.#getClientAddress = getClientAddress;
-    this.#history = history;
-    this.#quota = quota;
-    this.#orphanedGrants = new OrphanedGrants(calls);
-  }
+export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
+  const { ages, calls, checks, getClientAddress, history, quota } = deps;
+  const orphanedGrants = new OrphanedGrants(calls);
 
-  async openSession(
-    request: OpenSessionRequest,
-    context: ClientContext,
-  ): Promise<OpenSessionResponse> {
-    const { clientName, scope, ttlMs } = request;
-    this.#checks.requireScope(parseScope(scope));
-    const problem = this.#checks.hello({ ttlMs, clientName });
-    if (problem !== null) throw new LockFailure(LockCode.Invalid, problem);
-    const opened = this.#quota.open(this.#getClientAddress(context.metadata, context.peer()));
-    let sessionId: number | null = null;
-    try {
-      const response = await this.#calls.submit({ kind: 'open', ttlMs, clientName }, uncancellable);
-      if (response.kind !== 'opened') throw toLockFailure(response);
-      sessionId = response.sessionId;
-      return create(OpenSessionResponseSchema, {
-        sessionId: BigInt(sessionId),
-        ttlMs: response.ttlMs,
-        clusterId: BigInt(this.#calls.runner().clusterId),
-      });
-    } finally {
-      opened(sessionId);
-    }
-  }
-
-  async renewSession(
-    request: RenewSessionRequest,
-    context: ClientContext,
-  ): Promise<RenewSessionResponse> {
-    const sessionId = this.#session(request.sessionId, context);
-    const response = await this.#calls.submit({ kind: 'renew', sessionId }, context);
-    if (response.kind !== 'renewed') throw toLockFailure(response);
-    return create(RenewSessionResponseSchema, { ttlMs: response.ttlMs });
-  }
-
-  async closeSession(
-    request: CloseSessionRequest,
-    context: ClientContext,
-  ): Promise<CloseSessionResponse> {
-    const sessionId = this.#session(request.sessionId, context);
-    // If this is a retry after a lost response, the session is already gone.
-    await ignoreCode(
-      LockCode.SessionExpired,
-      this.#operate(sessionId, close({ sequence: 0 }), context),
-    );
-    return create(CloseSessionResponseSchema);
-  }
-
-  async acquire(request: AcquireRequest, context: ClientContext): Promise<AcquireResponse> {
-    const operation = toAcquireOperation(request.sequence, request.acquire);
-    const result = await this.#operate(
-      this.#session(request.sessionId, context),
-      operation,
-      context,
-    );
-    return create(AcquireResponseSchema, { grant: toGrant(operation, result) });
-  }
-
-  async tryAcquire(
-    request: TryAcquireRequest,
-    context: ClientContext,
-  ): Promise<TryAcquireResponse> {
-    const operation = toAcquireOperation(request.sequence, request.acquire, 0);
-    try {
-      const result = await this.#operate(
-        this.#session(request.sessionId, context),
-        operation,
-        context,
-      );
-      const grant = toGrant(operation, result);
-      return create(TryAcquireResponseSchema, { acquired: true, grant });
-    } catch (error) {
-      if (!(error instanceof LockFailure) || error.code !== LockCode.Held) throw error;
-      return create(TryAcquireResponseSchema, { acquired: false });
-    }
-  }
-
-  async release(request: ReleaseRequest, context: ClientContext): Promise<ReleaseResponse> {
-    const operation = toReleaseOperation(request.sequence, request.release);
-    const { holdCount } = await this.#operate(
-      this.#session(request.sessionId, context),
-      operation,
-      context,
-    );
-    return create(ReleaseResponseSchema, { holdCount });
-  }
-
-  async validate(request: ValidateRequest, context: CallContext): Promise<ValidateResponse> {
-    const { key } = request;
-    this.#checkRead(key, request.scope);
-    const token = toSafeInteger('token', request.token);
-    const response = await this.#calls.submit({ kind: 'validate', key, token }, context);
-    if (response.kind !== 'validity') throw toLockFailure(response);
-    const lastExclusiveToken = BigInt(response.lastExclusiveToken);
-    return create(ValidateResponseSchema, { valid: response.valid, lastExclusiveToken });
-  }
-
-  /** @param showsSessions false: session IDs are 0 */
-  async get(
-    request: GetRequest,
-    context: CallContext,
-    showsSessions = false,
-  ): Promise<GetResponse> {
-    const { key } = request;
-    this.#checkRead(key, request.scope);
-    const response = await this.#calls.submit({ kind: 'get', key }, context);
-    if (response.kind !== 'lock') throw toLockFailure(response);
-    return create(GetResponseSchema, {
-      lock: toLockMessage(key, response.lock, showsSessions, this.#ages),
-      index: BigInt(response.index),
-    });
-  }
-
-  /** @param actor the operator, for the audit log; already checked by access.ts */
-  async forceRelease(
-    request: ForceReleaseRequest,
-    context: CallContext,
-    actor: string,
-  ): Promise<ForceReleaseResponse> {
-    const { key, reason } = request;
-    this.#checkRead(key, request.scope);
-    if (reason === '' || Buffer.byteLength(reason) > reasonBytesMax) {
-      const message = `reason: must have 1 to ${reasonBytesMax} bytes`;
-      throw new LockFailure(LockCode.Invalid, message);
-    }
-    const token = toSafeInteger('token', request.token);
-    const response = await this.#calls.submit(
-      { kind: 'force-release', key, token, actor, reason },
-      context,
-    );
-    if (response.kind !== 'force-released') throw toLockFailure(response);
-    const { released } = response;
-    if (released > 0) return create(ForceReleaseResponseSchema, { released });
-    // A retry after a lost response gets the same result, because a token identifies one hold.
-    const isRepeated = token !== 0 && this.#history.wasForceReleased(key, token);
-    if (!isRepeated) {
-      const how = token === 0 ? '' : ' with this token';
-      throw new LockFailure(LockCode.NotFound, `the lock isn't held${how}`);
-    }
-    return create(ForceReleaseResponseSchema, { released: 1 });
-  }
-
-  async campaign(request: CampaignRequest, context: ClientContext): Promise<CampaignResponse> {
-    const { election, scope, sequence, value, waitMs } = request;
-    const operation = toAcquireOperation(sequence, {
-      $typeName: 'windlass.lock.v1.Acquire',
-      key: election,
-      mode: 0,
-      permits: 0,
-      limit: 0,
-      waitMs,
-      metadata: value,
-      scope,
-    });
-    const sessionId = this.#session(request.sessionId, context);
-    const result = await this.#operate(sessionId, operation, context);
-    const term = BigInt(result.token);
-    // The session already leads, so only its value changes, as with Proclaim.
-    if (result.holdCount > 1) {
-      await this.#operate(sessionId, toMetadataOperation(0n, election, term, value), context);
-    }
-    return create(CampaignResponseSchema, { term });
-  }
-
-  async proclaim(request: ProclaimRequest, context: ClientContext): Promise<ProclaimResponse> {
-    const { election, sequence, term, value } = request;
-    const operation = toMetadataOperation(sequence, election, term, value);
-    await this.#operate(this.#session(request.sessionId, context), operation, context);
-    return create(ProclaimResponseSchema);
-  }
-
-  async resign(request: ResignRequest, context: ClientContext): Promise<ResignResponse> {
-    const { election, scope, sequence, term } = request;
-    const sessionId = this.#session(request.sessionId, context);
-    const release = {
-      $typeName: 'windlass.lock.v1.Release',
-      key: election,
-      token: term,
-      scope,
-    } as const;
-    const first = toReleaseOperation(sequence, release);
-    let left: OperationResult | null = await this.#operate(sessionId, first, context);
-    // Release once per campaign. On a retry, the first release returns its stored result, although
-    // the remaining holds may already be released.
-    while (left !== null && left.holdCount > 0) {
-      const released = this.#operate(sessionId, toReleaseOperation(0n, release), context);
-      left = await ignoreCode(LockCode.NotHeld, released);
-    }
-    return create(ResignResponseSchema);
-  }
-
-  #session(sessionId: bigint, context: ClientContext): number {
-    if (sessionId === 0n) throw new LockFailure(LockCode.Invalid, 'session_id: is missing');
-    const id = toSafeInteger('session_id', sessionId);
-    this.#checks.requireSession(id);
-    this.#quota.use(id, () => this.#getClientAddress(context.metadata, context.peer()));
+  function useSession(request: { readonly sessionId: bigint }, context: ClientContext): number {
+    if (request.sessionId === 0n) throw new LockFailure(LockCode.Invalid, 'session_id: is missing');
+    const id = toSafeInteger('session_id', request.sessionId);
+    checks.requireSession(id);
+    quota.use(id, () => getClientAddress(context.metadata, context.peer()));
     return id;
   }
 
-  async #operate(
-    sessionId: number,
-    operation: Operation,
-    context: CallContext,
-  ): Promise<OperationResult> {
-    const problem = this.#checks.operation(operation);
-    if (problem !== null) throw new LockFailure(problem.code, problem.message);
+  async function operate(sessionId: number, operation: Operation, context: CallContext) {
+    requireValid(operation);
     const request = { kind: 'operation', sessionId, operation } as const;
     const isAcquire = operation.kind === OperationKind.Acquire;
-    return unwrapResult(
-      await (isAcquire ? this.#orphanedGrants : this.#calls).submit(request, context),
-    );
+    return unwrapResult(await (isAcquire ? orphanedGrants : calls).submit(request, context));
   }
 
-  #checkRead(key: string, scope: number): void {
-    const operation = {
-      kind: OperationKind.Release,
-      sequence: 0,
-      key,
-      mode: 1,
-      permits: 0,
-      limit: 0,
-      waitMs: 0,
-      token: 0,
-      metadata: noBytes,
-      scope: parseScope(scope),
-    } as const;
-    const problem = this.#checks.operation(operation);
+  function requireValid(operation: Operation): void {
+    const problem = checks.operation(operation);
     if (problem !== null) throw new LockFailure(problem.code, problem.message);
   }
-}
 
-const noBytes = new Uint8Array(0);
+  /** Keys and scopes have the same rules in all calls, so those of a release apply. */
+  function requireValidKey({ key, scope }: { readonly key: string; readonly scope: number }): void {
+    requireValid(release({ sequence: 0, key, token: 0, scope: parseScope(scope) }));
+  }
+
+  return {
+    openSession: async (request: OpenSessionRequest, context: ClientContext) => {
+      const { clientName, scope, ttlMs } = request;
+      checks.requireScope(parseScope(scope));
+      const problem = checks.hello({ ttlMs, clientName });
+      if (problem !== null) throw new LockFailure(LockCode.Invalid, problem);
+      const opened = quota.open(getClientAddress(context.metadata, context.peer()));
+      let sessionId: number | null = null;
+      try {
+        const response = await calls.submit({ kind: 'open', ttlMs, clientName }, uncancellable);
+        if (response.kind !== 'opened') throw toLockFailure(response);
+        sessionId = response.sessionId;
+        return create(OpenSessionResponseSchema, {
+          sessionId: BigInt(sessionId),
+          ttlMs: response.ttlMs,
+          clusterId: BigInt(calls.runner().clusterId),
+        });
+      } finally {
+        opened(sessionId);
+      }
+    },
+
+    renewSession: async (request: RenewSessionRequest, context: ClientContext) => {
+      const sessionId = useSession(request, context);
+      const response = await calls.submit({ kind: 'renew', sessionId }, context);
+      if (response.kind !== 'renewed') throw toLockFailure(response);
+      return create(RenewSessionResponseSchema, { ttlMs: response.ttlMs });
+    },
+
+    closeSession: async (request: CloseSessionRequest, context: ClientContext) => {
+      const closed = operate(useSession(request, context), close({ sequence: 0 }), context);
+      // If this is a retry after a lost response, the session is already gone.
+      await ignoreCode(LockCode.SessionExpired, closed);
+      return create(CloseSessionResponseSchema);
+    },
+
+    acquire: async (request: AcquireRequest, context: ClientContext) => {
+      const operation = toAcquireOperation(request.sequence, request.acquire);
+      const result = await operate(useSession(request, context), operation, context);
+      return create(AcquireResponseSchema, { grant: toGrant(operation, result) });
+    },
+
+    tryAcquire: async (request: TryAcquireRequest, context: ClientContext) => {
+      const operation = toAcquireOperation(request.sequence, request.acquire, 0);
+      const sessionId = useSession(request, context);
+      const result = await ignoreCode(LockCode.Held, operate(sessionId, operation, context));
+      if (result === null) return create(TryAcquireResponseSchema, { acquired: false });
+      const grant = toGrant(operation, result);
+      return create(TryAcquireResponseSchema, { acquired: true, grant });
+    },
+
+    release: async (request: ReleaseRequest, context: ClientContext) => {
+      const operation = toReleaseOperation(request.sequence, request.release);
+      const { holdCount } = await operate(useSession(request, context), operation, context);
+      return create(ReleaseResponseSchema, { holdCount });
+    },
+
+    validate: async (request: ValidateRequest, context: CallContext) => {
+      requireValidKey(request);
+      const token = toSafeInteger('token', request.token);
+      const response = await calls.submit({ kind: 'validate', key: request.key, token }, context);
+      if (response.kind !== 'validity') throw toLockFailure(response);
+      const lastExclusiveToken = BigInt(response.lastExclusiveToken);
+      return create(ValidateResponseSchema, { valid: response.valid, lastExclusiveToken });
+    },
+
+    /** @param showsSessions false: session IDs are 0 */
+    get: async (request: GetRequest, context: CallContext, showsSessions = false) => {
+      requireValidKey(request);
+      const response = await calls.submit({ kind: 'get', key: request.key }, context);
+      if (response.kind !== 'lock') throw toLockFailure(response);
+      const lock = toLockMessage(request.key, response.lock, showsSessions, ages);
+      return create(GetResponseSchema, { lock, index: BigInt(response.index) });
+    },
+
+    /** @param actor the operator, for the audit log; already checked by access.ts */
+    forceRelease: async (request: ForceReleaseRequest, context: CallContext, actor: string) => {
+      requireValidKey(request);
+      const { key, reason } = request;
+      if (reason === '' || Buffer.byteLength(reason) > reasonBytesMax) {
+        throw new LockFailure(LockCode.Invalid, `reason: must have 1 to ${reasonBytesMax} bytes`);
+      }
+      const token = toSafeInteger('token', request.token);
+      const call = { kind: 'force-release', key, token, actor, reason } as const;
+      const response = await calls.submit(call, context);
+      if (response.kind !== 'force-released') throw toLockFailure(response);
+      const { released } = response;
+      if (released > 0) return create(ForceReleaseResponseSchema, { released });
+      // A retry after a lost response gets the same result, because a token identifies one hold.
+      const isRepeated = token !== 0 && history.wasForceReleased(key, token);
+      if (isRepeated) return create(ForceReleaseResponseSchema, { released: 1 });
+      const how = token === 0 ? '' : ' with this token';
+      throw new LockFailure(LockCode.NotFound, `the lock isn't held${how}`);
+    },
+
+    campaign: async (request: CampaignRequest, context: ClientContext) => {
+      const { election: key, scope, sequence, value: metadata, waitMs } = request;
+      const acquire = create(AcquireSchema, { key, waitMs, metadata, scope });
+      const operation = toAcquireOperation(sequence, acquire);
+      const sessionId = useSession(request, context);
+      const result = await operate(sessionId, operation, context);
+      const term = BigInt(result.token);
+      // The session already leads, so only its value changes, as with Proclaim.
+      if (result.holdCount > 1) {
+        await operate(sessionId, toMetadataOperation(0n, key, term, metadata), context);
+      }
+      return create(CampaignResponseSchema, { term });
+    },
+
+    proclaim: async (request: ProclaimRequest, context: ClientContext) => {
+      const { election, sequence, term, value } = request;
+      const operation = toMetadataOperation(sequence, election, term, value);
+      await operate(useSession(request, context), operation, context);
+      return create(ProclaimResponseSchema);
+    },
+
+    resign: async (request: ResignRequest, context: ClientContext) => {
+      const { election, scope, sequence, term } = request;
+      const sessionId = useSession(request, context);
+      const hold = create(ReleaseSchema, { key: election, token: term, scope });
+      const first = toReleaseOperation(sequence, hold);
+      let left: OperationResult | null = await operate(sessionId, first, context);
+      // Release once per campaign. On a retry, the first release returns its stored result,
+      // although the remaining holds may already be released.
+      while (left !== null && left.holdCount > 0) {
+        const released = operate(sessionId, toReleaseOperation(0n, hold), context);
+        left = await ignoreCode(LockCode.NotHeld, released);
+      }
+      return create(ResignResponseSchema);
+    },
+  };
+}
 
 /** Returns null if the work fails with this code. */
 async function ignoreCode<Value>(code: LockCode, work: Promise<Value>): Promise<Value | null> {
