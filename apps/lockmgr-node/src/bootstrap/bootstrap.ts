@@ -6,14 +6,8 @@
 import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
 import { pause } from '@windlass/base';
-import {
-  ConfigurationSchema,
-  type FormRequest,
-  FormRequestSchema,
-  JoinRequestSchema,
-  ProbeRequestSchema,
-} from '@windlass/proto/lock/internal/v1/raft';
-import type { Configuration } from '@windlass/raft';
+import { type FormRequest, FormRequestSchema } from '@windlass/proto/lock/internal/v1/raft';
+import { type Configuration, type Member } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import { VersionRejectedError } from '../base/machine-versions.ts';
 import { type PeerAddress } from '../base/settings.ts';
@@ -43,7 +37,7 @@ const versionTooOldStatus: number = status.FAILED_PRECONDITION;
 const logEveryRounds = 25;
 
 type BootstrapDeps = {
-  readonly self: PeerAddress & { readonly id: number };
+  readonly self: Member;
   /** Newest version of the lock machine that this binary supports. */
   readonly machineVersionMax: number;
   /** All other initial members. An address is '' while it is unknown. */
@@ -111,7 +105,7 @@ async function probeAll(
   others: readonly PeerAddress[],
   shouldLog: boolean,
 ): Promise<readonly ProbedNode[]> {
-  const request = create(ProbeRequestSchema, { name: self.name, memberId: BigInt(self.id) });
+  const request = { name: self.name, memberId: BigInt(self.id) };
   return Promise.all(
     others.map(async ({ address, name }) => {
       if (address === '') return { name, address, response: null };
@@ -139,26 +133,20 @@ async function probeAll(
   );
 }
 
-function createProposal(
-  deps: BootstrapDeps,
-  others: readonly { readonly id: number; readonly name: string; readonly address: string }[],
-): FormRequest {
+function createProposal(deps: BootstrapDeps, others: readonly Member[]): FormRequest {
   const { newClusterId, nowMs, self } = deps;
   const members = [self, ...others].toSorted((left, right) => left.id - right.id);
   return create(FormRequestSchema, {
     clusterId: BigInt(newClusterId()),
-    configuration: create(ConfigurationSchema, {
+    configuration: {
       voters: members.map(({ id }) => BigInt(id)),
       members: members.map(({ address, id, name }) => ({ id: BigInt(id), name, address })),
-    }),
+    },
     tokenFloor: BigInt(computeTokenFloor(nowMs())),
   });
 }
 
-function includesVoters(
-  { configuration }: FormRequest,
-  others: readonly { readonly id: number }[],
-): boolean {
+function includesVoters({ configuration }: FormRequest, others: readonly Member[]): boolean {
   return others.every(({ id }) => configuration?.voters.includes(BigInt(id)) === true);
 }
 
@@ -184,16 +172,9 @@ async function join(
   shouldLog: boolean,
 ): Promise<boolean> {
   const { address, clusterId } = step;
-  const joined = await calls.join(
-    address,
-    create(JoinRequestSchema, {
-      clusterId: BigInt(clusterId),
-      member: { id: BigInt(self.id), name: self.name, address: self.address },
-      machineVersionMax,
-    }),
-    joinDeadlineMs,
-    signal,
-  );
+  const member = { id: BigInt(self.id), name: self.name, address: self.address };
+  const request = { clusterId: BigInt(clusterId), member, machineVersionMax };
+  const joined = await calls.join(address, request, joinDeadlineMs, signal);
   if (joined.ok) return true;
   if (signal.aborted) return false;
   if (joined.error.code === versionTooOldStatus)
@@ -221,8 +202,7 @@ function logStep(log: Log, step: BootstrapStep): void {
   }
 }
 
-export function toConfiguration(request: FormRequest): Configuration {
-  const { configuration } = request;
+export function toConfiguration({ configuration }: FormRequest): Configuration {
   return {
     voters: (configuration?.voters ?? []).map(Number),
     outgoing: [],

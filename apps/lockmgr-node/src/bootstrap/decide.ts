@@ -5,6 +5,7 @@
  * creates it. A node that finds a cluster joins it instead, as a learner with a new ID, because it
  * may have voted under its old ID before it lost its disk.
  */
+import type { Member } from '@windlass/raft';
 
 /** A configured node and its probe response; null if it was unreachable. */
 export type ProbedNode = {
@@ -24,14 +25,7 @@ export type ProbedNode = {
 export type BootstrapStep =
   /** Some nodes are missing, or another node creates the cluster. */
   | { readonly kind: 'wait'; readonly missing: readonly string[] }
-  | {
-      readonly kind: 'form';
-      readonly others: readonly {
-        readonly id: number;
-        readonly name: string;
-        readonly address: string;
-      }[];
-    }
+  | { readonly kind: 'form'; readonly others: readonly Member[] }
   | { readonly kind: 'join'; readonly clusterId: number; readonly address: string }
   /**
    * The cluster was created with this node, but the node wasn't notified. Its ID has never voted.

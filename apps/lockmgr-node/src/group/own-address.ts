@@ -2,9 +2,7 @@
  * Handles a member that restarts with a new address. Its peers only have the old one from the log.
  * So it announces the new address to them, and the leader writes it to the log.
  */
-import { create } from '@bufbuild/protobuf';
 import type { LockReplica } from '@windlass/lock-replica';
-import { ProbeRequestSchema } from '@windlass/proto/lock/internal/v1/raft';
 import type { Member } from '@windlass/raft';
 import { type PeerAddress } from '../base/settings.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
@@ -53,7 +51,7 @@ type AnnouncementDeps = {
 export function announceAddress(deps: AnnouncementDeps): () => void {
   const { calls, configured, replica, self } = deps;
   const { address, id, name } = self;
-  const request = create(ProbeRequestSchema, { name, memberId: BigInt(id), address });
+  const request = { name, memberId: BigInt(id), address };
   const announce = () => {
     replica.memberAddress(id, address);
     const addresses = new Set([...replica.members, ...configured].map((each) => each.address));

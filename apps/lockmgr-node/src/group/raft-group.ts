@@ -14,11 +14,10 @@
  * Read next: replica/replica-runner.ts (the main loop), bootstrap/bootstrap.ts (empty nodes).
  */
 import { join } from 'node:path';
-import { create } from '@bufbuild/protobuf';
 import { systemClock } from '@windlass/base';
 import type { LockReplica } from '@windlass/lock-replica';
 import { LockCode, LockScope } from '@windlass/lock-wire';
-import { type FormRequest, ProbeRequestSchema } from '@windlass/proto/lock/internal/v1/raft';
+import type { FormRequest } from '@windlass/proto/lock/internal/v1/raft';
 import type { Member, NodeId } from '@windlass/raft';
 import { type Identity, type OpenedWal, openWal, type WalStart } from '@windlass/wal';
 import type { LockmgrDeps } from '../base/deps.ts';
@@ -301,7 +300,7 @@ export class RaftGroup {
  * behaviour once all of them support it (invariant 11). Returns a function that stops the polling.
  */
 function pollPeerVersions(self: Member, replica: LockReplica, calls: PeerCalls): () => void {
-  const request = create(ProbeRequestSchema, { name: self.name, memberId: BigInt(self.id) });
+  const request = { name: self.name, memberId: BigInt(self.id) };
   const poll = async () => {
     if (!replica.isServing) return;
     for (const { address, id } of replica.raft.status().configuration.members) {

@@ -1,15 +1,20 @@
 /** Unary calls between nodes, with deadlines. Failures are values, because peers can be offline. */
-import { create } from '@bufbuild/protobuf';
+import type { MessageInitShape } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
 import { fail, ok, type Result } from '@windlass/base';
-import { type GrpcClient, type GrpcClientOptions, GrpcError, grpcClient } from '@windlass/grpc';
+import {
+  type CallOptions,
+  type GrpcClient,
+  type GrpcClientOptions,
+  GrpcError,
+  grpcClient,
+} from '@windlass/grpc';
 import {
   type FormRequest,
   type FormResponse,
-  type JoinRequest,
+  type JoinRequestSchema,
   type JoinResponse,
-  type ProbeRequest,
-  ProbeRequestSchema,
+  type ProbeRequestSchema,
   type ProbeResponse,
   RaftService,
 } from '@windlass/proto/lock/internal/v1/raft';
@@ -27,90 +32,65 @@ const reconnectMs = 2_000;
 
 const deadlineExceeded: number = status.DEADLINE_EXCEEDED;
 
-type CallResult<Response> = Promise<Result<Response, GrpcError>>;
+type Client = GrpcClient<typeof RaftService.method>;
+
+type PeerCall<Request, Response> = (
+  address: string,
+  request: Request,
+  deadlineMs: number,
+  signal?: AbortSignal,
+) => Promise<Result<Response, GrpcError>>;
 
 export type PeerCalls = {
-  readonly probe: (
-    address: string,
-    request: ProbeRequest,
-    deadlineMs: number,
-  ) => CallResult<ProbeResponse>;
-  readonly form: (
-    address: string,
-    request: FormRequest,
-    deadlineMs: number,
-    signal: AbortSignal,
-  ) => CallResult<FormResponse>;
-  readonly join: (
-    address: string,
-    request: JoinRequest,
-    deadlineMs: number,
-    signal: AbortSignal,
-  ) => CallResult<JoinResponse>;
+  readonly probe: PeerCall<MessageInitShape<typeof ProbeRequestSchema>, ProbeResponse>;
+  readonly form: PeerCall<FormRequest, FormResponse>;
+  readonly join: PeerCall<MessageInitShape<typeof JoinRequestSchema>, JoinResponse>;
   readonly close: () => void;
 };
 
 export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute): PeerCalls {
   /** One client per target. With several, a new one would reuse the broken connection. */
-  const clients = new Map<string, GrpcClient<typeof RaftService.method> & { openedMs: number }>();
+  const clients = new Map<string, Client & { openedMs: number }>();
 
-  function getClient(address: string) {
-    const { target } = findRoute(address);
+  function getClient(target: string): Client {
     let client = clients.get(target);
     if (client === undefined) {
       client = { ...grpcClient(RaftService, target, options), openedMs: performance.now() };
       clients.set(target, client);
     }
-    return client.calls;
+    return client;
   }
 
   /**
    * After a timeout, the next call resolves the name again, and opens a new connection. The old one
    * could stay dead for minutes.
    */
-  async function toResult<Response>(
-    address: string,
-    call: Promise<Response>,
-  ): CallResult<Response> {
-    try {
-      return ok(await call);
-    } catch (error) {
-      if (!(error instanceof GrpcError)) throw error;
-      const { target } = findRoute(address);
-      const client = clients.get(target);
-      const isOld = performance.now() - (client?.openedMs ?? 0) >= reconnectMs;
-      if (error.code === deadlineExceeded || (isOld && isNotConnected(error.code, error.message))) {
-        client?.close();
-        clients.delete(target);
+  function toPeerCall<Request, Response>(
+    pick: (client: Client) => (request: Request, options: CallOptions) => Promise<Response>,
+  ): PeerCall<Request, Response> {
+    return async (address, request, deadlineMs, signal) => {
+      const { headers: metadata, target } = findRoute(address);
+      const send = pick(getClient(target));
+      try {
+        return ok(await send(request, { deadlineMs, metadata, ...(signal && { signal }) }));
+      } catch (error) {
+        if (!(error instanceof GrpcError)) throw error;
+        const { code, message } = error;
+        const client = clients.get(target);
+        const isOld = performance.now() - (client?.openedMs ?? 0) >= reconnectMs;
+        if (code === deadlineExceeded || (isOld && isNotConnected(code, message))) {
+          client?.close();
+          clients.delete(target);
+        }
+        return fail(error);
       }
-      return fail(error);
-    }
+    };
   }
 
   return {
-    probe: (address, request, deadlineMs) =>
-      toResult(
-        address,
-        getClient(address).probe(request, { deadlineMs, metadata: findRoute(address).headers }),
-      ),
-    form: (address, request, deadlineMs, signal) =>
-      toResult(
-        address,
-        getClient(address).form(request, {
-          deadlineMs,
-          metadata: findRoute(address).headers,
-          signal,
-        }),
-      ),
-    join: (address, request, deadlineMs, signal) =>
-      toResult(
-        address,
-        getClient(address).join(request, {
-          deadlineMs,
-          metadata: findRoute(address).headers,
-          signal,
-        }),
-      ),
+    probe: toPeerCall(({ calls }) => calls.probe),
+    form: toPeerCall(({ calls }) => calls.form),
+    join: toPeerCall(({ calls }) => calls.join),
     close: () => {
       for (const client of clients.values()) client.close();
       clients.clear();
@@ -124,6 +104,6 @@ export async function isReachableAt(
   address: string,
   id: number,
 ): Promise<boolean> {
-  const probed = await calls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
+  const probed = await calls.probe(address, {}, probeDeadlineMs);
   return probed.ok && Number(probed.value.memberId) === id;
 }

@@ -9,10 +9,9 @@
  * replaced the other, only the replaced one stops.
  */
 
-import { create } from '@bufbuild/protobuf';
 import { pause } from '@windlass/base';
 import { LockCode } from '@windlass/lock-wire';
-import { ProbeRequestSchema, type RegionDescription } from '@windlass/proto/lock/internal/v1/raft';
+import type { RegionDescription } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
 import { LockFailure } from '../base/lock-failure.ts';
 import { parsePeers } from '../base/settings.ts';
@@ -63,8 +62,7 @@ export function createOtherGroups(deps: OtherGroupsDeps): OtherGroups {
 
   /** Probes any node of the region. If it is unreachable, the previous result stands. */
   async function checkConflict(id: string, own: RegionGroups): Promise<boolean> {
-    const request = create(ProbeRequestSchema);
-    const probed = await peerCalls.probe(memberName(id, ''), request, probeDeadlineMs);
+    const probed = await peerCalls.probe(memberName(id, ''), {}, probeDeadlineMs);
     const response = probed.ok ? probed.value.region : undefined;
     return response === undefined
       ? history.rivals.includes(id)

@@ -2,10 +2,9 @@
  * The members for a new global group: the nodes of this region, and those that the other regions
  * report. The group is created only when all regions list each other.
  */
-import { create } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
 import type { GrpcError } from '@windlass/grpc';
-import { ProbeRequestSchema, type RegionDescription } from '@windlass/proto/lock/internal/v1/raft';
+import type { RegionDescription } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
 import { type PeerAddress, parsePeers } from '../base/settings.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
@@ -40,8 +39,7 @@ export function createRoster({ calls, log, settings }: RosterDeps) {
   }
 
   async function probeRegion(region: string): Promise<void> {
-    const address = memberName(region, '');
-    const probed = await calls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
+    const probed = await calls.probe(memberName(region, ''), {}, probeDeadlineMs);
     const problem = probed.ok
       ? findMismatch(own, region, probed.value.region)
       : describeProbeError(probed.error);

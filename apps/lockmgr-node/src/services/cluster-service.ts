@@ -7,7 +7,6 @@ import { WindlassError } from '@windlass/errors';
 import { getPeerIdentity, type ServedService, serve, type UnaryContext } from '@windlass/grpc';
 import type { CallRequest } from '@windlass/lock-replica';
 import { LockCode, LockScope } from '@windlass/lock-wire';
-import { ProbeRequestSchema } from '@windlass/proto/lock/internal/v1/raft';
 import {
   type AddMemberRequest,
   type AddMemberResponse,
@@ -250,7 +249,7 @@ async function addMember(
     throw new LockFailure(LockCode.Invalid, message);
   }
   const before = await readConfiguration(calls, context);
-  const probed = await peerCalls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
+  const probed = await peerCalls.probe(address, {}, probeDeadlineMs);
   if (!probed.ok) throw new LockFailure(LockCode.Invalid, `address: ${probed.error.message}`);
   const member = { id: Number(probed.value.memberId), name, address };
   // The call can be retried, for example to add the node to the other group.
