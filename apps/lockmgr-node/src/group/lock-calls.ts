@@ -110,7 +110,7 @@ export class LockCalls {
    * Returns the address to which a call must be forwarded, or '' if this node is now the leader.
    * Throws UNAVAILABLE if there is no leader for some time.
    */
-  async leaderAddress({ signal }: CallContext): Promise<string> {
+  async leaderAddress({ signal }: Pick<CallContext, 'signal'>): Promise<string> {
     const untilMs = performance.now() + leaderWaitMs;
     for (;;) {
       const address = this.#knownLeader();

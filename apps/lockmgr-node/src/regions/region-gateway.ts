@@ -8,6 +8,7 @@
 import type { DescService } from '@bufbuild/protobuf';
 import { type Metadata, status } from '@grpc/grpc-js';
 import {
+  asBuffer,
   callMetadata,
   GrpcError,
   getMethodPath,
@@ -38,12 +39,10 @@ type RegionGatewayDeps = {
 };
 
 export function createRegionGateway(deps: RegionGatewayDeps): readonly ServedService[] {
-  return [RaftService, LockService, ClusterService].map((service) =>
-    forwardedService(service, deps),
-  );
+  return [RaftService, LockService, ClusterService].map((service) => forwardService(service, deps));
 }
 
-function forwardedService(service: DescService, deps: RegionGatewayDeps): ServedService {
+function forwardService(service: DescService, deps: RegionGatewayDeps): ServedService {
   const { connections, guard, settings, headers } = deps;
   const nodes = getRegionNodes(settings);
   const paths = service.methods.map((method) => [method.localName, getMethodPath(method)] as const);
@@ -69,7 +68,7 @@ function forwardedService(service: DescService, deps: RegionGatewayDeps): Served
   };
   return {
     service,
-    definition: Object.fromEntries(paths.map(([name, path]) => [name, streamOfBytes(path)])),
+    definition: Object.fromEntries(paths.map(([name, path]) => [name, defineByteStream(path)])),
     implementation: () => Object.fromEntries(paths.map(([name, path]) => [name, handle(path)])),
   };
 }
@@ -81,19 +80,15 @@ function buildForwardedMetadata(given: Metadata, headers: CallHeaders): Metadata
   return metadata;
 }
 
-function asIs(bytes: Buffer): Buffer {
-  return bytes;
-}
-
 /** In HTTP/2, a unary call is the same as a stream with one message. */
-function streamOfBytes(path: string) {
+function defineByteStream(path: string) {
   return {
     path,
     requestStream: true,
     responseStream: true,
-    requestSerialize: asIs,
-    requestDeserialize: asIs,
-    responseSerialize: asIs,
-    responseDeserialize: asIs,
+    requestSerialize: asBuffer,
+    requestDeserialize: asBuffer,
+    responseSerialize: asBuffer,
+    responseDeserialize: asBuffer,
   };
 }

@@ -46,10 +46,7 @@ export async function serveOrForwardSession(
   const cancelled = new AbortController();
   stream.once('cancelled', () => cancelled.abort());
   try {
-    const address = await calls.leaderAddress({
-      signal: cancelled.signal,
-      onCancelled: (listener) => cancelled.signal.addEventListener('abort', listener),
-    });
+    const address = await calls.leaderAddress(cancelled);
     const client = getClientAddress(stream.metadata, getPeerIdentity(stream));
     if (stream.cancelled || client === null) return;
     if (address === '') {

@@ -6,10 +6,11 @@
  */
 
 import { type DescMethodUnary, fromBinary, type MessageShape, toBinary } from '@bufbuild/protobuf';
-import { type Client, Metadata, type ServiceError, status } from '@grpc/grpc-js';
+import { type Client, type Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { pause } from '@windlass/base';
 import {
   asBuffer,
+  callMetadata,
   fromCallStatus,
   GrpcError,
   getMethodPath,
@@ -19,12 +20,12 @@ import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { LockCalls } from '../group/lock-calls.ts';
 import {
+  isNotConnected,
   type LeaderConnections,
-  notConnected,
   waitForConnection,
 } from '../peers/leader-connections.ts';
 import type { PeerGuard } from '../peers/peer-guard.ts';
-import type { FindRoute } from '../peers/routes.ts';
+import { type CallHeaders, type FindRoute } from '../peers/routes.ts';
 import { type AccessRules, forwardedKey, operatorKey, operatorTokenKey } from './access.ts';
 import { type ClientAddressResolver, clientKey } from './client-address.ts';
 
@@ -32,10 +33,8 @@ import { type ClientAddressResolver, clientKey } from './client-address.ts';
 const leaderWaitMs = 3_000;
 const retryMs = 50;
 
-const unavailable: number = status.UNAVAILABLE;
-
 /** Statuses that gRPC itself sets when a connection breaks during a call. */
-const connectionLostStatuses: ReadonlySet<number> = new Set([unavailable, status.CANCELLED]);
+const connectionLostStatuses = new Set<number>([status.UNAVAILABLE, status.CANCELLED]);
 const streamResetMessage = 'Received RST_STREAM';
 
 type ForwardingOptions = {
@@ -55,74 +54,54 @@ export type UnaryHandler<Method extends DescMethodUnary> = (
   context: UnaryContext,
 ) => Promise<MessageShape<Method['output']>>;
 
-export type Forwarding = {
-  /** Handles the call on this node, or forwards the call to the leader. */
-  readonly unary: <Method extends DescMethodUnary>(
-    method: Method,
-    handle: UnaryHandler<Method>,
-    callers?: Callers,
-  ) => UnaryHandler<Method>;
-};
+export type Forwarding = ReturnType<typeof createForwarding>;
 
-export function createForwarding(options: ForwardingOptions): Forwarding {
+export function createForwarding(options: ForwardingOptions) {
   const { calls, connections } = options;
 
-  /**
-   * Forwards a call. Followers still name a crashed leader for one election timeout. The call is
-   * then never sent, so it is safe to retry.
-   */
-  async function forwardToLeader<Method extends DescMethodUnary>(
+  /** Handles the call on this node, or forwards the call to the leader. */
+  function unary<Method extends DescMethodUnary>(
     method: Method,
     handle: UnaryHandler<Method>,
-    request: MessageShape<Method['input']>,
-    context: UnaryContext,
-    callers: Callers,
-  ): Promise<MessageShape<Method['output']>> {
-    const bytes = toBinary(method.input, request);
-    const untilMs = performance.now() + leaderWaitMs;
-    for (;;) {
-      const address = await calls.leaderAddress(context);
-      if (address === '') return handle(request, context);
-      const metadata = forwardedMetadata(options, context, callers, address);
-      try {
-        const { target } = options.findRoute(address);
-        const response = await connections.use(target, async (client) => {
-          await waitForConnection(client, target);
-          return forward(client, getMethodPath(method), bytes, metadata, context, calls);
-        });
-        return fromBinary<Method['output']>(method.output, response);
-      } catch (error) {
-        if (!wasNeverSent(error) || performance.now() > untilMs) {
-          throw isConnectionLost(error, context) ? lostLeader(error) : error;
+    callers: Callers = 'anyone',
+  ): UnaryHandler<Method> {
+    const forwardToLeader: UnaryHandler<Method> = async (request, context) => {
+      const bytes = toBinary(method.input, request);
+      const untilMs = performance.now() + leaderWaitMs;
+      for (;;) {
+        const address = await calls.leaderAddress(context);
+        if (address === '') return handle(request, context);
+        const { headers, target } = options.findRoute(address);
+        const metadata = buildMetadata(options, context, callers, headers);
+        try {
+          const response = await connections.use(target, async (client) => {
+            await waitForConnection(client, target);
+            return forward(client, getMethodPath(method), bytes, metadata, context, calls);
+          });
+          return fromBinary<Method['output']>(method.output, response);
+        } catch (error) {
+          // Followers still name a crashed leader for one election timeout. The call is then never
+          // sent, so it is safe to retry.
+          const isUnsent = error instanceof GrpcError && isNotConnected(error.code, error.message);
+          if (!isUnsent || performance.now() > untilMs) {
+            throw isConnectionLost(error, context) ? lostLeader(error) : error;
+          }
+          await pause(retryMs, context.signal);
         }
-        await pause(retryMs, context.signal);
       }
-    }
+    };
+    return async (request, context) => {
+      try {
+        return await handle(request, context);
+      } catch (error) {
+        if (!(error instanceof LockFailure) || error.code !== LockCode.NotLeader) throw error;
+        if (context.metadata.get(forwardedKey).length > 0) throw error;
+      }
+      return forwardToLeader(request, context);
+    };
   }
 
-  return {
-    unary:
-      <Method extends DescMethodUnary>(
-        method: Method,
-        handle: UnaryHandler<Method>,
-        callers: Callers = 'anyone',
-      ): UnaryHandler<Method> =>
-      async (request, context) => {
-        try {
-          return await handle(request, context);
-        } catch (error) {
-          if (!(error instanceof LockFailure) || error.code !== LockCode.NotLeader) throw error;
-          if (context.metadata.get(forwardedKey).length > 0) throw error;
-        }
-        return forwardToLeader(method, handle, request, context, callers);
-      },
-  };
-}
-
-/** True if there was no connection for the call. */
-function wasNeverSent(error: unknown): boolean {
-  if (!(error instanceof GrpcError) || error.code !== unavailable) return false;
-  return error.message.startsWith(notConnected);
+  return { unary };
 }
 
 /** True for transport errors. Errors from the leader itself have details. */
@@ -136,25 +115,19 @@ function lostLeader(error: GrpcError): LockFailure {
   return new LockFailure(LockCode.Unavailable, message);
 }
 
-/** Metadata for a forwarded call. */
-function forwardedMetadata(
-  { access, getClientAddress, findRoute, guard }: ForwardingOptions,
+function buildMetadata(
+  { access, getClientAddress, guard }: ForwardingOptions,
   context: UnaryContext,
   callers: Callers,
-  leaderAddress: string,
+  headers: CallHeaders,
 ): Metadata {
   const client = getClientAddress(context.metadata, context.peer());
   // Otherwise, an acquire would wait at the leader after its client has disconnected.
   if (client === null || context.signal.aborted) {
     throw new LockFailure(LockCode.Cancelled, 'the client cancelled the call');
   }
-  const metadata = new Metadata();
-  metadata.set(forwardedKey, '1');
-  metadata.set(clientKey, client);
+  const metadata = callMetadata({ [forwardedKey]: '1', [clientKey]: client, ...headers }, null);
   for (const value of context.metadata.get('traceparent')) metadata.add('traceparent', value);
-  for (const [key, value] of Object.entries(findRoute(leaderAddress).headers)) {
-    metadata.set(key, value);
-  }
   if (callers === 'anyone') return metadata;
   const operator = access.findOperator(context.metadata, context.peer());
   if (operator === null) return metadata;
@@ -188,18 +161,12 @@ function forward(
       (error: ServiceError | null, response?: Buffer) => {
         forget();
         context.signal.removeEventListener('abort', cancel);
-        if (error === null && response !== undefined) resolve(response);
-        else
-          reject(
-            error === null
-              ? new Error('the leader sent no response')
-              : fromCallStatus(error, error),
-          );
+        if (error !== null) reject(fromCallStatus(error, error));
+        else if (response === undefined) reject(new Error('the leader sent no response'));
+        else resolve(response);
       },
     );
-    function cancel(): void {
-      call.cancel();
-    }
+    const cancel = () => call.cancel();
     const forget = calls.onInterrupt((failure) => {
       call.cancel();
       reject(failure);

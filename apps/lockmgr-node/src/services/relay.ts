@@ -1,5 +1,6 @@
 /** Forwards a call of any kind, with unchanged bytes in both directions, and returns its status. */
 import type { Client, Metadata, ServerDuplexStream, ServiceError } from '@grpc/grpc-js';
+import { asBuffer } from '@windlass/grpc';
 
 export type ByteStream = ServerDuplexStream<Buffer, Uint8Array>;
 
@@ -11,10 +12,8 @@ export function relay(
   metadata: Metadata,
 ): Promise<void> {
   if (stream.cancelled) return Promise.resolve();
-  const deadline = stream.getDeadline();
-  const call = client.makeBidiStreamRequest<Buffer, Buffer>(path, asIs, asIs, metadata, {
-    deadline,
-  });
+  const options = { deadline: stream.getDeadline() };
+  const call = client.makeBidiStreamRequest(path, asBuffer, asBuffer, metadata, options);
   stream.on('data', (bytes: Buffer) => {
     if (!call.write(bytes)) stream.pause();
   });
@@ -39,8 +38,4 @@ export function relay(
       resolve();
     });
   });
-}
-
-function asIs(bytes: Buffer): Buffer {
-  return bytes;
 }
