@@ -30,50 +30,39 @@ export const settings = defineSettings(
   {
     usage: commandUsage,
     refine: (rule) => [
-      rule(['electionTimeoutMs', 'heartbeatIntervalMs'], (values) =>
-        values.heartbeatIntervalMs * 2 > values.electionTimeoutMs
-          ? [
-              {
-                env: 'RAFT_HEARTBEAT_INTERVAL_MS',
-                message: 'must be at most half of RAFT_ELECTION_TIMEOUT_MS',
-              },
-            ]
-          : [],
-      ),
-      rule(['minTimeoutMs', 'defaultTimeoutMs', 'maxTimeoutMs'], (values) =>
-        values.minTimeoutMs <= values.defaultTimeoutMs &&
-        values.defaultTimeoutMs <= values.maxTimeoutMs
-          ? []
-          : [
-              {
-                env: 'LOCK_DEFAULT_TIMEOUT_MS',
-                message: 'must be between LOCK_MIN_TIMEOUT_MS and LOCK_MAX_TIMEOUT_MS',
-              },
-            ],
-      ),
-      rule(['regionPeers', 'regionId', 'nodeName'], regionProblems),
-      rule(['peers', 'nodeName'], (values) => peerProblems(values.peers, values.nodeName)),
-      rule(['adminToken'], (values) => bearerProblems('ADMIN_TOKEN', values.adminToken)),
-      rule(['regionToken'], (values) => bearerProblems('REGION_TOKEN', values.regionToken)),
+      rule(['electionTimeoutMs', 'heartbeatIntervalMs'], (values) => {
+        if (values.heartbeatIntervalMs * 2 <= values.electionTimeoutMs) return [];
+        const message = 'must be at most half of RAFT_ELECTION_TIMEOUT_MS';
+        return [{ env: 'RAFT_HEARTBEAT_INTERVAL_MS', message }];
+      }),
+      rule(['minTimeoutMs', 'defaultTimeoutMs', 'maxTimeoutMs'], (values) => {
+        const { defaultTimeoutMs, maxTimeoutMs, minTimeoutMs } = values;
+        if (minTimeoutMs <= defaultTimeoutMs && defaultTimeoutMs <= maxTimeoutMs) return [];
+        const message = 'must be between LOCK_MIN_TIMEOUT_MS and LOCK_MAX_TIMEOUT_MS';
+        return [{ env: 'LOCK_DEFAULT_TIMEOUT_MS', message }];
+      }),
+      rule(['regionPeers', 'regionId', 'nodeName'], checkRegions),
+      rule(['peers', 'nodeName'], (values) => checkPeers(values.peers, values.nodeName)),
+      rule(['adminToken'], (values) => checkToken('ADMIN_TOKEN', values.adminToken)),
+      rule(['regionToken'], (values) => checkToken('REGION_TOKEN', values.regionToken)),
       rule(['peerToken'], (values) =>
-        values.peerToken === null ? [] : peerTokenProblems(parsePeerTokens(values)),
+        values.peerToken === null ? [] : checkPeerTokens(parsePeerTokens(values)),
       ),
-      rule(['grpcHost', 'peerToken', 'peerNames', 'tlsClientCertificates'], guardProblems),
+      rule(
+        ['grpcHost', 'peerToken', 'peerNames', 'tlsClientCertificates'],
+        checkPeerAuthentication,
+      ),
       rule(['tlsCertFile', 'tlsKeyFile'], (values) =>
         (values.tlsCertFile === null) === (values.tlsKeyFile === null)
           ? []
           : [{ env: 'GRPC_TLS_KEY_FILE', message: 'must be set together with GRPC_TLS_CERT_FILE' }],
       ),
-      rule(['tlsClientCertificates', 'tlsCaFile', 'tlsCertFile'], (values) =>
-        values.tlsClientCertificates && (values.tlsCaFile === null || values.tlsCertFile === null)
-          ? [
-              {
-                env: 'GRPC_TLS_CLIENT_CERTIFICATES',
-                message: 'needs GRPC_TLS_CERT_FILE and GRPC_TLS_CA_FILE',
-              },
-            ]
-          : [],
-      ),
+      rule(['tlsClientCertificates', 'tlsCaFile', 'tlsCertFile'], (values) => {
+        const hasFiles = values.tlsCaFile !== null && values.tlsCertFile !== null;
+        if (!values.tlsClientCertificates || hasFiles) return [];
+        const message = 'needs GRPC_TLS_CERT_FILE and GRPC_TLS_CA_FILE';
+        return [{ env: 'GRPC_TLS_CLIENT_CERTIFICATES', message }];
+      }),
     ],
   },
 );
@@ -89,12 +78,12 @@ const tokenLengthMin = 16;
 
 const bearerPattern = /^[\w.~+/=-]+$/;
 
-function bearerProblems(env: string, token: string | null) {
+function checkToken(env: string, token: string | null) {
   if (token === null || bearerPattern.test(token)) return [];
   return [{ env, message: "has characters that aren't allowed in a bearer token" }];
 }
 
-function peerTokenProblems(tokens: readonly string[]) {
+function checkPeerTokens(tokens: readonly string[]) {
   const env = 'PEER_TOKEN';
   if (tokens.length === 0 || tokens.length > peerTokensMax) {
     return [{ env, message: `must have 1 to ${peerTokensMax} tokens, not ${tokens.length}` }];
@@ -106,7 +95,7 @@ function peerTokenProblems(tokens: readonly string[]) {
 }
 
 /** Requires peer authentication. Otherwise, anyone who can connect could act as a node. */
-function guardProblems(
+function checkPeerAuthentication(
   settings: NodeCertificates & Pick<LockmgrSettings, 'grpcHost' | 'peerToken'>,
 ) {
   const { grpcHost, peerToken } = settings;
@@ -116,14 +105,11 @@ function guardProblems(
 }
 
 /** Members of the global group are named `<region>/<node>`. */
-function regionProblems(settings: Pick<LockmgrSettings, 'nodeName' | 'regionId' | 'regionPeers'>) {
+function checkRegions(settings: Pick<LockmgrSettings, 'nodeName' | 'regionId' | 'regionPeers'>) {
   const { nodeName, regionId, regionPeers } = settings;
   const env = 'REGION_PEERS';
   if (regionPeers.length === 0) return [];
-  const malformed = regionPeers.filter((peer) => {
-    const [id, address, ...rest] = peer.split('=');
-    return !id || id.includes('/') || !address || rest.length > 0 || !isAddress(address);
-  });
+  const malformed = regionPeers.filter((peer) => !isPeer(peer) || peer.includes('/'));
   if (malformed.length > 0) {
     return [{ env, message: `has items that aren't id=host:port: ${malformed.join(', ')}` }];
   }
@@ -136,13 +122,10 @@ function regionProblems(settings: Pick<LockmgrSettings, 'nodeName' | 'regionId' 
     : [{ env, message: `can't be used with the name ${bad}, because it contains a /` }];
 }
 
-function peerProblems(peers: readonly string[], nodeName: string) {
+function checkPeers(peers: readonly string[], nodeName: string) {
   const env = 'LOCKMGR_PEERS';
   if (peers.length === 0) return [];
-  const malformed = peers.filter((peer) => {
-    const [name, address, ...rest] = peer.split('=');
-    return !name || !address || rest.length > 0 || !isAddress(address);
-  });
+  const malformed = peers.filter((peer) => !isPeer(peer));
   if (malformed.length > 0) {
     return [{ env, message: `has items that aren't name=host:port: ${malformed.join(', ')}` }];
   }
@@ -151,4 +134,10 @@ function peerProblems(peers: readonly string[], nodeName: string) {
   if (!names.includes(nodeName))
     return [{ env, message: `doesn't contain this node, ${nodeName}` }];
   return [];
+}
+
+/** True for name=host:port. */
+function isPeer(text: string): boolean {
+  const [name = '', address = '', ...rest] = text.split('=');
+  return name !== '' && isAddress(address) && rest.length === 0;
 }
