@@ -1,27 +1,17 @@
 /** Changes to the data folder that must survive a crash, and the cleanup after one. */
-import { open, readdir, rename, rm } from 'node:fs/promises';
+import { open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 /** Flushes a file's content, or a folder's entries, to disk. */
 export async function fsyncPath(path: string): Promise<void> {
-  const opened = await open(path, 'r');
-  try {
-    await opened.sync();
-  } finally {
-    await opened.close();
-  }
+  await using opened = await open(path, 'r');
+  await opened.sync();
 }
 
 /** Writes a small file atomically: after a crash, it has either the old or the new content. */
 export async function replaceFile(folder: string, name: string, content: string): Promise<void> {
   const unfinished = join(folder, `${name}.new`);
-  const file = await open(unfinished, 'w');
-  try {
-    await file.writeFile(content);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
+  await writeFile(unfinished, content, { flush: true });
   await rename(unfinished, join(folder, name));
   await fsyncPath(folder);
 }
@@ -35,4 +25,12 @@ export async function removeUnfinished(folder: string, prefix: string): Promise<
     if (!name.startsWith(prefix)) continue;
     await rm(join(folder, name), { recursive: true, force: true, maxRetries: 5 });
   }
+}
+
+/** Resolves with null if the file or folder to read doesn't exist. */
+export function unlessMissing<Value>(reading: Promise<Value>): Promise<Value | null> {
+  return reading.catch((error: unknown) => {
+    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
+    throw error;
+  });
 }

@@ -4,15 +4,16 @@
  */
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fsyncPath, replaceFile } from '../base/files.ts';
+import { fsyncPath, replaceFile, unlessMissing } from '../base/files.ts';
 
 const fileName = 'candidate-id';
 
 export async function loadCandidateId(folder: string, newId: () => number): Promise<number> {
-  const known = await read(join(folder, fileName));
-  if (known !== null) return known;
-  const id = newId();
-  await replaceFile(folder, fileName, `${id}\n`);
+  const path = join(folder, fileName);
+  const text = await unlessMissing(readFile(path, 'utf8'));
+  const id = text === null ? newId() : Number(text.trim());
+  if (text === null) await replaceFile(folder, fileName, `${id}\n`);
+  else if (!Number.isSafeInteger(id) || id < 1) throw new Error(`${path} doesn't contain an ID`);
   return id;
 }
 
@@ -23,17 +24,4 @@ export async function loadCandidateId(folder: string, newId: () => number): Prom
 export async function deleteCandidateId(folder: string): Promise<void> {
   await rm(join(folder, fileName), { force: true });
   await fsyncPath(folder);
-}
-
-async function read(path: string): Promise<number | null> {
-  let text: string;
-  try {
-    text = await readFile(path, 'utf8');
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
-    throw error;
-  }
-  const id = Number(text.trim());
-  if (!Number.isSafeInteger(id) || id < 1) throw new Error(`${path} doesn't contain an ID`);
-  return id;
 }

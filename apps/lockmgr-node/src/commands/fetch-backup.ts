@@ -1,5 +1,6 @@
 /** Downloads a backup from any node, and verifies it on the fly. Incomplete backups are deleted. */
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { statSync } from 'node:fs';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -91,12 +92,8 @@ async function write(options: FetchOptions, append: Append): Promise<Fetched> {
   return { ...summary, bytes };
 }
 
-async function* fetchChunks({
-  address,
-  connection,
-  scope,
-  token,
-}: FetchOptions): AsyncGenerator<Uint8Array> {
+async function* fetchChunks(options: FetchOptions): AsyncGenerator<Uint8Array> {
+  const { address, connection, scope, token } = options;
   const client = grpcClient(ClusterService, address, connection);
   const metadata = callMetadata({
     ...(token === null ? {} : { authorization: `Bearer ${token}` }),
@@ -125,10 +122,5 @@ function isServiceError(error: unknown): error is ServiceError {
 }
 
 async function print(chunk: Uint8Array): Promise<void> {
-  const { stdout } = process;
-  if (stdout.write(chunk)) return;
-  await new Promise((resolve, reject) => {
-    stdout.once('drain', resolve);
-    stdout.once('error', reject);
-  });
+  if (!process.stdout.write(chunk)) await once(process.stdout, 'drain');
 }

@@ -12,7 +12,7 @@ import { fail, ok, type Result } from '@windlass/base';
 import type { LockMachine } from '@windlass/lock-machine';
 import type { SnapshotDescription } from '@windlass/raft';
 import { type Identity, openWal, systemFiles } from '@windlass/wal';
-import { fsyncPath, removeUnfinished } from '../base/files.ts';
+import { fsyncPath, removeUnfinished, unlessMissing } from '../base/files.ts';
 import {
   computeFirstIndex,
   computeTokenFloor,
@@ -20,8 +20,8 @@ import {
 } from '../bootstrap/initial-state.ts';
 import { readBackup } from './read-backup.ts';
 
-/** Entries that don't count as data. ext4 creates this one in every volume. */
-const foreignNames: ReadonlySet<string> = new Set(['lost+found']);
+/** This entry doesn't count as data. ext4 creates it in every volume. */
+const foreignName = 'lost+found';
 
 /** Prefix of a log that is still being written. It is renamed when it is complete. */
 const unfinishedPrefix = 'log.restoring';
@@ -57,9 +57,10 @@ export type Restored = {
 /** Fails if the folder or the backup can't be used. In that case, nothing is changed. */
 export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored, string>> {
   const { address, dataFolder, file, newId, nodeName, regionId } = deps;
-  const found = await listFolder(dataFolder);
+  const names = (await unlessMissing(readdir(dataFolder))) ?? [];
+  const found = names.filter((name) => !name.startsWith(unfinishedPrefix) && name !== foreignName);
   if (found.length > 0) {
-    const what = found.slice(0, 5).join(', ');
+    const what = found.toSorted().slice(0, 5).join(', ');
     return fail(
       `the folder ${dataFolder} isn't empty (${what}). A restore needs an empty folder. ` +
         'If the files belong to the old cluster, move them away first.',
@@ -71,7 +72,7 @@ export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored,
   } catch (error) {
     return fail(`${file}: ${error instanceof Error ? error.message : String(error)}`);
   }
-  const before = machine.counts();
+  const tokenBefore = machine.counts().lastToken;
   const nodeId = newId();
   const description = prepareState(machine, deps, nodeId);
   const clusterId = newId();
@@ -90,19 +91,9 @@ export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored,
   }
   await fsyncPath(dataFolder);
   await removeUnfinished(dataFolder, unfinishedPrefix);
-  const { locks, sessions, waiters, lastToken } = machine.counts();
+  const { locks, sessions, waiters, lastToken: tokenAfter } = machine.counts();
   const { index } = description;
-  const tokenBefore = before.lastToken;
-  return ok({
-    clusterId,
-    nodeId,
-    index,
-    sessions,
-    locks,
-    waiters,
-    tokenBefore,
-    tokenAfter: lastToken,
-  });
+  return ok({ clusterId, nodeId, index, sessions, locks, waiters, tokenBefore, tokenAfter });
 }
 
 async function writeLog(
@@ -141,16 +132,4 @@ function prepareState(
   const member = { id: nodeId, name: nodeName, address };
   const configuration = { voters: [nodeId], outgoing: [], learners: [], members: [member] };
   return { index, term, configuration };
-}
-
-async function listFolder(folder: string): Promise<readonly string[]> {
-  try {
-    const names = await readdir(folder);
-    return names
-      .filter((name) => !name.startsWith(unfinishedPrefix) && !foreignNames.has(name))
-      .toSorted();
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
-    throw error;
-  }
 }

@@ -4,8 +4,8 @@
  * anything fails before that, the receiver stays unchanged.
  */
 
-import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
-import type { ClientWritableStream } from '@grpc/grpc-js';
+import { once } from 'node:events';
+import { create, fromBinary, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
 import { raceDeadline } from '@windlass/base';
 import { asBuffer, getMethodPath } from '@windlass/grpc';
 import { LockMachine, UnknownVersionError } from '@windlass/lock-machine';
@@ -57,9 +57,11 @@ export async function sendSnapshot(
   stream.on('error', reject);
   const description = { ...message, snapshot: snapshot.description };
   try {
-    stream.write(encodeHeader(clusterId, description));
+    const header = fromBinary(RaftMessageSchema, encodeMessage(description));
+    stream.write(encodeRequest({ clusterId: BigInt(clusterId), message: header }));
     for await (const chunk of snapshot.chunks) {
-      if (!stream.write(encodeChunk(chunk))) await Promise.race([waitForDrain(stream), promise]);
+      const hasRoom = stream.write(encodeRequest({ chunk }));
+      if (!hasRoom) await Promise.race([once(stream, 'drain'), promise]);
     }
     stream.end();
     await promise;
@@ -125,11 +127,9 @@ async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promis
   }
   const restore = LockMachine.restore();
   async function* chunks(): AsyncGenerator<Uint8Array> {
-    for (
-      let next = await readNextChunk(requests);
-      next.done !== true;
-      next = await readNextChunk(requests)
-    ) {
+    for (;;) {
+      const next = await readNextChunk(requests);
+      if (next.done === true) return;
       const { chunk } = decodeRequest(next.value);
       restore.push(chunk);
       yield chunk;
@@ -180,22 +180,6 @@ function decodeRequest(bytes: Uint8Array): InstallSnapshotRequest {
   }
 }
 
-function encodeHeader(clusterId: number, message: Message): Uint8Array {
-  return toBinary(
-    InstallSnapshotRequestSchema,
-    create(InstallSnapshotRequestSchema, {
-      clusterId: BigInt(clusterId),
-      message: fromBinary(RaftMessageSchema, encodeMessage(message)),
-    }),
-  );
-}
-
-function encodeChunk(chunk: Uint8Array): Uint8Array {
-  return toBinary(InstallSnapshotRequestSchema, create(InstallSnapshotRequestSchema, { chunk }));
-}
-
-function waitForDrain(stream: ClientWritableStream<Uint8Array>): Promise<void> {
-  return new Promise((resolve) => {
-    stream.once('drain', resolve);
-  });
+function encodeRequest(request: MessageInitShape<typeof InstallSnapshotRequestSchema>): Uint8Array {
+  return toBinary(InstallSnapshotRequestSchema, create(InstallSnapshotRequestSchema, request));
 }

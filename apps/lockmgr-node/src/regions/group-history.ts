@@ -4,7 +4,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { replaceFile } from '../base/files.ts';
+import { replaceFile, unlessMissing } from '../base/files.ts';
 import { parsePeers } from '../base/settings.ts';
 
 export type GroupHistory = {
@@ -40,12 +40,9 @@ export function withGroup(history: GroupHistory, group: number): GroupHistory {
 
 async function read(path: string): Promise<GroupHistory> {
   try {
-    const history: GroupHistory = JSON.parse(await readFile(path, 'utf8'));
-    return history;
+    const text = await unlessMissing(readFile(path, 'utf8'));
+    return text === null ? { groups: [], peers: [], rivals: [] } : JSON.parse(text);
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') {
-      return { groups: [], peers: [], rivals: [] };
-    }
     throw new Error(`${path} can't be read`, { cause: error });
   }
 }

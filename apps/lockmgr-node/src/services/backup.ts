@@ -4,6 +4,7 @@
  */
 import type { Writable } from 'node:stream';
 import type { ServerWritableStream } from '@grpc/grpc-js';
+import { raceDeadline } from '@windlass/base';
 import type { MachineSnapshot } from '@windlass/lock-machine';
 import { LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
@@ -71,21 +72,13 @@ export function* splitIntoChunks({ next }: Pick<MachineSnapshot, 'next'>): Gener
 }
 
 /** Waits for the reader. Rejects if it reads nothing for too long. */
-function waitForDrain(stream: Writable, signal: AbortSignal) {
-  return new Promise<void>((resolve, reject) => {
-    const overdue = setTimeout(() => {
-      reject(
-        new LockFailure(
-          LockCode.ResourceExhausted,
-          'unreadMsMax: the client has stopped reading the backup',
-        ),
-      );
-    }, unreadMsMax);
-    const resume = () => {
-      clearTimeout(overdue);
-      resolve();
-    };
-    stream.once('drain', resume);
-    signal.addEventListener('abort', resume, { once: true });
+async function waitForDrain(stream: Writable, signal: AbortSignal): Promise<void> {
+  const resumed = new Promise((resolve) => {
+    stream.once('drain', resolve);
+    signal.addEventListener('abort', resolve, { once: true });
+  });
+  await raceDeadline(resumed, unreadMsMax, () => {
+    const message = 'unreadMsMax: the client has stopped reading the backup';
+    throw new LockFailure(LockCode.ResourceExhausted, message);
   });
 }
