@@ -53,3 +53,8 @@ export class LockFailure extends DomainError {
     });
   }
 }
+
+/** INVALID_ARGUMENT. The message should name the field. */
+export function invalidArgument(message: string): LockFailure {
+  return new LockFailure(LockCode.Invalid, message);
+}

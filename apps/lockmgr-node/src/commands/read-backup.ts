@@ -1,7 +1,6 @@
 /** Reads a backup, in the format of services/backup.ts. */
 import { LockMachine, SnapshotInspection, type SnapshotSummary } from '@windlass/lock-machine';
-import { LockCode } from '@windlass/lock-wire';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument, type LockFailure } from '../base/lock-failure.ts';
 import { backupHeader } from '../services/backup.ts';
 
 /** Restores the state from a backup. Throws if the backup is invalid. */
@@ -10,10 +9,7 @@ export async function readBackup(chunks: AsyncIterable<Uint8Array>): Promise<Loc
   await readSnapshotChunks(chunks, restore.push);
   const restored = restore.finish();
   if (restored.ok) return restored.value;
-  throw new LockFailure(
-    LockCode.Invalid,
-    `the backup can't be restored: ${restored.error.message}`,
-  );
+  throw invalidArgument(`the backup can't be restored: ${restored.error.message}`);
 }
 
 /**
@@ -24,7 +20,7 @@ export async function inspectBackup(chunks: AsyncIterable<Uint8Array>): Promise<
   await readSnapshotChunks(chunks, (chunk) => inspection.push(chunk));
   const summary = inspection.finish();
   if (summary.ok) return summary.value;
-  throw new LockFailure(LockCode.Invalid, `the backup is damaged: ${summary.error}`);
+  throw invalidArgument(`the backup is damaged: ${summary.error}`);
 }
 
 /** Checks the file header, and passes the rest to `push`. */
@@ -49,5 +45,5 @@ async function readSnapshotChunks(
 }
 
 function notABackup(): LockFailure {
-  return new LockFailure(LockCode.Invalid, "the file isn't a backup of the lock manager");
+  return invalidArgument("the file isn't a backup of the lock manager");
 }

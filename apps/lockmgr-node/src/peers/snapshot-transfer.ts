@@ -20,7 +20,7 @@ import {
 import { decodeMessage, encodeMessage, type Message } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import type { SavedSnapshot } from '@windlass/wal';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import type { PeerLink } from './peer-link.ts';
 
@@ -118,10 +118,10 @@ async function storeExclusively(
 async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promise<Message> {
   const requests = call[Symbol.asyncIterator]();
   const first = await readNextChunk(requests);
-  if (first.done === true) throw new LockFailure(LockCode.Invalid, 'message: is missing');
+  if (first.done === true) throw invalidArgument('message: is missing');
   const message = decodeHeader(first.value, runner);
   const { snapshot } = message;
-  if (snapshot === null) throw new LockFailure(LockCode.Invalid, 'snapshot: is missing');
+  if (snapshot === null) throw invalidArgument('snapshot: is missing');
   if (runner.replica.awaitsSnapshot) {
     throw new LockFailure(LockCode.Unavailable, 'another snapshot is being installed');
   }
@@ -139,11 +139,11 @@ async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promis
   const restored = restore.finish();
   if (!restored.ok) {
     if (restored.error.kind === 'unknown-version') throw restored.error;
-    throw new LockFailure(LockCode.Invalid, `snapshot: ${restored.error.message}`);
+    throw invalidArgument(`snapshot: ${restored.error.message}`);
   }
   const machine = restored.value;
   if (machine.appliedIndex !== snapshot.index) {
-    throw new LockFailure(LockCode.Invalid, 'snapshot: the state does not match the index');
+    throw invalidArgument('snapshot: the state does not match the index');
   }
   runner.replica.receivedSnapshot({ message, machine });
   runner.wake();
@@ -159,16 +159,12 @@ function readNextChunk(requests: AsyncIterator<Buffer>): Promise<IteratorResult<
 function decodeHeader(bytes: Buffer, { clusterId, nodeId }: ReplicaRunner): Message {
   const request = decodeRequest(bytes);
   if (Number(request.clusterId) !== clusterId) {
-    throw new LockFailure(
-      LockCode.Invalid,
-      `cluster_id: this node belongs to cluster ${clusterId}`,
-    );
+    throw invalidArgument(`cluster_id: this node belongs to cluster ${clusterId}`);
   }
-  if (request.message === undefined) throw new LockFailure(LockCode.Invalid, 'message: is missing');
+  if (request.message === undefined) throw invalidArgument('message: is missing');
   const decoded = decodeMessage(toBinary(RaftMessageSchema, request.message));
-  if (!decoded.ok) throw new LockFailure(LockCode.Invalid, `message: ${decoded.error.message}`);
-  if (decoded.value.to !== nodeId)
-    throw new LockFailure(LockCode.Invalid, 'to: the snapshot is for another node');
+  if (!decoded.ok) throw invalidArgument(`message: ${decoded.error.message}`);
+  if (decoded.value.to !== nodeId) throw invalidArgument('to: the snapshot is for another node');
   return decoded.value;
 }
 
@@ -176,7 +172,7 @@ function decodeRequest(bytes: Uint8Array): InstallSnapshotRequest {
   try {
     return fromBinary(InstallSnapshotRequestSchema, bytes);
   } catch (cause) {
-    throw new LockFailure(LockCode.Invalid, `cannot decode the snapshot chunk: ${String(cause)}`);
+    throw invalidArgument(`cannot decode the snapshot chunk: ${String(cause)}`);
   }
 }
 

@@ -8,7 +8,6 @@
  * log yet.
  */
 import { assert } from '@windlass/base';
-import { LockCode } from '@windlass/lock-wire';
 import {
   decodeMessages,
   encodeMessages,
@@ -18,7 +17,7 @@ import {
   type NodeId,
 } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument } from '../base/lock-failure.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import type { PeerNetwork } from './network.ts';
 import { openPeerLink, type PeerLink } from './peer-link.ts';
@@ -154,12 +153,12 @@ export class RaftTransport {
  */
 export function receiveFrame(runner: ReplicaRunner | null, frame: Uint8Array): NodeId {
   const decoded = decodeMessages(frame);
-  if (!decoded.ok) throw new LockFailure(LockCode.Invalid, `messages: ${decoded.error.message}`);
+  if (!decoded.ok) throw invalidArgument(`messages: ${decoded.error.message}`);
   if (runner === null) return 0;
   const { clusterId, messages } = decoded.value;
   if (clusterId !== runner.clusterId) {
     const message = `cluster_id: is ${clusterId}, but this node belongs to cluster ${runner.clusterId}`;
-    throw new LockFailure(LockCode.Invalid, message);
+    throw invalidArgument(message);
   }
   for (const message of messages) {
     if (message.to !== runner.nodeId || message.kind === MessageKind.Snapshot) continue;

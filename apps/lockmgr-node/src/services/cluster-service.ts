@@ -32,7 +32,7 @@ import {
 } from '@windlass/proto/lock/v1/cluster';
 import type { Configuration, RaftStatus } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import { versionTooOldError } from '../base/machine-versions.ts';
 import { isAddress, type PeerAddress } from '../base/settings.ts';
 import { type CallContext, type LockCalls, toLockFailure } from '../group/lock-calls.ts';
@@ -233,31 +233,31 @@ async function addMember(
   context: CallContext,
 ): Promise<AddMemberResponse> {
   const { name } = request;
-  if (name === '') throw new LockFailure(LockCode.Invalid, 'name: is missing');
+  if (name === '') throw invalidArgument('name: is missing');
   const isOverRegions = group.scope === LockScope.Global;
   // In the global group, the name is the address.
   const configured = peers.find((peer) => peer.name === name)?.address ?? '';
   const address = isOverRegions ? name : request.address || configured;
   if (isOverRegions && !regionMemberPattern.test(name)) {
-    throw new LockFailure(LockCode.Invalid, 'name: must be region/node');
+    throw invalidArgument('name: must be region/node');
   }
   if (!isOverRegions && !isAddress(address)) {
     const message =
       address === ''
         ? "name: isn't in LOCKMGR_PEERS; add it there, and wait until all nodes have restarted"
         : 'address: must be host:port';
-    throw new LockFailure(LockCode.Invalid, message);
+    throw invalidArgument(message);
   }
   const before = await readConfiguration(calls, context);
   const probed = await peerCalls.probe(address, {}, probeDeadlineMs);
-  if (!probed.ok) throw new LockFailure(LockCode.Invalid, `address: ${probed.error.message}`);
+  if (!probed.ok) throw invalidArgument(`address: ${probed.error.message}`);
   const member = { id: Number(probed.value.memberId), name, address };
   // The call can be retried, for example to add the node to the other group.
   const isMember = before.members.some(({ id }) => id === member.id);
   if ((probed.value.clusterId !== 0n && !isMember) || probed.value.name !== name) {
     const state = probed.value.clusterId === 0n ? '' : ', which is already in a cluster';
     const message = `address: expected the empty node ${name}, but found ${probed.value.name}${state}`;
-    throw new LockFailure(LockCode.Invalid, message);
+    throw invalidArgument(message);
   }
   const { machineVersionMax } = probed.value;
   const addition = { kind: 'add-member', member, machineVersionMax } as const;

@@ -1,9 +1,8 @@
 /** Lists a page of locks. Works in slices, so that it doesn't block the event loop. */
 import { create } from '@bufbuild/protobuf';
 import type { LockScan, LockView } from '@windlass/lock-machine';
-import { LockCode } from '@windlass/lock-wire';
 import { type ListRequest, type ListResponse, ListResponseSchema } from '@windlass/proto/lock/v1';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument } from '../base/lock-failure.ts';
 import { type CallContext, type LockCalls, toLockFailure } from '../group/lock-calls.ts';
 import { toLockMessage } from './lock-messages.ts';
 import type { TokenAges } from './token-ages.ts';
@@ -32,10 +31,7 @@ export function createListing(calls: LockCalls, ages: TokenAges): ListLocks {
   let newest: Promise<unknown> = Promise.resolve();
   return async ({ pageSize, pageToken, prefix, waitedOnly }, context, showsSessions = false) => {
     if (pageSize > pageSizeMax) {
-      throw new LockFailure(
-        LockCode.Invalid,
-        `page_size: must be at most ${pageSizeMax}, not ${pageSize}`,
-      );
+      throw invalidArgument(`page_size: must be at most ${pageSizeMax}, not ${pageSize}`);
     }
     const afterKey = decodePageToken(pageToken);
     const limit = pageSize === 0 ? pageSizeDefault : pageSize;
@@ -93,8 +89,5 @@ function viewBytes({ holders, key, waiters }: LockView): number {
 function decodePageToken(pageToken: string): string {
   const key = Buffer.from(pageToken, 'base64url').toString('utf8');
   if (Buffer.from(key).toString('base64url') === pageToken) return key;
-  throw new LockFailure(
-    LockCode.Invalid,
-    'page_token: must be the next_page_token of the previous page',
-  );
+  throw invalidArgument('page_token: must be the next_page_token of the previous page');
 }

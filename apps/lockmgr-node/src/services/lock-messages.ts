@@ -21,14 +21,14 @@ import {
   LockSchema,
   type Release,
 } from '@windlass/proto/lock/v1';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import { toLockFailure } from '../group/lock-calls.ts';
 import type { TokenAges } from './token-ages.ts';
 
 /** Rejects numbers of 2^53 or more. */
 export function toSafeInteger(field: string, value: bigint): number {
   if (value <= BigInt(Number.MAX_SAFE_INTEGER)) return Number(value);
-  throw new LockFailure(LockCode.Invalid, `${field}: must be below 2^53`);
+  throw invalidArgument(`${field}: must be below 2^53`);
 }
 
 /** @param waitMs replaces the wait in the message */
@@ -37,7 +37,7 @@ export function toAcquireOperation(
   message: Acquire | undefined,
   waitMs?: number,
 ): Operation {
-  if (message === undefined) throw new LockFailure(LockCode.Invalid, 'acquire: is missing');
+  if (message === undefined) throw invalidArgument('acquire: is missing');
   const { key, limit, metadata, mode, permits, scope } = message;
   return acquire({
     sequence: toSafeInteger('sequence', sequence),
@@ -52,7 +52,7 @@ export function toAcquireOperation(
 }
 
 export function toReleaseOperation(sequence: bigint, message: Release | undefined): Operation {
-  if (message === undefined) throw new LockFailure(LockCode.Invalid, 'release: is missing');
+  if (message === undefined) throw invalidArgument('release: is missing');
   return release({
     sequence: toSafeInteger('sequence', sequence),
     key: message.key,
@@ -79,21 +79,13 @@ export function toMetadataOperation(
 export function parseScope(scope: number): LockScope {
   if (scope === LockScope.Global) return LockScope.Global;
   if (scope <= LockScope.Regional) return LockScope.Regional;
-  throw new LockFailure(LockCode.Invalid, `scope: ${scope} is not known`);
+  throw invalidArgument(`scope: ${scope} is not known`);
 }
 
 function parseMode(mode: number): LockMode {
-  switch (mode) {
-    case 0:
-    case LockMode.Exclusive:
-      return LockMode.Exclusive;
-    case LockMode.Shared:
-      return LockMode.Shared;
-    case LockMode.Semaphore:
-      return LockMode.Semaphore;
-    default:
-      throw new LockFailure(LockCode.Invalid, `mode: ${mode} is not known`);
-  }
+  if (mode === 0 || mode === LockMode.Exclusive) return LockMode.Exclusive;
+  if (mode === LockMode.Shared || mode === LockMode.Semaphore) return mode;
+  throw invalidArgument(`mode: ${mode} is not known`);
 }
 
 /** Returns the result of an operation. Throws if it has failed. */

@@ -29,7 +29,7 @@ import {
   type RegionDescription,
 } from '@windlass/proto/lock/internal/v1/raft';
 import type { Log } from '@windlass/telemetry';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import { machineVersionMax, versionTooOldError } from '../base/machine-versions.ts';
 import { type CallContext, toLockFailure } from '../group/lock-calls.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
@@ -124,7 +124,7 @@ function decode<Schema extends DescMessage>(schema: Schema, bytes: Buffer): Mess
   try {
     return fromBinary(schema, bytes);
   } catch (cause) {
-    throw new LockFailure(LockCode.Invalid, `${schema.name}: can't be read: ${String(cause)}`);
+    throw invalidArgument(`${schema.name}: can't be read: ${String(cause)}`);
   }
 }
 
@@ -174,12 +174,9 @@ async function join(
 ): Promise<void> {
   const { clusterId, replica } = group.requireRunner();
   if (Number(request.clusterId) !== clusterId) {
-    throw new LockFailure(
-      LockCode.Invalid,
-      `cluster_id: this node belongs to cluster ${clusterId}`,
-    );
+    throw invalidArgument(`cluster_id: this node belongs to cluster ${clusterId}`);
   }
-  if (request.member === undefined) throw new LockFailure(LockCode.Invalid, 'member: is missing');
+  if (request.member === undefined) throw invalidArgument('member: is missing');
   const supported = request.machineVersionMax;
   const { address, name } = request.member;
   const id = Number(request.member.id);
@@ -194,7 +191,7 @@ async function join(
   }
   if (id === group.self.id) return;
   if (!(await isReachableAt(group.network.peerCalls, address, id))) {
-    throw new LockFailure(LockCode.Invalid, `member.address: ${name} is unreachable at ${address}`);
+    throw invalidArgument(`member.address: ${name} is unreachable at ${address}`);
   }
   const member = { id, name, address };
   const addition = { kind: 'add-member', member, machineVersionMax: supported } as const;

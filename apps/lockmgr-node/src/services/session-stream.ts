@@ -14,7 +14,7 @@ import {
   LockCode,
   type SessionResponseFrame,
 } from '@windlass/lock-wire';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import type { RequestChecks } from './request-checks.ts';
 import type { Opened, SessionQuota } from './session-quota.ts';
@@ -111,12 +111,12 @@ export function serveSession(
     const decoded = decodeSessionRequest(bytes);
     if (!decoded.ok) {
       const { message, offset } = decoded.error;
-      reject(new LockFailure(LockCode.Invalid, `frame: ${message} at byte ${offset}`));
+      reject(invalidArgument(`frame: ${message} at byte ${offset}`));
       return;
     }
     const problem = checks.frame(decoded.value);
     if (problem !== null) {
-      reject(new LockFailure(LockCode.Invalid, problem));
+      reject(invalidArgument(problem));
       return;
     }
     try {

@@ -40,7 +40,7 @@ import {
   type ValidateRequest,
   ValidateResponseSchema,
 } from '@windlass/proto/lock/v1';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import {
   type CallContext,
   type LockCalls,
@@ -86,7 +86,7 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
   const orphanedGrants = new OrphanedGrants(calls);
 
   function useSession(request: { readonly sessionId: bigint }, context: ClientContext): number {
-    if (request.sessionId === 0n) throw new LockFailure(LockCode.Invalid, 'session_id: is missing');
+    if (request.sessionId === 0n) throw invalidArgument('session_id: is missing');
     const id = toSafeInteger('session_id', request.sessionId);
     checks.requireSession(id);
     quota.use(id, () => getClientAddress(context.metadata, context.peer()));
@@ -115,7 +115,7 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
       const { clientName, scope, ttlMs } = request;
       checks.requireScope(parseScope(scope));
       const problem = checks.hello({ ttlMs, clientName });
-      if (problem !== null) throw new LockFailure(LockCode.Invalid, problem);
+      if (problem !== null) throw invalidArgument(problem);
       const opened = quota.open(getClientAddress(context.metadata, context.peer()));
       let sessionId: number | null = null;
       try {
@@ -190,7 +190,7 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
       requireValidKey(request);
       const { key, reason } = request;
       if (reason === '' || Buffer.byteLength(reason) > reasonBytesMax) {
-        throw new LockFailure(LockCode.Invalid, `reason: must have 1 to ${reasonBytesMax} bytes`);
+        throw invalidArgument(`reason: must have 1 to ${reasonBytesMax} bytes`);
       }
       const token = toSafeInteger('token', request.token);
       const call = { kind: 'force-release', key, token, actor, reason } as const;
