@@ -28,14 +28,14 @@ const unreadMsMax = 30_000;
 const anyKey = '-';
 
 /** Streams a snapshot that includes everything committed before the call. */
-export async function sendBackup<Response>(
+export async function sendBackup(
   { calls, catchUp }: { readonly calls: LockCalls; readonly catchUp: CatchUp },
-  stream: ServerWritableStream<unknown, Response>,
-  respond: (chunk: Uint8Array) => Response,
+  stream: ServerWritableStream<unknown, { chunk?: Uint8Array }>,
 ): Promise<void> {
   const context = createStreamContext(stream);
   await catchUp(anyKey, context);
-  await sendSnapshotChunks(calls.runner().snapshotQueue, stream, respond, context.signal);
+  const { snapshotQueue } = calls.runner();
+  await sendSnapshotChunks(snapshotQueue, stream, (chunk) => ({ chunk }), context.signal);
   stream.end();
 }
 

@@ -1,7 +1,6 @@
 /** The service for operators: status of the cluster, changes of its members, and backups. */
 
-import { create } from '@bufbuild/protobuf';
-import type { ServerWritableStream } from '@grpc/grpc-js';
+import { create, type DescMethodUnary } from '@bufbuild/protobuf';
 import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { getPeerIdentity, type ServedService, serve, type UnaryContext } from '@windlass/grpc';
@@ -11,9 +10,6 @@ import {
   type AddMemberRequest,
   type AddMemberResponse,
   AddMemberResponseSchema,
-  type BackupRequest,
-  type BackupResponse,
-  BackupResponseSchema,
   ClusterService,
   type Member as MemberMessage,
   MemberRole,
@@ -88,52 +84,36 @@ export type MemberCalls = {
 };
 
 export function createMemberCalls(deps: ClusterServiceDeps): MemberCalls {
-  const { forwarding, log } = deps;
-  const { method } = ClusterService;
   return {
     status: (request, context) => statusWithLeader(deps, request, context),
-    addMember: forwarding.unary(
-      method.addMember,
-      async (request, context) => {
-        const actor = requireOperator(deps, context);
-        log.info('member_add_requested', { actor, name: truncateName(request.name) });
-        return addMember(deps, request, context);
-      },
-      'operators',
-    ),
-    removeMember: forwarding.unary(
-      method.removeMember,
-      async (request, context) => {
-        const actor = requireOperator(deps, context);
-        log.info('member_remove_requested', { actor, name: truncateName(request.name) });
-        return removeMember(deps, request, context);
-      },
-      'operators',
-    ),
+    addMember: serveAtLeader(deps, ClusterService.method.addMember, addMember),
+    removeMember: serveAtLeader(deps, ClusterService.method.removeMember, removeMember),
   };
 }
 
 export function clusterService(deps: ClusterServiceDeps, members: MemberCalls): ServedService {
-  const { forwarding, log } = deps;
+  const { method } = ClusterService;
   return serve(ClusterService, {
     ...members,
-    transferLeadership: forwarding.unary(
-      ClusterService.method.transferLeadership,
-      async (request, context) => {
-        log.info('transfer_requested', { actor: requireOperator(deps, context) });
-        return transferLeadership(deps, request, context);
-      },
-      'operators',
-    ),
-    backup: (stream: ServerWritableStream<BackupRequest, BackupResponse>) => {
-      const actor = requireOperator(deps, {
-        metadata: stream.metadata,
-        peer: () => getPeerIdentity(stream),
-      });
-      log.info('backup_requested', { actor });
-      return sendBackup(deps, stream, (chunk) => create(BackupResponseSchema, { chunk }));
+    transferLeadership: serveAtLeader(deps, method.transferLeadership, transferLeadership),
+    backup: (stream) => {
+      const context = { metadata: stream.metadata, peer: () => getPeerIdentity(stream) };
+      const actor = requireOperator(deps, context);
+      deps.log.info('backup_requested', { actor });
+      return sendBackup(deps, stream);
     },
   });
+}
+
+function serveAtLeader<Method extends DescMethodUnary>(
+  deps: ClusterServiceDeps,
+  method: Method,
+  handle: (
+    deps: ClusterServiceDeps,
+    ...call: Parameters<UnaryHandler<Method>>
+  ) => ReturnType<UnaryHandler<Method>>,
+): UnaryHandler<Method> {
+  return deps.forwarding.unary(method, (...call) => handle(deps, ...call), 'operators');
 }
 
 function requireOperator(
@@ -228,11 +208,14 @@ async function readConfiguration(calls: LockCalls, context: CallContext): Promis
 }
 
 async function addMember(
-  { calls, group, peerCalls, peers }: ClusterServiceDeps,
+  deps: ClusterServiceDeps,
   request: AddMemberRequest,
-  context: CallContext,
+  context: UnaryContext,
 ): Promise<AddMemberResponse> {
+  const { calls, group, log, peerCalls, peers } = deps;
   const { name } = request;
+  const actor = requireOperator(deps, context);
+  log.info('member_add_requested', { actor, name: truncateName(name) });
   if (name === '') throw invalidArgument('name: is missing');
   const isOverRegions = group.scope === LockScope.Global;
   // In the global group, the name is the address.
@@ -269,30 +252,32 @@ async function addMember(
 }
 
 async function removeMember(
-  { calls }: ClusterServiceDeps,
+  deps: ClusterServiceDeps,
   request: RemoveMemberRequest,
-  context: CallContext,
+  context: UnaryContext,
 ): Promise<RemoveMemberResponse> {
+  const { calls, log } = deps;
+  const actor = requireOperator(deps, context);
+  log.info('member_remove_requested', { actor, name: truncateName(request.name) });
   const before = await readConfiguration(calls, context);
   const requestedId = toSafeInteger('id', request.id);
   const member = before.members.find(({ id, name }) =>
     requestedId === 0 ? name === request.name : id === requestedId,
   );
   if (member === undefined) throw new LockFailure(LockCode.NotFound, 'id, name: no such member');
-  const configuration = await changeMembers(
-    calls,
-    { kind: 'remove-member', id: member.id },
-    context,
-  );
+  const removal = { kind: 'remove-member', id: member.id } as const;
+  const configuration = await changeMembers(calls, removal, context);
   const members = toMemberMessages(configuration, getProgress(calls));
   return create(RemoveMemberResponseSchema, { members });
 }
 
 async function transferLeadership(
-  { calls }: ClusterServiceDeps,
+  deps: ClusterServiceDeps,
   request: TransferLeadershipRequest,
-  context: CallContext,
+  context: UnaryContext,
 ): Promise<TransferLeadershipResponse> {
+  const { calls, log } = deps;
+  log.info('transfer_requested', { actor: requireOperator(deps, context) });
   const to = toSafeInteger('id', request.id);
   const { replica } = calls.runner();
   // Only the leader knows the voters for certain. Other nodes forward the call.
