@@ -41,7 +41,7 @@ import { sampleTokens, TokenAges } from './services/token-ages.ts';
 import { createUnaryLockCalls } from './services/unary-calls.ts';
 
 /** At most 50 rejected operators per second are logged. */
-const rejectionLogIntervalMs = 20;
+const logIntervalMs = 20;
 
 /** Client streams have closed by then. Remaining calls are cancelled. */
 const closeDeadlineMs = 2_000;
@@ -138,16 +138,9 @@ function createGroupServices(
   const { calls, network, scope } = group;
   const { log: groupLog, settings } = group.deps;
   const { regionId, sessionsMax } = settings;
-  const access = createAccessRules(
-    settings,
-    network.guard,
-    createRejectionLog(
-      groupLog,
-      'operator_refused',
-      rejectionLogIntervalMs,
-      systemClock.monotonicMs,
-    ),
-  );
+  const { monotonicMs } = systemClock;
+  const logDenied = createRejectionLog(groupLog, 'operator_refused', logIntervalMs, monotonicMs);
+  const access = createAccessRules(settings, network.guard, logDenied);
   const checks = createRequestChecks({
     ttlMinMs: settings.minTimeoutMs,
     ttlMaxMs: settings.maxTimeoutMs,
@@ -155,24 +148,14 @@ function createGroupServices(
     missingForGlobal: findMissingRegionSetting(settings),
   });
   const getClientAddress = createClientAddressResolver(network.guard);
-  const ages = new TokenAges(systemClock.monotonicMs);
+  const ages = new TokenAges(monotonicMs);
   const history = new EventHistory(0);
   const quota = new SessionQuota(sessionsMax);
   void group.running.then((runner) => history.follow(runner));
   void group.running.then((runner) => quota.follow(runner));
 
-  const shared = {
-    ...network,
-    access,
-    ages,
-    calls,
-    checks,
-    getClientAddress,
-    group,
-    history,
-    log,
-    quota,
-  };
+  const state = { ages, history, quota };
+  const shared = { ...network, ...state, access, calls, checks, getClientAddress, group, log };
   const forwarding = createForwarding(shared);
   const locks = createUnaryLockCalls(shared);
   const get = forwarding.unary(LockService.method.get, locks.get);

@@ -3,7 +3,8 @@
  * and the rules that involve several settings.
  */
 import { type SettingValues, setting } from '@windlass/config';
-import type { ClientTlsFiles } from '@windlass/grpc';
+import { type ClientTlsFiles, clientCredentials, type GrpcClientOptions } from '@windlass/grpc';
+import { createMetrics } from '@windlass/telemetry';
 
 /** host:port, as in Kubernetes' headless services. */
 const addressPattern = /^(?:\[[0-9a-fA-F:]+\]|[A-Za-z0-9._-]+):[0-9]{1,5}$/;
@@ -260,11 +261,17 @@ export function getAdvertisedAddress(settings: LockmgrSettings): string {
   return advertisedAddress ?? configured ?? `${grpcHost}:${grpcPort}`;
 }
 
+/** How operator commands connect to a node. Throws if a TLS file can't be read. */
+export function getOperatorConnection(settings: LockmgrSettings): GrpcClientOptions {
+  const credentials = clientCredentials(getOperatorTls(settings));
+  return { credentials, metrics: createMetrics('lockmgr-node'), httpProxy: settings.peerHttpProxy };
+}
+
 /**
  * TLS files for operator commands; null without TLS. An operator's machine may not have a node
  * certificate, so a CA file alone enables TLS.
  */
-export function getOperatorTls(settings: LockmgrSettings): ClientTlsFiles | null {
+function getOperatorTls(settings: LockmgrSettings): ClientTlsFiles | null {
   const { tlsCaFile } = settings;
   return getClientTls(settings) ?? (tlsCaFile === null ? null : { caFile: tlsCaFile });
 }

@@ -4,13 +4,12 @@ import { readFile } from 'node:fs/promises';
 import { status } from '@grpc/grpc-js';
 import { decodeText, escapeControls, systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
-import { clientCredentials, GrpcError } from '@windlass/grpc';
+import { GrpcError } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
-import { createMetrics } from '@windlass/telemetry';
 import { randomId } from '../base/ids.ts';
 import {
   getAdvertisedAddress,
-  getOperatorTls,
+  getOperatorConnection,
   type LockmgrSettings,
   parsePeerTokens,
 } from '../base/settings.ts';
@@ -55,17 +54,9 @@ async function backup(
       tokenFile === null
         ? (settings.adminToken ?? parsePeerTokens(settings)[0] ?? null)
         : decodeText(await readFile(tokenFile)).trim();
-    const { bytes, holds, index, sessions, waiters } = await fetchBackup({
-      address,
-      file,
-      scope,
-      token,
-      connection: {
-        credentials: clientCredentials(getOperatorTls(settings)),
-        metrics: createMetrics('lockmgr-node'),
-        httpProxy: settings.peerHttpProxy,
-      },
-    });
+    const connection = getOperatorConnection(settings);
+    const fetched = await fetchBackup({ address, file, scope, token, connection });
+    const { bytes, holds, index, sessions, waiters } = fetched;
     print(
       `${file}: ${bytes} bytes from ${address}, index ${index}: ${sessions} sessions, ${holds} holds, ${waiters} waiters`,
     );

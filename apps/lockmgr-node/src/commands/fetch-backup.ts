@@ -35,7 +35,6 @@ type FetchOptions = {
   readonly file: string;
   readonly token: string | null;
   readonly scope: LockScope;
-  /** Options for connections to nodes. */
   readonly connection: GrpcClientOptions;
 };
 

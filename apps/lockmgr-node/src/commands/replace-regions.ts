@@ -5,11 +5,14 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fail, ok, type Result, systemClock } from '@windlass/base';
-import { clientCredentials, grpcClient } from '@windlass/grpc';
+import { grpcClient } from '@windlass/grpc';
 import { ClusterService, type StatusResponse } from '@windlass/proto/lock/v1/cluster';
-import { createMetrics } from '@windlass/telemetry';
 import { randomId } from '../base/ids.ts';
-import { getAdvertisedAddress, getOperatorTls, type LockmgrSettings } from '../base/settings.ts';
+import {
+  getAdvertisedAddress,
+  getOperatorConnection,
+  type LockmgrSettings,
+} from '../base/settings.ts';
 import { groupKey, regionsGroup } from '../peers/routes.ts';
 import { prepareNext } from '../regions/next-folder.ts';
 import { memberName } from '../regions/region-routes.ts';
@@ -51,11 +54,7 @@ async function waitForLockExpiry(
   print: (text: string) => void,
 ): Promise<string | null> {
   const address = getAdvertisedAddress(settings);
-  const client = grpcClient(ClusterService, address, {
-    credentials: clientCredentials(getOperatorTls(settings)),
-    metrics: createMetrics('lockmgr-node'),
-    httpProxy: settings.peerHttpProxy,
-  });
+  const client = grpcClient(ClusterService, address, getOperatorConnection(settings));
   const options = { deadlineMs: statusDeadlineMs, metadata: { [groupKey]: regionsGroup } };
   try {
     return await waitForClients({

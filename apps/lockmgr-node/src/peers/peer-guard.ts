@@ -68,12 +68,6 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
     return requiresName && !hasName() ? 'certificate' : null;
   }
 
-  function recordRejection(reason: Reason, { address }: PeerIdentity): void {
-    rejections.inc({ reason });
-    const setting = reason === 'token' ? tokenSetting : 'PEER_CERTIFICATE_NAMES';
-    logRejection({ address, reason, setting });
-  }
-
   return {
     isGuarded,
     headers: requiresToken ? bearer : {},
@@ -81,12 +75,11 @@ export function createPeerGuard({ log, metrics, monotonicMs, settings }: PeerGua
     require: (metadata, peer) => {
       const reason = findMissingCredential(metadata, peer);
       if (reason === null) return;
-      recordRejection(reason, peer);
+      rejections.inc({ reason });
+      const setting = reason === 'token' ? tokenSetting : 'PEER_CERTIFICATE_NAMES';
+      logRejection({ address: peer.address, reason, setting });
       if (reason === 'token') {
-        throw new GrpcError(
-          status.UNAUTHENTICATED,
-          `this call requires a token from ${tokenSetting}`,
-        );
+        throw new GrpcError(status.UNAUTHENTICATED, `this call requires a token from ${setting}`);
       }
       const message = 'this call requires a certificate with a name from PEER_CERTIFICATE_NAMES';
       throw new LockFailure(LockCode.PermissionDenied, message);

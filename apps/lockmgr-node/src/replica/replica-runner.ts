@@ -82,23 +82,18 @@ export class ReplicaRunner {
   /** Timer for a turn that the replica has requested. */
   #alarm: NodeJS.Timeout | undefined;
 
-  constructor({ clusterId, fail, log, nodeId, replica, startEntries, wal }: RunnerDeps) {
+  constructor(deps: RunnerDeps) {
+    const { clusterId, fail, log, nodeId, replica, wal } = deps;
     this.clusterId = clusterId;
     this.nodeId = nodeId;
     this.replica = replica;
     this.wal = wal;
-    const snapshotQueue = new SnapshotQueue(replica);
-    this.snapshotQueue = snapshotQueue;
-    this.#snapshots = createSnapshots({
-      replica,
-      snapshotQueue,
-      store: wal,
-      log,
-      fail,
-      startEntries,
-    });
+    this.snapshotQueue = new SnapshotQueue(replica);
+    this.#snapshots = createSnapshots({ ...deps, snapshotQueue: this.snapshotQueue, store: wal });
     this.#fail = fail;
-    this.onNotice((notice) => logNotice(log, notice));
+    this.onNotice(({ kind, ...fields }) =>
+      log[noticeLevels[kind]](kind.replaceAll('-', '_'), fields),
+    );
   }
 
   /** Starts the loop. Without input, there is a turn for each tick of Raft. */
@@ -258,27 +253,15 @@ export function persistBatch(wal: Wal, batch: PersistBatch): Promise<void> {
   return wal.append({ hardState, entries });
 }
 
-function logNotice(log: Log, notice: ReplicaNotice): void {
-  const { kind, ...fields } = notice;
-  const message = kind.replaceAll('-', '_');
-  switch (kind) {
-    case 'disk-slow':
-    case 'paused':
-    case 'force-released':
-      log.warn(message, fields);
-      return;
-    case 'session-closed':
-    case 'session-expired':
-      log.debug(message, fields);
-      return;
-    case 'leadership-acquired':
-    case 'leadership-lost':
-    case 'leader-changed':
-    case 'configuration-changed':
-    case 'state-received':
-      log.info(message, fields);
-      return;
-    default:
-      kind satisfies never;
-  }
-}
+const noticeLevels: Readonly<Record<ReplicaNotice['kind'], 'debug' | 'info' | 'warn'>> = {
+  'disk-slow': 'warn',
+  paused: 'warn',
+  'force-released': 'warn',
+  'session-closed': 'debug',
+  'session-expired': 'debug',
+  'leadership-acquired': 'info',
+  'leadership-lost': 'info',
+  'leader-changed': 'info',
+  'configuration-changed': 'info',
+  'state-received': 'info',
+};

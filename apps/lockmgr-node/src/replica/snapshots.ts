@@ -3,13 +3,9 @@
  * log before the previous snapshot is deleted.
  */
 import type { LockReplica } from '@windlass/lock-replica';
-import {
-  type Entry,
-  entryBytes,
-  type PersistBatch,
-  type SnapshotDescription,
-} from '@windlass/raft';
+import { type Entry, entryBytes, type PersistBatch } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
+import type { Wal } from '@windlass/wal';
 import type { SnapshotQueue } from './snapshot-queue.ts';
 
 /**
@@ -31,12 +27,7 @@ const retainedBytes = 32 * 1024 * 1024;
 /** Size of a chunk of the snapshot: about 1 ms of work, far below the limit of 20 ms per turn. */
 const chunkBytes = 64 * 1024;
 
-type SnapshotStore = {
-  readonly saveSnapshot: (
-    description: SnapshotDescription,
-    chunks: AsyncIterable<Uint8Array>,
-  ) => Promise<void>;
-  readonly compact: (index: number) => Promise<void>;
+type SnapshotStore = Pick<Wal, 'compact' | 'saveSnapshot'> & {
   readonly stats: () => { readonly snapshotIndex: number };
 };
 

@@ -77,7 +77,7 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
       const problem = operation(item);
       if (problem === null) continue;
       rejected ??= [];
-      rejected.push(createErrorResult(item.sequence, problem.code, problem.message));
+      rejected.push({ sequence: item.sequence, ...problem, ...noGrant });
     }
     if (rejected === null) return { frame: checked, rejected: none };
     const operations = checked.operations.filter((item) => operation(item) === null);
@@ -116,17 +116,7 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
   return { frame, split, operation, hello, requireScope, requireSession };
 }
 
-/** The result of an operation that never reaches the log. */
-function createErrorResult(sequence: number, code: LockCode, message: string): OperationResult {
-  return {
-    sequence,
-    code,
-    token: 0,
-    lastExclusiveToken: 0,
-    holdCount: 0,
-    position: 0,
-    message,
-  };
-}
+/** For the result of an operation that never reaches the log. */
+const noGrant = { token: 0, lastExclusiveToken: 0, holdCount: 0, position: 0 };
 
 const none: readonly OperationResult[] = [];

@@ -5,7 +5,7 @@
 import { create } from '@bufbuild/protobuf';
 import { toCallStatus } from '@windlass/grpc';
 import type { LockEvent } from '@windlass/lock-machine';
-import type { IndexedEvents, ReplicaNotice } from '@windlass/lock-replica';
+import type { IndexedEvents } from '@windlass/lock-replica';
 import { LockCode } from '@windlass/lock-wire';
 import {
   type ObserveRequest,
@@ -52,8 +52,6 @@ const partBytesMax = 2 * 1024 * 1024;
  * of them, and must also serve other clients.
  */
 const pastBytesPerTurn = 64 * 1024;
-
-type Cleanup = () => void;
 
 /** The part of a gRPC stream that is used here. */
 type ChangeStream<Request> = { readonly request: Request } & MessageStream;
@@ -106,11 +104,12 @@ export class Watches {
       else send(each, false);
     });
     // A snapshot replaces the state without events, so report a gap.
-    const stopNotices = onNotice(runner, ['state-received'], () => {
+    const stopNotices = runner.onNotice(({ kind }) => {
+      if (kind !== 'state-received') return;
       index = Math.max(index, runner.replica.machine.appliedIndex);
       write([toWatchResponse(index, [], true)]);
     });
-    const stopPolling = closeWithoutLeader(runner, stream);
+    closeWithoutLeader(runner, stream);
     const alive = setInterval(() => {
       if (!isBehind) index = Math.max(index, runner.replica.machine.appliedIndex);
       write([toWatchResponse(index, [], false)]);
@@ -119,7 +118,6 @@ export class Watches {
       isClosed = true;
       stopEvents();
       stopNotices();
-      stopPolling();
       clearInterval(alive);
     });
   }
@@ -155,13 +153,14 @@ export class Watches {
     const stopEvents = runner.onEvents(({ events }) => {
       if (events.some(({ key }) => key === election)) notify();
     });
-    const stopNotices = onNotice(runner, ['state-received', 'leader-changed'], notify);
-    const stopPolling = closeWithoutLeader(runner, stream);
+    const stopNotices = runner.onNotice(({ kind }) => {
+      if (kind === 'state-received' || kind === 'leader-changed') notify();
+    });
+    closeWithoutLeader(runner, stream);
     onClose(stream, () => {
       isClosed = true;
       stopEvents();
       stopNotices();
-      stopPolling();
     });
     await caughtUp();
     isCurrent = true;
@@ -186,17 +185,7 @@ class CatchUps {
 
 const noBytes = new Uint8Array(0);
 
-function onNotice(
-  runner: ReplicaRunner,
-  kinds: readonly ReplicaNotice['kind'][],
-  noticed: () => void,
-): Cleanup {
-  return runner.onNotice(({ kind }) => {
-    if (kinds.includes(kind)) noticed();
-  });
-}
-
-function closeWithoutLeader({ replica }: ReplicaRunner, stream: ChangeStream<unknown>): Cleanup {
+function closeWithoutLeader({ replica }: ReplicaRunner, stream: ChangeStream<unknown>): void {
   let polls = 0;
   const polling = setInterval(() => {
     polls = replica.raft.leader === 0 ? polls + 1 : 0;
@@ -204,7 +193,7 @@ function closeWithoutLeader({ replica }: ReplicaRunner, stream: ChangeStream<unk
     const message = "this node doesn't know the leader; use another node";
     stream.emit('error', toCallStatus(new LockFailure(LockCode.Unavailable, message)));
   }, leaderPollMs);
-  return () => clearInterval(polling);
+  onClose(stream, () => clearInterval(polling));
 }
 
 /**
@@ -272,7 +261,7 @@ function eventBytes({ key, metadata }: Pick<LockEvent, 'key' | 'metadata'>): num
   return numbersBytes + 3 * key.length + metadata.length;
 }
 
-function onClose(stream: ChangeStream<unknown>, cleanup: Cleanup): void {
+function onClose(stream: ChangeStream<unknown>, cleanup: () => void): void {
   stream.once('cancelled', cleanup);
   stream.once('error', cleanup);
   stream.once('close', cleanup);
