@@ -1,5 +1,4 @@
 import { LockCode } from '@windlass/lock-wire';
-import { temporaryFolder } from '@windlass/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { groupWithoutReplica, newMember } from '../testing/new-member.ts';
 import { LockCalls } from './lock-calls.ts';
@@ -16,10 +15,7 @@ it('also notifies calls that arrive after the start of the shutdown', () => {
 });
 
 it('polls for a leader once for all calls that wait for one', async () => {
-  const folder = temporaryFolder();
-  onTestFinished(folder.remove);
-  const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
-  onTestFinished(() => wal.close());
+  const { group } = await newMember();
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
   const calls = new LockCalls(group);

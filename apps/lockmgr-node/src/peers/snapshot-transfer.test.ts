@@ -9,8 +9,7 @@ import {
 } from '@windlass/proto/lock/internal/v1/raft';
 import { encodeMessage, type Message, MessageKind, type SnapshotDescription } from '@windlass/raft';
 import { createLog } from '@windlass/telemetry';
-import { type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { persistBatch } from '../replica/replica-runner.ts';
 import { newMember } from '../testing/new-member.ts';
@@ -18,21 +17,6 @@ import { receiveSnapshot, sendSnapshot } from './snapshot-transfer.ts';
 
 const [clusterId, nodeId, leaderId] = [5, 7, 8];
 const log = createLog({ app: 'test', level: 'error', format: 'json' });
-const cleanups: (() => Promise<void> | void)[] = [];
-let folder: TemporaryFolder;
-beforeEach(() => {
-  folder = temporaryFolder();
-  cleanups.push(folder.remove);
-});
-afterEach(async () => {
-  for (const cleanup of cleanups.splice(0).toReversed()) await cleanup();
-});
-
-async function joined() {
-  const member = await newMember(folder.path, { clusterId, nodeId });
-  cleanups.push(() => member.wal.close());
-  return member;
-}
 
 function createMessage(snapshot: SnapshotDescription): Message {
   const { term } = snapshot;
@@ -66,7 +50,7 @@ async function* snapshotAt(index: number, term: number): AsyncGenerator<Buffer> 
 const busy = { code: LockCode.Unavailable };
 
 it("doesn't replace a received snapshot before it is installed", async () => {
-  const { runner, replica, wal } = await joined();
+  const { runner, replica, wal } = await newMember();
   const receive = (chunks: AsyncIterable<Buffer>) =>
     receiveSnapshot(runner, chunks, { log, fail: () => undefined });
   await receive(snapshotAt(50, 2));
@@ -80,7 +64,7 @@ it("doesn't replace a received snapshot before it is installed", async () => {
 });
 
 it('rejects a snapshot while it receives another one', async () => {
-  const { runner } = await joined();
+  const { runner } = await newMember();
   const receive = (chunks: AsyncIterable<Buffer>) =>
     receiveSnapshot(runner, chunks, { log, fail: () => undefined });
   const both = [receive(snapshotAt(50, 2)), receive(snapshotAt(60, 3))];
@@ -91,8 +75,8 @@ it('rejects a snapshot while it receives another one', async () => {
 
 it('accepts a new snapshot after the previous sender times out', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  cleanups.push(() => void vi.useRealTimers());
-  const { runner, wal } = await joined();
+  onTestFinished(() => void vi.useRealTimers());
+  const { runner, wal } = await newMember();
   const receive = (chunks: AsyncIterable<Buffer>) =>
     receiveSnapshot(runner, chunks, { log, fail: () => undefined });
   const stalled = Promise.withResolvers<void>();
@@ -115,9 +99,9 @@ it('fails without an unhandled rejection if the peer is down before the first ch
   const unhandled: unknown[] = [];
   const record = (reason: unknown) => void unhandled.push(reason);
   process.on('unhandledRejection', record);
-  cleanups.push(() => void process.off('unhandledRejection', record));
+  onTestFinished(() => void process.off('unhandledRejection', record));
   const client = new Client('127.0.0.1:1', credentials.createInsecure());
-  cleanups.push(() => client.close());
+  onTestFinished(() => client.close());
   const link = {
     address: '127.0.0.1:1',
     client,

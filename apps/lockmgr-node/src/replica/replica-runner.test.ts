@@ -1,4 +1,4 @@
-import { eventually, temporaryFolder } from '@windlass/testkit';
+import { eventually } from '@windlass/testkit';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { newMember } from '../testing/new-member.ts';
 
@@ -7,10 +7,7 @@ const nothing = { messages: [], persist: null, frames: [], ends: [], responses: 
 it.each([0, 3])(
   'runs another turn when the replica requests it, after %i ms',
   async (nextTurnMs) => {
-    const folder = temporaryFolder();
-    onTestFinished(folder.remove);
-    const { replica, runner, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
-    onTestFinished(() => wal.close());
+    const { replica, runner } = await newMember();
     // No ticks, which would cause turns, too.
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     onTestFinished(() => void vi.useRealTimers());

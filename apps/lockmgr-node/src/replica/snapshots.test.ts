@@ -7,7 +7,7 @@ import {
   type SnapshotDescription,
 } from '@windlass/raft';
 import { createLog } from '@windlass/telemetry';
-import { eventually, temporaryFolder } from '@windlass/testkit';
+import { eventually } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { createInitialState, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { newMember } from '../testing/new-member.ts';
@@ -39,9 +39,8 @@ const enough = {
 };
 
 /** A member whose disk is simulated by the test. */
-async function openMember(folder: string, startEntries: readonly Entry[] = []) {
-  const { replica, wal } = await newMember(folder, { clusterId, nodeId });
-  await wal.close();
+async function openMember(startEntries: readonly Entry[] = []) {
+  const { replica } = await newMember();
   const saved: number[] = [];
   const compacted: number[] = [];
   const store = {
@@ -61,8 +60,7 @@ async function openMember(folder: string, startEntries: readonly Entry[] = []) {
 }
 
 it("takes snapshots even if this node's disk always lags behind the applied state", async () => {
-  const folder = temporaryFolder();
-  const { replica, saved, snapshots } = await openMember(folder.path);
+  const { replica, saved, snapshots } = await openMember();
   replica.receive(entriesFrom(1, 1));
   replica.turn(performance.now());
   for (let index = 2; index < 10; index += 1) {
@@ -75,15 +73,13 @@ it("takes snapshots even if this node's disk always lags behind the applied stat
     expect(replica.hasDurable(replica.machine.appliedIndex)).toBe(false);
   }
   await snapshots.stop();
-  folder.remove();
   expect(saved.length).toBeGreaterThan(0);
 });
 
 it('counts the log from before a restart, and waits until it is applied', async () => {
-  const folder = temporaryFolder();
   const second = { index: 2, term: 1, kind: EntryKind.Empty, data: new Uint8Array() };
   const found = [...enough.entries, second];
-  const { replica, saved, snapshots } = await openMember(folder.path, found);
+  const { replica, saved, snapshots } = await openMember(found);
   for (const index of [1, 2]) {
     replica.receive(entriesFrom(index, index));
     replica.turn(performance.now());
@@ -93,12 +89,10 @@ it('counts the log from before a restart, and waits until it is applied', async 
   }
   await eventually(() => expect(saved).toEqual([2]));
   await snapshots.stop();
-  folder.remove();
 });
 
 it('keeps the log after the previous snapshot, as a fallback', async () => {
-  const folder = temporaryFolder();
-  const { compacted, replica, saved, snapshots } = await openMember(folder.path);
+  const { compacted, replica, saved, snapshots } = await openMember();
   for (const index of [1, 2, 3]) {
     replica.receive(entriesFrom(index, index));
     replica.turn(performance.now());
@@ -108,20 +102,17 @@ it('keeps the log after the previous snapshot, as a fallback', async () => {
     await new Promise((resolve) => setImmediate(resolve));
   }
   await snapshots.stop();
-  folder.remove();
   expect(saved).toEqual([1, 2, 3]);
   expect(compacted).toEqual([0, 1, 2]);
 });
 
 it("doesn't delay the shutdown of a node", async () => {
-  const folder = temporaryFolder();
-  const { replica, saved, snapshots } = await openMember(folder.path);
+  const { replica, saved, snapshots } = await openMember();
   replica.receive(entriesFrom(1, 1));
   replica.turn(performance.now());
   snapshots.onDurable(enough);
   await new Promise((resolve) => setImmediate(resolve));
   await snapshots.stop();
-  folder.remove();
   expect(saved).toEqual([]);
 });
 
@@ -129,47 +120,39 @@ it.each([
   { entries: 6_000, entryBytes: 10, kept: 5_000 },
   { entries: 100, entryBytes: 512 * 1024, kept: 63 },
 ])('leaves $kept of $entries entries with $entryBytes bytes in memory', async (each) => {
-  const folder = temporaryFolder();
-  const { replica, saved, snapshots } = await openMember(folder.path);
+  const { replica, saved, snapshots } = await openMember();
   replica.receive(entriesFrom(1, each.entries, new Uint8Array(each.entryBytes)));
   while (replica.turn(performance.now()).nextTurnMs !== null);
   replica.persisted();
   snapshots.onDurable(enough);
   await eventually(() => expect(saved).toEqual([each.entries]));
   await snapshots.stop();
-  folder.remove();
   expect(replica.raft.status().firstIndex).toBe(each.entries - each.kept + 1);
 });
 
 it("doesn't take a snapshot of a state that the leader has just sent", async () => {
-  const folder = temporaryFolder();
-  const { replica, wal } = await newMember(folder.path, { clusterId, nodeId });
-  try {
-    const members = [{ id: 8, name: 'lockmgr-1', address: '127.0.0.1:2' }];
-    const configuration = { voters: [8], outgoing: [], learners: [], members };
-    const { description, machine } = createInitialState(configuration, 1);
-    await wal.receiveSnapshot(description, streamSnapshot(machine));
-    const message = fromLeader({ kind: MessageKind.Snapshot, snapshot: description });
-    replica.receivedSnapshot({ message, machine });
-    await persistBatch(wal, required(replica.turn(performance.now()).persist, 'a write'));
-    replica.persisted();
+  const { replica, wal } = await newMember();
+  const members = [{ id: 8, name: 'lockmgr-1', address: '127.0.0.1:2' }];
+  const configuration = { voters: [8], outgoing: [], learners: [], members };
+  const { description, machine } = createInitialState(configuration, 1);
+  await wal.receiveSnapshot(description, streamSnapshot(machine));
+  const message = fromLeader({ kind: MessageKind.Snapshot, snapshot: description });
+  replica.receivedSnapshot({ message, machine });
+  await persistBatch(wal, required(replica.turn(performance.now()).persist, 'a write'));
+  replica.persisted();
 
-    const failures: unknown[] = [];
-    const snapshots = createSnapshots({
-      replica,
-      snapshotQueue: new SnapshotQueue(replica),
-      store: wal,
-      log,
-      fail: (error) => failures.push(error),
-      startEntries: [],
-    });
-    // A late notification for a batch from before the leader's snapshot.
-    snapshots.onDurable(enough);
-    await new Promise((resolve) => setImmediate(resolve));
-    await snapshots.stop();
-    expect(failures).toEqual([]);
-  } finally {
-    await wal.close();
-    folder.remove();
-  }
+  const failures: unknown[] = [];
+  const snapshots = createSnapshots({
+    replica,
+    snapshotQueue: new SnapshotQueue(replica),
+    store: wal,
+    log,
+    fail: (error) => failures.push(error),
+    startEntries: [],
+  });
+  // A late notification for a batch from before the leader's snapshot.
+  snapshots.onDurable(enough);
+  await new Promise((resolve) => setImmediate(resolve));
+  await snapshots.stop();
+  expect(failures).toEqual([]);
 });

@@ -2,17 +2,13 @@ import { create } from '@bufbuild/protobuf';
 import { Metadata } from '@grpc/grpc-js';
 import { LockScope } from '@windlass/lock-wire';
 import { type GetRequest, GetResponseSchema } from '@windlass/proto/lock/v1';
-import { temporaryFolder } from '@windlass/testkit';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { newMember } from '../testing/new-member.ts';
 import { createCatchUp } from './catch-up.ts';
 
 it("waits until the node has applied the leader's log", async () => {
-  const folder = temporaryFolder();
-  onTestFinished(folder.remove);
-  const { group, replica, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
-  onTestFinished(() => wal.close());
+  const { group, replica } = await newMember();
   const requests: GetRequest[] = [];
   const atLeader = (request: GetRequest) => {
     requests.push(request);

@@ -4,7 +4,6 @@ import { LockCode } from '@windlass/lock-wire';
 import { RemoveMemberRequestSchema } from '@windlass/proto/lock/v1/cluster';
 import { MessageKind } from '@windlass/raft';
 import { createLog } from '@windlass/telemetry';
-import { temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { newMember } from '../testing/new-member.ts';
@@ -13,11 +12,7 @@ import { createMemberCalls } from './cluster-service.ts';
 import type { Forwarding } from './forwarding.ts';
 
 it('leaves it to the leader to report an unknown member', async () => {
-  const folder = temporaryFolder();
-  const { group, runner, replica, wal } = await newMember(folder.path, {
-    clusterId: 5,
-    nodeId: 7,
-  });
+  const { group, runner, replica } = await newMember();
   const unary: Forwarding['unary'] = (_method, handle) => handle;
   const peers = { isGuarded: false, isNode: () => false, require: () => undefined };
   const noPeers = () => Promise.reject(new Error('no peers in this test'));
@@ -50,6 +45,4 @@ it('leaves it to the leader to report an unknown member', async () => {
   });
   runner.deliver(replica.turn(performance.now()));
   await expect(removed).rejects.toMatchObject({ code: LockCode.NotLeader });
-  await wal.close();
-  folder.remove();
 });

@@ -3,8 +3,7 @@ import { create } from '@bufbuild/protobuf';
 import type { CallResponse } from '@windlass/lock-replica';
 import { acquire, type Operation, release } from '@windlass/lock-wire';
 import { ListRequestSchema } from '@windlass/proto/lock/v1';
-import { temporaryFolder } from '@windlass/testkit';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { type NewMember, newMember } from '../testing/new-member.ts';
 import { createListing } from './listing.ts';
@@ -23,10 +22,7 @@ const request = create(ListRequestSchema, { pageSize: 100 });
 
 /** A leader with so many locks that a page takes several turns. */
 async function leaderWithLocks() {
-  const folder = temporaryFolder();
-  onTestFinished(folder.remove);
-  const { group, replica, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
-  onTestFinished(() => wal.close());
+  const { group, replica } = await newMember();
   const { machine } = replica;
   const keys = Array.from({ length: 6_000 }, (_, at) => `k${String(at).padStart(4, '0')}`);
   const opening = { kind: 'open-session', sessionId: 9, ttlMs: 1_000, clientName: '' } as const;

@@ -1,7 +1,6 @@
 import { Duplex } from 'node:stream';
 import { status } from '@grpc/grpc-js';
 import { LockCode, LockScope, type OperationResult } from '@windlass/lock-wire';
-import { temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { newMember } from '../testing/new-member.ts';
 import { createRequestChecks } from './request-checks.ts';
@@ -26,8 +25,7 @@ const large: OperationResult = {
 };
 
 it("disconnects a client that doesn't read, before its messages fill the memory", async () => {
-  const folder = temporaryFolder();
-  const { runner, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
+  const { runner } = await newMember();
   // It never sends anything.
   const call = new Duplex({ objectMode: true, read: () => undefined, write: () => undefined });
   const errors: unknown[] = [];
@@ -47,6 +45,4 @@ it("disconnects a client that doesn't read, before its messages fill the memory"
   expect(errors).toMatchObject([{ code: status.RESOURCE_EXHAUSTED }]);
   // The status is sent after everything that is already in the stream.
   expect(call.writableLength).toBe(1);
-  await wal.close();
-  folder.remove();
 });

@@ -9,7 +9,6 @@ import {
   OpenSessionRequestSchema,
   ResignRequestSchema,
 } from '@windlass/proto/lock/v1';
-import { temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { newMember } from '../testing/new-member.ts';
@@ -37,8 +36,7 @@ function createService(calls: LockCalls, history = new EventHistory(0)) {
 }
 
 it('returns the first response if the force-release of a hold is retried', async () => {
-  const folder = temporaryFolder();
-  const { group, runner, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
+  const { group, runner } = await newMember();
   const history = new EventHistory(0);
   const locks = createService(new LockCalls(group), history);
   let calls = 0;
@@ -67,24 +65,18 @@ it('returns the first response if the force-release of a hold is retried', async
   await expect(again('taken', 32n)).rejects.toMatchObject(notFound);
   // Token 0 means all holds. These could be new ones, so it isn't treated as a retry.
   await expect(again('taken', 0n)).rejects.toMatchObject(notFound);
-  await wal.close();
-  folder.remove();
 });
 
 it('limits reasons to 1,024 bytes, not characters', async () => {
-  const folder = temporaryFolder();
-  const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
+  const { group } = await newMember();
   const locks = createService(new LockCalls(group));
   const request = create(ForceReleaseRequestSchema, { key: 'a', reason: 'é'.repeat(513) });
   const rejected = locks.forceRelease(request, context, 'operator');
   await expect(rejected).rejects.toMatchObject({ code: LockCode.Invalid });
-  await wal.close();
-  folder.remove();
 });
 
 it('accepts retries after a lost response, but no session of another scope', async () => {
-  const folder = temporaryFolder();
-  const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
+  const { group } = await newMember();
   const codes: LockCode[] = [];
   class CallsOfLeader extends LockCalls {
     override submit(): Promise<CallResponse> {
@@ -112,6 +104,4 @@ it('accepts retries after a lost response, but no session of another scope', asy
     code: LockCode.SessionExpired,
     message: expect.stringContaining('scope must be GLOBAL'),
   });
-  await wal.close();
-  folder.remove();
 });

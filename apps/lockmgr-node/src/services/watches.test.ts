@@ -13,22 +13,15 @@ import {
   WatchResponseSchema,
 } from '@windlass/proto/lock/v1';
 import { MessageKind } from '@windlass/raft';
-import { type TemporaryFolder, temporaryFolder } from '@windlass/testkit';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { type NewMember, newMember } from '../testing/new-member.ts';
 import { EventHistory } from './event-history.ts';
 import { Watches } from './watches.ts';
 
-let folder: TemporaryFolder;
 let member: NewMember;
 beforeEach(async () => {
-  folder = temporaryFolder();
-  member = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
-});
-afterEach(async () => {
-  await member.wal.close();
-  folder.remove();
+  member = await newMember();
 });
 
 const nothing: ReplicaOutput = {

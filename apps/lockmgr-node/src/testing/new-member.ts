@@ -5,13 +5,16 @@ import { join } from 'node:path';
 import { parseSettings } from '@windlass/config';
 import { LockScope } from '@windlass/lock-wire';
 import { createLog } from '@windlass/telemetry';
+import { temporaryFolder } from '@windlass/testkit';
 import { openWal } from '@windlass/wal';
+import { onTestFinished } from 'vitest';
 import { settings as definition } from '../config.ts';
 import { openReplica, replicaSettings } from '../replica/open-replica.ts';
 import { ReplicaRunner } from '../replica/replica-runner.ts';
 
 export type NewMember = Awaited<ReturnType<typeof newMember>>;
 
+const ids = { clusterId: 5, nodeId: 7 };
 const self = { id: 1, name: 'lockmgr-0', address: '127.0.0.1:1' };
 
 /** Stands in for the RaftGroup of a node that has no replica. */
@@ -23,14 +26,14 @@ export const groupWithoutReplica = {
   },
 };
 
-/** The member has joined, but hasn't received anything yet. The test must close its `wal`. */
-export async function newMember(
-  folder: string,
-  ids: { readonly clusterId: number; readonly nodeId: number },
-) {
-  const opened = await openWal(join(folder, 'log'), { segmentBytes: 64 * 1_024 });
+/** The member has joined, but hasn't received anything yet. It is deleted after the test. */
+export async function newMember() {
+  const folder = temporaryFolder();
+  onTestFinished(folder.remove);
+  const opened = await openWal(join(folder.path, 'log'), { segmentBytes: 64 * 1_024 });
   if (!opened.ok) throw opened.error;
   const { start, wal } = opened.value;
+  onTestFinished(() => wal.close());
   await wal.setIdentity({ ...ids, name: self.name, attributes: {} });
   const settings = parseSettings(definition, {});
   if (!settings.ok) throw new Error('the defaults are valid');
