@@ -88,35 +88,30 @@ async function settleReceived(
 /** Reads the whole snapshot, and compares it with the log. */
 async function verify(settings: Settings, name: string, replay: Replay): Promise<StoredSnapshot> {
   const { files, folder, logId } = settings;
-  const file = await files.open(`${folder}/${name}`, 'read');
-  try {
-    const { description, framesAt, checksum } = await readSnapshotHeader(file, logId, name);
-    const { index, term } = description;
-    if (snapshotName(index, term) !== name) {
-      const message = `has the header of another snapshot, with index ${index} and term ${term}`;
-      throw createDamageError(WalDamageKind.Inconsistent, name, 0, message);
-    }
-    let stateBytes = 0;
-    for await (const piece of readSnapshotFrames(file, name, framesAt, checksum)) {
-      stateBytes += piece.length;
-    }
-    const logTerm = replay.termAt(index);
-    if (logTerm !== null && logTerm !== term) {
-      const message = `has term ${term} at index ${index}, but the log has term ${logTerm} there`;
-      throw createDamageError(WalDamageKind.Inconsistent, name, 0, message);
-    }
-    return { name, description, stateBytes };
-  } finally {
-    await file.close();
+  await using file = await files.open(`${folder}/${name}`, 'read');
+  const { description, framesAt, checksum } = await readSnapshotHeader(file, logId, name);
+  const { index, term } = description;
+  if (snapshotName(index, term) !== name) {
+    const message = `has the header of another snapshot, with index ${index} and term ${term}`;
+    throw createDamageError(WalDamageKind.Inconsistent, name, 0, message);
   }
+  let stateBytes = 0;
+  for await (const piece of readSnapshotFrames(file, name, framesAt, checksum)) {
+    stateBytes += piece.length;
+  }
+  const logTerm = replay.termAt(index);
+  if (logTerm !== null && logTerm !== term) {
+    const message = `has term ${term} at index ${index}, but the log has term ${logTerm} there`;
+    throw createDamageError(WalDamageKind.Inconsistent, name, 0, message);
+  }
+  return { name, description, stateBytes };
 }
 
 /** Reads only the header. The rest is read if a later start needs this snapshot. */
 async function readHeaderOnly(settings: Settings, name: string): Promise<StoredSnapshot | null> {
-  const position = parseSnapshotName(name);
-  assert(position !== null, 'the file name is that of a snapshot');
+  assert(parseSnapshotName(name) !== null, 'the file name is that of a snapshot');
   const { files, folder, logId } = settings;
-  const file = await files.open(`${folder}/${name}`, 'read');
+  await using file = await files.open(`${folder}/${name}`, 'read');
   try {
     const { description } = await readSnapshotHeader(file, logId, name);
     return { name, description, stateBytes: 0 };
@@ -125,8 +120,6 @@ async function readHeaderOnly(settings: Settings, name: string): Promise<StoredS
     // It can't replace a damaged snapshot.
     await files.remove(`${folder}/${name}`);
     return null;
-  } finally {
-    await file.close();
   }
 }
 

@@ -9,11 +9,12 @@ import { close, constants, fdatasync, fstat, open, read, write, writeSync } from
 import { mkdir, open as openHandle, readdir, rename, rm } from 'node:fs/promises';
 import { dirname, resolve as resolvePath } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
+import { promisify } from 'node:util';
 
 type WriteDone = (error: Error | null, written: number) => void;
 export type SyncDone = (error: Error | null) => void;
 
-export type WalFile = {
+export type WalFile = AsyncDisposable & {
   /** Writes bytes[start, start + length) at the position. It may write less, like pwrite(2). */
   readonly write: (
     bytes: Uint8Array,
@@ -66,13 +67,7 @@ const inlineWriteBytesMax = 256 * 1024;
 
 /** The real file system. */
 export const systemFiles: WalFiles = {
-  open: (path, mode) =>
-    new Promise((resolve, reject) => {
-      open(path, flagsByMode[mode], fileMode, (error, descriptor) => {
-        if (error === null) resolve(systemFile(descriptor));
-        else reject(error);
-      });
-    }),
+  open: async (path, mode) => systemFile(await promisify(open)(path, flagsByMode[mode], fileMode)),
   rename,
   remove: (path) => rm(path, { force: true }),
   list: async (folder) => (await readdir(folder)).sort(),
@@ -82,12 +77,8 @@ export const systemFiles: WalFiles = {
 };
 
 async function syncFolder(folder: string): Promise<void> {
-  const handle = await openHandle(folder, 'r');
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await openHandle(folder, 'r');
+  await handle.sync();
 }
 
 export async function makeFolder(folder: string, sync: WalFiles['syncFolder']): Promise<void> {
@@ -100,13 +91,9 @@ export async function makeFolder(folder: string, sync: WalFiles['syncFolder']): 
 }
 
 function systemFile(descriptor: number): WalFile {
-  const readOnce = (into: Uint8Array, start: number, position: number) =>
-    new Promise<number>((resolve, reject) => {
-      read(descriptor, into, start, into.length - start, position, (error, count) => {
-        if (error === null) resolve(count);
-        else reject(error);
-      });
-    });
+  const readOnce = (into: Uint8Array, position: number) =>
+    promisify(read)(descriptor, into, 0, into.length, position);
+  const closeFile = () => promisify(close)(descriptor);
   return {
     write: (bytes, start, length, position, done) => {
       if (length > inlineWriteBytesMax) {
@@ -126,26 +113,15 @@ function systemFile(descriptor: number): WalFile {
     read: async (into, position) => {
       let filled = 0;
       while (filled < into.length) {
-        const count = await readOnce(into, filled, position + filled);
-        if (count === 0) break;
-        filled += count;
+        const { bytesRead } = await readOnce(into.subarray(filled), position + filled);
+        if (bytesRead === 0) break;
+        filled += bytesRead;
       }
       return filled;
     },
-    sizeBytes: () =>
-      new Promise((resolve, reject) => {
-        fstat(descriptor, (error, stats) => {
-          if (error === null) resolve(stats.size);
-          else reject(error);
-        });
-      }),
-    close: () =>
-      new Promise((resolve, reject) => {
-        close(descriptor, (error) => {
-          if (error === null || error === undefined) resolve();
-          else reject(error);
-        });
-      }),
+    sizeBytes: async () => (await promisify(fstat)(descriptor)).size,
+    close: closeFile,
+    [Symbol.asyncDispose]: closeFile,
   };
 }
 
@@ -167,15 +143,11 @@ export function writeAll(
 }
 
 export function writeAt(file: WalFile, bytes: Uint8Array, position: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    writeAll(file, bytes, 0, bytes.length, position, settle(resolve, reject));
-  });
+  return promisify(writeAll)(file, bytes, 0, bytes.length, position);
 }
 
 export function syncData(file: WalFile): Promise<void> {
-  return new Promise((resolve, reject) => {
-    file.dataSync(settle(resolve, reject));
-  });
+  return promisify(file.dataSync)();
 }
 
 /** Replaces a file atomically: writes it under another name, and renames it. */
@@ -202,21 +174,10 @@ export const temporarySuffix = '.tmp';
 
 /** Reads a whole file. */
 export async function readWhole(files: WalFiles, path: string): Promise<Buffer> {
-  const file = await files.open(path, 'read');
-  try {
-    const bytes = Buffer.alloc(await file.sizeBytes());
-    const count = await file.read(bytes, 0);
-    return bytes.subarray(0, count);
-  } finally {
-    await file.close();
-  }
-}
-
-function settle(resolve: () => void, reject: (error: Error) => void): SyncDone {
-  return (error) => {
-    if (error === null) resolve();
-    else reject(error);
-  };
+  await using file = await files.open(path, 'read');
+  const bytes = Buffer.alloc(await file.sizeBytes());
+  const count = await file.read(bytes, 0);
+  return bytes.subarray(0, count);
 }
 
 /** SQLITE_BUSY, from SQLite's list of result codes. */

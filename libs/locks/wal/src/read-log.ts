@@ -82,26 +82,18 @@ async function readHeaders(
   for (const name of names) {
     const number = parseSegmentName(name);
     if (number === null) continue;
-    const file = await files.open(`${folder}/${name}`, 'read');
-    try {
-      const bytes = Buffer.alloc(segmentHeaderBytes);
-      await file.read(bytes, 0);
-      const fileBytes = await file.sizeBytes();
-      all.push({
-        number,
-        name,
-        fileBytes,
-        header: usedHeader(bytes, logId, name, number, fileBytes),
-      });
-    } finally {
-      await file.close();
-    }
+    await using file = await files.open(`${folder}/${name}`, 'read');
+    const bytes = Buffer.alloc(segmentHeaderBytes);
+    await file.read(bytes, 0);
+    const fileBytes = await file.sizeBytes();
+    const header = readUsedHeader(bytes, logId, name, number, fileBytes);
+    all.push({ number, name, fileBytes, header });
   }
   return all;
 }
 
 /** The header of a segment that is in use with this number, otherwise null. */
-function usedHeader(
+function readUsedHeader(
   bytes: Buffer,
   logId: Buffer,
   name: string,
@@ -226,13 +218,9 @@ class LogReader {
 
   /** Reads a whole segment into the buffer. */
   async #load(file: SegmentFile): Promise<void> {
-    const handle = await this.#files.open(`${this.#folder}/${file.name}`, 'read');
-    try {
-      const chunk = this.#scratch.subarray(0, Math.min(file.fileBytes, this.#scratch.length));
-      this.#bytes = chunk.subarray(0, await handle.read(chunk, 0));
-    } finally {
-      await handle.close();
-    }
+    await using handle = await this.#files.open(`${this.#folder}/${file.name}`, 'read');
+    const chunk = this.#scratch.subarray(0, Math.min(file.fileBytes, this.#scratch.length));
+    this.#bytes = chunk.subarray(0, await handle.read(chunk, 0));
   }
 
   /** The header of the next record, if the record is complete and continues the chain. */

@@ -204,13 +204,9 @@ function storedPieces(
   const { files, folder, logId } = settings;
   return {
     async *[Symbol.asyncIterator]() {
-      const file = await files.open(`${folder}/${name}`, 'read');
-      try {
-        const { framesAt, checksum } = await readSnapshotHeader(file, logId, name);
-        yield* readSnapshotFrames(file, name, framesAt, checksum);
-      } finally {
-        await file.close();
-      }
+      await using file = await files.open(`${folder}/${name}`, 'read');
+      const { framesAt, checksum } = await readSnapshotHeader(file, logId, name);
+      yield* readSnapshotFrames(file, name, framesAt, checksum);
     },
   };
 }

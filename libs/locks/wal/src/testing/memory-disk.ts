@@ -208,6 +208,7 @@ export class MemoryDisk {
       },
       sizeBytes: async () => this.#file(file).contents.length,
       close: async () => {},
+      [Symbol.asyncDispose]: async () => {},
     };
   }
 
