@@ -38,18 +38,15 @@ export async function chooseSnapshot(
         warnings,
       };
     } catch (error) {
-      if (!(error instanceof WalDamagedError) || !isDamage(error.damage)) throw error;
+      if (!(error instanceof WalDamagedError)) throw error;
+      // Only a damaged snapshot can be replaced by an older one.
+      if (error.damage.kind !== WalDamageKind.DamagedSnapshot) throw error;
       warnings.push(error.damage);
     }
   }
   if (replay.base.index > 0) throw createNoSnapshotError(warnings, replay);
   await removeAll(settings, newestFirst);
   return { snapshot: null, older: null, warnings };
-}
-
-/** Only a damaged snapshot can be replaced by an older one. */
-function isDamage(damage: WalDamage): boolean {
-  return damage.kind === WalDamageKind.DamagedSnapshot;
 }
 
 function createNoSnapshotError(warnings: readonly WalDamage[], replay: Replay): WalDamagedError {

@@ -14,6 +14,8 @@ import { createDamageError, WalDamageKind } from './damage.ts';
 const formatVersion = 1;
 /** The rest of the header starts here. */
 export const preambleBytes = 24;
+/** Where the JSON of encodeJsonHeader() starts. */
+export const textAt = preambleBytes + 8;
 const checksumAt = 12;
 const logIdAt = 16;
 export const logIdBytes = 8;
@@ -26,7 +28,15 @@ export function sealHeader(bytes: Buffer, magic: string, logId: Buffer, end: num
   bytes.writeUInt32LE(headerChecksum(bytes, end), checksumAt);
 }
 
-/** Calculates the checksum of a header. */
+/** A header that continues with the length of a text (4), 0 (4), and the value as JSON. */
+export function encodeJsonHeader(magic: string, logId: Buffer, value: object): Buffer {
+  const text = Buffer.from(JSON.stringify(value));
+  const bytes = Buffer.concat([Buffer.alloc(textAt), text]);
+  bytes.writeUInt32LE(text.length, preambleBytes);
+  sealHeader(bytes, magic, logId, bytes.length);
+  return bytes;
+}
+
 function headerChecksum(bytes: Buffer, end: number): number {
   return crc32c(bytes, 16, end, crc32c(bytes, 0, checksumAt));
 }
@@ -52,19 +62,11 @@ export function sealedLogId(bytes: Buffer): Buffer {
 export function checkOrigin(bytes: Buffer, logId: Buffer | null, file: string): void {
   const version = bytes.readUInt32LE(8);
   if (version !== formatVersion) {
-    throw createDamageError(
-      WalDamageKind.NewerVersion,
-      file,
-      8,
-      `has the format version ${version}, but this binary supports only ${formatVersion}`,
-    );
+    const message = `has the format version ${version}, but this binary supports only ${formatVersion}`;
+    throw createDamageError(WalDamageKind.NewerVersion, file, 8, message);
   }
   if (logId !== null && !sealedLogId(bytes).equals(logId)) {
-    throw createDamageError(
-      WalDamageKind.ForeignFile,
-      file,
-      logIdAt,
-      "belongs to another node's folder",
-    );
+    const message = "belongs to another node's folder";
+    throw createDamageError(WalDamageKind.ForeignFile, file, logIdAt, message);
   }
 }

@@ -2,15 +2,15 @@
  * The identity of this node. After the common header (framed-file.ts): length of the text (4), 0
  * (4), and the text as JSON. The header's checksum covers everything.
  */
+
+import { isObject } from '@windlass/base';
 import { createDamageError, WalDamageKind } from './damage.ts';
 import { readWhole, replaceFile, type WalFiles } from './files.ts';
-import { checkOrigin, isSealed, preambleBytes, sealHeader } from './framed-file.ts';
-import { isRecord } from './json.ts';
+import { checkOrigin, encodeJsonHeader, isSealed, textAt } from './framed-file.ts';
 import { identityName } from './names.ts';
 import type { Identity } from './types.ts';
 
 const magic = 'WLIDENTY';
-const textAt = preambleBytes + 8;
 
 export async function writeIdentity(
   files: WalFiles,
@@ -19,10 +19,7 @@ export async function writeIdentity(
   logId: Buffer,
 ): Promise<void> {
   const { clusterId, nodeId, name, attributes } = identity;
-  const text = Buffer.from(JSON.stringify({ clusterId, nodeId, name, attributes }));
-  const bytes = Buffer.concat([Buffer.alloc(textAt), text]);
-  bytes.writeUInt32LE(text.length, preambleBytes);
-  sealHeader(bytes, magic, logId, bytes.length);
+  const bytes = encodeJsonHeader(magic, logId, { clusterId, nodeId, name, attributes });
   await replaceFile(files, folder, identityName, bytes);
 }
 
@@ -34,33 +31,25 @@ export async function readIdentity(
 ): Promise<Identity> {
   const bytes = await readWhole(files, `${folder}/${identityName}`);
   if (bytes.length < textAt || !isSealed(bytes, magic, bytes.length)) {
-    throw createDamageError(
-      WalDamageKind.DamagedIdentity,
-      identityName,
-      0,
-      'its checksum is wrong',
-    );
+    const message = 'its checksum is wrong';
+    throw createDamageError(WalDamageKind.DamagedIdentity, identityName, 0, message);
   }
   checkOrigin(bytes, logId, identityName);
   const identity: unknown = JSON.parse(bytes.toString('utf8', textAt));
   if (!isIdentity(identity)) {
-    throw createDamageError(
-      WalDamageKind.Inconsistent,
-      identityName,
-      textAt,
-      'has no valid identity',
-    );
+    const message = 'has no valid identity';
+    throw createDamageError(WalDamageKind.Inconsistent, identityName, textAt, message);
   }
   return identity;
 }
 
 function isIdentity(value: unknown): value is Identity {
   return (
-    isRecord(value) &&
+    isObject(value) &&
     Number.isSafeInteger(value['clusterId']) &&
     Number.isSafeInteger(value['nodeId']) &&
     typeof value['name'] === 'string' &&
-    isRecord(value['attributes']) &&
+    isObject(value['attributes']) &&
     Object.values(value['attributes']).every((each) => typeof each === 'string')
   );
 }

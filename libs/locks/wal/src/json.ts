@@ -1,13 +1,11 @@
 /** Type guards for JSON in our own files. Checksums don't protect from bugs in the writer. */
-import type { Configuration, Member, SnapshotDescription } from '@windlass/raft';
 
-export function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
+import { isObject } from '@windlass/base';
+import type { Configuration, Member, SnapshotDescription } from '@windlass/raft';
 
 export function isSnapshotDescription(value: unknown): value is SnapshotDescription {
   return (
-    isRecord(value) &&
+    isObject(value) &&
     Number.isSafeInteger(value['index']) &&
     Number.isSafeInteger(value['term']) &&
     isConfiguration(value['configuration'])
@@ -16,7 +14,7 @@ export function isSnapshotDescription(value: unknown): value is SnapshotDescript
 
 function isConfiguration(value: unknown): value is Configuration {
   return (
-    isRecord(value) &&
+    isObject(value) &&
     isIds(value['voters']) &&
     isIds(value['outgoing']) &&
     isIds(value['learners']) &&
@@ -31,7 +29,7 @@ function isIds(value: unknown): value is readonly number[] {
 
 function isMember(value: unknown): value is Member {
   return (
-    isRecord(value) &&
+    isObject(value) &&
     Number.isSafeInteger(value['id']) &&
     typeof value['name'] === 'string' &&
     typeof value['address'] === 'string'

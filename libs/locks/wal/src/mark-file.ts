@@ -23,7 +23,7 @@ import { recordSeed } from './record.ts';
 
 const magic = 'WLOGMARK';
 const headerBytes = 512;
-const slotBytes = 32;
+export const markSlotBytes = 32;
 const blockBytes = 4096;
 const markFileBytes = 3 * blockBytes;
 
@@ -67,12 +67,8 @@ export async function readMarkFile(
   const odd = decodeSlot(bytes, slotAt(1), recordSeed(logId));
   const mark = odd !== null && (even === null || odd.sequence > even.sequence) ? odd : even;
   if (mark === null) {
-    throw createDamageError(
-      WalDamageKind.DamagedMark,
-      markName,
-      blockBytes,
-      'both of its slots are damaged',
-    );
+    const message = 'both of its slots are damaged';
+    throw createDamageError(WalDamageKind.DamagedMark, markName, blockBytes, message);
   }
   return { logId, mark };
 }
@@ -82,8 +78,6 @@ export function encodeMark(bytes: Buffer, mark: Mark, seed: number): number {
   encodeSlot(bytes, 0, mark, seed);
   return slotAt(mark.sequence);
 }
-
-export const markSlotBytes = slotBytes;
 
 function slotAt(sequence: number): number {
   return sequence % 2 === 0 ? blockBytes : 2 * blockBytes;
@@ -95,11 +89,11 @@ function encodeSlot(bytes: Buffer, at: number, mark: Mark, seed: number): void {
   writeUint64(bytes, mark.segment, at + 16);
   bytes.writeUInt32LE(mark.endOffset, at + 24);
   bytes.writeUInt32LE(mark.checksum, at + 28);
-  bytes.writeUInt32LE(crc32c(bytes, at + 8, at + slotBytes, seed), at);
+  bytes.writeUInt32LE(crc32c(bytes, at + 8, at + markSlotBytes, seed), at);
 }
 
 function decodeSlot(bytes: Buffer, at: number, seed: number): Mark | null {
-  if (crc32c(bytes, at + 8, at + slotBytes, seed) !== bytes.readUInt32LE(at)) return null;
+  if (crc32c(bytes, at + 8, at + markSlotBytes, seed) !== bytes.readUInt32LE(at)) return null;
   return {
     sequence: readUint64(bytes, at + 8),
     segment: readUint64(bytes, at + 16),

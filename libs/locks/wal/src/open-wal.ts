@@ -141,7 +141,7 @@ async function openLocked(
   const description = chosen.snapshot?.description ?? null;
   const stored = [chosen.older, chosen.snapshot].filter((each) => each !== null);
   const wal = await build(folder, settings, release, { logId, log, stored, identity });
-  const hardState = startState(log.replay.hardState, description, log.replay.last.index);
+  const hardState = computeStartState(log.replay.hardState, description, log.replay.last.index);
   const { last } = log.replay;
   if (description !== null && description.index > last.index) {
     // A leader can apply entries that only other nodes have on disk, so its snapshot can be ahead.
@@ -168,12 +168,8 @@ async function makeLog(files: WalFiles, folder: string, names: readonly string[]
       name === identityName || parseSegmentName(name) !== null || parseSnapshotName(name) !== null,
   );
   if (other !== undefined) {
-    throw createDamageError(
-      WalDamageKind.MissingMark,
-      markName,
-      0,
-      `is missing, but ${other} exists`,
-    );
+    const message = `is missing, but ${other} exists`;
+    throw createDamageError(WalDamageKind.MissingMark, markName, 0, message);
   }
   await createMarkFile(files, folder, randomBytes(logIdBytes));
 }
@@ -195,7 +191,7 @@ async function build(
   const { logId, log, stored } = found;
   const latch = new FailureLatch((error) => observer.failed?.(error));
   const lastInUse = log.segments.at(-1)?.number ?? 0;
-  const spares = await usableSpares(folder, settings, log);
+  const spares = await trimSpares(folder, settings, log);
   const poolSettings = { files, folder, segmentBytes, spareSegmentsMax, latch };
   const pool = new SegmentPool(poolSettings, lastInUse, spares);
   // Wait only for the very first segment.
@@ -259,7 +255,7 @@ async function openCurrent(
 }
 
 /** Removes spare segments that are surplus, have the wrong size or follow a gap, newest first. */
-async function usableSpares(
+async function trimSpares(
   folder: string,
   settings: Settings,
   log: ReadLog,
@@ -281,7 +277,7 @@ async function usableSpares(
 }
 
 /** A snapshot has only committed entries. Entries after the end of the log can't be applied. */
-function startState(
+function computeStartState(
   found: HardState,
   snapshot: SnapshotDescription | null,
   lastIndex: number,

@@ -13,13 +13,19 @@ import type { SnapshotDescription } from '@windlass/raft';
 import { crc32c } from './crc32c.ts';
 import { createDamageError, type WalDamagedError, WalDamageKind } from './damage.ts';
 import { syncData, type WalFile, writeAt } from './files.ts';
-import { checkOrigin, isSealed, preambleBytes, sealedChecksum, sealHeader } from './framed-file.ts';
+import {
+  checkOrigin,
+  encodeJsonHeader,
+  isSealed,
+  preambleBytes,
+  sealedChecksum,
+  textAt,
+} from './framed-file.ts';
 import { isSnapshotDescription } from './json.ts';
 import { backgroundSyncBytes, snapshotFrameBytesMax } from './limits.ts';
 import { readUint64, writeUint64 } from './numbers.ts';
 
 const magic = 'WLSNAPSH';
-const textAt = preambleBytes + 8;
 const frameHeaderBytes = 8;
 /** There are few members, with short texts. So a larger length means damage. */
 const textBytesMax = 16 * 1024 * 1024;
@@ -31,7 +37,8 @@ export async function writeSnapshotFile(
   description: SnapshotDescription,
   pieces: AsyncIterable<Uint8Array>,
 ): Promise<number> {
-  const header = encodeHeader(description, logId);
+  const { index, term, configuration } = description;
+  const header = encodeJsonHeader(magic, logId, { index, term, configuration });
   await writeAt(file, header, 0);
   const writer = new FrameWriter(file, header.length, sealedChecksum(header));
   for await (const piece of pieces) await writer.add(piece);
@@ -98,15 +105,6 @@ export async function* readSnapshotFrames(
 
 function createSnapshotError(name: string, offset: number, message: string): WalDamagedError {
   return createDamageError(WalDamageKind.DamagedSnapshot, name, offset, message);
-}
-
-function encodeHeader(description: SnapshotDescription, logId: Buffer): Buffer {
-  const { index, term, configuration } = description;
-  const text = Buffer.from(JSON.stringify({ index, term, configuration }));
-  const bytes = Buffer.concat([Buffer.alloc(textAt), text]);
-  bytes.writeUInt32LE(text.length, preambleBytes);
-  sealHeader(bytes, magic, logId, bytes.length);
-  return bytes;
 }
 
 /** Combines small chunks into frames, and splits large ones. */

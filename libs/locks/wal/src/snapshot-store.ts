@@ -50,7 +50,7 @@ export class SnapshotStore {
     const snapshot = this.#saved.at(-1);
     if (snapshot === undefined) return null;
     const { description, stateBytes } = snapshot;
-    return { description, stateBytes, chunks: storedPieces(this.#settings, snapshot.name) };
+    return { description, stateBytes, chunks: readChunks(this.#settings, snapshot.name) };
   }
 
   async save(description: SnapshotDescription, chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -126,20 +126,32 @@ export class SnapshotStore {
   ): Promise<number> {
     const { files, folder, logId, latch } = this.#settings;
     latch.check();
-    const source = new WatchedSource(chunks, () => {
+    const requireWritable = () => {
       assert(!this.#isClosed, 'the log is open while a snapshot is written');
       latch.check();
-    });
+    };
+    let hasSourceFailed = false;
+    async function* readSource(): AsyncGenerator<Uint8Array> {
+      try {
+        for await (const chunk of chunks) {
+          requireWritable();
+          yield chunk;
+        }
+      } catch (error) {
+        hasSourceFailed = true;
+        throw error;
+      }
+    }
     const path = `${folder}/${name}`;
     try {
       const file = await files.open(path, 'create');
       try {
-        return await writeSnapshotFile(file, logId, description, source.pieces());
+        return await writeSnapshotFile(file, logId, description, readSource());
       } finally {
         await file.close();
       }
     } catch (error) {
-      if (!source.failed) throw latch.fail(error);
+      if (!hasSourceFailed) throw latch.fail(error);
       await files.remove(path);
       throw error;
     }
@@ -169,38 +181,8 @@ export class SnapshotStore {
   }
 }
 
-/** Distinguishes errors of the source from disk errors. */
-class WatchedSource {
-  failed = false;
-  readonly #chunks: AsyncIterable<Uint8Array>;
-  readonly #check: () => void;
-
-  constructor(chunks: AsyncIterable<Uint8Array>, check: () => void) {
-    this.#chunks = chunks;
-    this.#check = check;
-  }
-
-  async *pieces(): AsyncGenerator<Uint8Array> {
-    let isReading = true;
-    try {
-      for await (const chunk of this.#chunks) {
-        this.#check();
-        isReading = false;
-        yield chunk;
-        isReading = true;
-      }
-    } catch (error) {
-      this.failed = isReading;
-      throw error;
-    }
-  }
-}
-
 /** The chunks of a file. Each iteration opens the file again. */
-function storedPieces(
-  settings: Pick<StoreSettings, 'files' | 'folder' | 'logId'>,
-  name: string,
-): AsyncIterable<Uint8Array> {
+function readChunks(settings: StoreSettings, name: string): AsyncIterable<Uint8Array> {
   const { files, folder, logId } = settings;
   return {
     async *[Symbol.asyncIterator]() {

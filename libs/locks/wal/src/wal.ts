@@ -88,7 +88,6 @@ export class WriteAheadLog implements Wal {
   #buffer = Buffer.allocUnsafeSlow(initialBufferBytes);
   #writing: Promise<void> | null = null;
   #isClosed = false;
-  #lastSyncMs = 0;
   #syncs = 0;
   #writes = 0;
 
@@ -162,14 +161,10 @@ export class WriteAheadLog implements Wal {
   }
 
   stats(): WalStats {
-    const { pool, snapshots, mark, segmentBytes } = this.#deps;
-    const inUse = this.#current === null ? this.#segments : [...this.#segments, this.#current];
-    const inUseBytes = inUse.reduce((sum, segment) => sum + segment.fileBytes, 0);
+    const { pool, snapshots, mark } = this.#deps;
     return {
-      segments: inUse.length,
+      segments: this.#segments.length + (this.#current === null ? 0 : 1),
       spareSegments: pool.spareCount,
-      bytes: inUseBytes + pool.spareCount * segmentBytes,
-      lastSyncMs: this.#lastSyncMs,
       syncs: this.#syncs,
       writes: this.#writes,
       markSyncs: mark.syncs,
@@ -321,10 +316,9 @@ export class WriteAheadLog implements Wal {
           reject(error);
           return;
         }
-        this.#lastSyncMs = performance.now() - begunMs;
         this.#syncs += 1;
         this.#writes += 1;
-        observer.synced?.(this.#lastSyncMs, lengthBytes);
+        observer.synced?.(performance.now() - begunMs, lengthBytes);
         segment.offset += lengthBytes;
         const { number, offset } = segment;
         mark.set(end.sequence, number, offset, end.checksum, (failure) => {
