@@ -17,7 +17,7 @@ import type { Log } from '@windlass/telemetry';
 import { GrpcError, type GrpcStatus, isServerError, toCallStatus } from './grpc-error.ts';
 import type { MethodObserver, ObservedCall } from './observe.ts';
 import { MalformedMessage } from './service-definition.ts';
-import { createUnaryContext } from './unary-context.ts';
+import { CallContext } from './unary-context.ts';
 
 export type AnyHandler = (...parameters: readonly unknown[]) => unknown;
 type Unary = ServerUnaryCall<unknown, unknown>;
@@ -31,7 +31,7 @@ export type AdaptedMethod = {
   readonly kind: 'unary' | 'server_streaming' | 'client_streaming' | 'bidi_streaming';
   readonly handler: AnyHandler;
   /** Serializes the single response of a call. */
-  readonly serialize: (handleSingleResponse: unknown) => Buffer;
+  readonly serialize: (response: unknown) => Buffer;
   readonly observer: MethodObserver;
   readonly handleError: ErrorHandler;
 };
@@ -60,7 +60,7 @@ export function adaptHandler(method: AdaptedMethod): UntypedServiceImplementatio
       return (call: Unary, callback: Callback) => {
         const observed = method.observer.begin(call.metadata);
         observeCancellation(call, observed);
-        const handle = () => handler(requireDecoded(method, call), createUnaryContext(call));
+        const handle = () => handler(requireDecoded(method, call), new CallContext(call));
         handleSingleResponse(method, call, observed, callback, handle);
       };
     case 'client_streaming':

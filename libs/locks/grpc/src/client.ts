@@ -11,14 +11,13 @@ import {
 import type { GenService, GenServiceMethods } from '@bufbuild/protobuf/codegenv2';
 import { type ChannelCredentials, Client, Metadata, type ServiceError } from '@grpc/grpc-js';
 import { currentTraceparent, type Metrics, startSpan } from '@windlass/telemetry';
-import { fromCallStatus } from './grpc-error.ts';
+import { fromCallStatus, getCodeName } from './grpc-error.ts';
 import {
   type ChannelSettings,
   channelOptions,
   defaultGrpcLimits,
   type GrpcLimits,
 } from './limits.ts';
-import { codeName } from './observe.ts';
 import { asBuffer, getMethodPath } from './service-definition.ts';
 
 export type GrpcClientOptions = ChannelSettings & {
@@ -66,7 +65,7 @@ export function grpcClient<Methods extends GenServiceMethods>(
     ['method', 'code'],
   );
   const observe = (method: string, code: number, durationMs: number) =>
-    duration.observe({ method, code: codeName(code) }, durationMs / 1000);
+    duration.observe({ method, code: getCodeName(code) }, durationMs / 1000);
   const calls = Object.fromEntries(
     service.methods
       .filter(({ methodKind }) => methodKind === 'unary')

@@ -33,9 +33,8 @@ export class GrpcError extends Error {
     this.details = options.details ?? [];
   }
 
-  /** The name in grpc-js, such as UNAVAILABLE. */
   get codeName(): string {
-    return codes[this.code] ?? `CODE_${this.code}`;
+    return getCodeName(this.code);
   }
 
   /** The first detail of this type; null if there is none, or it can't be decoded. */
@@ -51,6 +50,11 @@ export class GrpcError extends Error {
     }
     return null;
   }
+}
+
+/** The name in grpc-js, such as UNAVAILABLE. */
+export function getCodeName(code: number): string {
+  return codes[code] ?? `CODE_${code}`;
 }
 
 /** An error with its own codes. Handlers throw it, and toCallStatus() converts it. */
@@ -104,14 +108,9 @@ function encodeDetails({ code, message, details }: GrpcError): Buffer {
 }
 
 /** Converts a received status into an error. Details that can't be decoded are left out. */
-export function fromCallStatus(
-  status: { readonly code: number; readonly details: string; readonly metadata: Metadata },
-  cause?: unknown,
-): GrpcError {
-  return new GrpcError(status.code, status.details, {
-    details: decodeDetails(status.metadata),
-    ...(cause === undefined ? {} : { cause }),
-  });
+export function fromCallStatus(status: GrpcStatus, cause?: unknown): GrpcError {
+  const details = decodeDetails(status.metadata);
+  return new GrpcError(status.code, status.details, { details, cause });
 }
 
 function decodeDetails(metadata: Metadata): readonly Any[] {

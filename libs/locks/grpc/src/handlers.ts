@@ -11,11 +11,7 @@ import type {
 import type { Log } from '@windlass/telemetry';
 import { type AnyHandler, adaptHandler, createErrorHandler } from './adapted-handler.ts';
 import { type CallObserver, unobserved } from './observe.ts';
-import {
-  createResponseSerializer,
-  getMethodPath,
-  serviceDefinition,
-} from './service-definition.ts';
+import { createResponseSerializer, defineMethod, getMethodPath } from './service-definition.ts';
 import type { UnaryContext } from './unary-context.ts';
 
 type Request<Method extends GenServiceMethods[string], Raw> = Raw extends true
@@ -54,8 +50,8 @@ export type ServedService = {
 };
 
 /**
- * Binds handlers to a service. Methods in `raw` receive and return bytes. Raw streams have no
- * metrics here.
+ * Binds handlers to a service. Methods in `raw` receive and return bytes. They must reject malformed
+ * messages themselves. Raw streams have no metrics here.
  *
  * To reject a call, throw a GrpcError, a DomainError or a WindlassError. Any other error is a bug:
  * the caller gets INTERNAL, and the error is logged once.
@@ -69,7 +65,12 @@ export function serve<
   options: { readonly raw?: readonly Raw[] } = {},
 ): ServedService {
   const raw: readonly string[] = options.raw ?? [];
-  const definition = serviceDefinition(service, options);
+  const definition = Object.fromEntries(
+    service.methods.map((each) => [
+      each.localName,
+      defineMethod(each, raw.includes(each.localName)),
+    ]),
+  );
   return {
     service,
     definition,

@@ -2,9 +2,9 @@
  * Observes all calls of a server: duration, log entry (debug) and span. This happens where handlers
  * are called (handlers.ts), because an interceptor of grpc-js would double the cost of a call.
  */
-import { status as codes, type Metadata } from '@grpc/grpc-js';
+import type { Metadata } from '@grpc/grpc-js';
 import { type Log, type Metrics, type Span, startSpan } from '@windlass/telemetry';
-import { isServerError } from './grpc-error.ts';
+import { getCodeName, isServerError } from './grpc-error.ts';
 
 /** Observes the calls of one server. */
 export type CallObserver = (path: string) => MethodObserver;
@@ -45,10 +45,10 @@ export function observeCalls(log: Log, metrics: Metrics): CallObserver {
     const name = method.slice(1);
     const onComplete = (code: number, durationMs: number, span: Span) => {
       inFlight.dec();
-      duration.observe({ method, code: codeName(code) }, durationMs / 1000);
+      duration.observe({ method, code: getCodeName(code) }, durationMs / 1000);
       span.setAttribute('rpc.grpc.status_code', code);
-      span.end(isServerError({ code }) ? new Error(codeName(code)) : undefined);
-      log.debug('grpc_request', { method, code: codeName(code), duration_ms: durationMs });
+      span.end(isServerError({ code }) ? new Error(getCodeName(code)) : undefined);
+      log.debug('grpc_request', { method, code: getCodeName(code), duration_ms: durationMs });
     };
     return {
       begin: (metadata) => {
@@ -71,11 +71,6 @@ export function observeCalls(log: Log, metrics: Metrics): CallObserver {
 }
 
 const attributes = { 'rpc.system': 'grpc' };
-
-/** The name in grpc-js, such as UNAVAILABLE. */
-export function codeName(code: number): string {
-  return codes[code] ?? `CODE_${code}`;
-}
 
 function getTraceparent(metadata: Metadata): string | null {
   const [value] = metadata.get('traceparent');

@@ -32,7 +32,7 @@ export function getPeerIdentity(call: PeerCall): PeerIdentity {
         : {
             commonName: toArray(certificate.subject.CN)[0] ?? '',
             organizations: toArray(certificate.subject.O),
-            names: alternativeNames(certificate.subjectaltname ?? ''),
+            names: parseAlternativeNames(certificate.subjectaltname ?? ''),
             fingerprint: certificate.fingerprint256,
           },
   };
@@ -53,7 +53,7 @@ function toArray(value: string | readonly string[] | undefined): readonly string
 }
 
 /** Parses `DNS:a.example, URI:spiffe://x`. Names with special characters are JSON strings. */
-function alternativeNames(text: string): readonly string[] {
+function parseAlternativeNames(text: string): readonly string[] {
   const names: string[] = [];
   for (const [, plain, quoted] of text.matchAll(
     /(?:^|, )(?:DNS|URI):(?:([^",]+)|("(?:[^"\\]|\\.)*"))/g,

@@ -2,7 +2,7 @@
  * A gRPC server with everything that our servers share: health, reflection, TLS, limits, metrics,
  * traces, errors from the registry, and a graceful shutdown.
  */
-import { Server } from '@grpc/grpc-js';
+import { Server, type ServerCredentials } from '@grpc/grpc-js';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { ServedService } from './handlers.ts';
 import { defaultGrpcLimits, type GrpcLimits, serverOptions } from './limits.ts';
@@ -53,11 +53,9 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
   const stopHealth = addHealth({ server, log, observe }, services);
   if (options.reflection !== false) addReflection({ server, log, observe }, services);
   const { credentials, stop } = serverCredentials(options.tls, log, options.reloadIntervalMs);
-  const port = await bind(
-    server,
-    `${formatHost(options.address)}:${options.port}`,
-    credentials,
-  ).catch((error: unknown) => {
+  const host = options.address.includes(':') ? `[${options.address}]` : options.address;
+  const address = `${host}:${options.port}`;
+  const port = await bind(server, address, credentials).catch((error: unknown) => {
     stop();
     throw error;
   });
@@ -66,20 +64,12 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
     close: (deadlineMs) => {
       stop();
       stopHealth();
-      return shutDown(server, `${formatHost(options.address)}:${port}`, deadlineMs, log);
+      return shutDown(server, `${host}:${port}`, deadlineMs, log);
     },
   };
 }
 
-function formatHost(address: string): string {
-  return address.includes(':') ? `[${address}]` : address;
-}
-
-function bind(
-  server: Server,
-  address: string,
-  credentials: ReturnType<typeof serverCredentials>['credentials'],
-): Promise<number> {
+function bind(server: Server, address: string, credentials: ServerCredentials): Promise<number> {
   const { promise, resolve, reject } = Promise.withResolvers<number>();
   server.bindAsync(address, credentials, (error, port) => {
     if (error === null) resolve(port);

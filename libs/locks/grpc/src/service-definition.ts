@@ -2,20 +2,11 @@
 import {
   create,
   type DescMethod,
-  type DescService,
   fromBinary,
   type MessageInitShape,
   toBinary,
 } from '@bufbuild/protobuf';
 import type { ServiceDefinition } from '@grpc/grpc-js';
-
-export type DefinitionOptions = {
-  /**
-   * Methods (by their local names) whose messages stay bytes in both directions, because they have
-   * their own codec. Their handlers must reject malformed messages themselves.
-   */
-  readonly raw?: readonly string[];
-};
 
 /**
  * Replaces a message that can't be decoded. The server then rejects the call; see
@@ -34,19 +25,8 @@ export function getMethodPath(method: DescMethod): string {
   return `/${method.parent.typeName}/${method.name}`;
 }
 
-export function serviceDefinition(
-  service: DescService,
-  options: DefinitionOptions = {},
-): ServiceDefinition {
-  return Object.fromEntries(
-    service.methods.map((method) => [
-      method.localName,
-      methodDefinition(method, options.raw?.includes(method.localName) ?? false),
-    ]),
-  );
-}
-
-function methodDefinition(method: DescMethod, isRaw: boolean): ServiceDefinition[string] {
+/** @param isRaw its messages stay bytes in both directions */
+export function defineMethod(method: DescMethod, isRaw: boolean): ServiceDefinition[string] {
   const { input, output, methodKind } = method;
   const isStreaming = methodKind === 'server_streaming' || methodKind === 'bidi_streaming';
   return {
@@ -54,9 +34,9 @@ function methodDefinition(method: DescMethod, isRaw: boolean): ServiceDefinition
     requestStream: methodKind === 'client_streaming' || methodKind === 'bidi_streaming',
     responseStream: isStreaming,
     requestSerialize: isRaw ? asBuffer : (value) => asBuffer(toBinary(input, create(input, value))),
-    requestDeserialize: isRaw ? asIs : (bytes) => tryDecode(() => fromBinary(input, bytes)),
+    requestDeserialize: isRaw ? asBuffer : (bytes) => tryDecode(() => fromBinary(input, bytes)),
     responseSerialize: isStreaming ? createResponseSerializer(method, isRaw) : asBuffer,
-    responseDeserialize: isRaw ? asIs : (bytes) => fromBinary(output, bytes),
+    responseDeserialize: isRaw ? asBuffer : (bytes) => fromBinary(output, bytes),
   };
 }
 
@@ -86,10 +66,6 @@ export function tryDecode(read: () => unknown): unknown {
     // grpc-js would return INTERNAL, although the client has made the mistake.
     return new MalformedMessage(error instanceof Error ? error.message : String(error));
   }
-}
-
-function asIs(bytes: Buffer): Buffer {
-  return bytes;
 }
 
 /** Creates a view of the same memory, because grpc-js needs a Buffer. Nothing is copied. */

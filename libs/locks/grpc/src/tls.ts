@@ -164,7 +164,7 @@ class RenewedCertificates implements experimental.CertificateProvider {
   }
 
   #notifyCa(listener: experimental.CaCertificateUpdateListener): void {
-    listener({ caCertificate: this.#options.ca ?? systemAuthorities() });
+    listener({ caCertificate: this.#options.ca ?? readSystemAuthorities() });
   }
 
   #notifyIdentity(listener: experimental.IdentityCertificateUpdateListener): void {
@@ -174,7 +174,7 @@ class RenewedCertificates implements experimental.CertificateProvider {
 }
 
 /** grpc-js ignores updates without authorities. */
-function systemAuthorities(): Buffer {
+function readSystemAuthorities(): Buffer {
   return Buffer.from(getCACertificates('default').join('\n'));
 }
 

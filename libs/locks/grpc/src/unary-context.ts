@@ -14,12 +14,8 @@ export type UnaryContext = {
   peer(): PeerIdentity;
 };
 
-export function createUnaryContext(call: ServerUnaryCall<unknown, unknown>): UnaryContext {
-  return new CallContext(call);
-}
-
 /** A class, because an object with a getter and closures takes ten times as long to create. */
-class CallContext implements UnaryContext {
+export class CallContext implements UnaryContext {
   readonly metadata: Metadata;
   readonly #call: ServerUnaryCall<unknown, unknown>;
   #controller: AbortController | null = null;
