@@ -1,5 +1,5 @@
 /** Accepting requests: POST on our API, against a bare Fastify route that inserts one row. */
-import { Pool } from 'pg';
+import type { Pool } from 'pg';
 import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad, type LoadOutcome } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
@@ -13,52 +13,46 @@ const rounds = 3;
 const poolMax = 10;
 
 export async function benchAccept(): Promise<void> {
-  const platform = await startPlatform();
-  const bare = await startBareRoute(platform.databaseUrl, poolMax);
-  const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
-  try {
-    // Accepting a request doesn't need these processes. Stopping them frees CPU for both sides.
-    await platform.stopControllers();
-    const api = await platform.startApp('api', {
-      DATABASE_POOL_MAX: String(poolMax),
-      QUOTA_DEPLOYMENTS_MAX: '0',
-      QUOTA_REPLICAS_MAX: '0',
-      RATE_LIMIT_MAX: '0',
-    });
-    const outcomes: { ours: LoadOutcome; peer: LoadOutcome }[] = [];
-    for (let round = 0; round <= rounds; round += 1) {
-      const peer = await httpLoad(bare.url, count, inFlight, (index) => ({
-        ...buildCreateRequest(`bare-${round}-${index}`),
-        path: '/create',
-      }));
-      const ours = await httpLoad(api.url, count, inFlight, (index) =>
-        buildCreateRequest(`accept-${round}-${index}`),
-      );
-      // The first round is the warm-up.
-      if (round > 0) outcomes.push({ ours, peer });
-    }
-    await checkRows(database, (rounds + 1) * count);
-    const rate = (side: 'ours' | 'peer') =>
-      percentile(
-        outcomes.map((outcome) => count / outcome[side].seconds),
-        0.5,
-      );
-    const rows = (['ours', 'peer'] as const).map((side) => {
-      const latencies = outcomes.flatMap((outcome) => outcome[side].latenciesMs);
-      return {
-        side,
-        perSecond: rate(side),
-        p50Ms: percentile(latencies, 0.5),
-        p99Ms: percentile(latencies, 0.99),
-      };
-    });
-    printTable(`POSTs with ${inFlight} in flight, median of ${rounds} rounds of ${count}`, rows);
-    printResult({ name: 'accept', ours: rate('ours'), peer: rate('peer') });
-  } finally {
-    bare.kill();
-    await database.end();
-    await platform.stop();
+  await using platform = await startPlatform();
+  using bare = await startBareRoute(platform.databaseUrl, poolMax);
+  const { database } = platform;
+  // Accepting a request doesn't need these processes. Stopping them frees CPU for both sides.
+  await platform.stopControllers();
+  const api = await platform.startApp('api', {
+    DATABASE_POOL_MAX: String(poolMax),
+    QUOTA_DEPLOYMENTS_MAX: '0',
+    QUOTA_REPLICAS_MAX: '0',
+    RATE_LIMIT_MAX: '0',
+  });
+  const outcomes: { ours: LoadOutcome; peer: LoadOutcome }[] = [];
+  for (let round = 0; round <= rounds; round += 1) {
+    const peer = await httpLoad(bare.url, count, inFlight, (index) => ({
+      ...buildCreateRequest(`bare-${round}-${index}`),
+      path: '/create',
+    }));
+    const ours = await httpLoad(api.url, count, inFlight, (index) =>
+      buildCreateRequest(`accept-${round}-${index}`),
+    );
+    // The first round is the warm-up.
+    if (round > 0) outcomes.push({ ours, peer });
   }
+  await checkRows(database, (rounds + 1) * count);
+  const rate = (side: 'ours' | 'peer') =>
+    percentile(
+      outcomes.map((outcome) => count / outcome[side].seconds),
+      0.5,
+    );
+  const rows = (['ours', 'peer'] as const).map((side) => {
+    const latencies = outcomes.flatMap((outcome) => outcome[side].latenciesMs);
+    return {
+      side,
+      perSecond: rate(side),
+      p50Ms: percentile(latencies, 0.5),
+      p99Ms: percentile(latencies, 0.99),
+    };
+  });
+  printTable(`POSTs with ${inFlight} in flight, median of ${rounds} rounds of ${count}`, rows);
+  printResult({ name: 'accept', ours: rate('ours'), peer: rate('peer') });
 }
 
 /** Checks that both sides did the work: each response needs a row. */

@@ -20,18 +20,14 @@ const filledText = 'Control plane';
 
 export async function benchConsole(): Promise<void> {
   const executablePath = required(findChromium(), 'Chromium on the PATH, or in CHROMIUM');
-  const platform = await startPlatform();
-  try {
-    const { url } = await platform.startApp('single-pod', { ADMIN_USERS: 'admin' });
-    await using browser = await chromium.launch({ executablePath });
-    const rows = [];
-    for (let count = 0; count < loads; count += 1) rows.push(await load(browser, url));
-    printTable('Loading the overview at 10 Mbit/s with 4× CPU throttling', rows);
-    const times = rows.map(({ filledMs }) => filledMs);
-    printResult({ name: 'console.load', ours: percentile(times, 0.5), peer: null });
-  } finally {
-    await platform.stop();
-  }
+  await using platform = await startPlatform();
+  const { url } = await platform.startApp('single-pod', { ADMIN_USERS: 'admin' });
+  await using browser = await chromium.launch({ executablePath });
+  const rows = [];
+  for (let count = 0; count < loads; count += 1) rows.push(await load(browser, url));
+  printTable('Loading the overview at 10 Mbit/s with 4× CPU throttling', rows);
+  const times = rows.map(({ filledMs }) => filledMs);
+  printResult({ name: 'console.load', ours: percentile(times, 0.5), peer: null });
 }
 
 async function load(browser: Browser, url: string) {

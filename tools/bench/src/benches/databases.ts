@@ -27,12 +27,8 @@ export async function benchDatabases(argv: readonly string[]): Promise<void> {
   for (const part of options.value.parts) {
     console.log(`\n${part}: the load average is ${loadavg()[0]?.toFixed(1)}`);
     // New servers for each part, so that no part is affected by the memory of earlier ones.
-    const platform = await startPlatform();
-    try {
-      await measure(platform, part, options.value);
-    } finally {
-      await platform.stop();
-    }
+    await using platform = await startPlatform();
+    await measure(platform, part, options.value);
   }
 }
 

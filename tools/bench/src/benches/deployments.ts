@@ -7,7 +7,7 @@
  */
 import { toDeployment } from '@windlass/deployment-model';
 import { eventually } from '@windlass/testkit';
-import { Pool } from 'pg';
+import type { Pool } from 'pg';
 import { runBareApply } from '../parts/bare-apply.ts';
 import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
 import { buildCreateRequest } from '../parts/create-request.ts';
@@ -24,48 +24,43 @@ const latencySamples = 100;
 
 export async function benchDeployments(): Promise<void> {
   const program = await buildPeer('bareapply');
-  const platform = await startPlatform();
-  const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
-  try {
-    await platform.stopControllers();
-    const api = await platform.startApp('api', unlimited);
-    await platform.startApp('watcher');
-    const worker = await platform.startApp('worker');
-    const bare = () => measureBareRate(program, platform);
+  await using platform = await startPlatform();
+  const { database } = platform;
+  await platform.stopControllers();
+  const api = await platform.startApp('api', unlimited);
+  await platform.startApp('watcher');
+  const worker = await platform.startApp('worker');
+  const bare = () => measureBareRate(program, platform);
 
-    await bare();
-    const idle = await measureIdleLatency(api.url, database);
-    const before = await bare();
-    const burst = await drain(api.url, database, 'burst', async () => undefined);
-    const between = await bare();
-    await worker.stop();
-    const backlog = await drain(api.url, database, 'backlog', async () => {
-      await platform.startApp('worker');
-    });
-    const after = await bare();
+  await bare();
+  const idle = await measureIdleLatency(api.url, database);
+  const before = await bare();
+  const burst = await drain(api.url, database, 'burst', async () => undefined);
+  const between = await bare();
+  await worker.stop();
+  const backlog = await drain(api.url, database, 'backlog', async () => {
+    await platform.startApp('worker');
+  });
+  const after = await bare();
 
-    printTable('Deployments applied per second (16 applies in flight)', [
-      { what: 'bare loop before', perSecond: before.rate, p50Ms: before.p50Ms },
-      { what: `burst of ${burstCount}, POST to SUCCESS`, perSecond: burst, p50Ms: '' },
-      { what: 'bare loop between', perSecond: between.rate, p50Ms: between.p50Ms },
-      { what: `backlog of ${burstCount}`, perSecond: backlog, p50Ms: '' },
-      { what: 'bare loop after', perSecond: after.rate, p50Ms: after.p50Ms },
-    ]);
-    printTable('One request on an idle system, POST sent to SUCCESS recorded', [
-      { what: 'p50 ms', ours: idle.p50Ms, applyAloneMs: idle.aloneMs },
-    ]);
-    const idlePeer = { name: 'deployments.idle-ms', ours: idle.p50Ms, peer: idle.aloneMs };
-    printResult(idlePeer);
-    printResult({
-      name: 'deployments.backlog',
-      ours: backlog,
-      peer: (between.rate + after.rate) / 2,
-    });
-    printResult({ name: 'deployments.burst', ours: burst, peer: (before.rate + between.rate) / 2 });
-  } finally {
-    await database.end();
-    await platform.stop();
-  }
+  printTable('Deployments applied per second (16 applies in flight)', [
+    { what: 'bare loop before', perSecond: before.rate, p50Ms: before.p50Ms },
+    { what: `burst of ${burstCount}, POST to SUCCESS`, perSecond: burst, p50Ms: '' },
+    { what: 'bare loop between', perSecond: between.rate, p50Ms: between.p50Ms },
+    { what: `backlog of ${burstCount}`, perSecond: backlog, p50Ms: '' },
+    { what: 'bare loop after', perSecond: after.rate, p50Ms: after.p50Ms },
+  ]);
+  printTable('One request on an idle system, POST sent to SUCCESS recorded', [
+    { what: 'p50 ms', ours: idle.p50Ms, applyAloneMs: idle.aloneMs },
+  ]);
+  const idlePeer = { name: 'deployments.idle-ms', ours: idle.p50Ms, peer: idle.aloneMs };
+  printResult(idlePeer);
+  printResult({
+    name: 'deployments.backlog',
+    ours: backlog,
+    peer: (between.rate + after.rate) / 2,
+  });
+  printResult({ name: 'deployments.burst', ours: burst, peer: (before.rate + between.rate) / 2 });
 
   async function measureIdleLatency(url: string, pool: Pool) {
     const totals: number[] = [];

@@ -50,13 +50,9 @@ export async function benchFailover(argv: readonly string[]): Promise<void> {
   const [seconds = 0] = numbers.seconds;
   await using cluster = await startLockmgr({ nodes: 3 });
   await using client = createLockClient({ addresses: cluster.addresses });
-  const grants = watchGrants(client);
-  try {
-    for (const part of parts) {
-      await partRuns[part]({ cluster, grants, rounds, lastsMs: seconds * 1_000 });
-    }
-  } finally {
-    await grants.stop();
+  await using grants = watchGrants(client);
+  for (const part of parts) {
+    await partRuns[part]({ cluster, grants, rounds, lastsMs: seconds * 1_000 });
   }
 }
 

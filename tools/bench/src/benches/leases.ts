@@ -4,11 +4,10 @@
  * with stand-ins for Kinesis and DynamoDB. The peer is a loop of GetRecords without leases and
  * fencing, in the same run. Results of KCL are printed next to it.
  */
-import { unreachable } from '@windlass/base';
 import { type Drained, measureDrain } from '../leases/drain.ts';
 import { type LeaseOptions, type LeasePart, parseLeaseOptions } from '../leases/lease-options.ts';
 import { measureBalance, measureKill, measureTerm } from '../leases/moves.ts';
-import { type LeaseStack, startLeaseStack } from '../leases/stack.ts';
+import { startLeaseStack } from '../leases/stack.ts';
 import { measureSteady } from '../leases/steady.ts';
 import { imageProgram } from '../parts/image.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
@@ -31,6 +30,8 @@ const kclFigures: readonly Row[] = [
   { what: 'drain of 1,000,000 records of 200 bytes into a counter', KCL: '191,000/s, 2.3 GiB' },
 ];
 
+const moveParts = { balance: measureBalance, kill: measureKill, term: measureTerm };
+
 type Measured = {
   drained: Drained | null;
   readonly steady: Row[];
@@ -49,7 +50,12 @@ export async function benchLeases(argv: readonly string[]): Promise<void> {
   const measured: Measured = { drained: null, steady: [], moves: [] };
   for (const part of options.value.parts) {
     const counts = options.value.shardCounts.slice(0, part === 'drain' ? 1 : undefined);
-    for (const shards of counts) await measure(part, shards, options.value, measured);
+    for (const shards of counts) {
+      const startedMs = performance.now();
+      await measure(part, shards, options.value, measured);
+      const seconds = Math.round((performance.now() - startedMs) / 1_000);
+      console.log(`${part}, ${shards} shards: measured in ${seconds} s`);
+    }
   }
   const { drained, moves, steady } = measured;
   if (drained !== null) printTable('Leases: draining a backlog', drained.rows);
@@ -62,47 +68,9 @@ export async function benchLeases(argv: readonly string[]): Promise<void> {
 }
 
 /** New servers for each part, so that no part is affected by the memory of earlier ones. */
-async function measure(
-  part: LeasePart,
-  shards: number,
-  options: LeaseOptions,
-  into: Measured,
-): Promise<void> {
-  const startedMs = performance.now();
-  const stack = await startLeaseStack();
-  try {
-    await measureOn(stack, part, shards, options, into);
-  } finally {
-    await stack.stop();
-  }
-  const seconds = Math.round((performance.now() - startedMs) / 1_000);
-  console.log(`${part}, ${shards} shards: measured in ${seconds} s`);
-}
-
-async function measureOn(
-  stack: LeaseStack,
-  part: LeasePart,
-  shards: number,
-  options: LeaseOptions,
-  into: Measured,
-): Promise<void> {
-  switch (part) {
-    case 'drain':
-      into.drained = await measureDrain(stack, shards, options);
-      return;
-    case 'steady':
-      into.steady.push(await measureSteady(stack, shards, options));
-      return;
-    case 'balance':
-      into.moves.push(...(await measureBalance(stack, shards, options)));
-      return;
-    case 'kill':
-      into.moves.push(...(await measureKill(stack, shards, options)));
-      return;
-    case 'term':
-      into.moves.push(...(await measureTerm(stack, shards, options)));
-      return;
-    default:
-      unreachable(part);
-  }
+async function measure(part: LeasePart, shards: number, options: LeaseOptions, into: Measured) {
+  await using stack = await startLeaseStack();
+  if (part === 'drain') into.drained = await measureDrain(stack, shards, options);
+  else if (part === 'steady') into.steady.push(await measureSteady(stack, shards, options));
+  else into.moves.push(...(await moveParts[part](stack, shards, options)));
 }

@@ -1,6 +1,6 @@
 /** Lists over 10,000 deployments of 200 teams, against a bare Fastify route with one query. */
 import { eventually } from '@windlass/testkit';
-import { Pool } from 'pg';
+import type { Pool } from 'pg';
 import { readBenchOptions } from '../parts/bench-options.ts';
 import { buildCreateRequest } from '../parts/create-request.ts';
 import { type HttpRequest, httpLoad, type LoadOutcome } from '../parts/http-load.ts';
@@ -49,43 +49,37 @@ export async function benchLists(argv: readonly string[]): Promise<void> {
   if (!read.ok) throw new Error(read.error.join('\n'));
   const [calls = 0] = read.value.numbers.calls;
   const [clients = 0] = read.value.numbers.clients;
-  const platform = await startPlatform();
-  const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
-  const bare = await startBareRoute(platform.databaseUrl, poolMax);
-  try {
-    await platform.stopControllers();
-    await database.query(teamRows);
-    const api = await platform.startApp('api', {
-      ...unlimited,
-      DATABASE_POOL_MAX: String(poolMax),
-      ADMIN_USERS: 'admin',
-    });
-    await fill(api.url, database);
-    const measure = async (list: string, caller: string, url: string, build: RequestFactory) => {
-      await checkPage(url, build(0));
-      return { list, caller, ...(await measureWarm(url, calls, clients, build)) };
-    };
-    const peer = await measure('deployments', 'peer', bare.url, (index) =>
-      get('admin', `/list?namespace=${getTeam(index)}`),
-    );
-    const rows = [];
-    for (const list of read.value.parts.filter((part) => part !== 'filters')) {
-      for (const [caller, build] of Object.entries(getCallers(list))) {
-        rows.push(await measure(list, caller, api.url, build));
-      }
+  await using platform = await startPlatform();
+  const { database } = platform;
+  using bare = await startBareRoute(platform.databaseUrl, poolMax);
+  await platform.stopControllers();
+  await database.query(teamRows);
+  const api = await platform.startApp('api', {
+    ...unlimited,
+    DATABASE_POOL_MAX: String(poolMax),
+    ADMIN_USERS: 'admin',
+  });
+  await fill(api.url, database);
+  const measure = async (list: string, caller: string, url: string, build: RequestFactory) => {
+    await checkPage(url, build(0));
+    return { list, caller, ...(await measureWarm(url, calls, clients, build)) };
+  };
+  const peer = await measure('deployments', 'peer', bare.url, (index) =>
+    get('admin', `/list?namespace=${getTeam(index)}`),
+  );
+  const rows = [];
+  for (const list of read.value.parts.filter((part) => part !== 'filters')) {
+    for (const [caller, build] of Object.entries(getCallers(list))) {
+      rows.push(await measure(list, caller, api.url, build));
     }
-    printTable(`Pages of 50 with ${clients} in flight, ${calls} requests each`, [peer, ...rows]);
-    if (read.value.parts.includes('filters')) {
-      await measureFilters(api.url, Math.ceil(calls / filterRequestsDivisor), clients);
-    }
-    if (rows.length === 0) return;
-    const slowestMs = Math.max(...rows.map(({ p99Ms }) => p99Ms));
-    printResult({ name: 'lists.p99Ms', ours: slowestMs, peer: peer.p99Ms });
-  } finally {
-    bare.kill();
-    await database.end();
-    await platform.stop();
   }
+  printTable(`Pages of 50 with ${clients} in flight, ${calls} requests each`, [peer, ...rows]);
+  if (read.value.parts.includes('filters')) {
+    await measureFilters(api.url, Math.ceil(calls / filterRequestsDivisor), clients);
+  }
+  if (rows.length === 0) return;
+  const slowestMs = Math.max(...rows.map(({ p99Ms }) => p99Ms));
+  printResult({ name: 'lists.p99Ms', ours: slowestMs, peer: peer.p99Ms });
 }
 
 type RequestFactory = (index: number) => HttpRequest;

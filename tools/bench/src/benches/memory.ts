@@ -7,7 +7,6 @@
  * generation after it has grown by gigabytes, so RSS would show nothing useful.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Pool } from 'pg';
 import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { processMemory } from '../parts/process-usage.ts';
@@ -20,33 +19,28 @@ const sampleEveryMs = 1_000;
 const boundedHeap = { NODE_OPTIONS: '--max-old-space-size=128' };
 
 export async function benchMemory(): Promise<void> {
-  const platform = await startPlatform();
-  const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
-  try {
-    await platform.stopControllers();
-    const api = await platform.startApp('api', { ...unlimited, ...boundedHeap });
-    await platform.startApp('watcher');
-    const worker = await platform.startApp('worker', boundedHeap);
-    const rounds: PeakMemory[] = [];
-    for (let round = 1; round <= bursts; round += 1) {
-      const prefix = `memory-${round}`;
-      const burst = async () => {
-        await acceptBurst(api.url, prefix, burstCount);
-        await untilSucceeded(database, prefix, burstCount);
-      };
-      rounds.push(await measurePeakMemory(burst, api.pid, worker.pid));
-    }
-    printTable(
-      `Highest resident memory in MiB during a burst of ${burstCount} creations`,
-      rounds.map((highest, index) => ({ burst: index + 1, ...highest })),
-    );
-    for (const app of ['api', 'worker'] as const) {
-      const [second, last] = [rounds[1]?.[app] ?? 0, rounds.at(-1)?.[app] ?? 0];
-      printResult({ name: `memory.${app}`, ours: last, peer: second });
-    }
-  } finally {
-    await database.end();
-    await platform.stop();
+  await using platform = await startPlatform();
+  const { database } = platform;
+  await platform.stopControllers();
+  const api = await platform.startApp('api', { ...unlimited, ...boundedHeap });
+  await platform.startApp('watcher');
+  const worker = await platform.startApp('worker', boundedHeap);
+  const rounds: PeakMemory[] = [];
+  for (let round = 1; round <= bursts; round += 1) {
+    const prefix = `memory-${round}`;
+    const burst = async () => {
+      await acceptBurst(api.url, prefix, burstCount);
+      await untilSucceeded(database, prefix, burstCount);
+    };
+    rounds.push(await measurePeakMemory(burst, api.pid, worker.pid));
+  }
+  printTable(
+    `Highest resident memory in MiB during a burst of ${burstCount} creations`,
+    rounds.map((highest, index) => ({ burst: index + 1, ...highest })),
+  );
+  for (const app of ['api', 'worker'] as const) {
+    const [second, last] = [rounds[1]?.[app] ?? 0, rounds.at(-1)?.[app] ?? 0];
+    printResult({ name: `memory.${app}`, ours: last, peer: second });
   }
 }
 

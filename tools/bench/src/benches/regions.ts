@@ -84,19 +84,15 @@ async function measurePairs(endpoints: readonly string[], program: LockProgram):
 
 async function benchLost({ addresses, leading }: LockmgrRegions, rounds: number): Promise<void> {
   await using client = createLockClient({ addresses, scope: 'global' });
-  const grants = watchGrants(client);
-  try {
-    const figures = await measureGaps(grants, {
-      rounds,
-      leading: async () => (await leading()).nodes,
-      how: 'kill',
-      settleMs,
-    });
-    printTable('Time without a grant after the leading region is killed (ms)', [
-      { rounds, ...figures },
-    ]);
-    printResult({ name: 'regions.lost.p99Ms', ours: figures.p99, peer: null });
-  } finally {
-    await grants.stop();
-  }
+  await using grants = watchGrants(client);
+  const figures = await measureGaps(grants, {
+    rounds,
+    leading: async () => (await leading()).nodes,
+    how: 'kill',
+    settleMs,
+  });
+  printTable('Time without a grant after the leading region is killed (ms)', [
+    { rounds, ...figures },
+  ]);
+  printResult({ name: 'regions.lost.p99Ms', ours: figures.p99, peer: null });
 }

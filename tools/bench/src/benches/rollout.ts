@@ -22,68 +22,64 @@ const sides = ['windlass', 'helm', 'kubectl'] as const;
 
 export async function benchRollout(): Promise<void> {
   const folder = temporaryFolder();
+  using _cleanup = { [Symbol.dispose]: folder.remove };
   const windlass = await installCli(folder.path);
-  const platform = await startPlatform();
-  try {
-    const api = await platform.startApp('api');
-    await platform.startApp('worker');
-    await platform.startApp('watcher');
-    const env = {
-      ...plainEnv(),
-      HOME: folder.path,
-      // Users don't set it.
-      NODE_COMPILE_CACHE: undefined,
-      KUBECONFIG: platform.kubeconfigPath,
-      WINDLASS_URL: api.url,
-      WINDLASS_USER: 'bench',
-    };
-    const servers = locateServers();
-    const kubectl = (line: string, input = '') =>
-      succeed(servers.path('kubectl'), line.split(' '), { env, input });
-    const chart = writeChart(folder.path);
-    const helm = (verb: string, image: string) =>
-      succeed(servers.path('helm'), [verb, 'helm', chart, `--set=image=${image}`, '--wait'], {
-        env,
-      });
-    const change = {
-      windlass: (image: string) =>
-        succeed(windlass, ['deploy', 'windlass', '--image', image], { env }),
-      helm: (image: string) => helm('upgrade', image),
-      kubectl: async (image: string) => {
-        await kubectl(`set image deployment/kubectl app=${image}`);
-        await kubectl('rollout status deployment/kubectl');
-      },
-    };
+  await using platform = await startPlatform();
+  const api = await platform.startApp('api');
+  await platform.startApp('worker');
+  await platform.startApp('watcher');
+  const env = {
+    ...plainEnv(),
+    HOME: folder.path,
+    // Users don't set it.
+    NODE_COMPILE_CACHE: undefined,
+    KUBECONFIG: platform.kubeconfigPath,
+    WINDLASS_URL: api.url,
+    WINDLASS_USER: 'bench',
+  };
+  const servers = locateServers();
+  const kubectl = (line: string, input = '') =>
+    succeed(servers.path('kubectl'), line.split(' '), { env, input });
+  const chart = writeChart(folder.path);
+  const helm = (verb: string, image: string) =>
+    succeed(servers.path('helm'), [verb, 'helm', chart, `--set=image=${image}`, '--wait'], {
+      env,
+    });
+  const change = {
+    windlass: (image: string) =>
+      succeed(windlass, ['deploy', 'windlass', '--image', image], { env }),
+    helm: (image: string) => helm('upgrade', image),
+    kubectl: async (image: string) => {
+      await kubectl(`set image deployment/kubectl app=${image}`);
+      await kubectl('rollout status deployment/kubectl');
+    },
+  };
 
-    const spec = { deployment: 'windlass', image: firstImage, readinessProbe };
-    await succeed(windlass, ['apply', '-f', '-'], { env, input: JSON.stringify(spec) });
-    await helm('install', firstImage);
-    await kubectl('apply -f -', manifest('kubectl', firstImage));
-    await kubectl('rollout status deployment/kubectl');
+  const spec = { deployment: 'windlass', image: firstImage, readinessProbe };
+  await succeed(windlass, ['apply', '-f', '-'], { env, input: JSON.stringify(spec) });
+  await helm('install', firstImage);
+  await kubectl('apply -f -', manifest('kubectl', firstImage));
+  await kubectl('rollout status deployment/kubectl');
 
-    const times = { windlass: [] as number[], helm: [] as number[], kubectl: [] as number[] };
-    for (let round = 0; round <= rounds; round += 1) {
-      const image = `shop/web:${round + 1}`;
-      for (const side of sides) {
-        const startMs = performance.now();
-        await change[side](image);
-        // The first round is the warm-up.
-        if (round > 0) times[side].push(performance.now() - startMs);
-        const found = await kubectl(`get deployment ${side} -o jsonpath=${rolloutState}`);
-        if (found !== `${image},1,1,1`) throw new Error(`${side} finished too early: ${found}`);
-      }
+  const times = { windlass: [] as number[], helm: [] as number[], kubectl: [] as number[] };
+  for (let round = 0; round <= rounds; round += 1) {
+    const image = `shop/web:${round + 1}`;
+    for (const side of sides) {
+      const startMs = performance.now();
+      await change[side](image);
+      // The first round is the warm-up.
+      if (round > 0) times[side].push(performance.now() - startMs);
+      const found = await kubectl(`get deployment ${side} -o jsonpath=${rolloutState}`);
+      if (found !== `${image},1,1,1`) throw new Error(`${side} finished too early: ${found}`);
     }
-    const median = (side: (typeof sides)[number]) => percentile(times[side], 0.5);
-    printTable(
-      `One image change, ${rounds} alternating rounds`,
-      sides.map((side) => ({ side, p50Ms: median(side), maxMs: Math.max(...times[side]) })),
-    );
-    printResult({ name: 'rollout.kubectl', ours: median('windlass'), peer: median('kubectl') });
-    printResult({ name: 'rollout', ours: median('windlass'), peer: median('helm') });
-  } finally {
-    await platform.stop();
-    folder.remove();
   }
+  const median = (side: (typeof sides)[number]) => percentile(times[side], 0.5);
+  printTable(
+    `One image change, ${rounds} alternating rounds`,
+    sides.map((side) => ({ side, p50Ms: median(side), maxMs: Math.max(...times[side]) })),
+  );
+  printResult({ name: 'rollout.kubectl', ours: median('windlass'), peer: median('kubectl') });
+  printResult({ name: 'rollout', ours: median('windlass'), peer: median('helm') });
 }
 
 /** As users get it. Returns the path of the command. */

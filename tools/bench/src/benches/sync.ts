@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connectKube, deployments, listAndWatch } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
-import { Pool } from 'pg';
+import type { Pool } from 'pg';
 import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad } from '../parts/http-load.ts';
 import { percentile } from '../parts/percentile.ts';
@@ -22,8 +22,8 @@ const deadlineMs = 60_000;
 type Seen = { readonly watchMs: number; rowMs: number | null };
 
 export async function benchSync(): Promise<void> {
-  const platform = await startPlatform();
-  const database = new Pool({ connectionString: platform.databaseUrl, max: 2 });
+  await using platform = await startPlatform();
+  const { database } = platform;
   const stop = new AbortController();
   const log = createLog({ app: 'bench', level: 'warn', format: 'text' });
   const kube = await connectKube({
@@ -90,8 +90,6 @@ export async function benchSync(): Promise<void> {
   } finally {
     stop.abort();
     kube.close();
-    await database.end();
-    await platform.stop();
   }
 }
 

@@ -1,6 +1,6 @@
 /** One process or four: the memory of each while idle, and how fast they apply deployments. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Pool } from 'pg';
+import type { Pool } from 'pg';
 import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
 import type { AppName, Platform, RunningApp } from '../parts/platform.ts';
 import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
@@ -42,7 +42,7 @@ type Burst = { readonly perSecond: number; readonly cpuMs: number };
 /** @param count requests per burst; there are four bursts */
 export async function measureDeployments(platform: Platform, count: number): Promise<void> {
   await platform.stopControllers();
-  const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
+  const { database } = platform;
   const rows: Row[] = [];
   const rates = { single: [] as number[], separate: [] as number[] };
   const measure = async (mode: keyof typeof rates, names: readonly AppName[]) => {
@@ -51,13 +51,9 @@ export async function measureDeployments(platform: Platform, count: number): Pro
     rates[mode].push(burst.perSecond);
     rows.push({ what: names.join(' + '), ...burst });
   };
-  try {
-    for (let round = 0; round < roundsPerVariant; round += 1) {
-      await measure('single', ['single-pod']);
-      await measure('separate', ['api', 'worker', 'watcher']);
-    }
-  } finally {
-    await database.end();
+  for (let round = 0; round < roundsPerVariant; round += 1) {
+    await measure('single', ['single-pod']);
+    await measure('separate', ['api', 'worker', 'watcher']);
   }
   printTable(`Deployments per second, ${count} from the first POST to the last SUCCESS`, rows);
   const [ours, peer] = [

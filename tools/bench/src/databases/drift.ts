@@ -11,7 +11,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findObject, type KubeClient } from '@windlass/kube';
 import { eventually, plainEnv } from '@windlass/testkit';
-import { Pool } from 'pg';
 import { watchEventLoopLag } from '../parts/event-loop-lag.ts';
 import { imageProgram } from '../parts/image.ts';
 import { readMetric } from '../parts/metrics.ts';
@@ -44,14 +43,13 @@ type Cost = {
 
 export async function measureDrift(platform: Platform, counts: readonly number[]): Promise<void> {
   const kube = await openCluster(platform);
-  const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
   const rows: Row[] = [];
   const seconds: number[] = [];
   try {
     const original = await makeOriginal(platform, kube);
     let present = 0;
     for (const count of counts) {
-      await addDatabases(kube, database, original, present, count);
+      await addDatabases(kube, platform.database, original, present, count);
       present = count;
       const dryRunSeconds = await timeDryRun(platform, countEdited(count));
       const leading = await measureLeader(platform);
@@ -66,7 +64,6 @@ export async function measureDrift(platform: Platform, counts: readonly number[]
     }
   } finally {
     kube.close();
-    await database.end();
   }
 }
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
-import { Pool } from 'pg';
+import type { Pool } from 'pg';
 import { percentile } from '../parts/percentile.ts';
 import type { Platform, RunningApp } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
@@ -16,7 +16,7 @@ const settleMs = 1_000;
 type Leader = { readonly term: string; readonly instance_id: string | null };
 
 export async function measureTakeover(platform: Platform, rounds: number): Promise<void> {
-  const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
+  const { database } = platform;
   const pods = new Map<string, RunningApp>();
   const start = async (name: string) => {
     const pod = await platform.startApp('single-pod', { HOSTNAME: name });
@@ -40,23 +40,19 @@ export async function measureTakeover(platform: Platform, rounds: number): Promi
     await start(name ?? '');
     return takenMs;
   };
-  try {
-    for (const name of podNames) await start(name);
-    const killed: number[] = [];
-    const stopped: number[] = [];
-    for (let round = 0; round < rounds; round += 1) {
-      killed.push(await timeOne('kill'));
-      stopped.push(await timeOne('stop'));
-    }
-    printTable('Reconciler failover to the other pod (milliseconds)', [
-      toRow('leader killed (SIGKILL)', killed),
-      toRow('leader stopped (SIGTERM)', stopped),
-    ]);
-    printResult({ name: 'databases.killed-max-ms', ours: Math.max(...killed), peer: null });
-    printResult({ name: 'databases.ended-max-ms', ours: Math.max(...stopped), peer: null });
-  } finally {
-    await database.end();
+  for (const name of podNames) await start(name);
+  const killed: number[] = [];
+  const stopped: number[] = [];
+  for (let round = 0; round < rounds; round += 1) {
+    killed.push(await timeOne('kill'));
+    stopped.push(await timeOne('stop'));
   }
+  printTable('Reconciler failover to the other pod (milliseconds)', [
+    toRow('leader killed (SIGKILL)', killed),
+    toRow('leader stopped (SIGTERM)', stopped),
+  ]);
+  printResult({ name: 'databases.killed-max-ms', ours: Math.max(...killed), peer: null });
+  printResult({ name: 'databases.ended-max-ms', ours: Math.max(...stopped), peer: null });
 }
 
 /** The row that fences all writes of a leader. A new leader increases its term. */

@@ -5,12 +5,11 @@ import { repository } from '../parts/image.ts';
 
 const startDeadlineMs = 60_000;
 
-export type Backlog = {
+export type Backlog = Disposable & {
   readonly streamName: string;
   readonly url: string;
   /** The requested number, or a few less, because each shard has the same number. */
   readonly records: number;
-  readonly stop: () => void;
 };
 
 export async function startBacklog(
@@ -35,5 +34,10 @@ export async function startBacklog(
     });
     child.once('exit', () => reject(new Error('the backlog server has exited')));
   });
-  return { streamName: 'backlog', url, records, stop: () => void child.kill('SIGKILL') };
+  return {
+    streamName: 'backlog',
+    url,
+    records,
+    [Symbol.dispose]: () => void child.kill('SIGKILL'),
+  };
 }

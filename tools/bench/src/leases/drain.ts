@@ -34,22 +34,17 @@ export async function measureDrain(
   shards: number,
   { drainRecords }: LeaseOptions,
 ): Promise<Drained> {
-  const backlog = await startBacklog(shards, drainRecords, payloadBytes);
+  using backlog = await startBacklog(shards, drainRecords, payloadBytes);
   const { records } = backlog;
-  const fleet = await startFleet(stack, shards, backlog);
-  try {
-    const ours = await drainWithWorker(fleet, records);
-    const peer = await drainWithLoop(stack, backlog);
-    const counter = await drainWithLibrary(stack, backlog);
-    return {
-      ours: ours['records/s'],
-      peer: peer['records/s'],
-      rows: [ours, peer, counter].map((row) => ({ ...row, records, shards })),
-    };
-  } finally {
-    await fleet.stop();
-    backlog.stop();
-  }
+  await using fleet = await startFleet(stack, shards, backlog);
+  const ours = await drainWithWorker(fleet, records);
+  const peer = await drainWithLoop(stack, backlog);
+  const counter = await drainWithLibrary(stack, backlog);
+  return {
+    ours: ours['records/s'],
+    peer: peer['records/s'],
+    rows: [ours, peer, counter].map((row) => ({ ...row, records, shards })),
+  };
 }
 
 type DrainRow = {

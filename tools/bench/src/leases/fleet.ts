@@ -66,7 +66,7 @@ export type BenchFleet = {
   readonly expectStored: (records: number) => Promise<readonly ProducedRecord[]>;
   readonly untilCount: (records: number) => Promise<number>;
   /** Kills all processes. */
-  readonly stop: () => Promise<void>;
+  readonly [Symbol.asyncDispose]: () => Promise<void>;
 };
 
 export function computeReadsPerSecond(shards: number): number {
@@ -167,7 +167,7 @@ export async function startFleet(
         `expected ${records} records, each one once, but found ${JSON.stringify(counts)}`,
       );
     },
-    stop: async () => {
+    [Symbol.asyncDispose]: async () => {
       await Promise.all(running.map((worker) => worker.kill()));
       await log.close();
       dynamodb.close();

@@ -113,37 +113,33 @@ async function underLoad(
   first: readonly string[],
   make: (fleet: BenchFleet, workers: LeaseConsumer[]) => Promise<readonly Change[]>,
 ): Promise<readonly Row[]> {
-  const fleet = await startFleet(stack, shards);
-  try {
-    const workers = await Promise.all(first.map((name) => fleet.start(name)));
-    await fleet.until('balanced', (all) => isBalanced(all, first, shards));
-    const producer = fleet.produce({ ratePerSecond, payloadBytes });
-    await fleet.untilCount(shards * warmRecords);
-    await sleep(settleMs);
-    const changes = await make(fleet, workers);
-    const records = await producer.stop();
-    const stored = await fleet.expectStored(records);
-    return changes.map(({ fromMs, moved, ownedMs, stayed, what }) => {
-      const window = { fromMs, toMs: ownedMs };
-      const gaps = [...findLongestGaps(stored, moved, window).values()];
-      if (gaps.length === 0) throw new Error(`${what}: none of the moved shards had records`);
-      const others = [...findLongestGaps(stored, stayed, window).values()].map(({ ms }) => ms);
-      return {
-        what,
-        shards,
-        moved: moved.size,
-        'with records': gaps.length,
-        'owned s': (ownedMs - fromMs) / 1_000,
-        'delivering s': (Math.max(...gaps.map(({ endMs }) => endMs)) - fromMs) / 1_000,
-        'moved: gap s': Math.max(...gaps.map(({ ms }) => ms)) / 1_000,
-        'others: gap s': Math.max(0, ...others) / 1_000,
-        records,
-        duplicates: 0,
-      };
-    });
-  } finally {
-    await fleet.stop();
-  }
+  await using fleet = await startFleet(stack, shards);
+  const workers = await Promise.all(first.map((name) => fleet.start(name)));
+  await fleet.until('balanced', (all) => isBalanced(all, first, shards));
+  const producer = fleet.produce({ ratePerSecond, payloadBytes });
+  await fleet.untilCount(shards * warmRecords);
+  await sleep(settleMs);
+  const changes = await make(fleet, workers);
+  const records = await producer.stop();
+  const stored = await fleet.expectStored(records);
+  return changes.map(({ fromMs, moved, ownedMs, stayed, what }) => {
+    const window = { fromMs, toMs: ownedMs };
+    const gaps = [...findLongestGaps(stored, moved, window).values()];
+    if (gaps.length === 0) throw new Error(`${what}: none of the moved shards had records`);
+    const others = [...findLongestGaps(stored, stayed, window).values()].map(({ ms }) => ms);
+    return {
+      what,
+      shards,
+      moved: moved.size,
+      'with records': gaps.length,
+      'owned s': (ownedMs - fromMs) / 1_000,
+      'delivering s': (Math.max(...gaps.map(({ endMs }) => endMs)) - fromMs) / 1_000,
+      'moved: gap s': Math.max(...gaps.map(({ ms }) => ms)) / 1_000,
+      'others: gap s': Math.max(0, ...others) / 1_000,
+      records,
+      duplicates: 0,
+    };
+  });
 }
 
 function diffOwners(before: Shares, after: Shares): Moved {

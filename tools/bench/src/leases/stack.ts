@@ -14,7 +14,7 @@ import {
 } from '@windlass/testkit';
 import { standInEnv } from '@windlass/testkit/streams';
 
-export type LeaseStack = {
+export type LeaseStack = AsyncDisposable & {
   /** Logs of all processes. */
   readonly folder: string;
   readonly kinesis: RunningKinesis;
@@ -22,7 +22,6 @@ export type LeaseStack = {
   readonly nats: RunningNats;
   /** Environment variables with the addresses of the servers. */
   readonly environment: Readonly<Record<string, string>>;
-  readonly stop: () => Promise<void>;
 };
 
 export async function startLeaseStack(): Promise<LeaseStack> {
@@ -47,7 +46,7 @@ export async function startLeaseStack(): Promise<LeaseStack> {
       HOME: process.env['HOME'] ?? '',
       ...standInEnv({ kinesisUrl: kinesis.url, dynamodbUrl: dynamodb.url, natsUrl: nats.url }),
     },
-    stop: async () => {
+    [Symbol.asyncDispose]: async () => {
       await Promise.all([kinesis.stop(), dynamodb.stop(), nats.stop()]);
       folder.remove();
     },

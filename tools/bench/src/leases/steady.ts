@@ -26,41 +26,37 @@ export async function measureSteady(
   shards: number,
   { ratePerSecond, steadyMs }: LeaseOptions,
 ): Promise<Row> {
-  const fleet = await startFleet(stack, shards);
-  try {
-    const names = Array.from({ length: workersCount }, (_, index) => `worker-${index}`);
-    const workers = await Promise.all(names.map((name) => fleet.start(name)));
-    await fleet.until('balanced', (shares) => isBalanced(shares, names, shards));
-    await sleep(settleMs);
-    const idle = await measureCost(stack, workers, [], shards, () => sleep(steadyMs / 2));
-    const idleMebibytes = average(workers.map(({ pid }) => processMemory(pid).mebibytes));
-    const producer = fleet.produce({ ratePerSecond, payloadBytes });
-    await fleet.untilCount(ratePerSecond);
-    await sleep(settleMs);
-    const before = { count: await fleet.log.count(), ms: performance.now() };
-    const busy = await measureCost(stack, workers, [producer.pid], shards, () => sleep(steadyMs));
-    const after = { count: await fleet.log.count(), ms: performance.now() };
-    const mebibytes = average(workers.map(({ pid }) => processMemory(pid).mebibytes));
-    const stored = await fleet.expectStored(await producer.stop());
-    const { p50Ms, p99Ms } = computeEndToEndLatencies(stored);
-    return {
-      shards,
-      'reads/s per shard': computeReadsPerSecond(shards),
-      'records/s': (after.count - before.count) / ((after.ms - before.ms) / 1_000),
-      'worker CPU %': busy.workersCpuPercent / workersCount,
-      'idle CPU %': idle.workersCpuPercent / workersCount,
-      'worker MiB': mebibytes,
-      'idle MiB': idleMebibytes,
-      'stack CPU %': busy.stackCpuPercent,
-      'writes/min per lease': busy.writesPerLeaseMinute,
-      'idle writes': idle.writesPerLeaseMinute,
-      'heartbeats/min per worker': busy.beatsPerWorkerMinute,
-      'p50 ms': p50Ms,
-      'p99 ms': p99Ms,
-    };
-  } finally {
-    await fleet.stop();
-  }
+  await using fleet = await startFleet(stack, shards);
+  const names = Array.from({ length: workersCount }, (_, index) => `worker-${index}`);
+  const workers = await Promise.all(names.map((name) => fleet.start(name)));
+  await fleet.until('balanced', (shares) => isBalanced(shares, names, shards));
+  await sleep(settleMs);
+  const idle = await measureCost(stack, workers, [], shards, () => sleep(steadyMs / 2));
+  const idleMebibytes = average(workers.map(({ pid }) => processMemory(pid).mebibytes));
+  const producer = fleet.produce({ ratePerSecond, payloadBytes });
+  await fleet.untilCount(ratePerSecond);
+  await sleep(settleMs);
+  const before = { count: await fleet.log.count(), ms: performance.now() };
+  const busy = await measureCost(stack, workers, [producer.pid], shards, () => sleep(steadyMs));
+  const after = { count: await fleet.log.count(), ms: performance.now() };
+  const mebibytes = average(workers.map(({ pid }) => processMemory(pid).mebibytes));
+  const stored = await fleet.expectStored(await producer.stop());
+  const { p50Ms, p99Ms } = computeEndToEndLatencies(stored);
+  return {
+    shards,
+    'reads/s per shard': computeReadsPerSecond(shards),
+    'records/s': (after.count - before.count) / ((after.ms - before.ms) / 1_000),
+    'worker CPU %': busy.workersCpuPercent / workersCount,
+    'idle CPU %': idle.workersCpuPercent / workersCount,
+    'worker MiB': mebibytes,
+    'idle MiB': idleMebibytes,
+    'stack CPU %': busy.stackCpuPercent,
+    'writes/min per lease': busy.writesPerLeaseMinute,
+    'idle writes': idle.writesPerLeaseMinute,
+    'heartbeats/min per worker': busy.beatsPerWorkerMinute,
+    'p50 ms': p50Ms,
+    'p99 ms': p99Ms,
+  };
 }
 
 /** CPU time of the workers and of everything together, and writes from the workers' metrics. */

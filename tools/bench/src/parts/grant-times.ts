@@ -4,7 +4,7 @@ import type { LockClient } from '@windlass/lock-client';
 import type { LockmgrNode } from '@windlass/testkit';
 import { percentile } from './percentile.ts';
 
-export type GrantTimes = {
+export type GrantTimes = AsyncDisposable & {
   /** Starts the measurement. The first gap starts at the last grant before this call. */
   readonly begin: () => void;
   /** Resolves with the first grant that is requested after this call. */
@@ -13,7 +13,6 @@ export type GrantTimes = {
   readonly longestGapMs: () => number;
   /** Grants since `begin`. */
   readonly count: () => number;
-  readonly stop: () => Promise<void>;
 };
 
 /** Long enough to leave the nodes idle, and far shorter than the gaps of a failover. */
@@ -62,7 +61,7 @@ export function watchGrants(client: LockClient): GrantTimes {
     },
     longestGapMs: () => longestMs,
     count: () => count,
-    stop: async () => {
+    [Symbol.asyncDispose]: async () => {
       stopped.abort();
       await running;
     },

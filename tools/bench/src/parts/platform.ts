@@ -13,6 +13,7 @@ import {
   startPostgres,
   temporaryFolder,
 } from '@windlass/testkit';
+import { Pool } from 'pg';
 import { imageProgram, imageRuntime, repository } from './image.ts';
 
 const readyDeadlineMs = 60_000;
@@ -21,14 +22,15 @@ const controllers = ['kwok', 'kube-scheduler', 'kube-controller-manager'] as con
 
 export type AppName = 'api' | 'worker' | 'watcher' | 'reconciler' | 'single-pod';
 
-export type Platform = {
+export type Platform = AsyncDisposable & {
   readonly databaseUrl: string;
+  /** For the benchmark's own queries. */
+  readonly database: Pool;
   readonly kubeconfigPath: string;
   /** Stops KWOK, the scheduler and the controllers, to free the CPU. */
   readonly stopControllers: () => Promise<void>;
   /** Starts an app, and resolves when it is ready. */
   readonly startApp: (app: AppName, env?: Readonly<Record<string, string>>) => Promise<RunningApp>;
-  readonly stop: () => Promise<void>;
 };
 
 export type RunningApp = {
@@ -54,9 +56,11 @@ export async function startPlatform(): Promise<Platform> {
   ]);
   const log = createLog({ app: 'bench', level: 'warn', format: 'text' });
   await migrate({ databaseUrl: postgres.url, log });
+  const database = new Pool({ connectionString: postgres.url, max: 2 });
   const apps: RunningApp[] = [];
   return {
     databaseUrl: postgres.url,
+    database,
     kubeconfigPath: kubernetes.kubeconfigPath,
     stopControllers: async () => {
       for (const name of controllers) await kubernetes.component(name).stop();
@@ -72,7 +76,8 @@ export async function startPlatform(): Promise<Platform> {
       apps.push(running);
       return running;
     },
-    stop: async () => {
+    [Symbol.asyncDispose]: async () => {
+      await database.end();
       await Promise.all(apps.map((app) => app.stop()));
       await Promise.all([kubernetes.stop(), nats.stop(), postgres.stop()]);
       folder.remove();

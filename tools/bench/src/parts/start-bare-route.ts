@@ -9,7 +9,7 @@ const bareRouteFile = fileURLToPath(new URL('bare-route.ts', import.meta.url));
 export async function startBareRoute(
   databaseUrl: string,
   poolMax: number,
-): Promise<{ readonly url: string; readonly kill: () => void }> {
+): Promise<Disposable & { readonly url: string }> {
   const [port = 0] = await freePorts(1);
   const child = spawn(
     process.execPath,
@@ -24,5 +24,5 @@ export async function startBareRoute(
     kill();
     throw error;
   }
-  return { url, kill };
+  return { url, [Symbol.dispose]: kill };
 }
