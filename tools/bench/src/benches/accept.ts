@@ -2,10 +2,10 @@
 import type { Pool } from 'pg';
 import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad, type LoadOutcome } from '../parts/http-load.ts';
-import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
 import { startBareRoute } from '../parts/start-bare-route.ts';
+import { percentile } from '../parts/statistics.ts';
 
 const count = 10_000;
 const inFlight = 64;

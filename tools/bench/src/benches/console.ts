@@ -2,9 +2,9 @@
 import { required } from '@windlass/base';
 import { findChromium } from '@windlass/testkit';
 import { type Browser, chromium } from 'playwright-core';
-import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
+import { percentile } from '../parts/statistics.ts';
 
 const loads = 7;
 /** 10 Mbit/s, with the round trip of a home office. */

@@ -4,7 +4,6 @@
  * memory and speed of a single process with those of separate processes, which are the peer.
  */
 import { loadavg } from 'node:os';
-import { unreachable } from '@windlass/base';
 import {
   type DatabaseOptions,
   type DatabasePart,
@@ -15,6 +14,16 @@ import { measureDrift } from '../databases/drift.ts';
 import { measureLatency } from '../databases/latency.ts';
 import { measureTakeover } from '../databases/takeover.ts';
 import { type Platform, startPlatform } from '../parts/platform.ts';
+
+type Measure = (platform: Platform, options: DatabaseOptions) => Promise<void>;
+
+const measures: Readonly<Record<DatabasePart, Measure>> = {
+  drift: (platform, { databaseCounts }) => measureDrift(platform, databaseCounts),
+  latency: (platform, { samples }) => measureLatency(platform, samples),
+  takeover: (platform, { rounds }) => measureTakeover(platform, rounds),
+  memory: measureIdleMemory,
+  deployments: (platform, { burstCount }) => measureDeployments(platform, burstCount),
+};
 
 /** @param argv see parseDatabaseOptions() */
 export async function benchDatabases(argv: readonly string[]): Promise<void> {
@@ -28,23 +37,6 @@ export async function benchDatabases(argv: readonly string[]): Promise<void> {
     console.log(`\n${part}: the load average is ${loadavg()[0]?.toFixed(1)}`);
     // New servers for each part, so that no part is affected by the memory of earlier ones.
     await using platform = await startPlatform();
-    await measure(platform, part, options.value);
-  }
-}
-
-function measure(platform: Platform, part: DatabasePart, options: DatabaseOptions): Promise<void> {
-  switch (part) {
-    case 'drift':
-      return measureDrift(platform, options.databaseCounts);
-    case 'latency':
-      return measureLatency(platform, options.samples);
-    case 'takeover':
-      return measureTakeover(platform, options.rounds);
-    case 'memory':
-      return measureIdleMemory(platform);
-    case 'deployments':
-      return measureDeployments(platform, options.burstCount);
-    default:
-      return unreachable(part);
+    await measures[part](platform, options.value);
   }
 }

@@ -13,9 +13,9 @@ import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
 import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad } from '../parts/http-load.ts';
 import { buildPeer } from '../parts/peers.ts';
-import { percentile } from '../parts/percentile.ts';
 import { type Platform, startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
+import { percentile } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
 const burstCount = 5_000;

@@ -8,9 +8,9 @@ import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';
 import { watchEventLoopLag } from '../parts/event-loop-lag.ts';
 import { type LockHolder, takeLocks } from '../parts/lock-holder.ts';
 import { readMetric } from '../parts/metrics.ts';
-import { percentile } from '../parts/percentile.ts';
 import { processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable } from '../parts/report.ts';
+import { percentile } from '../parts/statistics.ts';
 
 const count = 1_000_000;
 const pairs = 2_000;

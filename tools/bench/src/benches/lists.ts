@@ -4,10 +4,10 @@ import type { Pool } from 'pg';
 import { readBenchOptions } from '../parts/bench-options.ts';
 import { buildCreateRequest } from '../parts/create-request.ts';
 import { type HttpRequest, httpLoad, type LoadOutcome } from '../parts/http-load.ts';
-import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
 import { startBareRoute } from '../parts/start-bare-route.ts';
+import { percentile } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
 const teams = 200;

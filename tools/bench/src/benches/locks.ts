@@ -3,7 +3,6 @@
  * clients run on this machine, one side at a time. One lock per client shows the throughput. One
  * lock for all shows how fast it is handed over. Loads and sides are in ../parts/lock-loads.ts.
  */
-import { unreachable } from '@windlass/base';
 import { startBareLocks } from '../parts/bare-locks.ts';
 import { startEtcdLocks } from '../parts/etcd-cluster.ts';
 import {
@@ -25,6 +24,13 @@ const resultNames = {
   streams: 'locks',
   unary: 'locks.unary',
 } as const;
+
+const startSide: Readonly<Record<LockSideName, () => Promise<LockSide>>> = {
+  etcd: startEtcdLocks,
+  bare: startBareLocks,
+  streams: startLibraryLocks,
+  unary: startUnaryLocks,
+};
 
 /** @param argv see selectLocks() */
 export async function benchLocks(argv: readonly string[]): Promise<void> {
@@ -49,7 +55,7 @@ export async function benchLocks(argv: readonly string[]): Promise<void> {
  * of another. If the machine is too busy for a load, the load is skipped, and the exit status is 1.
  */
 async function measure(name: LockSideName, loads: readonly LockLoad[]): Promise<Measured> {
-  const side = await startSide(name);
+  const side = await startSide[name]();
   const figures = new Map<LockLoad, LockFigures>();
   try {
     for (const load of loads) {
@@ -66,21 +72,6 @@ async function measure(name: LockSideName, loads: readonly LockLoad[]): Promise<
     await side.stop();
   }
   return figures;
-}
-
-function startSide(name: LockSideName): Promise<LockSide> {
-  switch (name) {
-    case 'etcd':
-      return startEtcdLocks();
-    case 'bare':
-      return startBareLocks();
-    case 'streams':
-      return startLibraryLocks();
-    case 'unary':
-      return startUnaryLocks();
-    default:
-      return unreachable(name);
-  }
 }
 
 function printResults(name: string, ours: Measured, peer: Measured): void {

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { locateServers, plainEnv, succeed, temporaryFolder } from '@windlass/testkit';
 import { packPackages } from '@windlass/tool-release/pack-packages';
 import { repository } from '../parts/image.ts';
-import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
+import { percentile } from '../parts/statistics.ts';
 
 /** A simulated pod's start varies by 250 ms, more than the difference between the tools. */
 const rounds = 40;

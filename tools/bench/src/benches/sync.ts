@@ -10,9 +10,9 @@ import { eventually } from '@windlass/testkit';
 import type { Pool } from 'pg';
 import { buildCreateRequest } from '../parts/create-request.ts';
 import { httpLoad } from '../parts/http-load.ts';
-import { percentile } from '../parts/percentile.ts';
 import { startPlatform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
+import { percentile } from '../parts/statistics.ts';
 
 const deploymentsCount = 50;
 const changes = 500;

@@ -5,6 +5,7 @@ import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
 import type { AppName, Platform, RunningApp } from '../parts/platform.ts';
 import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
+import { average, sum } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
 const idleMs = 30_000;
@@ -18,13 +19,13 @@ const separateApps: readonly AppName[] = ['api', 'worker', 'watcher', 'reconcile
 export async function measureIdleMemory(platform: Platform): Promise<void> {
   const [single = 0] = await measureIdleMebibytes(platform, ['single-pod']);
   const separate = await measureIdleMebibytes(platform, separateApps);
-  const sum = total(separate);
+  const total = sum(separate);
   printTable('Resident memory, idle for 30 s (MiB)', [
     { what: 'single pod', mebibytes: single },
     ...separateApps.map((what, index) => ({ what, mebibytes: separate[index] ?? 0 })),
-    { what: 'separate processes together', mebibytes: sum },
+    { what: 'separate processes together', mebibytes: total },
   ]);
-  printResult({ name: 'databases.idle-mib', ours: single, peer: sum });
+  printResult({ name: 'databases.idle-mib', ours: single, peer: total });
 }
 
 async function measureIdleMebibytes(
@@ -56,11 +57,7 @@ export async function measureDeployments(platform: Platform, count: number): Pro
     await measure('separate', ['api', 'worker', 'watcher']);
   }
   printTable(`Deployments per second, ${count} from the first POST to the last SUCCESS`, rows);
-  const [ours, peer] = [
-    total(rates.single) / roundsPerVariant,
-    total(rates.separate) / roundsPerVariant,
-  ];
-  printResult({ name: 'databases', ours, peer });
+  printResult({ name: 'databases', ours: average(rates.single), peer: average(rates.separate) });
 }
 
 /** @param apps the first one serves the API */
@@ -95,8 +92,4 @@ async function withApps<Value>(
   const value = await use(apps);
   await Promise.all(apps.map((app) => app.stop()));
   return value;
-}
-
-function total(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
 }

@@ -2,9 +2,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type KubeClient, listAndWatch } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
-import { percentile } from '../parts/percentile.ts';
 import type { Platform } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
+import { percentile } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 import { createDatabase, type Database, getDatabase } from './api.ts';
 import { namespace, openCluster, postgreses, setPhase } from './cluster.ts';

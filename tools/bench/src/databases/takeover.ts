@@ -3,9 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
 import type { Pool } from 'pg';
-import { percentile } from '../parts/percentile.ts';
 import type { Platform, RunningApp } from '../parts/platform.ts';
 import { printResult, printTable } from '../parts/report.ts';
+import { percentile } from '../parts/statistics.ts';
 
 const podNames = ['pod-a', 'pod-b'] as const;
 const pollMs = 2;

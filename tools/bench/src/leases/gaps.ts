@@ -1,7 +1,7 @@
 /** Calculates delivery gaps and latencies from the times of stored records. Pure. */
 import { checkPositions } from '@windlass/testkit/streams';
 import type { ProducedRecord } from '@windlass/tool-streams';
-import { percentile } from '../parts/percentile.ts';
+import { percentile } from '../parts/statistics.ts';
 
 export type Window = { readonly fromMs: number; readonly toMs: number };
 

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
 import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
 import type { Row } from '../parts/report.ts';
+import { average } from '../parts/statistics.ts';
 import { computeReadsPerSecond, isBalanced, startFleet, workersCount } from './fleet.ts';
 import { computeEndToEndLatencies } from './gaps.ts';
 import type { LeaseOptions } from './lease-options.ts';
@@ -96,8 +97,4 @@ async function countWrites(
   };
   const [all, beats] = await Promise.all([sum({ access: 'write' }), sum({ operation: 'beat' })]);
   return { all, beats };
-}
-
-function average(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / values.length;
 }

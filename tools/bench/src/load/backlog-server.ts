@@ -8,6 +8,7 @@
  * a slice of bytes that were prepared before.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { text as readText } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
 import { hashKeyMax } from '@windlass/stream-model';
 import { encodePayload } from '@windlass/tool-streams';
@@ -31,13 +32,13 @@ const idleConnectionMs = 600_000;
 const offsets: number[] = [0];
 const text = Buffer.concat(
   Array.from({ length: recordsPerShard }, (_, index) => {
-    const json = Buffer.from(`${recordJson(index)},`);
+    const json = Buffer.from(`${formatRecord(index)},`);
     offsets.push((offsets.at(-1) ?? 0) + json.length);
     return json;
   }),
 );
 
-function recordJson(index: number): string {
+function formatRecord(index: number): string {
   const key = `key-${index % 2_000}`;
   const payload = { runId: 'backlog', key, number: index, madeMs };
   return JSON.stringify({
@@ -71,7 +72,7 @@ server.listen(0, '127.0.0.1', () => {
 
 async function respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const action = String(request.headers['x-amz-target']).split('.').at(-1) ?? '';
-  const parts = buildResponse(action, await readBody(request));
+  const parts = buildResponse(action, JSON.parse((await readText(request)) || '{}'));
   response.writeHead(parts === null ? 400 : 200, {
     'content-type': 'application/x-amz-json-1.1',
     'content-length': (parts ?? []).reduce((sum, part) => sum + part.length, 0),
@@ -80,33 +81,27 @@ async function respond(request: IncomingMessage, response: ServerResponse): Prom
   response.end();
 }
 
-async function readBody(request: IncomingMessage): Promise<Request> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of request) chunks.push(chunk);
-  return JSON.parse(Buffer.concat(chunks).toString() || '{}');
-}
-
 /** Null for an operation that readers don't need. */
 function buildResponse(action: string, body: Request): readonly Buffer[] | null {
   switch (action) {
     case 'GetRecords':
-      return records(Number(body.ShardIterator), body.Limit ?? 10_000);
+      return buildRecords(Number(body.ShardIterator), body.Limit ?? 10_000);
     case 'GetShardIterator':
-      return [json({ ShardIterator: String(getStartIndex(body)) })];
+      return [toJson({ ShardIterator: String(getStartIndex(body)) })];
     case 'ListShards':
-      return [json({ Shards: shards() })];
+      return [toJson({ Shards: listShards() })];
     case 'DescribeStreamSummary':
-      return [json({ StreamDescriptionSummary: summary() })];
+      return [toJson({ StreamDescriptionSummary: describeStream() })];
     default:
       return null;
   }
 }
 
-function records(from: number, limit: number): readonly Buffer[] {
+function buildRecords(from: number, limit: number): readonly Buffer[] {
   const to = Math.min(recordsPerShard, from + limit);
   const slice = text.subarray(offsets[from] ?? 0, Math.max(0, (offsets[to] ?? 0) - comma));
   const MillisBehindLatest = to === recordsPerShard ? 0 : Date.now() - madeMs;
-  const rest = json({ NextShardIterator: String(to), MillisBehindLatest });
+  const rest = toJson({ NextShardIterator: String(to), MillisBehindLatest });
   const all = from === to ? Buffer.alloc(0) : slice;
   return [Buffer.from('{"Records":['), all, Buffer.from('],'), rest.subarray(1)];
 }
@@ -117,7 +112,7 @@ function getStartIndex({ ShardIteratorType, StartingSequenceNumber = '0' }: Requ
   return ShardIteratorType === 'AFTER_SEQUENCE_NUMBER' ? at + 1 : at;
 }
 
-function shards() {
+function listShards() {
   const width = (hashKeyMax + 1n) / BigInt(shardsCount);
   return Array.from({ length: shardsCount }, (_, index) => {
     const start = width * BigInt(index);
@@ -130,7 +125,7 @@ function shards() {
   });
 }
 
-function summary() {
+function describeStream() {
   return {
     StreamName: 'backlog',
     StreamARN: 'arn:aws:kinesis:us-east-1:000000000000:stream/backlog',
@@ -142,6 +137,6 @@ function summary() {
   };
 }
 
-function json(value: object): Buffer {
+function toJson(value: object): Buffer {
   return Buffer.from(JSON.stringify(value));
 }

@@ -54,10 +54,10 @@ const opened = await openKinesisConsumer({
 });
 if (!opened.ok) throw new Error(`${opened.error.tableName}: ${opened.error.state}`);
 const { close, consumer } = opened.value;
-const drain = startDrain();
+const printDrain = startDrain();
 await consumer.start();
 await allCounted;
 await consumer.stop();
 close();
-drain.print(counted, lastMs - firstMs);
+printDrain(counted, lastMs - firstMs);
 process.exit(0);

@@ -5,7 +5,7 @@
  */
 import { parseArgs } from 'node:util';
 import type { Latencies, PrintedFigures } from '../parts/lock-side.ts';
-import { percentile } from '../parts/percentile.ts';
+import { percentile } from '../parts/statistics.ts';
 import { openBareClients } from './bare-clients.ts';
 import { openStreamClients, type PairOfCalls } from './stream-clients.ts';
 

@@ -43,9 +43,9 @@ const listed = await directory.listShards({
   signal: AbortSignal.timeout(listDeadlineMs),
 });
 if (!listed.ok) throw new Error(listed.error.message);
-const drain = startDrain();
+const printDrain = startDrain();
 await Promise.all(listed.value.map(({ shardId }) => readShard(shardId)));
-drain.print(stored);
+printDrain(stored);
 await nats.close();
 kinesis.close();
 

@@ -9,28 +9,17 @@ export type PrintedDrain = {
   readonly highestMebibytes: number;
 };
 
-export type DrainCount = {
-  /** @param elapsedMs by default, the time since the start */
-  readonly print: (records: number, elapsedMs?: number) => void;
-};
-
-/** Starts the measurement. At this time, everything is loaded and connected. */
-export function startDrain(): DrainCount {
+/**
+ * Starts the measurement, when everything is loaded and connected. The returned function prints the
+ * result. By default, `elapsedMs` is the time since the start.
+ */
+export function startDrain(): (records: number, elapsedMs?: number) => void {
   const [before, startedMs] = [process.cpuUsage(), performance.now()];
-  return {
-    print: (records, elapsedMs = performance.now() - startedMs) =>
-      printDrain(records, elapsedMs, process.cpuUsage(before)),
+  return (records, elapsedMs = performance.now() - startedMs) => {
+    const { system, user } = process.cpuUsage(before);
+    const cpuSeconds = (system + user) / 1e6;
+    const { highestMebibytes } = processMemory(process.pid);
+    const printed: PrintedDrain = { records, elapsedMs, cpuSeconds, highestMebibytes };
+    console.log(JSON.stringify(printed));
   };
-}
-
-function printDrain(records: number, elapsedMs: number, cpu: NodeJS.CpuUsage): void {
-  const { system, user } = cpu;
-  const { highestMebibytes } = processMemory(process.pid);
-  const printed: PrintedDrain = {
-    records,
-    elapsedMs,
-    cpuSeconds: (system + user) / 1e6,
-    highestMebibytes,
-  };
-  console.log(JSON.stringify(printed));
 }

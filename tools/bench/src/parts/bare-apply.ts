@@ -1,41 +1,25 @@
 /** Runs the peer of `deployments`: a Go program that only applies objects. */
 import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 
 const runDeadlineMs = 300_000;
 
-export type BareApplyOutcome = {
+type BareApplyOptions = {
+  readonly kubeconfigPath: string;
+  readonly prefix: string;
   readonly count: number;
-  readonly seconds: number;
-  readonly p50Ms: number;
-  readonly p99Ms: number;
+  readonly inFlight: number;
+  /** JSON of the object, with NAME in place of its name. */
+  readonly manifest: string;
 };
 
-export function runBareApply(
+export async function runBareApply(
   program: string,
-  options: {
-    readonly kubeconfigPath: string;
-    readonly prefix: string;
-    readonly count: number;
-    readonly inFlight: number;
-    /** JSON of the object, with NAME in place of its name. */
-    readonly manifest: string;
-  },
-): Promise<BareApplyOutcome> {
-  const { promise, resolve, reject } = Promise.withResolvers<BareApplyOutcome>();
-  const child = execFile(
-    program,
-    [
-      `-kubeconfig=${options.kubeconfigPath}`,
-      `-prefix=${options.prefix}`,
-      `-count=${options.count}`,
-      `-in-flight=${options.inFlight}`,
-    ],
-    { timeout: runDeadlineMs },
-    (error, stdout, stderr) => {
-      if (error === null) resolve(JSON.parse(stdout) as BareApplyOutcome);
-      else reject(new Error(`bareapply failed: ${stderr}`, { cause: error }));
-    },
-  );
-  child.stdin?.end(options.manifest);
-  return promise;
+  { kubeconfigPath, prefix, count, inFlight, manifest }: BareApplyOptions,
+): Promise<{ readonly seconds: number; readonly p50Ms: number }> {
+  const load = [`-prefix=${prefix}`, `-count=${count}`, `-in-flight=${inFlight}`];
+  const args = [`-kubeconfig=${kubeconfigPath}`, ...load];
+  const running = promisify(execFile)(program, args, { timeout: runDeadlineMs });
+  running.child.stdin?.end(manifest);
+  return JSON.parse((await running).stdout);
 }

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LockClient } from '@windlass/lock-client';
 import type { LockmgrNode } from '@windlass/testkit';
-import { percentile } from './percentile.ts';
+import { percentile } from './statistics.ts';
 
 export type GrantTimes = AsyncDisposable & {
   /** Starts the measurement. The first gap starts at the last grant before this call. */

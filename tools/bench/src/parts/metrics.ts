@@ -1,9 +1,9 @@
 /** Reads metrics of servers with /metrics. */
+import { sum } from './statistics.ts';
 
 /** The sum of a metric of all servers. */
 export async function sumMetric(urls: readonly string[], name: string): Promise<number> {
-  const values = await Promise.all(urls.map((url) => readMetric(url, name)));
-  return values.reduce((sum, value) => sum + value, 0);
+  return sum(await Promise.all(urls.map((url) => readMetric(url, name))));
 }
 
 /** The value of a metric. If it has labels, the sum of all its values. */

@@ -7,17 +7,16 @@
 import { execFile } from 'node:child_process';
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { cacheDir, temporaryFolder } from '@windlass/testkit';
+import { repository } from './image.ts';
 
 export type PeerName = 'bareapply' | 'etcdlock' | 'windlasslock';
 
 /** The first build downloads packages, and compiles gRPC or the Kubernetes client on two cores. */
 const buildDeadlineMs = 900_000;
 
-const root = fileURLToPath(new URL('../../../../', import.meta.url));
-const peersDir = join(root, 'tools', 'bench', 'peers');
+const peersDir = join(repository, 'tools', 'bench', 'peers');
 const peersModule = 'windlass.dev/tools/bench/peers';
 const lockApiFolder = 'windlass/lock/v1';
 const lockApiFiles = ['lock.proto', 'cluster.proto'].map((name) => `${lockApiFolder}/${name}`);
@@ -60,9 +59,9 @@ async function generateLockApi(folder: string): Promise<string> {
     opt,
   }));
   const template = JSON.stringify({ version: 'v2', plugins });
-  const buf = join(root, 'node_modules', '.bin', 'buf');
+  const buf = join(repository, 'node_modules', '.bin', 'buf');
   const args = ['generate', '--template', template, '--path', lockApiFolder];
-  await execute(buf, args, join(root, 'proto'));
+  await execute(buf, args, join(repository, 'proto'));
   const files = await readdir(join(folder, 'lockv1'));
   const replacements = files.map((file) => [
     join(peersDir, 'lockv1', file),

@@ -7,6 +7,7 @@ import { takeLocks } from '../parts/lock-holder.ts';
 import { createLockSide } from '../parts/lock-side.ts';
 import { processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
+import { average } from '../parts/statistics.ts';
 import { libraryProgram, startLibraryLocks, toLockServers } from '../parts/windlass-locks.ts';
 
 const load = { mode: 'own', clients: 64, connections: 64, librarySessions: 64 } as const;
@@ -30,9 +31,7 @@ export async function benchCost(): Promise<void> {
     'idle regions': rates.idle[at] ?? 0,
   }));
   printTable("Pairs per second of a region's own locks, 64 clients", rows);
-  const total = (values: readonly number[]) => values.reduce((sum, value) => sum + value, 0);
-  const peer = total(rates.alone) / roundsPerVariant;
-  printResult({ name: 'regions.idle', ours: total(rates.idle) / roundsPerVariant, peer });
+  printResult({ name: 'regions.idle', ours: average(rates.idle), peer: average(rates.alone) });
   await measureMemory();
 }
 

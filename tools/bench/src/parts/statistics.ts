@@ -4,3 +4,11 @@ export function percentile(values: readonly number[], fraction: number): number 
   const index = Math.min(sorted.length - 1, Math.floor(sorted.length * fraction));
   return sorted[index] ?? Number.NaN;
 }
+
+export function average(values: readonly number[]): number {
+  return sum(values) / values.length;
+}
+
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
