@@ -2,13 +2,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
 import { fail, ok, type Result } from '@windlass/base';
-import {
-  type CallOptions,
-  type GrpcClient,
-  type GrpcClientOptions,
-  GrpcError,
-  grpcClient,
-} from '@windlass/grpc';
+import { type GrpcClient, type GrpcClientOptions, GrpcError, grpcClient } from '@windlass/grpc';
 import {
   type FormRequest,
   type FormResponse,
@@ -19,7 +13,7 @@ import {
   RaftService,
 } from '@windlass/proto/lock/internal/v1/raft';
 import { isNotConnected } from './leader-connections.ts';
-import type { FindRoute } from './routes.ts';
+import type { CallHeaders, FindRoute } from './routes.ts';
 
 /** A running node responds immediately. */
 const probeDeadlineMs = 2_000;
@@ -32,65 +26,72 @@ const reconnectMs = 2_000;
 
 const deadlineExceeded: number = status.DEADLINE_EXCEEDED;
 
-type Client = GrpcClient<typeof RaftService.method>;
-
-type PeerCall<Request, Response> = (
-  address: string,
-  request: Request,
-  deadlineMs: number,
-  signal?: AbortSignal,
-) => Promise<Result<Response, GrpcError>>;
+type CallResult<Response> = Promise<Result<Response, GrpcError>>;
 
 export type PeerCalls = {
-  readonly probe: PeerCall<MessageInitShape<typeof ProbeRequestSchema>, ProbeResponse>;
-  readonly form: PeerCall<FormRequest, FormResponse>;
-  readonly join: PeerCall<MessageInitShape<typeof JoinRequestSchema>, JoinResponse>;
+  readonly probe: (
+    address: string,
+    request: MessageInitShape<typeof ProbeRequestSchema>,
+    deadlineMs: number,
+  ) => CallResult<ProbeResponse>;
+  readonly form: (
+    address: string,
+    request: FormRequest,
+    deadlineMs: number,
+    signal: AbortSignal,
+  ) => CallResult<FormResponse>;
+  readonly join: (
+    address: string,
+    request: MessageInitShape<typeof JoinRequestSchema>,
+    deadlineMs: number,
+    signal: AbortSignal,
+  ) => CallResult<JoinResponse>;
   readonly close: () => void;
 };
 
 export function createPeerCalls(options: GrpcClientOptions, findRoute: FindRoute): PeerCalls {
   /** One client per target. With several, a new one would reuse the broken connection. */
-  const clients = new Map<string, Client & { openedMs: number }>();
+  const clients = new Map<string, GrpcClient<typeof RaftService.method> & { openedMs: number }>();
 
-  function getClient(target: string): Client {
+  function getClient(target: string) {
     let client = clients.get(target);
     if (client === undefined) {
       client = { ...grpcClient(RaftService, target, options), openedMs: performance.now() };
       clients.set(target, client);
     }
-    return client;
+    return client.calls;
   }
 
   /**
    * After a timeout, the next call resolves the name again, and opens a new connection. The old one
    * could stay dead for minutes.
    */
-  function toPeerCall<Request, Response>(
-    pick: (client: Client) => (request: Request, options: CallOptions) => Promise<Response>,
-  ): PeerCall<Request, Response> {
-    return async (address, request, deadlineMs, signal) => {
-      const { headers: metadata, target } = findRoute(address);
-      const send = pick(getClient(target));
-      try {
-        return ok(await send(request, { deadlineMs, metadata, ...(signal && { signal }) }));
-      } catch (error) {
-        if (!(error instanceof GrpcError)) throw error;
-        const { code, message } = error;
-        const client = clients.get(target);
-        const isOld = performance.now() - (client?.openedMs ?? 0) >= reconnectMs;
-        if (code === deadlineExceeded || (isOld && isNotConnected(code, message))) {
-          client?.close();
-          clients.delete(target);
-        }
-        return fail(error);
+  async function call<Response>(
+    address: string,
+    send: (calls: ReturnType<typeof getClient>, metadata: CallHeaders) => Promise<Response>,
+  ): CallResult<Response> {
+    const { headers, target } = findRoute(address);
+    try {
+      return ok(await send(getClient(target), headers));
+    } catch (error) {
+      if (!(error instanceof GrpcError)) throw error;
+      const client = clients.get(target);
+      const isOld = performance.now() - (client?.openedMs ?? 0) >= reconnectMs;
+      if (error.code === deadlineExceeded || (isOld && isNotConnected(error.code, error.message))) {
+        client?.close();
+        clients.delete(target);
       }
-    };
+      return fail(error);
+    }
   }
 
   return {
-    probe: toPeerCall(({ calls }) => calls.probe),
-    form: toPeerCall(({ calls }) => calls.form),
-    join: toPeerCall(({ calls }) => calls.join),
+    probe: (address, request, deadlineMs) =>
+      call(address, (calls, metadata) => calls.probe(request, { deadlineMs, metadata })),
+    form: (address, request, deadlineMs, signal) =>
+      call(address, (calls, metadata) => calls.form(request, { deadlineMs, metadata, signal })),
+    join: (address, request, deadlineMs, signal) =>
+      call(address, (calls, metadata) => calls.join(request, { deadlineMs, metadata, signal })),
     close: () => {
       for (const client of clients.values()) client.close();
       clients.clear();

@@ -5,10 +5,11 @@
  * All calls go to the global group; REGIONAL locks can't be reached from here. A region may vouch
  * for its operators, because its nodes could change the group's log anyway.
  */
+
 import type { DescService } from '@bufbuild/protobuf';
 import { type Metadata, status } from '@grpc/grpc-js';
 import {
-  asBuffer,
+  asIs,
   callMetadata,
   GrpcError,
   getMethodPath,
@@ -86,9 +87,9 @@ function defineByteStream(path: string) {
     path,
     requestStream: true,
     responseStream: true,
-    requestSerialize: asBuffer,
-    requestDeserialize: asBuffer,
-    responseSerialize: asBuffer,
-    responseDeserialize: asBuffer,
+    requestSerialize: asIs,
+    requestDeserialize: asIs,
+    responseSerialize: asIs,
+    responseDeserialize: asIs,
   };
 }

@@ -1,6 +1,7 @@
 /** Forwards a call of any kind, with unchanged bytes in both directions, and returns its status. */
+
 import type { Client, Metadata, ServerDuplexStream, ServiceError } from '@grpc/grpc-js';
-import { asBuffer } from '@windlass/grpc';
+import { asIs } from '@windlass/grpc';
 
 export type ByteStream = ServerDuplexStream<Buffer, Uint8Array>;
 
@@ -12,8 +13,10 @@ export function relay(
   metadata: Metadata,
 ): Promise<void> {
   if (stream.cancelled) return Promise.resolve();
-  const options = { deadline: stream.getDeadline() };
-  const call = client.makeBidiStreamRequest(path, asBuffer, asBuffer, metadata, options);
+  const deadline = stream.getDeadline();
+  const call = client.makeBidiStreamRequest<Buffer, Buffer>(path, asIs, asIs, metadata, {
+    deadline,
+  });
   stream.on('data', (bytes: Buffer) => {
     if (!call.write(bytes)) stream.pause();
   });

@@ -4,6 +4,7 @@
 import { join } from 'node:path';
 import { parseSettings } from '@windlass/config';
 import { LockScope } from '@windlass/lock-wire';
+import type { Message } from '@windlass/raft';
 import { createLog } from '@windlass/telemetry';
 import { temporaryFolder } from '@windlass/testkit';
 import { openWal } from '@windlass/wal';
@@ -25,6 +26,13 @@ export const groupWithoutReplica = {
     throw new Error('this test has no replica');
   },
 };
+
+/** A Raft message from leader 8 to member 7. */
+export function fromLeader(fields: Pick<Message, 'kind'> & Partial<Message>): Message {
+  const unused = { index: 0, logTerm: 0, commit: 0, hintIndex: 0, hintTerm: 0, readSequence: 0 };
+  const flags = { reject: false, transfer: false, entries: [], snapshot: null };
+  return { from: 8, to: 7, term: 1, ...unused, ...flags, ...fields };
+}
 
 /** The member has joined, but hasn't received anything yet. It is deleted after the test. */
 export async function newMember() {

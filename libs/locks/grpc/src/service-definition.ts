@@ -34,9 +34,9 @@ export function defineMethod(method: DescMethod, isRaw: boolean): ServiceDefinit
     requestStream: methodKind === 'client_streaming' || methodKind === 'bidi_streaming',
     responseStream: isStreaming,
     requestSerialize: isRaw ? asBuffer : (value) => asBuffer(toBinary(input, create(input, value))),
-    requestDeserialize: isRaw ? asBuffer : (bytes) => tryDecode(() => fromBinary(input, bytes)),
+    requestDeserialize: isRaw ? asIs : (bytes) => tryDecode(() => fromBinary(input, bytes)),
     responseSerialize: isStreaming ? createResponseSerializer(method, isRaw) : asBuffer,
-    responseDeserialize: isRaw ? asBuffer : (bytes) => fromBinary(output, bytes),
+    responseDeserialize: isRaw ? asIs : (bytes) => fromBinary(output, bytes),
   };
 }
 
@@ -66,6 +66,11 @@ export function tryDecode(read: () => unknown): unknown {
     // grpc-js would return INTERNAL, although the client has made the mistake.
     return new MalformedMessage(error instanceof Error ? error.message : String(error));
   }
+}
+
+/** The codec of raw methods. */
+export function asIs(bytes: Buffer): Buffer {
+  return bytes;
 }
 
 /** Creates a view of the same memory, because grpc-js needs a Buffer. Nothing is copied. */
