@@ -1,5 +1,10 @@
 /** The types of an app's handlers for a service. Read next: adapted-handler.ts. */
-import type { DescService, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
+import {
+  type DescMethod,
+  type DescService,
+  type MessageInitShape,
+  type MessageShape,
+} from '@bufbuild/protobuf';
 import type { GenService, GenServiceMethods } from '@bufbuild/protobuf/codegenv2';
 import type {
   ServerDuplexStream,
@@ -50,8 +55,8 @@ export type ServedService = {
 };
 
 /**
- * Binds handlers to a service. Methods in `raw` receive and return bytes. They must reject malformed
- * messages themselves. Raw streams have no metrics here.
+ * Binds handlers to a service. Methods in `raw` receive and return bytes. They must reject
+ * malformed messages themselves. Raw streams have no metrics here.
  *
  * To reject a call, throw a GrpcError, a DomainError or a WindlassError. Any other error is a bug:
  * the caller gets INTERNAL, and the error is logged once.
@@ -65,15 +70,10 @@ export function serve<
   options: { readonly raw?: readonly Raw[] } = {},
 ): ServedService {
   const raw: readonly string[] = options.raw ?? [];
-  const definition = Object.fromEntries(
-    service.methods.map((each) => [
-      each.localName,
-      defineMethod(each, raw.includes(each.localName)),
-    ]),
-  );
+  const define = (method: DescMethod) => defineMethod(method, raw.includes(method.localName));
   return {
     service,
-    definition,
+    definition: Object.fromEntries(service.methods.map((each) => [each.localName, define(each)])),
     implementation: (log, observe) =>
       Object.fromEntries(
         service.methods.map((method) => {
