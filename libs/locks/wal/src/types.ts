@@ -77,6 +77,8 @@ export type WalStats = {
   readonly segments: number;
   /** Segments that are prepared for later. */
   readonly spareSegments: number;
+  /** Size of all segments, including the prepared ones. */
+  readonly bytes: number;
   /** Durable batches since the start, with one fdatasync each. */
   readonly syncs: number;
   /** Writes to segments since the start. */

@@ -161,10 +161,13 @@ export class WriteAheadLog implements Wal {
   }
 
   stats(): WalStats {
-    const { pool, snapshots, mark } = this.#deps;
+    const { pool, snapshots, mark, segmentBytes } = this.#deps;
+    const inUse = this.#current === null ? this.#segments : [...this.#segments, this.#current];
+    const inUseBytes = inUse.reduce((sum, segment) => sum + segment.fileBytes, 0);
     return {
-      segments: this.#segments.length + (this.#current === null ? 0 : 1),
+      segments: inUse.length,
       spareSegments: pool.spareCount,
+      bytes: inUseBytes + pool.spareCount * segmentBytes,
       syncs: this.#syncs,
       writes: this.#writes,
       markSyncs: mark.syncs,
