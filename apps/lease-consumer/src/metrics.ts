@@ -1,5 +1,5 @@
 /** Turns the consumer's events into metrics and log entries. */
-import { unreachable } from '@windlass/base';
+import { getErrorMessage, unreachable } from '@windlass/base';
 import type { ConsumerEvent, OutputMeters, StreamConsumer } from '@windlass/kinesis-consumer';
 import type { CallReport } from '@windlass/lease-table';
 import type { Log, Metrics } from '@windlass/telemetry';
@@ -213,7 +213,7 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
         return;
       case 'processing-failed': {
         failures.inc({ what: 'processing' });
-        const reason = event.error instanceof Error ? event.error.message : String(event.error);
+        const reason = getErrorMessage(event.error);
         if (logThrottle.shouldLog(`storing ${event.shardId}`, reason, performance.now())) {
           log.warn('records_not_stored', { shard: event.shardId, error: event.error });
         }

@@ -1,18 +1,13 @@
 /** `npm run nemesis`: injects faults in the running stack, and checks its guarantees. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { seededRandom } from '@windlass/base';
+import { getErrorMessage, seededRandom } from '@windlass/base';
 import { connectKube } from '@windlass/kube';
 import { connectNats } from '@windlass/nats';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
-import {
-  getComponentApp,
-  getLockAddresses,
-  runningState,
-  type StackFolder,
-  type StackState,
-  stackFolder,
-} from '@windlass/tool-stack';
+
+{  getComponentApp, getLockAddresses, runningState, type StackFolder, type StackState, stackFolder, } '@windlass/tool-stack';
+
 import { watchCrashes } from './crashes.ts';
 import { processFaults } from './faults/process-faults.ts';
 import { planSchedule } from './faults/schedule.ts';
@@ -44,7 +39,7 @@ async function main(): Promise<number> {
     }
     folder = stackFolder(options.stack);
   } catch (error) {
-    print(error instanceof Error ? error.message : String(error));
+    print(getErrorMessage(error));
     print(usage);
     return exitCodes.usage;
   }

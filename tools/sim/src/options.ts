@@ -1,6 +1,6 @@
 /** The command line: npm run sim -- --scenario=raft --seed=42 --ticks=100000 */
 import { parseArgs } from 'node:util';
-import { fail, ok, type Result } from '@windlass/base';
+import { fail, getErrorMessage, ok, type Result } from '@windlass/base';
 import type { Bugs, Scenario } from './scenario.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -46,7 +46,7 @@ export function parseOptions(args: readonly string[]): Result<Options, string> {
       },
     }));
   } catch (error) {
-    return fail(error instanceof Error ? error.message : String(error));
+    return fail(getErrorMessage(error));
   }
   const name = String(values['scenario']);
   const chosen = name === 'all' ? [...scenarios.values()] : [scenarios.get(name)];

@@ -1,5 +1,5 @@
 /** Output and exit codes of the scripts. */
-import { keepOnlyColours } from '@windlass/base';
+import { getErrorMessage, keepOnlyColours } from '@windlass/base';
 
 /** Strips control characters, because the names in the lease table are untrusted. */
 export function print(line = ''): void {
@@ -15,7 +15,7 @@ export async function runScript(script: () => Promise<number>): Promise<void> {
   try {
     process.exitCode = await script();
   } catch (error) {
-    process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+    process.stderr.write(`${getErrorMessage(error)}\n`);
     process.exitCode = 1;
   }
 }

@@ -5,20 +5,13 @@
 import { mkdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname } from 'node:path';
-import { required, systemRandom } from '@windlass/base';
+import { getErrorMessage, required, systemRandom } from '@windlass/base';
 import { loadSettings } from '@windlass/config';
 import { connectKinesis, streamDirectory } from '@windlass/kinesis';
 import { createStream } from '@windlass/kinesis/testing';
-import {
-  connectKube,
-  findObject,
-  type KubeClient,
-  listAndWatch,
-  namespaces,
-  pods,
-  statefulSets,
-  toKubeconfigSource,
-} from '@windlass/kube';
+
+{  connectKube, findObject, type KubeClient, listAndWatch, namespaces, pods, statefulSets, toKubeconfigSource, } '@windlass/kube';
+
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
 import { readHold } from '@windlass/tool-stack';
 import { streamsSettings } from '../fleet/settings.ts';
@@ -141,7 +134,7 @@ async function checkReadiness(): Promise<string | null> {
     if (found === null) return `StatefulSet ${namespace}/${statefulSetName} doesn't exist`;
     return consumers.problem(found.spec?.replicas ?? 1);
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return getErrorMessage(error);
   }
 }
 

@@ -1,5 +1,5 @@
 /** `node tools/streams/producer/main.ts`: writes numbered records, and can reshard the stream. */
-import { newUuid } from '@windlass/base';
+import { getErrorMessage, newUuid } from '@windlass/base';
 import { connectKinesis, streamDirectory, systemTiming } from '@windlass/kinesis';
 import { createStream, reshardTo, type Stream } from '@windlass/kinesis/testing';
 import { type Options, parseOptions, usage } from './options.ts';
@@ -23,7 +23,7 @@ async function main(): Promise<number> {
   try {
     options = parseOptions(process.argv.slice(2));
   } catch (error) {
-    print(error instanceof Error ? error.message : String(error));
+    print(getErrorMessage(error));
     print(usage);
     return exitCodes.usage;
   }

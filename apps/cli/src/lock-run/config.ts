@@ -1,6 +1,6 @@
 /** The settings of `lock run`, from its options and the environment. */
 import { readFileSync } from 'node:fs';
-import { decodeText, fail, ok, type Result } from '@windlass/base';
+import { decodeText, fail, getErrorMessage, ok, type Result } from '@windlass/base';
 import type { CommonOptions } from '../io.ts';
 import { readLocalStack } from '../local-stack.ts';
 import { findProxy } from '../proxy.ts';
@@ -97,6 +97,6 @@ function readText(path: string): Result<string, string> {
   try {
     return ok(decodeText(readFileSync(path)));
   } catch (error) {
-    return fail(error instanceof Error ? error.message : String(error));
+    return fail(getErrorMessage(error));
   }
 }

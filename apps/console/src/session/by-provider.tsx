@@ -1,5 +1,6 @@
 /** Sign-in on the login page of an OpenID Connect provider. Read next: oidc.ts. */
 import { Button } from '@mantine/core';
+import { getErrorMessage } from '@windlass/base';
 import { type ReactNode, useEffect, useState } from 'react';
 import { Notice } from './notice.tsx';
 import type { Login } from './oidc.ts';
@@ -31,7 +32,7 @@ export function ByProvider({ provider, regions, children }: ByProviderProps) {
         ),
       )
       .catch((error: unknown) => {
-        const problem = error instanceof Error ? error.message : String(error);
+        const problem = getErrorMessage(error);
         setState({ kind: 'failed', problem });
       });
   }, [provider]);

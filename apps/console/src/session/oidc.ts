@@ -2,6 +2,8 @@
  * The authorization code flow with PKCE (RFC 7636), for a public client. Tokens are only in memory,
  * so each load of the page goes to the provider, which usually still knows the user.
  */
+
+import { getErrorMessage } from '@windlass/base';
 import * as oauth from 'oauth4webapi';
 import { consolePath } from '../data/api-url.ts';
 import type { Provider } from './settings.ts';
@@ -146,7 +148,7 @@ function explain(cause: unknown): never {
       { cause },
     );
   }
-  const reason = cause instanceof Error ? cause.message : String(cause);
+  const reason = getErrorMessage(cause);
   throw new Error(`The identity provider did not issue a token: ${reason}`, { cause });
 }
 

@@ -3,6 +3,7 @@
  * times are monotonic milliseconds. Read next: status-publisher.ts, and status.proto.
  */
 import type { MessageInitShape } from '@bufbuild/protobuf';
+import { getErrorMessage } from '@windlass/base';
 import type { ConsumerEvent, LeaseSurvey } from '@windlass/kinesis-consumer';
 import { WorkerPhase, type WorkerStatusSchema } from '@windlass/proto/stream/v1/status';
 
@@ -250,6 +251,5 @@ function seconds(ms: number): number {
 }
 
 function formatError(error: unknown): string {
-  const text = error instanceof Error ? error.message : String(error);
-  return text.slice(0, errorLengthMax) || 'unknown error';
+  return getErrorMessage(error).slice(0, errorLengthMax) || 'unknown error';
 }

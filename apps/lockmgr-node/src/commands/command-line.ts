@@ -1,5 +1,6 @@
 /** Parses the command line: run a node, or an operator command. */
 import { parseArgs } from 'node:util';
+import { getErrorMessage } from '@windlass/base';
 import { LockScope } from '@windlass/lock-wire';
 
 /** Lines of `--help`. */
@@ -40,7 +41,7 @@ export function parseCommandLine(argv: readonly string[]): CommandLine {
     return read(rest);
   } catch (error) {
     // The error of parseArgs names the argument.
-    return usageError(name, error instanceof Error ? error.message : String(error));
+    return usageError(name, getErrorMessage(error));
   }
 }
 

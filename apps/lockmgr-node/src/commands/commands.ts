@@ -2,18 +2,15 @@
 
 import { readFile } from 'node:fs/promises';
 import { status } from '@grpc/grpc-js';
-import { decodeText, escapeControls, systemClock } from '@windlass/base';
+import { decodeText, escapeControls, getErrorMessage, systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { clientCredentials, GrpcError } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
 import { createMetrics } from '@windlass/telemetry';
 import { randomId } from '../base/ids.ts';
-import {
-  getAdvertisedAddress,
-  getOperatorTls,
-  type LockmgrSettings,
-  parsePeerTokens,
-} from '../base/settings.ts';
+
+{  getAdvertisedAddress, getOperatorTls, type LockmgrSettings, parsePeerTokens, } '../base/settings.ts';
+
 import { type CommandLine, commandUsage } from './command-line.ts';
 import { fetchBackup } from './fetch-backup.ts';
 import { replaceRegions } from './replace-regions.ts';
@@ -71,7 +68,7 @@ async function backup(
     );
     return 0;
   } catch (error) {
-    print(`backup failed: ${error instanceof Error ? error.message : String(error)}`);
+    print(`backup failed: ${getErrorMessage(error)}`);
     if (!(error instanceof GrpcError)) return ExitCode.Failure;
     return permanentStatuses.includes(error.code) ? ExitCode.Rejected : ExitCode.TryAgain;
   }
@@ -128,7 +125,7 @@ with ${locks} locks.`);
     return 0;
   } catch (error) {
     print(
-      `recovery failed, nothing was changed: ${error instanceof Error ? error.message : String(error)}`,
+      `recovery failed, nothing was changed: ${getErrorMessage(error)}`,
     );
     return error instanceof GrpcError ? ExitCode.TryAgain : ExitCode.Failure;
   }

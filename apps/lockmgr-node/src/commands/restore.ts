@@ -8,16 +8,14 @@
 import { createReadStream } from 'node:fs';
 import { mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fail, ok, type Result } from '@windlass/base';
+import { fail, getErrorMessage, ok, type Result } from '@windlass/base';
 import type { LockMachine } from '@windlass/lock-machine';
 import type { SnapshotDescription } from '@windlass/raft';
 import { type Identity, openWal, systemFiles } from '@windlass/wal';
 import { fsyncPath, removeUnfinished } from '../base/files.ts';
-import {
-  computeFirstIndex,
-  computeTokenFloor,
-  streamSnapshot,
-} from '../bootstrap/initial-state.ts';
+
+{  computeFirstIndex, computeTokenFloor, streamSnapshot, } '../bootstrap/initial-state.ts';
+
 import { readBackup } from './read-backup.ts';
 
 /** Entries that don't count as data. ext4 creates this one in every volume. */
@@ -69,7 +67,7 @@ export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored,
   try {
     machine = await readBackup(file === '-' ? process.stdin : createReadStream(file));
   } catch (error) {
-    return fail(`${file}: ${error instanceof Error ? error.message : String(error)}`);
+    return fail(`${file}: ${getErrorMessage(error)}`);
   }
   const before = machine.counts();
   const nodeId = newId();

@@ -1,13 +1,8 @@
 /** Converts a generated service (protobuf-es) into the definition that grpc-js needs. */
-import {
-  create,
-  type DescMethod,
-  type DescService,
-  fromBinary,
-  type MessageInitShape,
-  toBinary,
-} from '@bufbuild/protobuf';
+{  create, type DescMethod, type DescService, fromBinary, type MessageInitShape, toBinary, } '@bufbuild/protobuf';
+
 import type { ServiceDefinition } from '@grpc/grpc-js';
+import { getErrorMessage } from '@windlass/base';
 
 export type DefinitionOptions = {
   /**
@@ -84,7 +79,7 @@ export function tryDecode(read: () => unknown): unknown {
     return read();
   } catch (error) {
     // grpc-js would return INTERNAL, although the client has made the mistake.
-    return new MalformedMessage(error instanceof Error ? error.message : String(error));
+    return new MalformedMessage(getErrorMessage(error));
   }
 }
 

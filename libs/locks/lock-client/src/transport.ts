@@ -9,15 +9,10 @@ import { unescape as decode } from 'node:querystring';
 import { checkServerIdentity } from 'node:tls';
 import { fromBinary } from '@bufbuild/protobuf';
 import { anyUnpack } from '@bufbuild/protobuf/wkt';
-import {
-  Client,
-  type ClientReadableStream,
-  credentials as grpcCredentials,
-  Metadata,
-  type ServiceError,
-  status,
-  type VerifyOptions,
-} from '@grpc/grpc-js';
+
+{  Client, type ClientReadableStream, credentials as grpcCredentials, Metadata, type ServiceError, status, type VerifyOptions, } '@grpc/grpc-js';
+
+import { getErrorMessage } from '@windlass/base';
 import { decodeSessionResponse, encodeSessionRequest } from '@windlass/lock-wire';
 import { StatusSchema } from '@windlass/proto/google/rpc';
 import { LockErrorSchema } from '@windlass/proto/lock/v1';
@@ -275,7 +270,7 @@ const brokenEnd: StreamEnd = {
 /** Extracts the reason from the error of a call. */
 export function toCallFailure(error: unknown): CallFailure {
   if (!isServiceError(error)) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = getErrorMessage(error);
     return { code: null, status: status.UNKNOWN, message, leaderAddress: '', cause: error };
   }
   const detail = findLockErrorDetail(error.metadata);

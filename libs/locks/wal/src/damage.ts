@@ -3,6 +3,7 @@
  * snapshot is read (thrown by its chunks). After a failed write or sync, all calls throw the same
  * WalFailedError.
  */
+import { getErrorMessage } from '@windlass/base';
 
 export const WalDamageKind = {
   /** A process has already opened the folder. Nothing is damaged. */
@@ -84,7 +85,7 @@ export class WalFailedError extends Error {
   override readonly name = 'WalFailedError';
 
   constructor(cause: unknown) {
-    super(`the log can't be written: ${cause instanceof Error ? cause.message : String(cause)}`, {
+    super(`the log can't be written: ${getErrorMessage(cause)}`, {
       cause,
     });
   }

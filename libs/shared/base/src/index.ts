@@ -23,4 +23,11 @@ export { type Random, seededRandom, systemRandom } from './random.ts';
 export { fail, ok, type Result } from './result.ts';
 export type { SpecProblem } from './spec-problem.ts';
 export { escapeControls, keepOnlyColours } from './terminal.ts';
-export { formatAge, formatCount, formatDuration, formatNumber, formatTable } from './text.ts';
+export {
+  formatAge,
+  formatCount,
+  formatDuration,
+  formatNumber,
+  formatTable,
+  getErrorMessage,
+} from './text.ts';

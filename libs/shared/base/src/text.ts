@@ -1,4 +1,4 @@
-/** Formats tables, durations and counts for display. */
+/** Formats tables, durations, counts and errors for display. */
 
 /** Aligns the columns of the rows. The last column can have any length. */
 export function formatTable(rows: readonly (readonly string[])[]): string[] {
@@ -45,4 +45,9 @@ export function formatCount(count: number, one: string, many = `${one}s`): strin
 /** A whole number, such as `1,204`. Unlike Intl, this needs no time to load. */
 export function formatNumber(count: number): string {
   return String(count).replace(/\B(?=(\d{3})+$)/g, ',');
+}
+
+/** The message of an Error, or any other thrown value as text. */
+export function getErrorMessage(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }

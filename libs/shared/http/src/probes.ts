@@ -1,4 +1,6 @@
 /** Endpoints that every app has: health, readiness, metrics and build information. */
+
+import { getErrorMessage } from '@windlass/base';
 import type { Health, HealthReport } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance, FastifySchema } from 'fastify';
@@ -96,8 +98,4 @@ function listFailures(
 
 function asIs(error: unknown): unknown {
   return error;
-}
-
-function getErrorMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

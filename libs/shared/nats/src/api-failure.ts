@@ -1,4 +1,6 @@
 /** Classifies the errors of JetStream and of the client, all in one place. */
+
+import { getErrorMessage } from '@windlass/base';
 import { ErrorCode, NatsError } from 'nats';
 
 /** The values of `kind` are metric labels, and must not change. */
@@ -50,7 +52,7 @@ const unavailableCodes: ReadonlySet<string> = new Set([
 const noRespondersCode: string = ErrorCode.NoResponders;
 
 export function toApiFailure(error: unknown): ApiFailure {
-  const message = error instanceof Error ? error.message : String(error);
+  const message = getErrorMessage(error);
   const fromServer = error instanceof NatsError ? error.api_error?.description : undefined;
   const reason = fromServer ?? explanations.get(message) ?? message;
   return { kind: classifyError(error), message: reason, error };

@@ -1,4 +1,6 @@
 /** Combines several workloads into one. */
+
+import { getErrorMessage } from '@windlass/base';
 import type { Violation, Workload } from './workload.ts';
 
 export function combineWorkloads(workloads: readonly Workload[]): Workload {
@@ -40,7 +42,7 @@ async function checkOne({ check, name }: Workload): Promise<readonly Violation[]
   try {
     return await check();
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = getErrorMessage(error);
     const detail = `the platform can't be read: ${why}`;
     return [{ rule: 'unreadable', subject: name, detail, fields: {} }];
   }

@@ -4,7 +4,7 @@
  * acknowledgement.
  */
 import { addAbortListener } from 'node:events';
-import { formatDuration, systemRandom } from '@windlass/base';
+import { formatDuration, getErrorMessage, systemRandom } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 import { type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { ReceivedMessage } from '../message.ts';
@@ -215,7 +215,7 @@ export class Handlers {
       // A transient error is only a warning. Otherwise, an outage would fill the log with errors.
       const level = isTransient(error) ? 'warn' : 'error';
       this.#log[level]('nats_handler_failed', { ...toLogFields(delivery), error });
-      return { kind: 'retry', reason: error instanceof Error ? error.message : String(error) };
+      return { kind: 'retry', reason: getErrorMessage(error) };
     } finally {
       clearTimeout(deadline);
       this.#metrics.handled((performance.now() - startedMs) / 1_000);

@@ -4,13 +4,11 @@
  * to something else, `prisma migrate deploy` exits with 0 but applies nothing.
  */
 import { PrismaPg } from '@prisma/adapter-pg';
-import {
-  bindMigrationAwareSqlAdapterFactory,
-  type SqlDriverAdapter,
-  type SqlMigrationAwareDriverAdapterFactory,
-  type SqlQuery,
-} from '@prisma/driver-adapter-utils';
+
+{  bindMigrationAwareSqlAdapterFactory, type SqlDriverAdapter, type SqlMigrationAwareDriverAdapterFactory, type SqlQuery, } '@prisma/driver-adapter-utils';
+
 import { SchemaEngine } from '@prisma/schema-engine-wasm';
+import { getErrorMessage } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Pool } from 'pg';
 import { convertError } from '../errors.ts';
@@ -109,7 +107,7 @@ function createAdapterFactory(
 
 /** The engine's message ends with an internal stack trace. Users only need the first part. */
 function getEngineMessage(error: unknown): string {
-  const text = error instanceof Error ? error.message : String(error);
+  const text = getErrorMessage(error);
   return text.split('\n   0: ')[0]?.trim() ?? text;
 }
 

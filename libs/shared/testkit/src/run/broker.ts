@@ -9,7 +9,7 @@ import { randomBytes } from 'node:crypto';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { assert } from '@windlass/base';
+import { assert, getErrorMessage } from '@windlass/base';
 import { releaseFolder } from '../servers/keeper.ts';
 import { startKubeDbStandIn } from '../servers/kubedb.ts';
 import { startKubernetes } from '../servers/kubernetes/kubernetes.ts';
@@ -129,7 +129,7 @@ async function reply(response: ServerResponse, provide: () => Promise<unknown>):
   try {
     send(response, 200, JSON.stringify(await provide()));
   } catch (error) {
-    send(response, 500, error instanceof Error ? error.message : String(error));
+    send(response, 500, getErrorMessage(error));
   }
 }
 

@@ -1,4 +1,6 @@
 /** Turns the failures of calls to DynamoDB into `Unavailable`, which is a normal result here. */
+
+import { getErrorMessage } from '@windlass/base';
 import type { DynamodbFailure } from '@windlass/lease-table';
 import type { Unavailable } from '../ports/index.ts';
 
@@ -20,8 +22,7 @@ export async function catchErrors<Outcome>(
   try {
     return await call();
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    return { kind: 'unavailable', reason };
+    return { kind: 'unavailable', reason: getErrorMessage(error) };
   }
 }
 

@@ -8,22 +8,11 @@
  *
  * Read next: failures.ts, ../rows/row-store.ts.
  */
-import {
-  formatDuration,
-  fullJitterMs,
-  pause,
-  type Random,
-  systemRandom,
-  unreachable,
-} from '@windlass/base';
+import { formatDuration, fullJitterMs, getErrorMessage, pause, type Random, systemRandom, unreachable } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import {
-  classifyError,
-  type DynamodbFailure,
-  type DynamodbRow,
-  deniedReason,
-  type ErrorClass,
-} from './failures.ts';
+
+{  classifyError, type DynamodbFailure, type DynamodbRow, deniedReason, type ErrorClass, } './failures.ts';
+
 import { attemptsMax, callDeadlineMs, retryInitialMs, retryMaxMs } from './limits.ts';
 
 export type CallOptions = {
@@ -253,7 +242,7 @@ function toError(
   const { cause } = failed;
   if (failed.outcome === 'refused') {
     // Also for mistakes that the SDK finds itself, such as a missing region.
-    const reason = cause instanceof Error ? cause.message : String(cause);
+    const reason = getErrorMessage(cause);
     return new WindlassError('internal', `DynamoDB request failed (${request}): ${reason}`, {
       cause,
     });
