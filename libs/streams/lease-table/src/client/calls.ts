@@ -8,7 +8,7 @@
  *
  * Read next: failures.ts, ../rows/row-store.ts.
  */
-import { formatDuration, fullJitterMs, getErrorMessage, pause, type Random, systemRandom, unreachable } from '@windlass/base';
+import { formatDuration, fullJitterMs, getErrorMessage, isObject, pause, type Random, systemRandom, unreachable } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 
 {  classifyError, type DynamodbFailure, type DynamodbRow, deniedReason, type ErrorClass, } './failures.ts';
@@ -100,7 +100,7 @@ export function newCaller(options: CallerOptions): Caller {
       const startedMs = performance.now();
       const deadline = AbortSignal.timeout(policy.callDeadlineMs);
       const combined = signal === undefined ? deadline : AbortSignal.any([signal, deadline]);
-      const { attempts, result } = await sendWithRetries(policy, random, combined, send);
+      const { attempts, result } = await sendWithRetries(policy, random, spec, combined, send);
       const failed = result.kind === 'failed';
       options.onCall?.({
         ...spec,
@@ -110,29 +110,20 @@ export function newCaller(options: CallerOptions): Caller {
         units: result.kind === 'done' ? getConsumedUnits(result.output) : null,
       });
       if (failed) throw toError(spec, result, signal, policy.callDeadlineMs);
-      return withTable(result, spec.tableName, attempts.length);
+      return result;
     },
   };
 }
 
 /** Also works for scans. */
 function getConsumedUnits(output: object): number | null {
-  const capacity: unknown = 'ConsumedCapacity' in output ? output.ConsumedCapacity : null;
-  if (typeof capacity !== 'object' || capacity === null) return null;
-  const units: unknown = 'CapacityUnits' in capacity ? capacity.CapacityUnits : null;
+  const capacity = 'ConsumedCapacity' in output ? output.ConsumedCapacity : null;
+  const units = isObject(capacity) ? capacity['CapacityUnits'] : null;
   return typeof units === 'number' ? units : null;
 }
 
-type CallOutcome<Output> =
-  | { readonly kind: 'done'; readonly output: Output; readonly mayHaveHappened: boolean }
-  | {
-      readonly kind: 'condition-failed';
-      readonly item: DynamodbRow | null;
-      readonly mayHaveHappened: boolean;
-    }
-  | { readonly kind: 'table-busy' | 'throttled' | 'table-missing' }
-  | { readonly kind: 'access-denied'; readonly reason: string }
-  | Failed;
+
+type CallOutcome<Output> = CallResult<Output> | Failed;
 
 type Failed = {
   readonly kind: 'failed';
@@ -143,6 +134,7 @@ type Failed = {
 async function sendWithRetries<Output>(
   policy: RetryPolicy,
   random: Pick<Random, 'next'>,
+  { tableName }: CallSpec,
   signal: AbortSignal,
   send: (signal: AbortSignal) => Promise<Output>,
 ): Promise<{ readonly attempts: readonly AttemptOutcome[]; readonly result: CallOutcome<Output> }> {
@@ -165,7 +157,7 @@ async function sendWithRetries<Output>(
     const classified = classifyError(cause);
     attempts.push(classified.kind);
     if (!isTransient(classified)) {
-      return { attempts, result: toFinalResult(classified, cause, mayHaveHappened) };
+      return { attempts, result: toFinalResult(classified, tableName, cause, mayHaveHappened) };
     }
     mayHaveHappened ||= classified.kind === 'unavailable';
     if (attempts.length < policy.attemptsMax) {
@@ -175,7 +167,7 @@ async function sendWithRetries<Output>(
     // `throttled` promises that nothing was done.
     const throttled = classified.kind === 'throttled' && !mayHaveHappened;
     const result: CallOutcome<Output> = throttled
-      ? { kind: 'throttled' }
+      ? { kind: 'throttled', tableName, attemptCount: attempts.length }
       : { kind: 'failed', outcome: 'unavailable', cause };
     return { attempts, result };
   }
@@ -192,17 +184,19 @@ function isTransient(classified: ErrorClass): classified is TransientError {
 
 function toFinalResult(
   classified: Exclude<ErrorClass, TransientError>,
+  tableName: string,
   cause: unknown,
   mayHaveHappened: boolean,
-): Exclude<CallOutcome<never>, { kind: 'done' }> {
+): CallOutcome<never> {
   switch (classified.kind) {
     case 'condition-failed':
       return { kind: 'condition-failed', item: classified.item, mayHaveHappened };
     case 'table-missing':
+      return { kind: 'table-missing', tableName };
     case 'table-busy':
-      return { kind: classified.kind };
+      return classified;
     case 'access-denied':
-      return { kind: 'access-denied', reason: deniedReason(cause) };
+      return { kind: 'access-denied', tableName, reason: deniedReason(cause) };
     case 'refused':
       return { kind: 'failed', outcome: 'refused', cause };
     default:
@@ -210,27 +204,6 @@ function toFinalResult(
   }
 }
 
-function withTable<Output>(
-  result: Exclude<CallOutcome<Output>, Failed>,
-  tableName: string,
-  attemptCount: number,
-): CallResult<Output> {
-  switch (result.kind) {
-    case 'throttled':
-      return { kind: 'throttled', tableName, attemptCount };
-    case 'table-missing':
-      return { kind: 'table-missing', tableName };
-    case 'access-denied':
-      return { kind: 'access-denied', tableName, reason: result.reason };
-    case 'table-busy':
-      return { kind: 'table-busy' };
-    case 'done':
-    case 'condition-failed':
-      return result;
-    default:
-      return unreachable(result);
-  }
-}
 
 function toError(
   spec: CallSpec,

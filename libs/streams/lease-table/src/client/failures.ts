@@ -1,5 +1,6 @@
 /** Classifies the errors of the AWS SDK. Read next: calls.ts. */
 import { type AttributeValue, ConditionalCheckFailedException } from '@aws-sdk/client-dynamodb';
+import { isObject } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 
 /** What a call can return instead of its result. Nothing was done. */
@@ -65,8 +66,9 @@ export function classifyError(error: unknown): ErrorClass {
   if (error instanceof ConditionalCheckFailedException) {
     return { kind: 'condition-failed', item: error.Item ?? null };
   }
-  const { httpStatusCode, clockSkewCorrected } = getResponseMetadata(error);
-  if (clockSkewCorrected) return { kind: 'clock-corrected' };
+  const metadata = '$metadata' in error && isObject(error.$metadata) ? error.$metadata : {};
+  const httpStatusCode = Number(metadata['httpStatusCode'] ?? 0);
+  if (metadata['clockSkewCorrected'] === true) return { kind: 'clock-corrected' };
   if (throttledNames.has(error.name) || httpStatusCode === 429) return { kind: 'throttled' };
   if (error.name === 'ResourceNotFoundException') return { kind: 'table-missing' };
   if (error.name === 'ResourceInUseException') return { kind: 'table-busy' };
@@ -80,19 +82,4 @@ export function deniedReason(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown';
   const right = /perform: (dynamodb:[A-Za-z]+)/.exec(error.message)?.[1];
   return right === undefined ? error.name : `${error.name}: no permission for ${right}`;
-}
-
-function getResponseMetadata(error: Error): {
-  httpStatusCode: number;
-  clockSkewCorrected: boolean;
-} {
-  const metadata: unknown = '$metadata' in error ? error.$metadata : null;
-  if (typeof metadata !== 'object' || metadata === null) {
-    return { httpStatusCode: 0, clockSkewCorrected: false };
-  }
-  const status: unknown = 'httpStatusCode' in metadata ? metadata.httpStatusCode : 0;
-  return {
-    httpStatusCode: typeof status === 'number' ? status : 0,
-    clockSkewCorrected: 'clockSkewCorrected' in metadata && metadata.clockSkewCorrected === true,
-  };
 }
