@@ -27,9 +27,8 @@ export type CoordinatorState =
 export async function scanCoordinatorState(
   dynamodb: Dynamodb,
   location: KclLocation,
-  options?: CallOptions,
 ): Promise<CoordinatorState> {
-  const result = await scanRows(dynamodb, 'scan-coordinator-state', location, options);
+  const result = await scanRows(dynamodb, 'scan-coordinator-state', location);
   if (result.kind !== 'read') return result;
   const problems: RowProblem[] = [];
   let leader: LeaderLock | null = null;

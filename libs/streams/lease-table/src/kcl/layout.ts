@@ -39,21 +39,19 @@ export type DetectedLayout =
 export async function detectKclLayout(
   dynamodb: Dynamodb,
   application: string,
-  options?: CallOptions,
 ): Promise<DetectedLayout> {
   const locations = listLocations(application);
   const command = new DescribeTableCommand({ TableName: locations.olderLeader.tableName });
   const described = await dynamodb.call(
     { operation: 'detect-layout', tableName: locations.olderLeader.tableName, access: 'table' },
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
-    options,
   );
   if (described.kind === 'table-missing') return detected(application, 'complete');
   if (described.kind === 'throttled' || described.kind === 'access-denied') return described;
-  const older = await readMigration(dynamodb, locations.olderLeader, options);
+  const older = await readMigration(dynamodb, locations.olderLeader);
   if (older.kind !== 'read') return older;
   // While the migration is pending, this row is in the lease table, like all others.
-  const newer = await readMigration(dynamodb, locations.leaseTable, options);
+  const newer = await readMigration(dynamodb, locations.leaseTable);
   if (newer.kind === 'table-missing') return detected(application, older.migration);
   if (newer.kind !== 'read') return newer;
   return detected(application, newer.migration === 'none' ? older.migration : newer.migration);
@@ -66,10 +64,9 @@ type ReadMigration =
 async function readMigration(
   dynamodb: Dynamodb,
   { tableName, keyName }: KclLocation,
-  options?: CallOptions,
 ): Promise<ReadMigration> {
   const address = { tableName, keyName, key: tableMigrationKey };
-  const result = await readRow(dynamodb, 'detect-layout', address, options);
+  const result = await readRow(dynamodb, 'detect-layout', address);
   if (result.kind !== 'read') return result;
   return { kind: 'read', migration: decodeTableMigration(result.row) };
 }

@@ -31,11 +31,11 @@ type LeaderTake = {
 
 export type LeaderLockRow = {
   /** Condition: there is no row, or its version is unchanged. */
-  readonly take: (take: LeaderTake, options?: CallOptions) => Promise<LeaderWritten>;
+  readonly take: (take: LeaderTake) => Promise<LeaderWritten>;
   /** Condition: version and owner unchanged. The lock gets a new version. */
-  readonly renew: (lock: LeaderLock, options?: CallOptions) => Promise<LeaderWritten>;
+  readonly renew: (lock: LeaderLock) => Promise<LeaderWritten>;
   /** Deletes the row, like KCL. Condition: version and owner unchanged. */
-  readonly release: (lock: LeaderLock, options?: CallOptions) => Promise<LeaderReleased>;
+  readonly release: (lock: LeaderLock) => Promise<LeaderReleased>;
 };
 
 /** @param newVersion returns a record version number; default: a random UUID */
@@ -47,7 +47,7 @@ export function openLeaderLock(
   const address = { tableName: location.tableName, keyName: location.keyName, key: leaderKey };
   const exists: Condition = { attribute: location.keyName, is: 'present' };
   return {
-    take: async ({ ownerName, leaseDurationMs, seen }, options) => {
+    take: async ({ ownerName, leaseDurationMs, seen }) => {
       const lock = { ownerName, leaseDurationMs, recordVersionNumber: newVersion() };
       const mark = location.marksEntityType ? { [entityTypeName]: ofText(leaderEntityType) } : {};
       const update = {
@@ -55,9 +55,9 @@ export function openLeaderLock(
         remove: ['isReleased'],
         when: seen === null ? [absent(location.keyName)] : [exists, versionUnchanged(seen)],
       };
-      return toLeaderWritten(await updateRow(dynamodb, 'take-leader', address, update, options));
+      return toLeaderWritten(await updateRow(dynamodb, 'take-leader', address, update));
     },
-    renew: async (lock, options) => {
+    renew: async (lock) => {
       const { leaseDuration, recordVersionNumber } = encodeLeader({
         ...lock,
         recordVersionNumber: newVersion(),
@@ -69,11 +69,11 @@ export function openLeaderLock(
         },
         when: [exists, versionUnchanged(lock), ownerUnchanged(lock)],
       };
-      return toLeaderWritten(await updateRow(dynamodb, 'renew-leader', address, update, options));
+      return toLeaderWritten(await updateRow(dynamodb, 'renew-leader', address, update));
     },
-    release: async (lock, options) => {
+    release: async (lock) => {
       const when = [exists, versionUnchanged(lock), ownerUnchanged(lock)];
-      const result = await deleteRow(dynamodb, 'release-leader', address, when, options);
+      const result = await deleteRow(dynamodb, 'release-leader', address, when);
       return result.kind === 'conflict' ? toConflict(result.row) : result;
     },
   };

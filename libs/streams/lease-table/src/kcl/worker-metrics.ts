@@ -6,20 +6,13 @@ import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
 import { ofInteger, ofText, type RowProblem } from '../rows/attributes.ts';
-import {
-  type DeletedRow,
-  deleteRow,
-  scanRows,
-  updateRow,
-  type WrittenRow,
-} from '../rows/row-store.ts';
+
+{  type DeletedRow, deleteRow, scanRows, updateRow, type WrittenRow, } '../rows/row-store.ts';
+
 import type { Condition } from '../rows/row-update.ts';
 import type { KclLayout, KclLocation } from './layout.ts';
-import {
-  decodeWorkerMetrics,
-  encodeWorkerMetrics,
-  workerMetricsEntityType,
-} from './worker-metrics-row.ts';
+
+{  decodeWorkerMetrics, encodeWorkerMetrics, workerMetricsEntityType, } './worker-metrics-row.ts';
 
 export type WorkerMetricsScanned =
   | {
@@ -41,7 +34,6 @@ export async function writeWorkerMetrics(
   dynamodb: Dynamodb,
   layout: KclLayout,
   { workerId, nowMs }: { readonly workerId: string; readonly nowMs: number },
-  options?: CallOptions,
 ): Promise<{ readonly kind: 'done' } | DynamodbFailure> {
   const { tableName, keyName, marksEntityType } = layout.metricsLocation;
   const nowSeconds = Math.floor(nowMs / 1_000);
@@ -56,7 +48,7 @@ export async function writeWorkerMetrics(
   const mark = marksEntityType ? { [entityTypeName]: ofText(workerMetricsEntityType) } : {};
   const address = { tableName, keyName, key: workerId };
   const update = { set: { ...encodeWorkerMetrics(metrics), ...mark }, when: [] };
-  return unconditional(await updateRow(dynamodb, 'write-worker-metrics', address, update, options));
+  return unconditional(await updateRow(dynamodb, 'write-worker-metrics', address, update));
 }
 
 /** `sup`: this worker supports having everything in the lease table. */
@@ -66,12 +58,11 @@ const singleTableSupport = 1;
 export async function scanWorkerMetrics(
   dynamodb: Dynamodb,
   layout: KclLayout,
-  options?: CallOptions,
 ): Promise<WorkerMetricsScanned> {
   const newest = new Map<string, WorkerMetrics>();
   const problems: RowProblem[] = [];
   for (const location of layout.metricsLocations) {
-    const result = await scanRows(dynamodb, 'scan-worker-metrics', location, options);
+    const result = await scanRows(dynamodb, 'scan-worker-metrics', location);
     // KCL creates this table some time after the one for the leader.
     if (result.kind === 'table-missing') continue;
     if (result.kind !== 'read') return result;
@@ -103,11 +94,10 @@ export async function removeWorkerMetrics(
   dynamodb: Dynamodb,
   layout: KclLayout,
   workerId: string,
-  options?: CallOptions,
 ): Promise<{ readonly kind: 'done' } | DynamodbFailure> {
   const { tableName, keyName } = layout.metricsLocation;
   const address = { tableName, keyName, key: workerId };
-  return unconditional(await deleteRow(dynamodb, 'remove-worker-metrics', address, [], options));
+  return unconditional(await deleteRow(dynamodb, 'remove-worker-metrics', address, []));
 }
 
 /**
@@ -118,13 +108,12 @@ export async function removeStaleWorkerMetrics(
   dynamodb: Dynamodb,
   layout: KclLayout,
   seen: Pick<WorkerMetrics, 'lastUpdateSeconds' | 'workerId'>,
-  options?: CallOptions,
 ): Promise<{ readonly kind: 'done' } | { readonly kind: 'conflict' } | DynamodbFailure> {
   const value = ofInteger(seen.lastUpdateSeconds);
   const when: readonly Condition[] = [{ attribute: 'lut', is: 'equal', value }];
   const { tableName, keyName } = layout.metricsLocation;
   const address = { tableName, keyName, key: seen.workerId };
-  return deleteRow(dynamodb, 'remove-silent-worker-metrics', address, when, options);
+  return deleteRow(dynamodb, 'remove-silent-worker-metrics', address, when);
 }
 
 function unconditional(

@@ -4,14 +4,9 @@
  */
 import { assert } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import {
-  type Checkpoint,
-  type Lease,
-  type NewLease,
-  type ShardEndPlan,
-  type ShardStats,
-  shardEnd,
-} from '@windlass/stream-model';
+
+{  type Checkpoint, type Lease, type NewLease, type ShardEndPlan, type ShardStats, shardEnd, } '@windlass/stream-model';
+
 import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
@@ -19,18 +14,9 @@ import { describeRowProblem, type RowProblem } from '../rows/attributes.ts';
 import { decodeWritten, deleteRow, scanRows, updateRow, type Written } from '../rows/row-store.ts';
 import type { RowAddress, RowUpdate } from '../rows/row-update.ts';
 import { decodeLease, isLeaseRow, leaseKeyName } from './codec.ts';
-import {
-  checkpointUpdate,
-  completeHandoverUpdate,
-  deleteConditions,
-  handOverUpdate,
-  insertUpdate,
-  renewDuringHandoverUpdate,
-  renewUpdate,
-  setChildrenUpdate,
-  takeUpdate,
-  unassignUpdate,
-} from './lease-updates.ts';
+
+{  checkpointUpdate, completeHandoverUpdate, deleteConditions, handOverUpdate, insertUpdate, renewDuringHandoverUpdate, renewUpdate, setChildrenUpdate, takeUpdate, unassignUpdate, } './lease-updates.ts';
+
 import { type LeaseTableView, toLeaseTableView } from './table-view.ts';
 
 /** Contains the current lease. null: the row doesn't exist. */
@@ -45,39 +31,38 @@ type LeaseDeleted = { readonly kind: 'done' } | LeaseConflict | DynamodbFailure;
 
 type LeasesScanned = ({ readonly kind: 'read' } & LeaseTableView) | DynamodbFailure;
 
-/** Statistics about the shard. Missing values aren't written. */
-type RenewOptions = CallOptions & Partial<ShardStats>;
 
 export type LeaseTable = {
   readonly tableName: string;
   /** Reads all rows. Consistent: includes all writes that were acknowledged before. */
-  readonly scan: (options?: CallOptions) => Promise<LeasesScanned>;
+  readonly scan: () => Promise<LeasesScanned>;
   /** Creates a lease. Conflict: it already exists. */
-  readonly insert: (lease: NewLease, options?: CallOptions) => Promise<LeaseWritten>;
-  /** A conflict in which `checkpointOwner` is the caller is a handover request. */
-  readonly renew: (lease: Lease, options?: RenewOptions) => Promise<LeaseWritten>;
-  readonly renewDuringHandover: (lease: Lease, options?: RenewOptions) => Promise<LeaseWritten>;
+  readonly insert: (lease: NewLease) => Promise<LeaseWritten>;
+  /**
+   * A conflict in which `checkpointOwner` is the caller is a handover request.
+   * @param stats missing values aren't written
+   */
+  readonly renew: (lease: Lease, stats?: Partial<ShardStats>) => Promise<LeaseWritten>;
+  readonly renewDuringHandover: (lease: Lease, stats?: Partial<ShardStats>) => Promise<LeaseWritten>;
   /** Also renews the lease. */
   readonly checkpoint: (
     lease: Lease,
     checkpoint: Checkpoint,
-    options?: RenewOptions,
+    stats?: Partial<ShardStats>,
   ) => Promise<LeaseWritten>;
   /** @param owner the new owner */
-  readonly take: (lease: Lease, owner: string, options?: CallOptions) => Promise<LeaseWritten>;
+  readonly take: (lease: Lease, owner: string) => Promise<LeaseWritten>;
   /** Completes a handover that a leader started. */
-  readonly completeHandover: (lease: Lease, options?: CallOptions) => Promise<LeaseWritten>;
+  readonly completeHandover: (lease: Lease) => Promise<LeaseWritten>;
   /** Our own handover: the owner does it in a single write. */
   readonly handOver: (
     lease: Lease,
     to: { readonly nextOwner: string; readonly checkpoint: Checkpoint },
-    options?: CallOptions,
   ) => Promise<LeaseWritten>;
   /** For a graceful shutdown, if there is no worker to take over. */
   readonly unassign: (
     lease: Lease,
     checkpoint: Checkpoint,
-    options?: CallOptions,
   ) => Promise<LeaseWritten>;
   /**
    * Ends a shard: inserts the next leases (existing ones stay unchanged), writes the IDs of the
@@ -87,10 +72,9 @@ export type LeaseTable = {
   readonly finishShard: (
     lease: Lease,
     plan: ShardEndPlan,
-    options?: CallOptions,
   ) => Promise<LeaseWritten>;
   /** Deletes a lease that is no longer needed, according to @windlass/stream-model. */
-  readonly delete: (lease: Lease, options?: CallOptions) => Promise<LeaseDeleted>;
+  readonly delete: (lease: Lease) => Promise<LeaseDeleted>;
 };
 
 export type LeaseTableOptions = {
@@ -113,61 +97,54 @@ export function openLeaseTable(dynamodb: Dynamodb, options: LeaseTableOptions): 
     operation: string,
     leaseKey: string,
     update: RowUpdate,
-    callOptions?: CallOptions,
   ): Promise<LeaseWritten> => {
-    const result = await updateRow(dynamodb, operation, address(leaseKey), update, callOptions);
+    const result = await updateRow(dynamodb, operation, address(leaseKey), update);
     const outcome = decodeWritten(result, decodeLeaseOrThrow);
     return outcome.kind === 'done' ? { kind: 'done', lease: outcome.value } : outcome;
   };
-  const insert: LeaseTable['insert'] = (lease, to) =>
-    write('insert', lease.leaseKey, insertUpdate(lease, marksEntityType()), to);
-  const checkpoint: LeaseTable['checkpoint'] = (lease, at, to = {}) =>
-    write('checkpoint', lease.leaseKey, checkpointUpdate(lease, at, to), to);
+  const insert: LeaseTable['insert'] = (lease) =>
+    write('insert', lease.leaseKey, insertUpdate(lease, marksEntityType()));
+  const checkpoint: LeaseTable['checkpoint'] = (lease, at, stats) =>
+    write('checkpoint', lease.leaseKey, checkpointUpdate(lease, at, stats));
   return {
     tableName,
-    scan: (scanOptions) => scanLeases(dynamodb, tableName, scanOptions),
+    scan: async () => {
+      const result = await scanRows(dynamodb, 'scan-leases', { tableName, keyName: leaseKeyName });
+      return result.kind === 'read' ? { kind: 'read', ...toLeaseTableView(result.rows) } : result;
+    },
     insert,
-    renew: (lease, to = {}) => write('renew', lease.leaseKey, renewUpdate(lease, to), to),
-    renewDuringHandover: (lease, to = {}) => {
-      const update = renewDuringHandoverUpdate(lease, to);
-      return write('renew-during-handover', lease.leaseKey, update, to);
+    renew: (lease, stats) => write('renew', lease.leaseKey, renewUpdate(lease, stats)),
+    renewDuringHandover: (lease, stats) => {
+      const update = renewDuringHandoverUpdate(lease, stats);
+      return write('renew-during-handover', lease.leaseKey, update);
     },
     checkpoint,
-    take: (lease, owner, to) => write('take', lease.leaseKey, takeUpdate(lease, owner), to),
-    completeHandover: (lease, to) =>
-      write('complete-handover', lease.leaseKey, completeHandoverUpdate(lease), to),
-    handOver: (lease, { nextOwner, checkpoint: at }, to) =>
-      write('hand-over', lease.leaseKey, handOverUpdate(lease, nextOwner, at), to),
-    unassign: (lease, at, to) => write('unassign', lease.leaseKey, unassignUpdate(lease, at), to),
-    finishShard: async (lease, { childShardIds, leases }, to) => {
+    take: (lease, owner) => write('take', lease.leaseKey, takeUpdate(lease, owner)),
+    completeHandover: (lease) =>
+      write('complete-handover', lease.leaseKey, completeHandoverUpdate(lease)),
+    handOver: (lease, { nextOwner, checkpoint: at }) =>
+      write('hand-over', lease.leaseKey, handOverUpdate(lease, nextOwner, at)),
+    unassign: (lease, at) => write('unassign', lease.leaseKey, unassignUpdate(lease, at)),
+    finishShard: async (lease, { childShardIds, leases }) => {
       for (const child of leases) {
-        const inserted = await insert(child, to);
+        const inserted = await insert(child);
         if (inserted.kind !== 'done' && inserted.kind !== 'conflict') return inserted;
       }
       if (childShardIds.length > 0) {
         const update = setChildrenUpdate(childShardIds);
-        const noted = await write('set-children', lease.leaseKey, update, to);
+        const noted = await write('set-children', lease.leaseKey, update);
         if (noted.kind !== 'done') return noted;
       }
-      return checkpoint(lease, shardEnd, to);
+      return checkpoint(lease, shardEnd);
     },
-    delete: async (lease, to) => {
+    delete: async (lease) => {
       const when = deleteConditions(lease);
-      const result = await deleteRow(dynamodb, 'delete', address(lease.leaseKey), when, to);
+      const result = await deleteRow(dynamodb, 'delete', address(lease.leaseKey), when);
       return result.kind === 'conflict' ? toConflict(result.row) : result;
     },
   };
 }
 
-async function scanLeases(
-  dynamodb: Dynamodb,
-  tableName: string,
-  options?: CallOptions,
-): Promise<LeasesScanned> {
-  const table = { tableName, keyName: leaseKeyName };
-  const result = await scanRows(dynamodb, 'scan-leases', table, options);
-  return result.kind === 'read' ? { kind: 'read', ...toLeaseTableView(result.rows) } : result;
-}
 
 function toConflict(row: DynamodbRow | null): LeaseConflict {
   return { kind: 'conflict', current: row === null ? null : decodeLeaseOrThrow(row) };

@@ -6,33 +6,10 @@ import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { describeRowProblem, ofInteger, ofText, type RowProblem } from '../rows/attributes.ts';
-import {
-  decodeWritten,
-  deleteRow,
-  scanRows,
-  updateRow,
-  type WrittenRow,
-} from '../rows/row-store.ts';
-import {
-  type Condition,
-  equalOrAbsent,
-  type RowAddress,
-  type RowUpdate,
-} from '../rows/row-update.ts';
-import {
-  coordinatorKey,
-  decodeCoordinator,
-  decodeStream,
-  decodeWorker,
-  encodeCoordinator,
-  encodeCreation,
-  encodeHeartbeat,
-  encodeStream,
-  encodeWorker,
-  type Heartbeat,
-  type StreamIdentity,
-  workerIdName,
-} from './rows.ts';
+
+{  decodeWritten, deleteRow, scanRows, updateRow, type WrittenRow, } '../rows/row-store.ts';
+{  type Condition, equalOrAbsent, type RowAddress, type RowUpdate, } '../rows/row-update.ts';
+{  coordinatorKey, decodeCoordinator, decodeStream, decodeWorker, encodeCoordinator, encodeCreation, encodeHeartbeat, encodeStream, encodeWorker, type Heartbeat, type StreamIdentity, workerIdName, } './rows.ts';
 
 /** A conflict contains the row of the worker that was faster. */
 type CoordinatorWritten =
@@ -77,36 +54,32 @@ export type MetadataTable = {
    */
   readonly claim: (
     claim: StreamIdentity & Pick<CoordinatorRow, 'createdAt'>,
-    options?: CallOptions,
   ) => Promise<StreamClaimed>;
   /** Condition: there is no coordinator row, or it can't be read. Then its `created_at` is kept. */
   readonly createCoordinator: (
     row: CoordinatorRow,
-    options?: CallOptions,
   ) => Promise<CoordinatorWritten>;
   /** Condition: the numbers of shards and workers are still those of `seen`. */
   readonly updateCoordinator: (
     row: CoordinatorRow,
     seen: Pick<FleetCounts, 'shardCount' | 'workerCount'>,
-    options?: CallOptions,
   ) => Promise<CoordinatorWritten>;
   /** Writes the whole row of a worker, and replaces that of an earlier process. No condition. */
-  readonly saveWorker: (row: WorkerRow, options?: CallOptions) => Promise<WorkerWritten>;
+  readonly saveWorker: (row: WorkerRow) => Promise<WorkerWritten>;
   /**
    * Condition: the row belongs to this process. A conflict with null means that the row was deleted
    * or can't be read: save it again. A conflict with a row means that another process has the same
    * worker ID: this one must stop.
    */
-  readonly beat: (beat: Heartbeat, options?: CallOptions) => Promise<WorkerWritten>;
+  readonly beat: (beat: Heartbeat) => Promise<WorkerWritten>;
   /** Reads the coordinator row and all worker rows in one consistent scan. */
-  readonly scan: (options?: CallOptions) => Promise<MetadataScanned>;
+  readonly scan: () => Promise<MetadataScanned>;
   /**
    * For a graceful shutdown, or for a worker that died long ago. Condition: process and heartbeat
    * are still those of `seen`, so that a worker which is alive again keeps its row.
    */
   readonly deleteWorker: (
     seen: Pick<WorkerRow, 'workerId' | 'instanceId' | 'heartbeat'>,
-    options?: CallOptions,
   ) => Promise<WorkerDeleted>;
 };
 
@@ -115,15 +88,15 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
   const coordinator = address(coordinatorKey);
   return {
     tableName,
-    claim: async (claim, options) => {
+    claim: async (claim) => {
       const when: readonly Condition[] = [{ attribute: 'stream', is: 'absent' }];
       const update = { set: { ...encodeStream(claim), ...encodeCreation(claim) }, when };
-      const result = await updateRow(dynamodb, 'claim', coordinator, update, options);
+      const result = await updateRow(dynamodb, 'claim', coordinator, update);
       if (result.kind === 'done') return { kind: 'done' };
       if (result.kind !== 'conflict') return result;
       return { kind: 'conflict', current: decodeStream(result.row ?? {}) };
     },
-    createCoordinator: async (row, options) => {
+    createCoordinator: async (row) => {
       const when: readonly Condition[] = [{ attribute: workerIdName, is: 'absent' }];
       const set = { ...encodeCoordinator(row), ...encodeCreation(row) };
       const created = await updateRow(
@@ -131,47 +104,46 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
         'create-coordinator',
         coordinator,
         { set, when },
-        options,
       );
       if (created.kind !== 'conflict' || created.row === null) return coordinatorWritten(created);
       if (decodeCoordinator(created.row).ok) return coordinatorWritten(created);
       const update = repairUpdate(created.row, set);
       return coordinatorWritten(
-        await updateRow(dynamodb, 'mend-coordinator', coordinator, update, options),
+        await updateRow(dynamodb, 'mend-coordinator', coordinator, update),
       );
     },
-    updateCoordinator: async (row, seen, options) => {
+    updateCoordinator: async (row, seen) => {
       const when = [
         equalNumber('shard_count', seen.shardCount),
         equalNumber('worker_count', seen.workerCount),
       ];
       const update = { set: encodeCoordinator(row), when };
       return coordinatorWritten(
-        await updateRow(dynamodb, 'update-coordinator', coordinator, update, options),
+        await updateRow(dynamodb, 'update-coordinator', coordinator, update),
       );
     },
-    saveWorker: async (row, options) => {
+    saveWorker: async (row) => {
       const update = { set: encodeWorker(row), remove: absentNames(row), when: [] };
       const at = address(row.workerId);
-      return workerWritten(await updateRow(dynamodb, 'save-worker', at, update, options));
+      return workerWritten(await updateRow(dynamodb, 'save-worker', at, update));
     },
-    beat: async (beat, options) => {
+    beat: async (beat) => {
       const when = [equalText('instance_id', beat.instanceId)];
       const update = { set: encodeHeartbeat(beat), when };
       const at = address(beat.workerId);
-      const result = await updateRow(dynamodb, 'beat', at, update, options);
+      const result = await updateRow(dynamodb, 'beat', at, update);
       const row = result.kind === 'done' || result.kind === 'conflict' ? result.row : null;
       if (row !== null && !decodeWorker(row).ok) return { kind: 'conflict', current: null };
       return workerWritten(result);
     },
-    scan: async (options) => scanMetadata(dynamodb, tableName, options),
-    deleteWorker: async (seen, options) => {
+    scan: () => scanMetadata(dynamodb, tableName),
+    deleteWorker: async (seen) => {
       const when = [
         equalText('instance_id', seen.instanceId),
         equalNumber('heartbeat', seen.heartbeat),
       ];
       const at = address(seen.workerId);
-      const result = await deleteRow(dynamodb, 'delete-worker', at, when, options);
+      const result = await deleteRow(dynamodb, 'delete-worker', at, when);
       if (result.kind !== 'conflict') return result;
       return {
         kind: 'conflict',
@@ -199,10 +171,9 @@ function absentNames(row: WorkerRow): string[] {
 async function scanMetadata(
   dynamodb: Dynamodb,
   tableName: string,
-  options?: CallOptions,
 ): Promise<MetadataScanned> {
   const table = { tableName, keyName: workerIdName };
-  const result = await scanRows(dynamodb, 'scan-metadata', table, options);
+  const result = await scanRows(dynamodb, 'scan-metadata', table);
   if (result.kind !== 'read') return result;
   const workers: WorkerRow[] = [];
   const problems: RowProblem[] = [];

@@ -1,24 +1,14 @@
 /** Reads and writes single rows, and scans tables. All tables of this library use it. */
-import {
-  DeleteItemCommand,
-  GetItemCommand,
-  ScanCommand,
-  UpdateItemCommand,
-} from '@aws-sdk/client-dynamodb';
+{  DeleteItemCommand, GetItemCommand, ScanCommand, UpdateItemCommand, } '@aws-sdk/client-dynamodb';
+
 import { required, unreachable } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { pagesMax } from '../client/limits.ts';
-import {
-  type Condition,
-  conditionRequest,
-  isDoneBy,
-  type RowAddress,
-  type RowUpdate,
-  updateRequest,
-} from './row-update.ts';
+
+{  type Condition, conditionRequest, isDoneBy, type RowAddress, type RowUpdate, updateRequest, } './row-update.ts';
 
 export type ReadRow = { readonly kind: 'read'; readonly row: DynamodbRow | null } | DynamodbFailure;
 
@@ -52,7 +42,6 @@ export async function readRow(
   dynamodb: Dynamodb,
   operation: string,
   { tableName, keyName, key }: RowAddress,
-  options?: CallOptions,
 ): Promise<ReadRow> {
   const command = new GetItemCommand({
     TableName: tableName,
@@ -63,7 +52,6 @@ export async function readRow(
   const result = await dynamodb.call(
     { operation, tableName, access: 'read' },
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
-    options,
   );
   if (result.kind === 'done') return { kind: 'read', row: result.output.Item ?? null };
   return unconditional(result);
@@ -75,7 +63,6 @@ export async function updateRow(
   operation: string,
   address: RowAddress,
   update: RowUpdate,
-  options?: CallOptions,
 ): Promise<WrittenRow> {
   const command = new UpdateItemCommand({
     ...updateRequest(address, update),
@@ -86,13 +73,12 @@ export async function updateRow(
   const result = await dynamodb.call(
     { operation, tableName: address.tableName, access: 'write' },
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
-    options,
   );
   if (result.kind === 'done') {
     return { kind: 'done', row: required(result.output.Attributes, 'the row after the update') };
   }
   if (result.kind !== 'condition-failed') return unconditional(result);
-  const current = await getCurrentRow(dynamodb, operation, address, result.item, options);
+  const current = await getCurrentRow(dynamodb, operation, address, result.item);
   if (current.kind !== 'read') return current;
   const { row } = current;
   if (!result.mayHaveHappened) return { kind: 'conflict', row };
@@ -106,7 +92,6 @@ export async function deleteRow(
   operation: string,
   address: RowAddress,
   when: readonly Condition[],
-  options?: CallOptions,
 ): Promise<DeletedRow> {
   const command = new DeleteItemCommand({
     TableName: address.tableName,
@@ -118,11 +103,10 @@ export async function deleteRow(
   const result = await dynamodb.call(
     { operation, tableName: address.tableName, access: 'write' },
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
-    options,
   );
   if (result.kind === 'done') return { kind: 'done' };
   if (result.kind !== 'condition-failed') return unconditional(result);
-  const current = await getCurrentRow(dynamodb, operation, address, result.item, options);
+  const current = await getCurrentRow(dynamodb, operation, address, result.item);
   if (current.kind !== 'read') return current;
   return current.row === null && result.mayHaveHappened
     ? { kind: 'done' }
@@ -134,7 +118,6 @@ export async function scanRows(
   dynamodb: Dynamodb,
   operation: string,
   { keyName, tableName }: Omit<RowAddress, 'key'>,
-  options?: CallOptions,
 ): Promise<ScannedRows> {
   const rows: DynamodbRow[] = [];
   let start: DynamodbRow | undefined;
@@ -148,7 +131,6 @@ export async function scanRows(
     const result = await dynamodb.call(
       { operation, tableName, access: 'read' },
       (abortSignal) => dynamodb.client.send(command, { abortSignal }),
-      options,
     );
     if (result.kind !== 'done') return unconditional(result);
     rows.push(...(result.output.Items ?? []));
@@ -166,11 +148,10 @@ async function getCurrentRow(
   operation: string,
   address: RowAddress,
   item: DynamodbRow | null,
-  options: CallOptions | undefined,
 ): Promise<ReadRow> {
   if (item !== null) return { kind: 'read', row: item };
   // dynalite doesn't return the row, and neither does DynamoDB if the row doesn't exist.
-  return readRow(dynamodb, `${operation}-conflict`, address, options);
+  return readRow(dynamodb, `${operation}-conflict`, address);
 }
 
 type Unexpected = { readonly kind: 'condition-failed' } | { readonly kind: 'table-busy' };

@@ -1,12 +1,7 @@
 /** Creates a missing table, and waits until it can be used. Safe to call concurrently. */
 
-import {
-  CreateTableCommand,
-  type CreateTableCommandInput,
-  DescribeTableCommand,
-  type TableDescription,
-  type TableStatus,
-} from '@aws-sdk/client-dynamodb';
+{  CreateTableCommand, type CreateTableCommandInput, DescribeTableCommand, type TableDescription, type TableStatus, } '@aws-sdk/client-dynamodb';
+
 import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { CallOptions } from '../client/calls.ts';
@@ -57,7 +52,7 @@ export async function ensureTable(
     options.signal === undefined ? deadline : AbortSignal.any([options.signal, deadline]);
   let created = false;
   while (!signal.aborted) {
-    const seen = await describe(dynamodb, schema.tableName, { signal });
+    const seen = await describe(dynamodb, schema.tableName, signal);
     const status = seen.kind === 'described' ? seen.description.TableStatus : undefined;
     if (seen.kind === 'described' && isUsable(status)) {
       const keyNames = listKeyNames(seen.description);
@@ -91,13 +86,13 @@ function isUsable(status: TableStatus | undefined): boolean {
 async function describe(
   dynamodb: Dynamodb,
   tableName: string,
-  options?: CallOptions,
+  signal: AbortSignal,
 ): Promise<{ kind: 'described'; description: TableDescription } | DynamodbFailure> {
   const result = await dynamodb.call(
     { operation: 'describe-table', tableName, access: 'table' },
     (abortSignal) =>
       dynamodb.client.send(new DescribeTableCommand({ TableName: tableName }), { abortSignal }),
-    options,
+    { signal },
   );
   if (result.kind === 'done' && result.output.Table !== undefined) {
     return { kind: 'described', description: result.output.Table };
