@@ -9,15 +9,8 @@ export { type CallReport } from './client/calls.ts';
 export { connectDynamodb, type Dynamodb } from './client/dynamodb.ts';
 export type { DynamodbFailure } from './client/failures.ts';
 export { scanCoordinatorState } from './kcl/coordinator-state.ts';
-export {
-  buildKclLayout,
-  detectKclLayout,
-  type KclLayout,
-} from './kcl/layout.ts';
-export {
-  type LeaderWritten,
-  openLeaderLock,
-} from './kcl/leader-lock.ts';
+export { buildKclLayout, detectKclLayout, type KclLayout } from './kcl/layout.ts';
+export { type LeaderWritten, openLeaderLock } from './kcl/leader-lock.ts';
 
 export {
   removeStaleWorkerMetrics,
@@ -25,16 +18,9 @@ export {
   scanWorkerMetrics,
   writeWorkerMetrics,
 } from './kcl/worker-metrics.ts';
-export {
-  type LeaseTable,
-  type LeaseWritten,
-  openLeaseTable,
-} from './lease/lease-table.ts';
+export { type LeaseTable, type LeaseWritten, openLeaseTable } from './lease/lease-table.ts';
 export type { LeaseTableView } from './lease/table-view.ts';
-export {
-  type MetadataTable,
-  openMetadataTable,
-} from './metadata/metadata-table.ts';
+export { type MetadataTable, openMetadataTable } from './metadata/metadata-table.ts';
 export { type StreamIdentity } from './metadata/rows.ts';
 export { describeRowProblem, type RowProblem } from './rows/attributes.ts';
 export { ensureTable } from './tables/ensure-table.ts';

@@ -6,20 +6,25 @@ import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
-import { describeRowProblem, ofText } from '../rows/attributes.ts';
-import { decodeWritten, deleteRow, updateRow, type WrittenRow } from '../rows/row-store.ts';
-import type { Condition } from '../rows/row-update.ts';
+import { describeRowProblem, ofText, unwrapDecoded } from '../rows/attributes.ts';
+import {
+  type Conflict,
+  decodeConflict,
+  decodeWritten,
+  deleteRow,
+  updateRow,
+  type WrittenRow,
+} from '../rows/row-store.ts';
+import { type Condition, equalText } from '../rows/row-update.ts';
 import type { KclLocation } from './layout.ts';
 import { decodeLeader, encodeLeader, leaderEntityType, leaderKey } from './leader-row.ts';
 
-type LeaderConflict = { readonly kind: 'conflict'; readonly current: LeaderLock | null };
-
 export type LeaderWritten =
   | { readonly kind: 'done'; readonly lock: LeaderLock }
-  | LeaderConflict
+  | Conflict<LeaderLock>
   | DynamodbFailure;
 
-type LeaderReleased = { readonly kind: 'done' } | LeaderConflict | DynamodbFailure;
+type LeaderReleased = { readonly kind: 'done' } | Conflict<LeaderLock> | DynamodbFailure;
 
 type LeaderTake = {
   readonly ownerName: string;
@@ -53,43 +58,31 @@ export function openLeaderLock(
       const update = {
         set: { ...encodeLeader(lock), ...mark },
         remove: ['isReleased'],
-        when: seen === null ? [absent(location.keyName)] : [exists, versionUnchanged(seen)],
+        when:
+          seen === null ? [equalText(location.keyName, null)] : [exists, versionUnchanged(seen)],
       };
       return toLeaderWritten(await updateRow(dynamodb, 'take-leader', address, update));
     },
     renew: async (lock) => {
-      const { leaseDuration, recordVersionNumber } = encodeLeader({
-        ...lock,
-        recordVersionNumber: newVersion(),
-      });
       const update = {
         set: {
-          ...(leaseDuration === undefined ? {} : { leaseDuration }),
-          ...(recordVersionNumber === undefined ? {} : { recordVersionNumber }),
+          leaseDuration: ofText(String(lock.leaseDurationMs)),
+          recordVersionNumber: ofText(newVersion()),
         },
-        when: [exists, versionUnchanged(lock), ownerUnchanged(lock)],
+        when: [exists, versionUnchanged(lock), equalText('ownerName', lock.ownerName)],
       };
       return toLeaderWritten(await updateRow(dynamodb, 'renew-leader', address, update));
     },
     release: async (lock) => {
-      const when = [exists, versionUnchanged(lock), ownerUnchanged(lock)];
+      const when = [exists, versionUnchanged(lock), equalText('ownerName', lock.ownerName)];
       const result = await deleteRow(dynamodb, 'release-leader', address, when);
-      return result.kind === 'conflict' ? toConflict(result.row) : result;
+      return result.kind === 'conflict' ? decodeConflict(result, decodeLockOrThrow) : result;
     },
   };
 }
 
-function absent(attribute: string): Condition {
-  return { attribute, is: 'absent' };
-}
-
 function versionUnchanged(lock: LeaderLock): Condition {
-  const value = ofText(lock.recordVersionNumber);
-  return { attribute: 'recordVersionNumber', is: 'equal', value };
-}
-
-function ownerUnchanged(lock: LeaderLock): Condition {
-  return { attribute: 'ownerName', is: 'equal', value: ofText(lock.ownerName) };
+  return equalText('recordVersionNumber', lock.recordVersionNumber);
 }
 
 function toLeaderWritten(result: WrittenRow): LeaderWritten {
@@ -97,13 +90,7 @@ function toLeaderWritten(result: WrittenRow): LeaderWritten {
   return outcome.kind === 'done' ? { kind: 'done', lock: outcome.value } : outcome;
 }
 
-function toConflict(row: DynamodbRow | null): LeaderConflict {
-  return { kind: 'conflict', current: row === null ? null : decodeLockOrThrow(row) };
-}
-
 /** @throws WindlassError `conflict` for a row that can't be read */
 function decodeLockOrThrow(row: DynamodbRow): LeaderLock {
-  const lock = decodeLeader(row);
-  if (lock.ok) return lock.value;
-  throw new WindlassError('conflict', describeRowProblem(lock.error));
+  return unwrapDecoded(decodeLeader(row));
 }

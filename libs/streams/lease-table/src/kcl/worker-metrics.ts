@@ -9,7 +9,7 @@ import { ofInteger, ofText, type RowProblem } from '../rows/attributes.ts';
 
 {  type DeletedRow, deleteRow, scanRows, updateRow, type WrittenRow, } '../rows/row-store.ts';
 
-import type { Condition } from '../rows/row-update.ts';
+import { type Condition, equalNumber } from '../rows/row-update.ts';
 import type { KclLayout, KclLocation } from './layout.ts';
 
 {  decodeWorkerMetrics, encodeWorkerMetrics, workerMetricsEntityType, } './worker-metrics-row.ts';
@@ -109,8 +109,7 @@ export async function removeStaleWorkerMetrics(
   layout: KclLayout,
   seen: Pick<WorkerMetrics, 'lastUpdateSeconds' | 'workerId'>,
 ): Promise<{ readonly kind: 'done' } | { readonly kind: 'conflict' } | DynamodbFailure> {
-  const value = ofInteger(seen.lastUpdateSeconds);
-  const when: readonly Condition[] = [{ attribute: 'lut', is: 'equal', value }];
+const when = [equalNumber('lut', seen.lastUpdateSeconds)];
   const { tableName, keyName } = layout.metricsLocation;
   const address = { tableName, keyName, key: seen.workerId };
   return deleteRow(dynamodb, 'remove-silent-worker-metrics', address, when);

@@ -10,8 +10,8 @@ import { WindlassError } from '@windlass/errors';
 import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
-import { describeRowProblem, type RowProblem } from '../rows/attributes.ts';
-import { decodeWritten, deleteRow, scanRows, updateRow, type Written } from '../rows/row-store.ts';
+import { describeRowProblem, type RowProblem, unwrapDecoded } from '../rows/attributes.ts';
+import { type Conflict, decodeConflict, decodeWritten, deleteRow, scanRows, updateRow, type Written } from '../rows/row-store.ts';
 import type { RowAddress, RowUpdate } from '../rows/row-update.ts';
 import { decodeLease, isLeaseRow, leaseKeyName } from './codec.ts';
 
@@ -19,15 +19,13 @@ import { decodeLease, isLeaseRow, leaseKeyName } from './codec.ts';
 
 import { type LeaseTableView, toLeaseTableView } from './table-view.ts';
 
-/** Contains the current lease. null: the row doesn't exist. */
-type LeaseConflict = Extract<Written<Lease>, { readonly kind: 'conflict' }>;
 
 export type LeaseWritten =
   | { readonly kind: 'done'; readonly lease: Lease }
-  | LeaseConflict
+  | Conflict<Lease>
   | DynamodbFailure;
 
-type LeaseDeleted = { readonly kind: 'done' } | LeaseConflict | DynamodbFailure;
+type LeaseDeleted = { readonly kind: 'done' } | Conflict<Lease> | DynamodbFailure;
 
 type LeasesScanned = ({ readonly kind: 'read' } & LeaseTableView) | DynamodbFailure;
 
@@ -114,10 +112,7 @@ export function openLeaseTable(dynamodb: Dynamodb, options: LeaseTableOptions): 
     },
     insert,
     renew: (lease, stats) => write('renew', lease.leaseKey, renewUpdate(lease, stats)),
-    renewDuringHandover: (lease, stats) => {
-      const update = renewDuringHandoverUpdate(lease, stats);
-      return write('renew-during-handover', lease.leaseKey, update);
-    },
+    renewDuringHandover: (lease, stats) => write('renew-during-handover', lease.leaseKey, renewDuringHandoverUpdate(lease, stats)),
     checkpoint,
     take: (lease, owner) => write('take', lease.leaseKey, takeUpdate(lease, owner)),
     completeHandover: (lease) =>
@@ -140,20 +135,15 @@ export function openLeaseTable(dynamodb: Dynamodb, options: LeaseTableOptions): 
     delete: async (lease) => {
       const when = deleteConditions(lease);
       const result = await deleteRow(dynamodb, 'delete', address(lease.leaseKey), when);
-      return result.kind === 'conflict' ? toConflict(result.row) : result;
+      return result.kind === 'conflict' ? decodeConflict(result, decodeLeaseOrThrow) : result;
     },
   };
 }
 
 
-function toConflict(row: DynamodbRow | null): LeaseConflict {
-  return { kind: 'conflict', current: row === null ? null : decodeLeaseOrThrow(row) };
-}
 
 /** @throws WindlassError `conflict` if the row is invalid */
 function decodeLeaseOrThrow(row: DynamodbRow): Lease {
   assert(isLeaseRow(row), `row ${row[leaseKeyName]?.S} is not a lease`);
-  const lease = decodeLease(row);
-  if (!lease.ok) throw new WindlassError('conflict', describeRowProblem(lease.error));
-  return lease.value;
+  return unwrapDecoded(decodeLease(row));
 }

@@ -6,23 +6,13 @@
  * `lease` is always the lease as the caller last saw it.
  */
 import { assert } from '@windlass/base';
-import {
-  type Checkpoint,
-  type Lease,
-  type NewLease,
-  type ShardStats,
-  unownedLease,
-} from '@windlass/stream-model';
+
+{  type Checkpoint, type Lease, type NewLease, type ShardStats, unownedLease, } '@windlass/stream-model';
+
 import { ofInteger, ofText, ofTexts } from '../rows/attributes.ts';
-import { type Condition, equalOrAbsent, type RowUpdate } from '../rows/row-update.ts';
-import {
-  encodeCheckpoint,
-  encodeLease,
-  encodeStats,
-  entityTypeName,
-  leaseEntityType,
-  leaseKeyName,
-} from './codec.ts';
+import { type Condition, equalNumber, equalOrAbsent, equalText, type RowUpdate } from '../rows/row-update.ts';
+
+{  encodeCheckpoint, encodeLease, encodeStats, entityTypeName, leaseEntityType, leaseKeyName, } './codec.ts';
 
 const pendingNames = [
   'pendingCheckpoint',
@@ -34,18 +24,13 @@ const exists: Condition = { attribute: leaseKeyName, is: 'present' };
 const noHandover: Condition = { attribute: 'checkpointOwner', is: 'absent' };
 
 function counterUnchanged(lease: Lease): Condition {
-  return { attribute: 'leaseCounter', is: 'equal', value: ofInteger(lease.counter) };
+  return equalNumber('leaseCounter', lease.counter);
 }
 
 /** Owner and former owner are unchanged. */
 function ownersUnchanged(lease: Lease): readonly [Condition, Condition] {
   return [
-    equalOrAbsent('leaseOwner', lease.owner === null ? null : ofText(lease.owner)),
-    equalOrAbsent(
-      'checkpointOwner',
-      lease.checkpointOwner === null ? null : ofText(lease.checkpointOwner),
-    ),
-  ];
+equalText('leaseOwner', lease.owner), equalText('checkpointOwner', lease.checkpointOwner)  ];
 }
 
 function nextCounter(lease: Lease) {
@@ -169,9 +154,8 @@ export function setChildrenUpdate(childShardIds: readonly string[]): RowUpdate {
 
 /** For deleting a lease: counter and checkpoint unchanged. */
 export function deleteConditions(lease: Lease): readonly Condition[] {
-  const { sequenceNumber } = lease.checkpoint;
   return [
     counterUnchanged(lease),
-    { attribute: 'checkpoint', is: 'equal', value: ofText(sequenceNumber) },
+    equalText('checkpoint', lease.checkpoint.sequenceNumber),
   ];
 }

@@ -5,7 +5,9 @@ import type { CoordinatorRow, FleetCounts, WorkerRow } from '@windlass/stream-mo
 import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
-import { describeRowProblem, ofInteger, ofText, type RowProblem } from '../rows/attributes.ts';
+import { describeRowProblem, ofInteger, ofText, type RowProblem, unwrapDecoded } from '../rows/attributes.ts';
+import { type Conflict, decodeConflict } from '../rows/row-store.ts';
+import { equalNumber, equalText } from '../rows/row-update.ts';
 
 {  decodeWritten, deleteRow, scanRows, updateRow, type WrittenRow, } '../rows/row-store.ts';
 {  type Condition, equalOrAbsent, type RowAddress, type RowUpdate, } '../rows/row-update.ts';
@@ -14,18 +16,18 @@ import { describeRowProblem, ofInteger, ofText, type RowProblem } from '../rows/
 /** A conflict contains the row of the worker that was faster. */
 type CoordinatorWritten =
   | { readonly kind: 'done'; readonly coordinator: CoordinatorRow }
-  | { readonly kind: 'conflict'; readonly current: CoordinatorRow | null }
+  | Conflict<CoordinatorRow>
   | DynamodbFailure;
 
 /** A conflict contains the row of the other process, or null if the row was deleted. */
 type WorkerWritten =
   | { readonly kind: 'done'; readonly worker: WorkerRow }
-  | { readonly kind: 'conflict'; readonly current: WorkerRow | null }
+  | Conflict<WorkerRow>
   | DynamodbFailure;
 
 type WorkerDeleted =
   | { readonly kind: 'done' }
-  | { readonly kind: 'conflict'; readonly current: WorkerRow | null }
+  | Conflict<WorkerRow>
   | DynamodbFailure;
 
 type MetadataScanned =
@@ -105,10 +107,10 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
         coordinator,
         { set, when },
       );
-      if (created.kind !== 'conflict' || created.row === null) return coordinatorWritten(created);
-      if (decodeCoordinator(created.row).ok) return coordinatorWritten(created);
+      if (created.kind !== 'conflict' || created.row === null) return toCoordinatorWritten(created);
+      if (decodeCoordinator(created.row).ok) return toCoordinatorWritten(created);
       const update = repairUpdate(created.row, set);
-      return coordinatorWritten(
+      return toCoordinatorWritten(
         await updateRow(dynamodb, 'mend-coordinator', coordinator, update),
       );
     },
@@ -118,14 +120,14 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
         equalNumber('worker_count', seen.workerCount),
       ];
       const update = { set: encodeCoordinator(row), when };
-      return coordinatorWritten(
+      return toCoordinatorWritten(
         await updateRow(dynamodb, 'update-coordinator', coordinator, update),
       );
     },
     saveWorker: async (row) => {
       const update = { set: encodeWorker(row), remove: absentNames(row), when: [] };
       const at = address(row.workerId);
-      return workerWritten(await updateRow(dynamodb, 'save-worker', at, update));
+      return toWorkerWritten(await updateRow(dynamodb, 'save-worker', at, update));
     },
     beat: async (beat) => {
       const when = [equalText('instance_id', beat.instanceId)];
@@ -134,7 +136,7 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
       const result = await updateRow(dynamodb, 'beat', at, update);
       const row = result.kind === 'done' || result.kind === 'conflict' ? result.row : null;
       if (row !== null && !decodeWorker(row).ok) return { kind: 'conflict', current: null };
-      return workerWritten(result);
+      return toWorkerWritten(result);
     },
     scan: () => scanMetadata(dynamodb, tableName),
     deleteWorker: async (seen) => {
@@ -144,11 +146,7 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
       ];
       const at = address(seen.workerId);
       const result = await deleteRow(dynamodb, 'delete-worker', at, when);
-      if (result.kind !== 'conflict') return result;
-      return {
-        kind: 'conflict',
-        current: result.row === null ? null : decodeWorkerOrThrow(result.row),
-      };
+return result.kind === 'conflict' ? decodeConflict(result, decodeWorkerOrThrow) : result;
     },
   };
 }
@@ -192,20 +190,14 @@ async function scanMetadata(
   return { kind: 'read', coordinator, workers, problems };
 }
 
-function equalNumber(attribute: string, value: number): Condition {
-  return { attribute, is: 'equal', value: ofInteger(value) };
-}
 
-function equalText(attribute: string, value: string): Condition {
-  return { attribute, is: 'equal', value: ofText(value) };
-}
 
-function coordinatorWritten(result: WrittenRow): CoordinatorWritten {
+function toCoordinatorWritten(result: WrittenRow): CoordinatorWritten {
   const outcome = decodeWritten(result, decodeCoordinatorOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', coordinator: outcome.value } : outcome;
 }
 
-function workerWritten(result: WrittenRow): WorkerWritten {
+function toWorkerWritten(result: WrittenRow): WorkerWritten {
   const outcome = decodeWritten(result, decodeWorkerOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', worker: outcome.value } : outcome;
 }
@@ -218,8 +210,3 @@ function decodeWorkerOrThrow(row: DynamodbRow): WorkerRow {
   return unwrapDecoded(decodeWorker(row));
 }
 
-/** @throws WindlassError `conflict` if the row can't be read */
-function unwrapDecoded<Row>(decoded: Result<Row, RowProblem>): Row {
-  if (decoded.ok) return decoded.value;
-  throw new WindlassError('conflict', describeRowProblem(decoded.error));
-}

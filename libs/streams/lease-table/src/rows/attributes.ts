@@ -1,6 +1,7 @@
 /** Decodes and encodes attributes of rows. Errors name the row and the attribute. */
 import type { AttributeValue } from '@aws-sdk/client-dynamodb';
 import { assert, fail, ok, type Result } from '@windlass/base';
+import { WindlassError } from '@windlass/errors';
 import type { DynamodbRow } from '../client/failures.ts';
 
 /** Why a row can't be read. Doesn't affect other rows. */
@@ -34,6 +35,12 @@ export function decodeRow<Value>(rowKey: string, decode: () => Value): Result<Va
 
 export function describeRowProblem({ rowKey, attribute, message }: RowProblem): string {
   return `DynamoDB row ${rowKey} is invalid: ${attribute} ${message}`;
+}
+
+/** @throws WindlassError `conflict` if the row can't be read */
+export function unwrapDecoded<Value>(decoded: Result<Value, RowProblem>): Value {
+  if (decoded.ok) return decoded.value;
+  throw new WindlassError('conflict', describeRowProblem(decoded.error));
 }
 
 export function optionalText(row: DynamodbRow, attribute: string): string | null {

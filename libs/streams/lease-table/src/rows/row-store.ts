@@ -20,15 +20,18 @@ type RowConflict = {
   readonly mayHaveHappened?: true;
 };
 
+/** The same with the decoded row. */
+export type Conflict<Value> = Omit<RowConflict, 'row'> & { readonly current: Value | null };
+
 export type WrittenRow =
   | { readonly kind: 'done'; readonly row: DynamodbRow }
   | RowConflict
   | DynamodbFailure;
 
 /** The same with the decoded row. */
-export type Written<Value> =
+type Written<Value> =
   | { readonly kind: 'done'; readonly value: Value }
-  | (Omit<RowConflict, 'row'> & { readonly current: Value | null })
+  | Conflict<Value>
   | DynamodbFailure;
 
 export type DeletedRow = { readonly kind: 'done' } | RowConflict | DynamodbFailure;
@@ -126,7 +129,7 @@ export async function scanRows(
       TableName: tableName,
       ConsistentRead: true,
       ReturnConsumedCapacity: 'TOTAL',
-      ...(start === undefined ? {} : { ExclusiveStartKey: start }),
+      ExclusiveStartKey: start,
     });
     const result = await dynamodb.call(
       { operation, tableName, access: 'read' },
@@ -168,18 +171,13 @@ export function decodeWritten<Value>(
   result: WrittenRow,
   decode: (row: DynamodbRow) => Value,
 ): Written<Value> {
-  switch (result.kind) {
-    case 'done':
-      return { kind: 'done', value: decode(result.row) };
-    case 'conflict': {
-      const { row, ...conflict } = result;
-      return { ...conflict, current: row === null ? null : decode(row) };
-    }
-    case 'throttled':
-    case 'table-missing':
-    case 'access-denied':
-      return result;
-    default:
-      return unreachable(result);
-  }
+  if (result.kind === 'done') return { kind: 'done', value: decode(result.row) };
+  return result.kind === 'conflict' ? decodeConflict(result, decode) : result;
+}
+
+export function decodeConflict<Value>(
+  { row, ...conflict }: RowConflict,
+  decode: (row: DynamodbRow) => Value,
+): Conflict<Value> {
+  return { ...conflict, current: row === null ? null : decode(row) };
 }

@@ -5,7 +5,7 @@
 import type { AttributeValue, UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import { assert } from '@windlass/base';
 import type { DynamodbRow } from '../client/failures.ts';
-import { isSameValue, ofNumber } from './attributes.ts';
+import { isSameValue, ofInteger, ofNumber, ofText } from './attributes.ts';
 
 export type Condition =
   | { readonly attribute: string; readonly is: 'absent' }
@@ -26,6 +26,15 @@ export type RowUpdate = {
 /** The attribute must have this value. null: it must not exist. */
 export function equalOrAbsent(attribute: string, value: AttributeValue | null): Condition {
   return value === null ? { attribute, is: 'absent' } : { attribute, is: 'equal', value };
+}
+
+export function equalNumber(attribute: string, value: number): Condition {
+  return { attribute, is: 'equal', value: ofInteger(value) };
+}
+
+/** null: the attribute must not exist. */
+export function equalText(attribute: string, value: string | null): Condition {
+  return equalOrAbsent(attribute, value === null ? null : ofText(value));
 }
 
 export type RowAddress = {
