@@ -12,6 +12,8 @@ import { NodeHttp2Handler, NodeHttpHandler } from '@smithy/node-http-handler';
 const connectTimeoutMs = 3_000;
 /** Less than 60 s, after which the load balancers of Kinesis close idle connections. */
 const idleSocketMs = 50_000;
+/** For 80 shards and other calls. More calls wait. Subscriptions don't count. */
+const socketsMax = 100;
 /** For the stand-in. More than the number of shards that one worker reads. */
 const plainSubscriptionsMax = 1_000;
 
@@ -26,7 +28,7 @@ export class KinesisHandler extends NodeHttpHandler {
     httpAgent: new HttpAgent({ keepAlive: false, maxSockets: plainSubscriptionsMax }),
   });
 
-  constructor(socketsMax: number) {
+  constructor() {
     const agentOptions = { keepAlive: true, maxSockets: socketsMax, timeout: idleSocketMs };
     super({
       connectionTimeout: connectTimeoutMs,

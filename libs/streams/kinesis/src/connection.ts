@@ -17,11 +17,6 @@ export type KinesisConnectionOptions = {
   readonly endpoint?: string;
   /** Default: found by the SDK (environment, files, web identity, container, instance). */
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string };
-  /**
-   * Maximum number of connections, and so of parallel calls. More calls wait. Default: 100, for 80
-   * shards and other calls. Subscriptions don't count.
-   */
-  readonly socketsMax?: number;
 };
 
 export type KinesisConnection = {
@@ -35,11 +30,9 @@ export type KinesisConnection = {
   readonly close: () => void;
 };
 
-const defaultSocketsMax = 100;
-
 export function connectKinesis(options: KinesisConnectionOptions = {}): KinesisConnection {
-  const { credentials, endpoint, region, socketsMax = defaultSocketsMax } = options;
-  const handler = new KinesisHandler(socketsMax);
+  const { credentials, endpoint, region } = options;
+  const handler = new KinesisHandler();
   const client = new KinesisClient({
     ...rereadFiles,
     ...(region === undefined ? {} : { region }),

@@ -12,23 +12,11 @@ export {
   type KinesisConnection,
   type KinesisConnectionOptions,
 } from './connection.ts';
-export {
-  findStreamRegion,
-  getStreamName,
-} from './directory/stream-address.ts';
+export { findStreamRegion, getStreamName } from './directory/stream-address.ts';
 export { streamDirectory } from './directory/stream-directory.ts';
-export type {
-  StreamDirectory,
-  StreamSummary,
-} from './directory/types.ts';
+export type { StreamDirectory, StreamSummary } from './directory/types.ts';
 export { fanOutSource } from './fan-out/fan-out-reader.ts';
 export type { FanOutConsumer } from './fan-out/registration.ts';
 
 export { pollingSource } from './reader/polling-reader.ts';
-export type {
-  OpenShard,
-  Position,
-  ShardRead,
-  ShardReader,
-  ShardRecord,
-} from './reader/types.ts';
+export type { OpenShard, Position, ShardRead, ShardReader, ShardRecord } from './reader/types.ts';

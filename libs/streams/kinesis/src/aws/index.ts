@@ -2,10 +2,7 @@
  * What the clients of Kinesis and DynamoDB have in common. Must not import the AWS SDK: a program
  * that only uses the lease table shouldn't load the Kinesis client.
  */
-export {
-  rereadFiles,
-  withFreshCredentials,
-} from './fresh-credentials.ts';
+export { rereadFiles, withFreshCredentials } from './fresh-credentials.ts';
 
 /**
  * Middleware that isn't needed: X-Ray's header for Lambda, unused log lines (which copy each row of

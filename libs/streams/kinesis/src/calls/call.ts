@@ -6,15 +6,18 @@ import {
   fullJitterMs,
   ok,
   type Result,
+  systemClock,
 } from '@windlass/base';
 import { type KinesisFailure, toKinesisFailure } from './failure.ts';
-import type { Timing } from './timing.ts';
+import { systemTiming, type Timing } from './timing.ts';
 
 /** Options for the SDK. */
 type SendOptions = { readonly abortSignal: AbortSignal };
 
 export type Send<Output> = (options: SendOptions) => Promise<Output>;
 
+/** The slowest of these calls, a page of 1,000 shards, takes less than a second. */
+const controlAttemptTimeoutMs = 10_000;
 /** Enough for transient errors, but few enough to report an outage within seconds. */
 const unavailableAttemptsMax = 5;
 /** An account can make 5 calls per second (ListShards: 1,000), shared by all workers. */
@@ -90,6 +93,16 @@ export async function callWithRetries<Output>(
     }
     await timing.sleep(pauseMs, signal);
   }
+}
+
+/** Several calls with one deadline. Each call gets the time that is left. */
+export function callsUntil({ deadlineMs, signal }: Pick<RetryOptions, 'deadlineMs' | 'signal'>) {
+  const endMs = systemClock.monotonicMs() + deadlineMs;
+  const leftMs = () => endMs - systemClock.monotonicMs();
+  const options = { attemptTimeoutMs: controlAttemptTimeoutMs, signal, timing: systemTiming };
+  const call = <Output>(send: Send<Output>) =>
+    callWithRetries(send, { ...options, deadlineMs: leftMs() });
+  return { call, leftMs };
 }
 
 export function describeTimeout(timeoutMs: number): string {

@@ -2,6 +2,8 @@
  * Errors of a call, as values. Sources for the exception names: Amazon Kinesis Data Streams API
  * reference, "Errors" of each action and "Common Errors".
  */
+import { isObject } from '@windlass/base';
+
 type KinesisFailureKind =
   /** Too many calls or too much data for the shard, the stream or the account. Retry later. */
   | 'throttled'
@@ -67,7 +69,7 @@ const kinds: ReadonlyMap<string, KinesisFailureKind> = new Map([
  */
 export function toKinesisFailure(error: unknown): KinesisFailure {
   if (!(error instanceof Error)) return { kind: 'unavailable', message: String(error) };
-  const kind = kinds.get(error.name) ?? classifyStatus(getHttpStatus(error));
+  const kind = kinds.get(error.name) ?? classifyStatus(error);
   // Network errors have no useful name, and may have no message.
   const code = 'code' in error && !kinds.has(error.name) ? String(error.code) : null;
   const detail = code === null ? `${error.name}: ${error.message}` : error.message || code;
@@ -75,15 +77,10 @@ export function toKinesisFailure(error: unknown): KinesisFailure {
   return { kind, message: kind === 'unavailable' ? `Kinesis is unavailable (${detail})` : detail };
 }
 
-function classifyStatus(status: number): KinesisFailureKind {
+/** Errors of the SDK have `$metadata.httpStatusCode` if there was a response. */
+function classifyStatus(error: Error): KinesisFailureKind {
+  const metadata = '$metadata' in error && isObject(error.$metadata) ? error.$metadata : {};
+  const status = Number(metadata['httpStatusCode'] ?? 0);
   if (status === 429) return 'throttled';
   return status >= 400 && status < 500 ? 'rejected' : 'unavailable';
-}
-
-/** Errors of the SDK have `$metadata.httpStatusCode`. Returns 0 if there was no response. */
-function getHttpStatus(error: Error): number {
-  const metadata: unknown = Reflect.get(error, '$metadata');
-  if (typeof metadata !== 'object' || metadata === null) return 0;
-  const status: unknown = Reflect.get(metadata, 'httpStatusCode');
-  return typeof status === 'number' ? status : 0;
 }

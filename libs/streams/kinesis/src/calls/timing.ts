@@ -1,4 +1,4 @@
-/** Clock, randomness and timers. A simulation can replace them. */
+/** Clock, randomness and timers. Tests can replace them. */
 import { type Clock, pause, type Random, systemClock, systemRandom } from '@windlass/base';
 
 export type Timing = {

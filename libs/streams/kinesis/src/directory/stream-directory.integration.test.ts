@@ -38,8 +38,8 @@ it('creates a missing stream, and does not change an existing one', async () => 
 
 it('lists the shards after a shard', async () => {
   const directory = await harness.createStream(4);
-  const filter = { kind: 'after-shard', shardId: 'shardId-000000000001' } as const;
-  const shards = must(await directory.listShards({ ...wait, filter }));
+  const afterShardId = 'shardId-000000000001';
+  const shards = must(await directory.listShards({ ...wait, afterShardId }));
   expect(shards.map(({ shardId }) => shardId)).toEqual([
     'shardId-000000000002',
     'shardId-000000000003',

@@ -1,47 +1,23 @@
 /** Lists the shards of a stream, creates and describes streams, and waits until they are ACTIVE. */
-import {
-  CreateStreamCommand,
-  DescribeStreamSummaryCommand,
-  ListShardsCommand,
-  type ListShardsCommandInput,
-  type Shard as SdkShard,
-  type ShardFilter,
-  type StreamDescriptionSummary,
-} from '@aws-sdk/client-kinesis';
-import {
-  assert,
-  fail,
-  formatDuration,
-  ok,
-  type Result,
-  required,
-  unreachable,
-} from '@windlass/base';
+{  CreateStreamCommand, DescribeStreamSummaryCommand, ListShardsCommand, type ListShardsCommandInput, type Shard as SdkShard, type ShardFilter, type StreamDescriptionSummary, } '@aws-sdk/client-kinesis';
+{  assert, fail, formatDuration, ok, type Result, required, unreachable, } '@windlass/base';
+
 import type { Shard } from '@windlass/stream-model';
-import { callWithRetries, describeTimeout, type Send } from '../calls/call.ts';
+import { callsUntil, callWithRetries, describeTimeout, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import { getStreamName, type StreamAddress, streamAddress } from './stream-address.ts';
-import type {
-  ShardListFilter,
-  StreamDirectory,
-  StreamStatus,
-  StreamSummary,
-  WaitOptions,
-} from './types.ts';
+
+{  ShardListFilter, StreamDirectory, StreamStatus, StreamSummary, WaitOptions, } './types.ts';
 
 export type StreamOptions = {
   /** Name or ARN. */
   readonly streamName: string;
-  /** Default: the clock, randomness and timers of the system. */
-  readonly timing?: Timing;
   /** Shards per page, 1 to 10,000. Default: 1,000, as in Kinesis, which is about 100 KB. */
   readonly pageSize?: number;
 };
 
-/** A page of 1,000 shards takes less than a second. */
-const attemptTimeoutMs = 10_000;
 /** With 1,000 shards each, this is more than an account can have. Prevents endless paging. */
 const pagesMax = 200;
 const defaultPageSize = 1_000;
@@ -51,7 +27,6 @@ const activePollMs = 250;
 type Directory = {
   readonly client: KinesisConnection['client'];
   readonly address: StreamAddress;
-  readonly timing: Timing;
   readonly pageSize: number;
 };
 
@@ -59,9 +34,9 @@ export function streamDirectory(
   { client }: KinesisConnection,
   options: StreamOptions,
 ): StreamDirectory {
-  const { pageSize = defaultPageSize, streamName, timing = systemTiming } = options;
+  const { pageSize = defaultPageSize, streamName } = options;
   const address = streamAddress(streamName);
-  const directory: Directory = { client, address, timing, pageSize };
+  const directory: Directory = { client, address, pageSize };
   return {
     address,
     streamName: getStreamName(streamName),
@@ -72,27 +47,17 @@ export function streamDirectory(
   };
 }
 
-/** Several calls with one deadline. Each call gets the time that is left. */
-function callsUntil({ timing }: Directory, { deadlineMs, signal }: WaitOptions) {
-  const endMs = timing.clock.monotonicMs() + deadlineMs;
-  const leftMs = () => endMs - timing.clock.monotonicMs();
-  const call = <Output>(send: Send<Output>): Promise<Result<Output, KinesisFailure>> => {
-    return callWithRetries(send, { attemptTimeoutMs, deadlineMs: leftMs(), signal, timing });
-  };
-  return { call, leftMs };
-}
 
 async function listShards(
-  directory: Directory,
-  options: WaitOptions & { readonly filter?: ShardListFilter },
+  { address, client, pageSize }: Directory,
+  options: WaitOptions & { readonly afterShardId?: string },
 ): Promise<Result<readonly Shard[], KinesisFailure>> {
-  const { address, client, pageSize } = directory;
-  const { call, leftMs } = callsUntil(directory, options);
-  const { filter } = options;
+  const { call, leftMs } = callsUntil(options);
+  const { afterShardId } = options;
   const first: ListShardsCommandInput = {
     ...address,
     MaxResults: pageSize,
-    ...(filter === undefined ? {} : { ShardFilter: toShardFilter(filter) }),
+    ShardFilter: afterShardId ? { Type: 'AFTER_SHARD_ID', ShardId: afterShardId } : undefined,
   };
   const shards = new Map<string, Shard>();
   let input = first;
@@ -115,7 +80,7 @@ async function listShards(
     }
     const { NextToken } = page.value;
     if (NextToken === undefined || NextToken === '') {
-      return ok([...shards.values()].toSorted(byShardId));
+      return ok([...shards.values()].toSorted((a, b) => (a.shardId < b.shardId ? -1 : 1)));
     }
     // The token includes the stream's name and the filter, so Kinesis rejects both.
     input = { ...('StreamARN' in address ? address : {}), NextToken, MaxResults: pageSize };
@@ -124,28 +89,26 @@ async function listShards(
 }
 
 async function ensure(
-  directory: Directory,
+  { address, client }: Directory,
   shardCount: number,
   options: WaitOptions,
 ): Promise<Result<null, KinesisFailure>> {
-  const { address, client } = directory;
   assert(
     'StreamName' in address,
     'only a stream of this account can be created: pass its name, not an ARN',
   );
   const command = new CreateStreamCommand({ ...address, ShardCount: shardCount });
-  const { call } = callsUntil(directory, options);
+  const { call } = callsUntil(options);
   const response = await call((sendOptions) => client.send(command, sendOptions));
   return response.ok || response.error.kind === 'conflict' ? ok(null) : response;
 }
 
 async function describe(
-  directory: Directory,
+  { address, client }: Directory,
   options: WaitOptions,
 ): Promise<Result<StreamSummary, KinesisFailure>> {
-  const { address, client } = directory;
   const command = new DescribeStreamSummaryCommand(address);
-  const { call } = callsUntil(directory, options);
+  const { call } = callsUntil(options);
   const response = await call((sendOptions) => client.send(command, sendOptions));
   if (!response.ok) return response;
   return ok(
@@ -157,38 +120,19 @@ async function whenActive(
   directory: Directory,
   { deadlineMs, signal }: WaitOptions,
 ): Promise<Result<StreamSummary, KinesisFailure>> {
-  const { sleep } = directory.timing;
-  const { leftMs } = callsUntil(directory, { deadlineMs, signal });
+  const { leftMs } = callsUntil({ deadlineMs, signal });
   while (leftMs() > 0) {
     const summary = await describe(directory, { deadlineMs: leftMs(), signal });
     if (!summary.ok || summary.value.status === 'ACTIVE') return summary;
     if (summary.value.status === 'DELETING') {
       return fail({ kind: 'conflict', message: 'the stream is being deleted' });
     }
-    await sleep(Math.min(activePollMs, leftMs()), signal);
+    await systemTiming.sleep(Math.min(activePollMs, leftMs()), signal);
   }
   const message = `the stream is not ACTIVE after ${formatDuration(deadlineMs)}`;
   return fail({ kind: 'deadline', message });
 }
 
-function toShardFilter(filter: ShardListFilter): ShardFilter {
-  switch (filter.kind) {
-    case 'at-latest':
-      return { Type: 'AT_LATEST' };
-    case 'at-trim-horizon':
-      return { Type: 'AT_TRIM_HORIZON' };
-    case 'from-trim-horizon':
-      return { Type: 'FROM_TRIM_HORIZON' };
-    case 'at-timestamp':
-      return { Type: 'AT_TIMESTAMP', Timestamp: new Date(filter.timestampMs) };
-    case 'from-timestamp':
-      return { Type: 'FROM_TIMESTAMP', Timestamp: new Date(filter.timestampMs) };
-    case 'after-shard':
-      return { Type: 'AFTER_SHARD_ID', ShardId: filter.shardId };
-    default:
-      return unreachable(filter);
-  }
-}
 
 function toStreamSummary(sdk: StreamDescriptionSummary): StreamSummary {
   return {
@@ -209,9 +153,6 @@ function parseStreamStatus(text: string): StreamStatus {
   return status;
 }
 
-function byShardId(left: Shard, right: Shard): number {
-  return left.shardId < right.shardId ? -1 : 1;
-}
 
 /** If Kinesis leaves a field out, the stand-in may return null instead. */
 function toShard(sdkShard: SdkShard): Shard {

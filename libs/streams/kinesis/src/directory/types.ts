@@ -4,17 +4,6 @@ import type { Shard } from '@windlass/stream-model';
 import type { KinesisFailure } from '../calls/failure.ts';
 import type { StreamAddress } from './stream-address.ts';
 
-/** Selects shards. Without a filter, all shards that have or had records within the retention. */
-export type ShardListFilter =
-  /** Only open shards. */
-  | { readonly kind: 'at-latest' }
-  | { readonly kind: 'at-trim-horizon' }
-  | { readonly kind: 'from-trim-horizon' }
-  | { readonly kind: 'at-timestamp'; readonly timestampMs: number }
-  | { readonly kind: 'from-timestamp'; readonly timestampMs: number }
-  /** Shards with a higher ID. */
-  | { readonly kind: 'after-shard'; readonly shardId: string };
-
 export type StreamStatus = 'CREATING' | 'DELETING' | 'ACTIVE' | 'UPDATING';
 
 export type StreamSummary = {
@@ -37,12 +26,12 @@ export type StreamDirectory = {
   /** Identifies the stream in requests. */
   readonly address: StreamAddress;
   /**
-   * Returns all shards that match the filter, sorted by ID, or an error. Kinesis responds from a
+   * Returns all shards within the retention, sorted by ID, or an error. Kinesis responds from a
    * cache, so new shards can be missing for a while. @windlass/stream-model checks whether a list
    * covers all hash keys.
    */
   readonly listShards: (
-    options: WaitOptions & { readonly filter?: ShardListFilter },
+    options: WaitOptions & { readonly afterShardId?: string },
   ) => Promise<Result<readonly Shard[], KinesisFailure>>;
   /** Creates the stream, which takes seconds. An existing one keeps its number of shards. */
   readonly ensure: (

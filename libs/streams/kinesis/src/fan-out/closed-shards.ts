@@ -2,7 +2,7 @@
  * Finds closed shards in the list of shards, in case a subscription doesn't report the end of its
  * shard. All readers of a source share one list, so many idle shards cause no more calls than one.
  */
-import type { Clock } from '@windlass/base';
+import { type Clock, systemClock } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
 import type { StreamDirectory } from '../directory/types.ts';
 import { findChildShards } from '../reader/missing-shard.ts';
@@ -14,15 +14,13 @@ const listDeadlineMs = 10_000;
 
 export class ClosedShards {
   readonly #directory: StreamDirectory;
-  readonly #clock: Clock;
   readonly #signal: AbortSignal;
   #shards: readonly Shard[] = [];
   #listedMs = Number.NEGATIVE_INFINITY;
   #isListing = false;
 
-  constructor(directory: StreamDirectory, clock: Clock, signal: AbortSignal) {
+  constructor(directory: StreamDirectory, signal: AbortSignal) {
     this.#directory = directory;
-    this.#clock = clock;
     this.#signal = signal;
   }
 
@@ -31,7 +29,7 @@ export class ClosedShards {
    * waits: uses the current list, and starts an update if it is old.
    */
   childrenIfClosed(shardId: string): readonly ChildShard[] | null {
-    const ageMs = this.#clock.monotonicMs() - this.#listedMs;
+    const ageMs = systemClock.monotonicMs() - this.#listedMs;
     if (ageMs > listAgeMaxMs && !this.#isListing) void this.#list();
     const shard = this.#shards.find((each) => each.shardId === shardId);
     if (shard === undefined || shard.endingSequenceNumber === null) return null;
@@ -46,7 +44,7 @@ export class ClosedShards {
     });
     this.#isListing = false;
     // Also after an error, so that the next call isn't made too early.
-    this.#listedMs = this.#clock.monotonicMs();
+    this.#listedMs = systemClock.monotonicMs();
     if (listed.ok) this.#shards = listed.value;
   }
 }

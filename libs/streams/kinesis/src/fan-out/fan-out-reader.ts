@@ -19,29 +19,19 @@ import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 import { checkMissingShard } from '../reader/missing-shard.ts';
 import { ReadGuard } from '../reader/read-guard.ts';
-import {
-  endRead,
-  notEnded,
-  type ShardEnd,
-  toChildShards,
-  toShardRecord,
-} from '../reader/responses.ts';
+
+{  endRead, notEnded, type ShardEnd, toChildShards, toShardRecord, } '../reader/responses.ts';
+
 import { positionAfterRejection, positionAfterRequest } from '../reader/shard-cursor.ts';
-import type {
-  ChildShard,
-  OpenShard,
-  Position,
-  ShardRead,
-  ShardReader,
-  ShardSource,
-} from '../reader/types.ts';
+
+{  ChildShard, OpenShard, Position, ShardRead, ShardReader, ShardSource, } '../reader/types.ts';
+
 import { ClosedShards } from './closed-shards.ts';
 import { ConsumerRegistration, type FanOutConsumer } from './registration.ts';
-import {
-  defaultSubscribePacing,
-  SubscribePacing,
-  type SubscribePacingSettings,
-} from './subscribe-pacing.ts';
+
+{  defaultSubscribePacing, SubscribePacing, type SubscribePacingSettings, } './subscribe-pacing.ts';
+
+import { systemClock, systemRandom } from '@windlass/base';
 import { type Subscription, subscribe } from './subscription.ts';
 
 export type FanOutOptions = {
@@ -51,7 +41,6 @@ export type FanOutOptions = {
   readonly pacing?: Partial<SubscribePacingSettings>;
   /** A subscription counts as dead after this time without an event. Default: 35 s. */
   readonly eventTimeoutMs?: number;
-  readonly timing?: Timing;
 };
 
 /**
@@ -67,7 +56,6 @@ const defaultEventTimeoutMs = 35_000;
 type Source = {
   readonly connection: KinesisConnection;
   readonly directory: StreamDirectory;
-  readonly timing: Timing;
   readonly pacing: SubscribePacingSettings;
   readonly registration: ConsumerRegistration;
   readonly closedShards: ClosedShards;
@@ -80,15 +68,14 @@ export function fanOutSource(
   directory: StreamDirectory,
   options: FanOutOptions,
 ): ShardSource {
-  const { consumer, pacing = {}, signal, timing = systemTiming } = options;
+  const { consumer, pacing = {}, signal } = options;
   const { client } = connection;
   const source: Source = {
     connection,
     directory,
-    timing,
     pacing: { ...defaultSubscribePacing, ...pacing },
-    registration: new ConsumerRegistration({ client, directory, consumer, timing, signal }),
-    closedShards: new ClosedShards(directory, timing.clock, signal),
+    registration: new ConsumerRegistration({ client, directory, consumer, signal }),
+    closedShards: new ClosedShards(directory, signal),
     eventTimeoutMs: options.eventTimeoutMs ?? defaultEventTimeoutMs,
   };
   return { firstReadBytes, open: (shard) => new FanOutReader(source, shard) };
@@ -124,11 +111,11 @@ class FanOutReader implements ShardReader {
   #idleEvents = 0;
 
   constructor(source: Source, { from, shardId }: OpenShard) {
-    const nowMs = source.timing.clock.monotonicMs();
+    const nowMs = systemClock.monotonicMs();
     this.shardId = shardId;
     this.#guard = new ReadGuard(shardId);
     this.#source = source;
-    this.#pacing = new SubscribePacing(source.pacing, source.timing.random, nowMs);
+    this.#pacing = new SubscribePacing(source.pacing, systemRandom, nowMs);
     this.#position = from;
   }
 
@@ -172,24 +159,24 @@ class FanOutReader implements ShardReader {
   }
 
   async #subscribe(signal: AbortSignal): Promise<ShardRead | null> {
-    const { connection, registration, timing } = this.#source;
+    const { connection, registration } = this.#source;
     await this.#pause(signal);
     const registered = await callOnce(() => registration.arn(), registrationWaitMs, signal);
     const arn = registered.ok ? registered.value : registered;
     if (!arn.ok) return this.#onFailure(arn.error, null, signal);
     const serviceMs = connection.serviceMs();
-    this.#pacing.onCall(this.#nowMs());
+    this.#pacing.onCall(systemClock.monotonicMs());
     const { shardId } = this;
     const from = this.#position;
     // Also if there is no response: records from this time on must be read.
-    this.#position = positionAfterRequest(from, serviceMs ?? timing.clock.nowMs());
+    this.#position = positionAfterRequest(from, serviceMs ?? systemClock.nowMs());
     const subscription = { consumerArn: arn.value, shardId, from };
     const opened = await subscribe(connection.client, subscription, signal);
     if (!opened.ok) {
       if (opened.error.kind === 'invalid') this.#position = positionAfterRejection(this.#position);
       return this.#onFailure(opened.error, arn.value, signal);
     }
-    this.#pacing.onSubscribed(this.#nowMs());
+    this.#pacing.onSubscribed(systemClock.monotonicMs());
     this.#idleEvents = 0;
     this.#subscription = { stream: opened.value, requestedAtMs: serviceMs, hasEvents: false };
     // Aborted during the call, so close it here.
@@ -265,7 +252,7 @@ class FanOutReader implements ShardReader {
     signal: AbortSignal,
   ): Promise<ShardRead | null> {
     if (failure.kind === 'conflict') {
-      this.#pacing.onTakenOver(this.#nowMs());
+      this.#pacing.onTakenOver(systemClock.monotonicMs());
       return { kind: 'failed', failure };
     }
     if (failure.kind === 'unavailable' && hadEvents) return null;
@@ -281,7 +268,7 @@ class FanOutReader implements ShardReader {
     if (failure.kind === 'aborted') return { kind: 'aborted' };
     if (failure.kind === 'not-found') return this.#onMissing(failure, consumerArn, signal);
     if (failure.kind === 'conflict') this.#pacing.onRejected();
-    else this.#pacing.onFailure(this.#nowMs());
+    else this.#pacing.onFailure(systemClock.monotonicMs());
     if (failure.kind !== 'throttled') return { kind: 'failed', failure };
     const rejections = this.#pacing.failuresInRow;
     return { kind: 'throttled', refusals: rejections, message: failure.message };
@@ -298,7 +285,7 @@ class FanOutReader implements ShardReader {
     if (missing.kind === 'aborted') return missing;
     if (missing.kind === 'failed') {
       if (consumerArn !== null) registration.forget(consumerArn);
-      this.#pacing.onFailure(this.#nowMs());
+      this.#pacing.onFailure(systemClock.monotonicMs());
       return missing;
     }
     this.#pacing.onEvent();
@@ -307,11 +294,10 @@ class FanOutReader implements ShardReader {
   }
 
   async #pause(signal: AbortSignal): Promise<void> {
-    const { sleep } = this.#source.timing;
     for (;;) {
-      const waitMs = this.#pacing.waitMs(this.#nowMs());
+      const waitMs = this.#pacing.waitMs(systemClock.monotonicMs());
       if (waitMs <= 0 || signal.aborted) return;
-      await sleep(waitMs, signal);
+      await systemTiming.sleep(waitMs, signal);
     }
   }
 
@@ -325,10 +311,6 @@ class FanOutReader implements ShardReader {
     this.#watched?.removeEventListener('abort', this.#close);
     this.#watched = signal;
     signal?.addEventListener('abort', this.#close, { once: true });
-  }
-
-  #nowMs(): number {
-    return this.#source.timing.clock.monotonicMs();
   }
 }
 

@@ -5,14 +5,12 @@
  * It stays registered after the last reader has ended, because other workers use it. AWS charges
  * for it per hour and shard until it is deregistered.
  */
-import {
-  DescribeStreamConsumerCommand,
-  RegisterStreamConsumerCommand,
-} from '@aws-sdk/client-kinesis';
+{  DescribeStreamConsumerCommand, RegisterStreamConsumerCommand, } '@aws-sdk/client-kinesis';
+
 import { fail, formatDuration, ok, type Result, required } from '@windlass/base';
-import { callWithRetries, type Send } from '../calls/call.ts';
+import { callsUntil, callWithRetries, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
-import type { Timing } from '../calls/timing.ts';
+import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 
@@ -24,7 +22,6 @@ export type FanOutConsumer =
 
 /** A consumer is CREATING for some seconds. After this time, the next read continues to wait. */
 const registrationDeadlineMs = 30_000;
-const attemptTimeoutMs = 10_000;
 /** DescribeStreamConsumer allows 20 calls per second, for all workers together. */
 const activePollMs = 1_000;
 
@@ -32,7 +29,6 @@ export type RegistrationDeps = {
   readonly client: KinesisConnection['client'];
   readonly directory: StreamDirectory;
   readonly consumer: FanOutConsumer;
-  readonly timing: Timing;
   /** Aborts the current call for all readers. */
   readonly signal: AbortSignal;
 };
@@ -62,19 +58,16 @@ export class ConsumerRegistration {
   }
 
   async #request(): Promise<Result<string, KinesisFailure>> {
-    const { consumer, timing } = this.#deps;
+    const { consumer } = this.#deps;
     if (consumer.kind === 'given') return ok(consumer.arn);
-    const endMs = timing.clock.monotonicMs() + registrationDeadlineMs;
-    const active = await this.#whenActive(consumer.name, endMs);
+    const active = await this.#whenActive(consumer.name);
     if (active.ok) this.#arn = active.value;
     return active;
   }
 
-  async #whenActive(ConsumerName: string, endMs: number): Promise<Result<string, KinesisFailure>> {
-    const { client, directory, signal, timing } = this.#deps;
-    const leftMs = () => endMs - timing.clock.monotonicMs();
-    const call = <Output>(send: Send<Output>): Promise<Result<Output, KinesisFailure>> =>
-      callWithRetries(send, { attemptTimeoutMs, deadlineMs: leftMs(), signal, timing });
+  async #whenActive(ConsumerName: string): Promise<Result<string, KinesisFailure>> {
+    const { client, directory, signal } = this.#deps;
+const { call, leftMs } = callsUntil({ deadlineMs: registrationDeadlineMs, signal });
     const stream = await directory.describe({ deadlineMs: leftMs(), signal });
     if (!stream.ok) return stream;
     const named = { StreamARN: stream.value.streamArn, ConsumerName };
@@ -95,7 +88,7 @@ export class ConsumerRegistration {
         // A conflict means that another worker was faster.
         if (!made.ok && made.error.kind !== 'conflict') return made;
       } else return described;
-      await timing.sleep(Math.min(activePollMs, leftMs()), signal);
+      await systemTiming.sleep(Math.min(activePollMs, leftMs()), signal);
     }
     const message = `the consumer ${ConsumerName} is not ACTIVE after ${formatDuration(registrationDeadlineMs)}`;
     return fail({ kind: signal.aborted ? 'aborted' : 'deadline', message });
