@@ -1,6 +1,6 @@
 /** Classifies the errors of JetStream and of the client, all in one place. */
 
-import { getErrorMessage } from '@windlass/base';
+import { fail, getErrorMessage, ok, type Result } from '@windlass/base';
 import { ErrorCode, NatsError } from 'nats';
 
 /** The values of `kind` are metric labels, and must not change. */
@@ -56,6 +56,17 @@ export function toApiFailure(error: unknown): ApiFailure {
   const fromServer = error instanceof NatsError ? error.api_error?.description : undefined;
   const reason = fromServer ?? explanations.get(message) ?? message;
   return { kind: classifyError(error), message: reason, error };
+}
+
+/** Runs calls of the client, and returns their error as a value. */
+export async function catchApiFailure<Value>(
+  work: () => Promise<Value>,
+): Promise<Result<Value, ApiFailure>> {
+  try {
+    return ok(await work());
+  } catch (error) {
+    return fail(toApiFailure(error));
+  }
 }
 
 /** For these errors, the client's message is only a code. */

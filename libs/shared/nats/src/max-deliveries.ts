@@ -66,13 +66,13 @@ export function watchMaxDeliveries(
       const { manager } = bus.internal.link.clients ?? {};
       if (manager === undefined) return { kind: 'retry', reason: 'no connection to NATS' };
       const { stream, sequence, deliveries } = advisory.value;
-      const stored = await loadMessage(manager, stream, sequence);
+      const stored = await manager.streams.getMessage(stream, { seq: sequence }).catch(ignoreGone);
       // The message was acknowledged or replaced meanwhile, so there is nothing to do.
       if (stored === null) return { kind: 'ack' };
       const message = toReceivedMessage(stored, advisory.value);
       const reason = `not acknowledged after ${deliveries} deliveries`;
       await options.onDeadLetter(message, reason, deliveries);
-      await removeMessage(manager, stream, sequence);
+      await manager.streams.deleteMessage(stream, sequence, false).catch(ignoreGone);
       log.error('nats_message_dead', { stream, sequence, subject: message.subject, reason });
       return { kind: 'ack' };
     },
@@ -96,11 +96,8 @@ export function parseAdvisory(payload: Uint8Array): Result<Advisory, string> {
     return fail('the advisory is not JSON');
   }
   if (typeof parsed !== 'object' || parsed === null) return fail('the advisory is not an object');
-  const fields = new Map<string, unknown>(Object.entries(parsed));
-  const stream = fields.get('stream');
-  const consumer = fields.get('consumer');
-  const sequence = fields.get('stream_seq');
-  const deliveries = fields.get('deliveries');
+  const fields: Record<string, unknown> = { ...parsed };
+  const { stream, consumer, stream_seq: sequence, deliveries } = fields;
   const isComplete =
     typeof stream === 'string' &&
     typeof consumer === 'string' &&
@@ -110,34 +107,10 @@ export function parseAdvisory(payload: Uint8Array): Result<Advisory, string> {
   return ok({ stream, consumer, sequence, deliveries });
 }
 
-async function loadMessage(
-  manager: JetStreamManager,
-  stream: string,
-  sequence: number,
-): Promise<StoredMsg | null> {
-  try {
-    return await manager.streams.getMessage(stream, { seq: sequence });
-  } catch (error) {
-    if (isGone(error)) return null;
-    throw error;
-  }
-}
-
-async function removeMessage(
-  manager: JetStreamManager,
-  stream: string,
-  sequence: number,
-): Promise<void> {
-  try {
-    await manager.streams.deleteMessage(stream, sequence, false);
-  } catch (error) {
-    if (!isGone(error)) throw error;
-  }
-}
-
-function isGone(error: unknown): boolean {
+function ignoreGone(error: unknown): null {
   const { kind } = toApiFailure(error);
-  return kind === 'message-not-found' || kind === 'stream-not-found';
+  if (kind === 'message-not-found' || kind === 'stream-not-found') return null;
+  throw error;
 }
 
 function toReceivedMessage(stored: StoredMsg, advisory: Advisory): ReceivedMessage {
@@ -145,10 +118,7 @@ function toReceivedMessage(stored: StoredMsg, advisory: Advisory): ReceivedMessa
     ...readHeaders(() => stored.header).fields,
     subject: stored.subject,
     payload: stored.data,
-    stream: advisory.stream,
-    consumer: advisory.consumer,
-    sequence: advisory.sequence,
-    deliveries: advisory.deliveries,
+    ...advisory,
     storedAtMs: stored.time.getTime(),
   };
 }

@@ -1,7 +1,7 @@
 /** Stores data that is too large for a message as objects, which the server splits into chunks. */
 import { fail, ok, type Result } from '@windlass/base';
 import { nanos, StorageType } from 'nats';
-import { type ApiFailure, toApiFailure } from './api-failure.ts';
+import { type ApiFailure, catchApiFailure, toApiFailure } from './api-failure.ts';
 import { type Bus, requireClients } from './connection/bus.ts';
 
 /** Maximum size of a message, including headers. Infinite without a connection. */
@@ -26,12 +26,12 @@ export type BucketOptions = {
 };
 
 /** Stores an object, and replaces one with the same name. Never throws. */
-export async function putObject(
+export function putObject(
   bus: Bus,
   { bucket, bytes, name }: StoredObject,
   { maxAgeMs, replicas, bytesMax }: BucketOptions,
 ): Promise<Result<null, ApiFailure>> {
-  try {
+  return catchApiFailure(async () => {
     const { jetstream, manager } = requireClients(bus.internal.link);
     const options = { ttl: nanos(maxAgeMs), storage: StorageType.File };
     const store = await jetstream.views.os(bucket, { ...options }).catch((error: unknown) => {
@@ -44,8 +44,6 @@ export async function putObject(
       await manager.streams.update(status.streamInfo.config.name, { num_replicas: replicas });
     }
     await store.putBlob({ name }, bytes);
-    return ok(null);
-  } catch (error) {
-    return fail(toApiFailure(error));
-  }
+    return null;
+  });
 }

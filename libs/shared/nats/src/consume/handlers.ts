@@ -4,7 +4,7 @@
  * acknowledgement.
  */
 import { addAbortListener } from 'node:events';
-import { formatDuration, getErrorMessage, systemRandom } from '@windlass/base';
+import { backoffDelayMs, formatDuration, getErrorMessage, systemRandom } from '@windlass/base';
 import { isTransient } from '@windlass/errors';
 import { type Log, runWithTraceparent, withSpan } from '@windlass/telemetry';
 import type { ReceivedMessage } from '../message.ts';
@@ -272,8 +272,10 @@ export class Handlers {
   /** Removes the message only after its dead letter is stored. */
   async #deadLetter(delivery: Delivery, reason: string): Promise<void> {
     const { message } = delivery;
+    // Async, so that an error that onDeadLetter throws synchronously becomes a rejection too.
+    const store = async () => this.#options.onDeadLetter(message, reason);
     const stored = await settleWithin(
-      runWithTraceparent(message.traceparent, () => this.#storeDeadLetter(message, reason)),
+      runWithTraceparent(message.traceparent, store),
       deadLetterDeadlineMs,
     );
     if (stored.ok) {
@@ -284,19 +286,8 @@ export class Handlers {
     const error = stored.error.kind === 'rejected' ? stored.error.error : 'timed out';
     this.#log.error('nats_dead_letter_failed', { ...toLogFields(delivery), reason, error });
     // After the last delivery, the server sends an advisory, and watchMaxDeliveries retries.
-    const again = decide(
-      { kind: 'retry', reason },
-      message.deliveries,
-      { ...this.#options, deliveriesMax: Number.POSITIVE_INFINITY },
-      systemRandom,
-    );
-    const delayMs = again.kind === 'retry' ? again.delayMs : 0;
+    const delayMs = backoffDelayMs(message.deliveries, this.#options.backoff, systemRandom);
     this.#count(await this.#acknowledger.retry(delivery, delayMs), 'retry');
-  }
-
-  // Async, so that an error that onDeadLetter throws synchronously becomes a rejection too.
-  async #storeDeadLetter(message: ReceivedMessage, reason: string): Promise<void> {
-    await this.#options.onDeadLetter(message, reason);
   }
 
   #count(isSent: boolean, verdict: 'ack' | 'retry' | 'dead'): void {

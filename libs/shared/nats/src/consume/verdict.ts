@@ -32,21 +32,10 @@ export function decide(
   policy: RetryPolicy,
   random: Pick<Random, 'next'>,
 ): Decision {
-  switch (verdict.kind) {
-    case 'ack':
-    case 'dead':
-      return verdict;
-    case 'retry': {
-      if (deliveries >= policy.deliveriesMax) {
-        return {
-          kind: 'dead',
-          reason: `failed after ${deliveries} deliveries: ${verdict.reason}`,
-        };
-      }
-      const delayMs = verdict.delayMs ?? backoffDelayMs(deliveries, policy.backoff, random);
-      return { kind: 'retry', reason: verdict.reason, delayMs };
-    }
-    default:
-      return verdict satisfies never;
+  if (verdict.kind !== 'retry') return verdict;
+  if (deliveries >= policy.deliveriesMax) {
+    return { kind: 'dead', reason: `failed after ${deliveries} deliveries: ${verdict.reason}` };
   }
+  const delayMs = verdict.delayMs ?? backoffDelayMs(deliveries, policy.backoff, random);
+  return { kind: 'retry', reason: verdict.reason, delayMs };
 }

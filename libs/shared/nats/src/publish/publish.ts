@@ -1,13 +1,6 @@
 /** Publishes to streams, with acknowledgements, de-duplication, retries and limits. */
-import {
-  type BackoffPolicy,
-  backoffDelayMs,
-  fail,
-  ok,
-  pause,
-  type Result,
-  systemRandom,
-} from '@windlass/base';
+{  type BackoffPolicy, backoffDelayMs, fail, ok, pause, type Result, systemRandom, } '@windlass/base';
+
 import { currentTraceparent } from '@windlass/telemetry';
 import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
@@ -112,13 +105,15 @@ async function publishInWindow(
     );
     if (result.ok) return result;
     last = result.error;
-    if (last.kind === 'refused') return failure('refused', last);
-    if (last.kind === 'full') return failure('full', last);
+    if (last.kind === 'refused' || last.kind === 'full') {
+return fail({ kind: last.kind, reason: last.message, cause: last.error });
+}
     if (last.kind === 'no-responders') await settleWithin(streams.restore(), remainingMs());
     const pauseMs = backoffDelayMs(attempt, retryBackoff, systemRandom);
     await pause(Math.max(0, Math.min(pauseMs, remainingMs())), link.closed);
   }
-  return failure('unavailable', last);
+  const reason = last?.message ?? 'no connection to NATS';
+return fail({ kind: 'unavailable', reason, cause: last?.error ?? null });
 }
 
 /** Like `publish`, for callers that repeat their own work after an error. */
@@ -143,10 +138,3 @@ async function publishOnce(
   }
 }
 
-function failure(kind: PublishFailure['kind'], last: ApiFailure | null): PublishResult {
-  return fail({
-    kind,
-    reason: last === null ? 'no connection to NATS' : last.message,
-    cause: last?.error ?? null,
-  });
-}

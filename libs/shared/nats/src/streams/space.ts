@@ -4,7 +4,7 @@
  */
 import { fail, ok, type Result } from '@windlass/base';
 import type { ConsumerInfo, JetStreamManager, StreamInfo } from 'nats';
-import { type ApiFailure, toApiFailure } from '../api-failure.ts';
+import { type ApiFailure, catchApiFailure, toApiFailure } from '../api-failure.ts';
 import { type Bus, requireClients } from '../connection/bus.ts';
 import { computeAckFloor, isDurable } from './ack-floor.ts';
 
@@ -64,16 +64,6 @@ export function purgeAcknowledged(bus: Bus, stream: string): Promise<Result<numb
 
 function listPurgeableSubjects({ subjects = {} }: StreamInfo['state']): readonly string[] {
   return Object.keys(subjects).filter((subject) => (subjects[subject] ?? 0) > 1);
-}
-
-async function catchApiFailure<Value>(
-  work: () => Promise<Value>,
-): Promise<Result<Value, ApiFailure>> {
-  try {
-    return ok(await work());
-  } catch (error) {
-    return fail(toApiFailure(error));
-  }
 }
 
 async function listConsumers(manager: JetStreamManager, stream: string): Promise<ConsumerInfo[]> {
