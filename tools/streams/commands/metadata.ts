@@ -1,13 +1,11 @@
 /** `make metadata`: prints the rows of the metadata table. FORMAT=json prints a JSON list. */
 import { metadataLines, metadataRows } from '../fleet/render.ts';
-import { withFleet } from './open.ts';
+import { runWithFleet } from './open.ts';
 import { print, runScript } from './print.ts';
 
-await runScript(() =>
-  withFleet(async (fleet) => {
-    const metadata = await fleet.metadata();
-    if (fleet.settings.format === 'json') print(JSON.stringify(metadataRows(metadata), null, 2));
-    else for (const line of metadataLines(metadata)) print(line);
-    return 0;
-  }),
-);
+await runWithFleet(async (fleet) => {
+  const metadata = await fleet.metadata();
+  if (fleet.settings.format === 'json') print(JSON.stringify(metadataRows(metadata), null, 2));
+  else for (const line of metadataLines(metadata)) print(line);
+  return 0;
+});

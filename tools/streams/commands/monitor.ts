@@ -4,32 +4,30 @@ import { readConsumers } from '@windlass/tool-stack';
 import { readLag, readPods } from '../fleet/read-fleet.ts';
 import { type FleetSeen, fleetLines, leaseCounts } from '../fleet/render.ts';
 import type { Fleet } from '../fleet/scenarios.ts';
-import { withFleet } from './open.ts';
+import { runWithFleet } from './open.ts';
 import { print, runScript } from './print.ts';
 
 const pollMs = 1_000;
 /** Ages and lag are shown this often, even if nothing else changes. */
 const refreshMs = 10_000;
 
-await runScript(() =>
-  withFleet(async (fleet) => {
-    // Without a terminal, it prints once, for scripts.
-    const isLive = process.stdout.isTTY;
-    let shown = '';
-    let shownMs = Number.NEGATIVE_INFINITY;
-    for (;;) {
-      const seen = await readFleet(fleet);
-      const what = digest(seen);
-      if (what !== shown || performance.now() - shownMs >= refreshMs) {
-        shown = what;
-        shownMs = performance.now();
-        show(seen, fleet.settings.location, isLive);
-      }
-      if (!isLive) return 0;
-      await sleep(pollMs);
+await runWithFleet(async (fleet) => {
+  // Without a terminal, it prints once, for scripts.
+  const isLive = process.stdout.isTTY;
+  let shown = '';
+  let shownMs = Number.NEGATIVE_INFINITY;
+  for (;;) {
+    const seen = await readFleet(fleet);
+    const what = digest(seen);
+    if (what !== shown || performance.now() - shownMs >= refreshMs) {
+      shown = what;
+      shownMs = performance.now();
+      show(seen, fleet.settings.location, isLive);
     }
-  }),
-);
+    if (!isLive) return 0;
+    await sleep(pollMs);
+  }
+});
 
 async function readFleet(fleet: Fleet): Promise<FleetSeen> {
   const { settings } = fleet;

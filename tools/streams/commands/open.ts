@@ -4,19 +4,16 @@ import { connectFleet } from '../fleet/read-fleet.ts';
 import { metadataLines } from '../fleet/render.ts';
 import type { Fleet } from '../fleet/scenarios.ts';
 import { streamsSettings } from '../fleet/settings.ts';
-import { print } from './print.ts';
+import { print, runScript } from './print.ts';
 
-export async function withFleet(work: (fleet: Fleet) => Promise<number>): Promise<number> {
-  const settings = loadSettings(streamsSettings, {
-    argv: process.argv.slice(2),
-    env: process.env,
+/** @param work returns the exit code */
+export function runWithFleet(work: (fleet: Fleet) => Promise<number>): Promise<void> {
+  return runScript(() => {
+    const argv = process.argv.slice(2);
+    const settings = loadSettings(streamsSettings, { argv, env: process.env });
+    const fleet = { ...connectFleet(settings), settings };
+    return work(fleet).finally(fleet.close);
   });
-  const fleet = { ...connectFleet(settings), settings };
-  try {
-    return await work(fleet);
-  } finally {
-    fleet.close();
-  }
 }
 
 export async function showMetadata(fleet: Fleet, title: string): Promise<void> {

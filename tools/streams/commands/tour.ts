@@ -12,7 +12,7 @@ import { readRun } from '../fleet/read-run.ts';
 import { type Fleet, scaleShards, scaleWorkers, untilAgreed } from '../fleet/scenarios.ts';
 import { produce } from '../producer/produce.ts';
 import { recordNames } from '../producer/produced-records.ts';
-import { withFleet } from './open.ts';
+import { runWithFleet } from './open.ts';
 import { print, runScript, seconds } from './print.ts';
 
 /** 80 / 1 also gives 80, and is easier for the stand-in for Kinesis than 300 / 3. */
@@ -28,7 +28,7 @@ const aggregateCount = 10;
 /** Long, because each generation of shards is read after the one before it. */
 const storedDeadlineMs = 120_000;
 
-await runScript(() => withFleet(tour));
+await runWithFleet(tour);
 
 async function tour(fleet: Fleet): Promise<number> {
   const { settings } = fleet;

@@ -4,6 +4,7 @@ import { formatTable } from '@windlass/base';
 import {
   type CoordinatorRow,
   currentOwner,
+  isShardEnd,
   type Lease,
   recommendedReplicas,
   type WorkerRow,
@@ -91,17 +92,14 @@ export function leaseCounts(leases: readonly Lease[]): {
   readonly finished: number;
   readonly byOwner: ReadonlyMap<string, number>;
 } {
-  const byOwner = new Map<string, number>();
-  let finished = 0;
-  for (const lease of leases) {
-    if (lease.checkpoint.sequenceNumber === 'SHARD_END') {
-      finished += 1;
-      continue;
-    }
-    const owner = currentOwner(lease) ?? '-';
-    byOwner.set(owner, (byOwner.get(owner) ?? 0) + 1);
-  }
-  return { finished, byOwner: new Map([...byOwner].sort(([a], [b]) => (a < b ? -1 : 1))) };
+  const open = leases.filter(({ checkpoint }) => !isShardEnd(checkpoint));
+  return { finished: leases.length - open.length, byOwner: countOwners(open.map(currentOwner)) };
+}
+
+/** Sorted by owner. null is counted as '-'. */
+export function countOwners(owners: readonly (string | null)[]): ReadonlyMap<string, number> {
+  const groups = Map.groupBy(owners.map((owner) => owner ?? '-').sort(), (owner) => owner);
+  return new Map([...groups].map(([owner, { length }]) => [owner, length]));
 }
 
 export type FleetSeen = {

@@ -5,22 +5,15 @@ import { connectKinesis, streamDirectory } from '@windlass/kinesis';
 import { createStream, must, reshardTo, type Stream } from '@windlass/kinesis/testing';
 import { connectDynamodb } from '@windlass/lease-table';
 import { recordStreamName } from '@windlass/nats';
-import {
-  checkStored,
-  type LeaseConsumer,
-  openRecordLog,
-  type StoredProblems,
-  type StreamServers,
-  standInAws,
-  standInEnv,
-  startLeaseConsumer,
-} from '@windlass/testkit/streams';
+
+{  checkStored, type LeaseConsumer, openRecordLog, type StoredProblems, type StreamServers, standInAws, standInEnv, startLeaseConsumer, } '@windlass/testkit/streams';
+
 import { seconds } from '../commands/print.ts';
 import { produce } from '../producer/produce.ts';
 import { producedRecords, recordNames } from '../producer/produced-records.ts';
 import { pollUntilOk } from './poll.ts';
 import { readRun } from './read-run.ts';
-import { describeMismatch } from './scenarios.ts';
+import { describeMismatch, toWaitOptions } from './scenarios.ts';
 import { type FleetTables, openFleetTables } from './tables.ts';
 
 export type ReshardOptions = {
@@ -69,13 +62,8 @@ export async function reshardUnderLoad(options: ReshardOptions): Promise<Reshard
   const written = new AbortController();
   const consumers: LeaseConsumer[] = [];
   try {
-    must(
-      await createStream(
-        stream,
-        required(shardCounts[0], 'a first step'),
-        toWaitOptions(deadlineMs),
-      ),
-    );
+const initialShards = required(shardCounts[0], 'a first step');
+must(await createStream(stream, initialShards, toWaitOptions(deadlineMs)));
     for (let ordinal = 0; ordinal < workersCount; ordinal += 1) {
       consumers.push(await startOne(options, application, streamName, ordinal));
     }
@@ -169,6 +157,3 @@ function startOne(
   });
 }
 
-function toWaitOptions(deadlineMs: number) {
-  return { deadlineMs, signal: AbortSignal.timeout(deadlineMs) };
-}

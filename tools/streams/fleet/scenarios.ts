@@ -33,9 +33,12 @@ export function computeTarget(
   return { shards: isStandIn ? initialShards : null, workers: desired.workers };
 }
 
+export function toWaitOptions(deadlineMs: number) {
+  return { deadlineMs, signal: AbortSignal.timeout(deadlineMs) };
+}
+
 export async function scaleShards({ settings, stream }: Fleet, count: number): Promise<void> {
-  const wait = { deadlineMs: settings.settleMs, signal: AbortSignal.timeout(settings.settleMs) };
-  const changed = await reshardTo(stream, count, wait);
+  const changed = await reshardTo(stream, count, toWaitOptions(settings.settleMs));
   if (!changed.ok) throw new Error(`resharding to ${count}: ${changed.error.message}`);
 }
 
@@ -54,8 +57,7 @@ export async function readWorkerCount({ settings }: Fleet): Promise<number> {
 }
 
 export async function readShardCount({ settings, stream }: Fleet): Promise<number> {
-  const wait = { deadlineMs: settings.settleMs, signal: AbortSignal.timeout(settings.settleMs) };
-  const summary = await stream.directory.whenActive(wait);
+  const summary = await stream.directory.whenActive(toWaitOptions(settings.settleMs));
   if (!summary.ok) throw new Error(`${settings.streamName}: ${summary.error.message}`);
   return summary.value.openShardCount;
 }
@@ -113,13 +115,12 @@ export function isBalanced(held: readonly number[], shards: number): boolean {
 
 /** What isn't as expected yet, or null. Pure. */
 export function describeMismatch(
-  { coordinator, workers }: Metadata,
+  { coordinator: seen, workers }: Metadata,
   shardCount: number,
   workerCount: number,
 ): string | null {
   const max = maxLeasesPerWorker(shardCount, workerCount);
-  if (coordinator === null) return 'there is no coordinator row';
-  const seen = coordinator;
+  if (seen === null) return 'there is no coordinator row';
   if (
     seen.shardCount !== shardCount ||
     seen.workerCount !== workerCount ||

@@ -13,11 +13,11 @@ import { cacheDir } from '@windlass/testkit';
 const run = promisify(execFile);
 const sourceDir = import.meta.dirname;
 
-/** Parts of each program: a profile of pom.xml, and folders of java/. */
+/** The folders of java/ for each program. Its name is a profile of pom.xml. */
 const programs = {
-  kcl3: { folders: ['worker', 'v3'] },
-  kcl2: { folders: ['worker', 'v2'] },
-  dynamodb: { folders: ['dynamodb'] },
+  kcl3: ['worker', 'v3'],
+  kcl2: ['worker', 'v2'],
+  dynamodb: ['dynamodb'],
 } as const;
 
 type JavaProgram = keyof typeof programs;
@@ -51,7 +51,7 @@ async function buildInto(program: JavaProgram, folder: string): Promise<void> {
     const pom = join(sourceDir, 'pom.xml');
     const copying = ['dependency:copy-dependencies', `-DoutputDirectory=${lib}`];
     await tool('mvn', ['-B', '-q', '-f', pom, '-P', program, ...copying]);
-    const sources = programs[program].folders.flatMap((name) => javaFiles(name));
+    const sources = programs[program].flatMap(javaFiles);
     const classes = join(building, 'classes');
     // Ignores the annotation processors of the dependencies.
     await tool('javac', ['-proc:none', '-d', classes, '-cp', join(lib, '*'), ...sources]);

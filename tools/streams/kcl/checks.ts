@@ -42,7 +42,7 @@ export function compareDeliveries(
     twiceByKcl: kcl.length - kclOnce.size,
     twiceByWindlass: doubled,
     outOfOrder,
-    byBoth: [...kclOnce].filter((id) => windlassOnce.has(id)).length,
+    byBoth: kclOnce.intersection(windlassOnce).size,
   };
 }
 
@@ -72,13 +72,8 @@ export function findDeliveryGaps(
         .filter((each) => each.shardId === shardId && each.atMs > fromMs && each.atMs < toMs)
         .map(({ atMs }) => atMs)
         .toSorted((a, b) => a - b);
-      let longest = 0;
-      let before = fromMs;
-      for (const atMs of [...times, toMs]) {
-        longest = Math.max(longest, atMs - before);
-        before = atMs;
-      }
-      return { shardId, ms: longest };
+      const gaps = [...times, toMs].map((atMs, index) => atMs - (times[index - 1] ?? fromMs));
+      return { shardId, ms: gaps.reduce((longest, ms) => Math.max(longest, ms), 0) };
     })
     .toSorted((a, b) => b.ms - a.ms || (a.shardId < b.shardId ? -1 : 1));
 }

@@ -66,13 +66,13 @@ async function followFiles(
   deliveries: Delivery[],
   signal: AbortSignal,
 ): Promise<void> {
-  const isBackingOff = new Map<string, { offset: number; rest: string }>();
+  const positions = new Map<string, { offset: number; rest: string }>();
   while (!signal.aborted) {
     for (const file of readdirSync(folder).filter((each) => each.endsWith('.jsonl'))) {
-      const at = isBackingOff.get(file) ?? { offset: 0, rest: '' };
+      const at = positions.get(file) ?? { offset: 0, rest: '' };
       const added = readFrom(join(folder, file), at.offset);
       const lines = `${at.rest}${added.toString('utf8')}`.split('\n');
-      isBackingOff.set(file, { offset: at.offset + added.length, rest: lines.pop() ?? '' });
+      positions.set(file, { offset: at.offset + added.length, rest: lines.pop() ?? '' });
       for (const line of lines) takeLine(line, deliveries);
     }
     await sleep(pollMs);

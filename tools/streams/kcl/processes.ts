@@ -1,13 +1,8 @@
 /** The processes of a run: KCL workers, our workers, and DynamoDB Local. All stop with the run. */
 import { join } from 'node:path';
-import {
-  freePorts,
-  type ProcessExit,
-  plainEnv,
-  type ServerProcess,
-  startProcess,
-  whenReady,
-} from '@windlass/testkit';
+
+{  freePorts, type ProcessExit, plainEnv, type ServerProcess, startProcess, whenReady, } '@windlass/testkit';
+
 import { type StreamServers, standInEnv, startLeaseConsumer } from '@windlass/testkit/streams';
 import { buildJava } from './build.ts';
 
@@ -30,11 +25,9 @@ export type Worker = {
 
 function toWorker(line: Line, { exited, kill, name, stop }: ServerProcess): Worker {
   let isRunning = true;
-  const watchExit = async () => {
-    await exited;
-    isRunning = false;
-  };
-  void watchExit();
+void exited.then(() => {
+isRunning = false;
+});
   return {
     name,
     line,
@@ -59,7 +52,7 @@ function startJava(name: string, folder: string, args: readonly string[]): Promi
     logFile: join(folder, `${name}.log`),
     pidFile: join(folder, `${name}.pid`),
     stopSignal: 'SIGTERM',
-    stopDeadlineMs: stopDeadlineMs,
+    stopDeadlineMs,
   });
 }
 
@@ -86,7 +79,7 @@ export async function startKcl(
     stream,
     application,
     worker: name,
-    file: recordFile(folder, name),
+    file: join(folder, `${name}.jsonl`),
     compatible2x: String(version === '3-compatible-with-2'),
   };
   const worker = await startJava(name, folder, [
@@ -103,9 +96,6 @@ export async function startKcl(
   return toWorker('kcl', worker);
 }
 
-function recordFile(folder: string, name: string): string {
-  return join(folder, `${name}.jsonl`);
-}
 
 export const subjectPrefix = 'windlass';
 

@@ -1,13 +1,11 @@
 /** Reads the lease table continuously: its rows, and the owner of each lease. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  type AttributeValue,
-  paginateScan,
-  ResourceNotFoundException,
-  UpdateItemCommand,
-} from '@aws-sdk/client-dynamodb';
+
+{  type AttributeValue, paginateScan, ResourceNotFoundException, UpdateItemCommand, } '@aws-sdk/client-dynamodb';
+
 import { connectDynamodb } from '@windlass/lease-table';
 import { standInAws } from '@windlass/testkit/streams';
+import { countOwners } from '../fleet/render.ts';
 import type { TableRows } from './checks.ts';
 
 export type Row = Readonly<Record<string, AttributeValue>>;
@@ -70,14 +68,7 @@ export function watchTable(url: string, application: string): TableWatch {
     rows: () => rows,
     seenMs: () => seenMs,
     leases,
-    owners: () => {
-      const counts = new Map<string, number>();
-      for (const row of leases().values()) {
-        const owner = findOwner(row) ?? '-';
-        counts.set(owner, (counts.get(owner) ?? 0) + 1);
-      }
-      return new Map([...counts].toSorted(([a], [b]) => (a < b ? -1 : 1)));
-    },
+owners: () => countOwners([...leases().values()].map(findOwner)),
     leader: async () => {
       const older = await scan(`${application}-CoordinatorState`, 'key');
       return (rows.get('Leader') ?? older.get('Leader'))?.['ownerName']?.S ?? null;

@@ -12,21 +12,13 @@ import { type StreamServers, standInAws } from '@windlass/testkit/streams';
 import { seconds } from '../commands/print.ts';
 import { produce } from '../producer/produce.ts';
 import { recordNames } from '../producer/produced-records.ts';
-import {
-  compareDeliveries,
-  type DeliveryGap,
-  findDeliveryGaps,
-  lostMarks,
-  type TableRows,
-} from './checks.ts';
+
+{  compareDeliveries, type DeliveryGap, findDeliveryGaps, lostMarks, type TableRows, } './checks.ts';
+
 import { collectDeliveries, type Deliveries } from './deliveries.ts';
-import {
-  type KclVersion,
-  startKcl,
-  startWindlass,
-  type Worker,
-  type WorkerOptions,
-} from './processes.ts';
+
+{  type KclVersion, startKcl, startWindlass, type Worker, type WorkerOptions, } './processes.ts';
+
 import { findOwner, type TableWatch, watchTable } from './table-watch.ts';
 
 /** A requirement that wasn't met. The message is for the user. */
@@ -44,17 +36,6 @@ const pollMs = 100;
 const settleMs = 25_000;
 const drainDeadlineMs = 120_000;
 
-type StepReport = {
-  readonly label: string;
-  /** From the start of the step until every lease had a live owner. */
-  readonly ownedMs: number;
-  /** From the start of the step until every shard had delivered a record after that. */
-  readonly deliveringMs: number;
-  /** The longest and the median delivery gap of all shards during the step. */
-  readonly gapMaxMs: number;
-  readonly gapMedianMs: number;
-  readonly owners: string;
-};
 
 export class TestRun {
   readonly table: TableWatch;
@@ -123,37 +104,36 @@ export class TestRun {
     this.#marked = await this.table.mark();
   }
 
-  /** Runs the action, and waits until the fleet has recovered. @throws CheckError on a timeout */
+  /**
+   * Runs the action. Prints the time until every lease had a live owner, the time until every shard
+   * delivered again, and the median and longest delivery gap.
+   * @throws CheckError on a timeout
+   */
   async step(label: string, action: () => Promise<void>): Promise<void> {
     const beganMs = Date.now();
     await action();
     const ownedMs = await this.#whenOwned(label, beganMs);
     const deliveringMs = await this.#whenDelivering(label, beganMs, beganMs + ownedMs);
-    const gaps = this.#findGaps(beganMs, Date.now());
-    const report = {
-      label,
-      ownedMs,
-      deliveringMs,
-      gapMaxMs: gaps[0]?.ms ?? 0,
-      gapMedianMs: gaps[Math.floor(gaps.length / 2)]?.ms ?? 0,
-      owners: this.#owners(),
-    };
-    print(stepLine(report));
+const shardIds = [...this.table.leases().keys()];
+const gaps = findDeliveryGaps(this.#deliveries.all(), shardIds, beganMs, Date.now());
+const [gapMedianMs, gapMaxMs] = [gaps[Math.floor(gaps.length / 2)]?.ms ?? 0, gaps[0]?.ms ?? 0];
+const times = [
+`owned ${seconds(ownedMs)}`, `delivering ${seconds(deliveringMs)}`, `gap ${seconds(gapMedianMs)} / ${seconds(gapMaxMs)}`];
+print(`  ${label}: ${times.join(', ')}; ${this.#owners()}`);
   }
 
-  /** Waits for something that may not happen. Returns the time until then, or null. */
-  async watch(what: string, deadlineMs: number, isReached: () => boolean): Promise<number | null> {
+  /** Waits for something that may not happen. Prints the time until then. */
+  async watch(what: string, deadlineMs: number, isReached: () => boolean): Promise<void> {
     const beganMs = Date.now();
     while (!isReached()) {
       if (Date.now() - beganMs > deadlineMs) {
         print(`  ${what}: not within ${seconds(deadlineMs)}; ${this.#owners()}`);
-        return null;
+        return;
       }
       this.#assertAlive();
       await sleep(pollMs);
     }
     print(`  ${what}: after ${seconds(Date.now() - beganMs)}; ${this.#owners()}`);
-    return Date.now() - beganMs;
   }
 
   /** Stops the producer, waits for the remaining records, and checks them. @throws CheckError */
@@ -247,9 +227,6 @@ export class TestRun {
     }
   }
 
-  #findGaps(fromMs: number, toMs: number): readonly DeliveryGap[] {
-    return findDeliveryGaps(this.#deliveries.all(), [...this.table.leases().keys()], fromMs, toMs);
-  }
 
   /** A worker that exits unexpectedly is always a failure. */
   #assertAlive(): void {
@@ -268,14 +245,6 @@ function connect({ kinesisUrl }: StreamServers) {
   return connectKinesis({ ...standInAws, endpoint: kinesisUrl });
 }
 
-function stepLine(step: StepReport): string {
-  const times = [
-    `owned ${seconds(step.ownedMs)}`,
-    `delivering ${seconds(step.deliveringMs)}`,
-    `gap ${seconds(step.gapMedianMs)} / ${seconds(step.gapMaxMs)}`,
-  ];
-  return `  ${step.label}: ${times.join(', ')}; ${step.owners}`;
-}
 
 export function print(line: string): void {
   process.stdout.write(`${new Date().toISOString().slice(11, 19)} ${line}\n`);

@@ -6,7 +6,13 @@
  */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BackoffPolicy, backoffDelayMs, type Random } from '@windlass/base';
+import {
+  type BackoffPolicy,
+  backoffDelayMs,
+  pause,
+  type Random,
+  systemRandom,
+} from '@windlass/base';
 import type { ConsumerRow } from '@windlass/tool-stack';
 import { type ConsumerProcess, isConsumerReady, startConsumer } from './consumer-process.ts';
 import { type PodSeen, planProcesses } from './plan.ts';
@@ -26,7 +32,6 @@ export type ConsumersOptions = {
   readonly isHeld: (pod: string) => boolean;
   /** Writes the status of a pod. */
   readonly patchStatus: (pod: string, status: object) => Promise<unknown>;
-  readonly random: Pick<Random, 'next'>;
   readonly note: (line: string) => void;
 };
 
@@ -132,7 +137,7 @@ export class Consumers {
 
   #failed(uid: string): void {
     const count = (this.#failures.get(uid)?.count ?? 0) + 1;
-    const backoffMs = backoffDelayMs(count, restartBackoff, this.#options.random);
+    const backoffMs = backoffDelayMs(count, restartBackoff, systemRandom);
     this.#failures.set(uid, { count, backoffUntilMs: performance.now() + backoffMs });
     setTimeout(() => this.reconcile(), backoffMs + 1);
   }
@@ -147,7 +152,7 @@ export class Consumers {
         this.#write();
       }
       await this.#reportStatus(running);
-      await Promise.race([running.exited, new Promise((resolve) => setTimeout(resolve, probeMs))]);
+      await Promise.race([running.exited, pause(probeMs)]);
     }
   }
 

@@ -5,13 +5,14 @@
 import { mkdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname } from 'node:path';
-import { getErrorMessage, required, systemRandom } from '@windlass/base';
+import { getErrorMessage, pause, required, systemRandom } from '@windlass/base';
 import { loadSettings } from '@windlass/config';
 import { connectKinesis, streamDirectory } from '@windlass/kinesis';
 import { createStream } from '@windlass/kinesis/testing';
 
 {  connectKube, findObject, type KubeClient, listAndWatch, namespaces, pods, statefulSets, toKubeconfigSource, } '@windlass/kube';
 
+import { formatSelector } from '@windlass/kube';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
 import { readHold } from '@windlass/tool-stack';
 import { streamsSettings } from '../fleet/settings.ts';
@@ -60,7 +61,6 @@ const consumers = new Consumers({
       '--type=strategic',
       `--patch=${JSON.stringify(status)}`,
     ),
-  random: systemRandom,
   note: (line) => log.info(line),
 });
 /** Why it isn't ready, or null. */
@@ -78,26 +78,21 @@ const watch = listAndWatch({
   client: kube,
   resource: pods,
   namespace,
-  labelSelector: formatSelector(podLabels(settings)),
+  labelSelector: formatSelector({ matchLabels: podLabels(settings) }),
   signal: stopping.signal,
   onEvent: ({ name, object, type, uid }) => {
     if (type === 'deleted' || object === null) {
       consumers.podGone({ name, uid });
       return;
     }
-    const { deletionTimestamp } = object.metadata;
-    consumers.sawPod({
-      name,
-      uid,
-      isDeleting: deletionTimestamp !== undefined,
-      graceMs: podGraceMs,
-    });
+const isDeleting = object.metadata.deletionTimestamp !== undefined;
+consumers.sawPod({ name, uid, isDeleting, graceMs: podGraceMs });
   },
 });
 while (!stopping.signal.aborted) {
   consumers.reconcile();
   problem = await checkReadiness();
-  await new Promise((resolve) => setTimeout(resolve, problem === null ? pollMs : pollMs / 5));
+  await pause(problem === null ? pollMs : pollMs / 5);
 }
 
 async function makeStream(): Promise<void> {
@@ -147,8 +142,3 @@ async function end(): Promise<void> {
   process.exit(0);
 }
 
-function formatSelector(labels: Readonly<Record<string, string>>): string {
-  return Object.entries(labels)
-    .map(([name, value]) => `${name}=${value}`)
-    .join(',');
-}

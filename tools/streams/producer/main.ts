@@ -2,6 +2,7 @@
 import { getErrorMessage, newUuid } from '@windlass/base';
 import { connectKinesis, streamDirectory, systemTiming } from '@windlass/kinesis';
 import { createStream, reshardTo, type Stream } from '@windlass/kinesis/testing';
+import { print } from '../commands/print.ts';
 import { type Options, parseOptions, usage } from './options.ts';
 import { produce } from './produce.ts';
 
@@ -34,7 +35,7 @@ async function main(): Promise<number> {
   const connection = connectKinesis();
   const directory = streamDirectory(connection, { streamName: options.stream });
   try {
-    return await run({ connection, directory }, options, interruption());
+    return await run({ connection, directory }, options, watchInterrupts());
   } finally {
     connection.close();
   }
@@ -55,7 +56,12 @@ async function run(stream: Stream, options: Options, signal: AbortSignal): Promi
   const written = new AbortController();
   const until = AbortSignal.any([stopping, written.signal]);
   const changing = reshard(stream, options.reshards, until);
-  const produced = await produce(stream.connection, produceOptions(options), stopping, progress());
+  const produced = await produce(
+    stream.connection,
+    toProduceOptions(options),
+    stopping,
+    createProgressPrinter(),
+  );
   written.abort();
   const changesDone = await changing;
   if (!produced.ok) return failed('writing', produced.error.message);
@@ -68,7 +74,7 @@ async function run(stream: Stream, options: Options, signal: AbortSignal): Promi
   return changesDone ? exitCodes.ok : exitCodes.failed;
 }
 
-function produceOptions(options: Options) {
+function toProduceOptions(options: Options) {
   return {
     streamName: options.stream,
     runId,
@@ -93,7 +99,7 @@ async function reshard(
     const result = await reshardTo(stream, count, {
       deadlineMs: changeDeadlineMs,
       signal,
-      onStep: printStep,
+      onStep: (shardCount) => print(`step: ${shardCount} shards`),
     });
     if (!result.ok) {
       failed(`resharding to ${count}`, result.error.message);
@@ -104,11 +110,7 @@ async function reshard(
   return true;
 }
 
-function printStep(shardCount: number): void {
-  print(`step: ${shardCount} shards`);
-}
-
-function progress(): (records: number) => void {
+function createProgressPrinter(): (records: number) => void {
   let nextMs = 0;
   return (records) => {
     const nowMs = systemTiming.clock.monotonicMs();
@@ -119,7 +121,7 @@ function progress(): (records: number) => void {
 }
 
 /** Aborts at the first SIGINT or SIGTERM; a second one exits immediately. */
-function interruption(): AbortSignal {
+function watchInterrupts(): AbortSignal {
   const controller = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM'] as const) {
     process.on(name, () => {
@@ -133,8 +135,4 @@ function interruption(): AbortSignal {
 function failed(what: string, message: string): number {
   print(`${what} failed: ${message}`);
   return exitCodes.failed;
-}
-
-function print(line: string): void {
-  process.stdout.write(`${line}\n`);
 }

@@ -2,6 +2,8 @@
  * The content of a record, so that a check can count them: the run, the key, and a number for each
  * key, from 0 without gaps. It is JSON, so that any tool can read it.
  */
+import { isObject } from '@windlass/base';
+
 export type Payload = {
   readonly runId: string;
   readonly key: string;
@@ -22,11 +24,8 @@ export function encodePayload(payload: Payload, bytesMin: number): Uint8Array {
 /** Null if it isn't from this producer. */
 export function parsePayload(data: Uint8Array): Payload | null {
   const parsed = parseJson(Buffer.from(data).toString('utf8'));
-  if (typeof parsed !== 'object' || parsed === null) return null;
-  const runId: unknown = Reflect.get(parsed, 'run');
-  const key: unknown = Reflect.get(parsed, 'key');
-  const number: unknown = Reflect.get(parsed, 'n');
-  const madeMs: unknown = Reflect.get(parsed, 'ms');
+  if (!isObject(parsed)) return null;
+  const { run: runId, key, n: number, ms: madeMs } = parsed;
   if (typeof runId !== 'string' || typeof key !== 'string') return null;
   if (typeof number !== 'number' || typeof madeMs !== 'number') return null;
   return { runId, key, number, madeMs };

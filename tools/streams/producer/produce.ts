@@ -88,13 +88,9 @@ export async function produce(
   const lanes = Array.from({ length: lanesCount }, (_, lane) => runLane(run, lane, onProgress));
   const failure = (await Promise.all(lanes)).find((end) => end !== null);
   if (failure !== undefined) return fail(failure);
-  return ok({
-    records: run.records,
-    kinesisRecords: run.kinesisRecords,
-    repeated: run.repeated,
-    counts: run.counts,
-    elapsedMs: systemTiming.clock.monotonicMs() - startMs,
-  });
+  const { counts, kinesisRecords, records, repeated } = run;
+  const elapsedMs = systemTiming.clock.monotonicMs() - startMs;
+  return ok({ records, kinesisRecords, repeated, counts, elapsedMs });
 }
 
 /** Returns the failure that stopped the lane, or null if all records are stored. */
@@ -109,8 +105,6 @@ async function runLane(
     (_, index) => index % lanesCount === lane,
   );
   const batchMax = entriesPerBatch(options, keys.length) * aggregateCount;
-  // Records in flight have been counted, so they must be stored even if the signal aborts.
-  const neverAborts = new AbortController().signal;
   for (let turn = 0; run.left > 0 && !signal.aborted; ) {
     const requested = Math.min(batchMax, run.left);
     const granted = run.gate.take(requested, systemTiming.clock.monotonicMs(), aggregateCount);
@@ -121,7 +115,7 @@ async function runLane(
     run.left -= granted;
     const { counts, entries } = makeBatch(run, keys, turn, granted);
     turn += entries.length;
-    const put = await putBatch(connection, streamName, entries, neverAborts);
+    const put = await putBatch(connection, streamName, entries);
     if (!put.ok) {
       run.left = 0;
       return put.error;
@@ -129,7 +123,7 @@ async function runLane(
     for (const [key, count] of counts) run.counts.set(key, count);
     run.records += granted;
     run.kinesisRecords += entries.length;
-    run.repeated += put.value.repeated;
+    run.repeated += put.value;
     onProgress(run.records);
   }
   return null;

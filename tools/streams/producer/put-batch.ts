@@ -1,24 +1,9 @@
 /** Repeats PutRecords for one batch until all entries are stored. Sends only failed ones again. */
 import { PutRecordsCommand, type PutRecordsRequestEntry } from '@aws-sdk/client-kinesis';
-import {
-  type BackoffPolicy,
-  fail,
-  formatDuration,
-  fullJitterMs,
-  ok,
-  type Result,
-} from '@windlass/base';
-import {
-  callWithRetries,
-  type KinesisConnection,
-  type KinesisFailure,
-  systemTiming,
-} from '@windlass/kinesis';
 
-export type BatchReport = {
-  /** How many entries were sent again, counting each time. */
-  readonly repeated: number;
-};
+{  type BackoffPolicy, fail, formatDuration, fullJitterMs, ok, type Result, } '@windlass/base';
+{  callWithRetries, type KinesisConnection, type KinesisFailure, systemTiming, } '@windlass/kinesis';
+
 
 /** Throttling ends within seconds. A reshard takes slightly longer. */
 const batchDeadlineMs = 60_000;
@@ -27,15 +12,17 @@ const retryDelays: BackoffPolicy = { initialMs: 50, maxMs: 2_000 };
 
 /**
  * If a request times out, it is retried as a whole. Its records may then be in the stream twice,
- * with two sequence numbers.
+ * with two sequence numbers. It can't be cancelled, because the records have already been counted.
+ *
+ * @returns how many entries were sent again, counting each time
  */
 export async function putBatch(
   { client }: KinesisConnection,
   streamName: string,
   entries: readonly PutRecordsRequestEntry[],
-  signal: AbortSignal,
-): Promise<Result<BatchReport, KinesisFailure>> {
+): Promise<Result<number, KinesisFailure>> {
   const timing = systemTiming;
+  const { signal } = new AbortController();
   const endMs = timing.clock.monotonicMs() + batchDeadlineMs;
   let waiting = [...entries];
   let repeated = 0;
@@ -51,7 +38,7 @@ export async function putBatch(
     if (!response.ok) return response;
     const results = response.value.Records ?? [];
     const failed = waiting.filter((_, index) => (results[index]?.SequenceNumber ?? '') === '');
-    if (failed.length === 0) return ok({ repeated });
+    if (failed.length === 0) return ok(repeated);
     repeated += failed.length;
     waiting = failed;
     const pauseMs = fullJitterMs(rounds, retryDelays, timing.random);
