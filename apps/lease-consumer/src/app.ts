@@ -6,30 +6,16 @@
 import { hostname } from 'node:os';
 import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import {
-  connectKinesis,
-  getStreamName,
-  type KinesisConnectionOptions,
-  streamDirectory,
-} from '@windlass/kinesis';
-import {
-  type ConsumerSettings,
-  fencedProcessor,
-  fixedReplicas,
-  openKinesisConsumer,
-  type Retrieval,
-  type StreamConsumer,
-} from '@windlass/kinesis-consumer';
+
+{  connectKinesis, getStreamName, type KinesisConnectionOptions, streamDirectory, } '@windlass/kinesis';
+{  type ConsumerSettings, fencedProcessor, fixedReplicas, openKinesisConsumer, type Retrieval, type StreamConsumer, } '@windlass/kinesis-consumer';
+
 import type { KubeClient } from '@windlass/kube';
 import type { Health, Scope } from '@windlass/lifecycle';
-import {
-  type Bus,
-  ensureStreams,
-  objectBucketName,
-  payloadBytesMax,
-  recordStreamName,
-  subjects,
-} from '@windlass/nats';
+
+{  type Bus, ensureStreams, objectBucketName, payloadBytesMax, recordStreamName, subjects, } '@windlass/nats';
+
+import { once } from 'node:events';
 import type { InitialPosition } from '@windlass/stream-model';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { computeDrainMs, computeHandoverMs, type LeaseConsumerSettings } from './config.ts';
@@ -102,7 +88,7 @@ async function startWorker(
     version: metrics.build.version,
     processorOf: (shardId) =>
       fencedProcessor(jetstreamLog(output, shardId), systemClock, consumerMetrics.output),
-    reachesOutput: () => isReachable(bus.ping),
+    reachesOutput: () => bus.ping().then(() => true, () => false),
     replicas,
     hints,
     observe: (event) => {
@@ -133,7 +119,8 @@ async function startWorker(
   scope.onStop('consumer', () => consumer.stop());
   // Waits if the stream doesn't exist yet. Until then, the worker isn't ready, and logs the reason.
   // A shutdown cancels the wait.
-  await Promise.race([consumer.start(), aborted(scope.signal)]);
+  const aborted = scope.signal.aborted || once(scope.signal, 'abort');
+  await Promise.race([consumer.start(), aborted]);
   return consumer;
 }
 
@@ -173,21 +160,7 @@ function warnAboutLargeRecords(bus: Bus, bucket: string, log: Log): void {
   log.warn('nats_max_payload_small', { max_payload, record_bytes_max: messageBytesMax, hint });
 }
 
-async function isReachable(ping: () => Promise<void>): Promise<boolean> {
-  try {
-    await ping();
-    return true;
-  } catch {
-    return false;
-  }
-}
 
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
-}
 
 async function followReplicas(deps: LeaseConsumerDeps): Promise<Replicas> {
   const { kube, log, scope, settings } = deps;

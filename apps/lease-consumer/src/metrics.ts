@@ -18,28 +18,23 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
   const records = metrics.counter(
     'stream_records_total',
     'Records that were stored, including duplicates.',
-    [],
   );
-  const bytes = metrics.counter('stream_record_bytes_total', 'Bytes of the stored records.', []);
+  const bytes = metrics.counter('stream_record_bytes_total', 'Bytes of the stored records.');
   const duplicates = metrics.counter(
     'stream_duplicates_dropped_total',
     'Duplicate records that JetStream had already stored.',
-    [],
   );
   const overtaken = metrics.counter(
     'stream_overtaken_total',
     'Batches that were rejected because another worker had written to the subject.',
-    [],
   );
   const outside = metrics.counter(
     'stream_records_outside_shard_total',
     'Records of KPL aggregates whose keys belong to another shard.',
-    [],
   );
   const lost = metrics.counter(
     'stream_lost_total',
     'How often records of a shard expired before they were read.',
-    [],
   );
   const moves = metrics.counter('stream_lease_moves_total', 'Leases gained and lost.', ['kind']);
   // Prometheus can't see the first increase of a series that doesn't start at 0.
@@ -47,7 +42,6 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
   const hotMoves = metrics.counter(
     'stream_hot_moves_total',
     'Leases handed over to balance the load. A swap counts twice.',
-    [],
   );
   const failures = metrics.counter(
     'stream_failures_total',
@@ -66,25 +60,21 @@ export function createConsumerMetrics(metrics: Metrics, log: Log): ConsumerMetri
   const overflow = metrics.gauge(
     'stream_leases_overflow',
     'Leases above the combined maximum of all workers.',
-    [],
   );
-  const unread = metrics.gauge('stream_leases_unread', 'Leases that no worker may read.', []);
-  const openShards = metrics.gauge('stream_shards_open', 'Open shards of the stream.', []);
+  const unread = metrics.gauge('stream_leases_unread', 'Leases that no worker may read.');
+  const openShards = metrics.gauge('stream_shards_open', 'Open shards of the stream.');
   const recommended = metrics.gauge(
     'stream_recommended_replicas',
     'Number of workers needed to keep all of them within the maximum; 0: there are enough.',
-    [],
   );
   const kclWorkers = metrics.gauge(
     'stream_kcl_workers_live',
     'Live workers of the Kinesis Client Library in the same table.',
-    [],
   );
   kclWorkers.set(0);
   const able = metrics.gauge(
     'stream_worker_able',
     "0: this worker can't reach Kinesis or NATS, and other workers read its shards.",
-    [],
   );
   able.set(1);
   const successes = new Map<string, Success>();

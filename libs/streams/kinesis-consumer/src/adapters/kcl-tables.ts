@@ -4,21 +4,9 @@
  * These tables are only read if they exist, which is checked once a minute.
  */
 import { fail, ok, type Result } from '@windlass/base';
-import {
-  buildKclLayout,
-  type Dynamodb,
-  type DynamodbFailure,
-  detectKclLayout,
-  type KclLayout,
-  type LeaderWritten,
-  type LeaseTableView,
-  openLeaderLock,
-  removeStaleWorkerMetrics,
-  removeWorkerMetrics,
-  scanCoordinatorState,
-  scanWorkerMetrics,
-  writeWorkerMetrics,
-} from '@windlass/lease-table';
+
+{  buildKclLayout, type Dynamodb, type DynamodbFailure, detectKclLayout, type KclLayout, type LeaderWritten, type LeaseTableView, openLeaderLock, removeStaleWorkerMetrics, removeWorkerMetrics, scanCoordinatorState, scanWorkerMetrics, writeWorkerMetrics, } '@windlass/lease-table';
+
 import type { LeaderLock } from '@windlass/stream-model';
 import type { KclFleet, KclRows, Time, Unavailable } from '../ports/index.ts';
 import { catchFailures } from './dynamodb-failures.ts';
@@ -102,9 +90,9 @@ type OlderScanned = { readonly kind: 'read'; readonly found: Found } | DynamodbF
 async function scanOlder(dynamodb: Dynamodb, layout: KclLayout): Promise<OlderScanned> {
   const metrics = await scanWorkerMetrics(dynamodb, layout);
   if (metrics.kind !== 'read') return metrics;
-  const getLockLocation = layout.leaderLocations.at(-1);
-  if (getLockLocation === undefined) return { kind: 'read', found: nothing };
-  const state = await scanCoordinatorState(dynamodb, getLockLocation);
+  const location = layout.leaderLocations.at(-1);
+  if (location === undefined) return { kind: 'read', found: nothing };
+  const state = await scanCoordinatorState(dynamodb, location);
   if (state.kind !== 'read') return state;
   const { kclClientVersion, leader } = state;
   return { kind: 'read', found: { kclClientVersion, leader, workerMetrics: metrics.workers } };

@@ -4,13 +4,7 @@
  * different hosts are never compared.
  */
 
-import {
-  currentOwner,
-  isShardEnd,
-  type Lease,
-  runnable,
-  type WorkerStatus,
-} from '@windlass/stream-model';
+{  currentOwner, isShardEnd, type Lease, runnable, type WorkerStatus, } '@windlass/stream-model';
 
 type Observation = { readonly counter: number; readonly sinceMs: number };
 
@@ -60,12 +54,11 @@ export class FleetView {
     this.#latest = leases;
     const keys = leases.map(({ leaseKey }) => leaseKey);
     this.#newKeys = new Set(keys.filter((key) => !this.#leases.has(key)));
-    const present = new Set<string>();
+    const present = new Set(keys);
     for (const lease of leases) {
       const { counter, leaseKey } = lease;
       // A finished lease keeps its owner, but is no longer renewed.
       const owner = isShardEnd(lease.checkpoint) ? null : currentOwner(lease);
-      present.add(leaseKey);
       const known = this.#leases.get(leaseKey);
       if (known?.counter === counter && known.owner === owner) continue;
       this.#leases.set(leaseKey, { counter, owner, sinceMs: nowMs });
@@ -74,9 +67,8 @@ export class FleetView {
   }
 
   sawWorkers(rows: readonly WorkerStatus[], nowMs: number): void {
-    const present = new Set<string>();
+    const present = new Set(rows.map(({ workerId }) => workerId));
     for (const row of rows) {
-      present.add(row.workerId);
       const known = this.#workers.get(row.workerId);
       const hasChanged =
         known === undefined ||

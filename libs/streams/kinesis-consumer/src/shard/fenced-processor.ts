@@ -65,10 +65,6 @@ export function fencedProcessor(
   /** The latest entry of the log, as far as this writer knows. */
   let newest: LastEntry | null = null;
 
-  async function readLastEntry(): Promise<void> {
-    newest = await log.last();
-  }
-
   /** Skips stored records. A late batch of a former owner may contain more than these records. */
   function notStored(records: readonly ConsumedRecord[]): readonly ConsumedRecord[] {
     const position = newest?.place ?? null;
@@ -94,7 +90,7 @@ export function fencedProcessor(
       }
       if (outcome.kind === 'failed') throw outcome.error;
       if (outcome.kind === 'stale') metrics.overtaken();
-      await readLastEntry();
+      newest = await log.last();
       const remaining = notStored(rest);
       if (outcome.kind !== 'unknown') metrics.duplicates(rest.length - remaining.length);
       // The log knows the IDs, but doesn't have the records: another program used the same IDs.
@@ -105,7 +101,7 @@ export function fencedProcessor(
 
   return {
     start: async () => {
-      await readLastEntry();
+      newest = await log.last();
       return newest?.place ?? null;
     },
     process,
