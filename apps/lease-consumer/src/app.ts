@@ -3,19 +3,35 @@
  * replicas of its StatefulSet. Read next: @windlass/kinesis-consumer, then
  * output/jetstream-log.ts.
  */
+
+import { once } from 'node:events';
 import { hostname } from 'node:os';
 import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-
-{  connectKinesis, getStreamName, type KinesisConnectionOptions, streamDirectory, } '@windlass/kinesis';
-{  type ConsumerSettings, fencedProcessor, fixedReplicas, openKinesisConsumer, type Retrieval, type StreamConsumer, } '@windlass/kinesis-consumer';
-
+import {
+  connectKinesis,
+  getStreamName,
+  type KinesisConnectionOptions,
+  streamDirectory,
+} from '@windlass/kinesis';
+import {
+  type ConsumerSettings,
+  fencedProcessor,
+  fixedReplicas,
+  openKinesisConsumer,
+  type Retrieval,
+  type StreamConsumer,
+} from '@windlass/kinesis-consumer';
 import type { KubeClient } from '@windlass/kube';
 import type { Health, Scope } from '@windlass/lifecycle';
-
-{  type Bus, ensureStreams, objectBucketName, payloadBytesMax, recordStreamName, subjects, } '@windlass/nats';
-
-import { once } from 'node:events';
+import {
+  type Bus,
+  ensureStreams,
+  objectBucketName,
+  payloadBytesMax,
+  recordStreamName,
+  subjects,
+} from '@windlass/nats';
 import type { InitialPosition } from '@windlass/stream-model';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { computeDrainMs, computeHandoverMs, type LeaseConsumerSettings } from './config.ts';
@@ -88,7 +104,11 @@ async function startWorker(
     version: metrics.build.version,
     processorOf: (shardId) =>
       fencedProcessor(jetstreamLog(output, shardId), systemClock, consumerMetrics.output),
-    reachesOutput: () => bus.ping().then(() => true, () => false),
+    reachesOutput: () =>
+      bus.ping().then(
+        () => true,
+        () => false,
+      ),
     replicas,
     hints,
     observe: (event) => {
@@ -159,8 +179,6 @@ function warnAboutLargeRecords(bus: Bus, bucket: string, log: Log): void {
   const hint = `Larger records are stored in the object store (bucket ${bucket}), with a reference in the stream.`;
   log.warn('nats_max_payload_small', { max_payload, record_bytes_max: messageBytesMax, hint });
 }
-
-
 
 async function followReplicas(deps: LeaseConsumerDeps): Promise<Replicas> {
   const { kube, log, scope, settings } = deps;

@@ -5,9 +5,14 @@ import { getErrorMessage, seededRandom } from '@windlass/base';
 import { connectKube } from '@windlass/kube';
 import { connectNats } from '@windlass/nats';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
-
-{  getComponentApp, getLockAddresses, runningState, type StackFolder, type StackState, stackFolder, } '@windlass/tool-stack';
-
+import {
+  getComponentApp,
+  getLockAddresses,
+  runningState,
+  type StackFolder,
+  type StackState,
+  stackFolder,
+} from '@windlass/tool-stack';
 import { watchCrashes } from './crashes.ts';
 import { processFaults } from './faults/process-faults.ts';
 import { planSchedule } from './faults/schedule.ts';

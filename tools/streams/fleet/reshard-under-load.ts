@@ -5,9 +5,16 @@ import { connectKinesis, streamDirectory } from '@windlass/kinesis';
 import { createStream, must, reshardTo, type Stream } from '@windlass/kinesis/testing';
 import { connectDynamodb } from '@windlass/lease-table';
 import { recordStreamName } from '@windlass/nats';
-
-{  checkStored, type LeaseConsumer, openRecordLog, type StoredProblems, type StreamServers, standInAws, standInEnv, startLeaseConsumer, } '@windlass/testkit/streams';
-
+import {
+  checkStored,
+  type LeaseConsumer,
+  openRecordLog,
+  type StoredProblems,
+  type StreamServers,
+  standInAws,
+  standInEnv,
+  startLeaseConsumer,
+} from '@windlass/testkit/streams';
 import { seconds } from '../commands/print.ts';
 import { produce } from '../producer/produce.ts';
 import { producedRecords, recordNames } from '../producer/produced-records.ts';
@@ -62,8 +69,8 @@ export async function reshardUnderLoad(options: ReshardOptions): Promise<Reshard
   const written = new AbortController();
   const consumers: LeaseConsumer[] = [];
   try {
-const initialShards = required(shardCounts[0], 'a first step');
-must(await createStream(stream, initialShards, toWaitOptions(deadlineMs)));
+    const initialShards = required(shardCounts[0], 'a first step');
+    must(await createStream(stream, initialShards, toWaitOptions(deadlineMs)));
     for (let ordinal = 0; ordinal < workersCount; ordinal += 1) {
       consumers.push(await startOne(options, application, streamName, ordinal));
     }
@@ -156,4 +163,3 @@ function startOne(
     },
   });
 }
-

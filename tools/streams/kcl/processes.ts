@@ -1,8 +1,13 @@
 /** The processes of a run: KCL workers, our workers, and DynamoDB Local. All stop with the run. */
 import { join } from 'node:path';
-
-{  freePorts, type ProcessExit, plainEnv, type ServerProcess, startProcess, whenReady, } '@windlass/testkit';
-
+import {
+  freePorts,
+  type ProcessExit,
+  plainEnv,
+  type ServerProcess,
+  startProcess,
+  whenReady,
+} from '@windlass/testkit';
 import { type StreamServers, standInEnv, startLeaseConsumer } from '@windlass/testkit/streams';
 import { buildJava } from './build.ts';
 
@@ -25,9 +30,9 @@ export type Worker = {
 
 function toWorker(line: Line, { exited, kill, name, stop }: ServerProcess): Worker {
   let isRunning = true;
-void exited.then(() => {
-isRunning = false;
-});
+  void exited.then(() => {
+    isRunning = false;
+  });
   return {
     name,
     line,
@@ -95,7 +100,6 @@ export async function startKcl(
   ]);
   return toWorker('kcl', worker);
 }
-
 
 export const subjectPrefix = 'windlass';
 

@@ -1,8 +1,11 @@
 /** Reads the lease table continuously: its rows, and the owner of each lease. */
 import { setTimeout as sleep } from 'node:timers/promises';
-
-{  type AttributeValue, paginateScan, ResourceNotFoundException, UpdateItemCommand, } '@aws-sdk/client-dynamodb';
-
+import {
+  type AttributeValue,
+  paginateScan,
+  ResourceNotFoundException,
+  UpdateItemCommand,
+} from '@aws-sdk/client-dynamodb';
 import { connectDynamodb } from '@windlass/lease-table';
 import { standInAws } from '@windlass/testkit/streams';
 import { countOwners } from '../fleet/render.ts';
@@ -68,7 +71,7 @@ export function watchTable(url: string, application: string): TableWatch {
     rows: () => rows,
     seenMs: () => seenMs,
     leases,
-owners: () => countOwners([...leases().values()].map(findOwner)),
+    owners: () => countOwners([...leases().values()].map(findOwner)),
     leader: async () => {
       const older = await scan(`${application}-CoordinatorState`, 'key');
       return (rows.get('Leader') ?? older.get('Leader'))?.['ownerName']?.S ?? null;

@@ -12,13 +12,21 @@ import { type StreamServers, standInAws } from '@windlass/testkit/streams';
 import { seconds } from '../commands/print.ts';
 import { produce } from '../producer/produce.ts';
 import { recordNames } from '../producer/produced-records.ts';
-
-{  compareDeliveries, type DeliveryGap, findDeliveryGaps, lostMarks, type TableRows, } './checks.ts';
-
+import {
+  compareDeliveries,
+  type DeliveryGap,
+  findDeliveryGaps,
+  lostMarks,
+  type TableRows,
+} from './checks.ts';
 import { collectDeliveries, type Deliveries } from './deliveries.ts';
-
-{  type KclVersion, startKcl, startWindlass, type Worker, type WorkerOptions, } './processes.ts';
-
+import {
+  type KclVersion,
+  startKcl,
+  startWindlass,
+  type Worker,
+  type WorkerOptions,
+} from './processes.ts';
 import { findOwner, type TableWatch, watchTable } from './table-watch.ts';
 
 /** A requirement that wasn't met. The message is for the user. */
@@ -35,7 +43,6 @@ const pollMs = 100;
 /** All leases must keep live owners for this long. KCL's leader checks the table every 20 s. */
 const settleMs = 25_000;
 const drainDeadlineMs = 120_000;
-
 
 export class TestRun {
   readonly table: TableWatch;
@@ -114,12 +121,15 @@ export class TestRun {
     await action();
     const ownedMs = await this.#whenOwned(label, beganMs);
     const deliveringMs = await this.#whenDelivering(label, beganMs, beganMs + ownedMs);
-const shardIds = [...this.table.leases().keys()];
-const gaps = findDeliveryGaps(this.#deliveries.all(), shardIds, beganMs, Date.now());
-const [gapMedianMs, gapMaxMs] = [gaps[Math.floor(gaps.length / 2)]?.ms ?? 0, gaps[0]?.ms ?? 0];
-const times = [
-`owned ${seconds(ownedMs)}`, `delivering ${seconds(deliveringMs)}`, `gap ${seconds(gapMedianMs)} / ${seconds(gapMaxMs)}`];
-print(`  ${label}: ${times.join(', ')}; ${this.#owners()}`);
+    const shardIds = [...this.table.leases().keys()];
+    const gaps = findDeliveryGaps(this.#deliveries.all(), shardIds, beganMs, Date.now());
+    const [gapMedianMs, gapMaxMs] = [gaps[Math.floor(gaps.length / 2)]?.ms ?? 0, gaps[0]?.ms ?? 0];
+    const times = [
+      `owned ${seconds(ownedMs)}`,
+      `delivering ${seconds(deliveringMs)}`,
+      `gap ${seconds(gapMedianMs)} / ${seconds(gapMaxMs)}`,
+    ];
+    print(`  ${label}: ${times.join(', ')}; ${this.#owners()}`);
   }
 
   /** Waits for something that may not happen. Prints the time until then. */
@@ -227,7 +237,6 @@ print(`  ${label}: ${times.join(', ')}; ${this.#owners()}`);
     }
   }
 
-
   /** A worker that exits unexpectedly is always a failure. */
   #assertAlive(): void {
     for (const { isRunning, name } of this.#workers.values()) {
@@ -244,7 +253,6 @@ print(`  ${label}: ${times.join(', ')}; ${this.#owners()}`);
 function connect({ kinesisUrl }: StreamServers) {
   return connectKinesis({ ...standInAws, endpoint: kinesisUrl });
 }
-
 
 export function print(line: string): void {
   process.stdout.write(`${new Date().toISOString().slice(11, 19)} ${line}\n`);

@@ -9,10 +9,17 @@ import { getErrorMessage, pause, required, systemRandom } from '@windlass/base';
 import { loadSettings } from '@windlass/config';
 import { connectKinesis, streamDirectory } from '@windlass/kinesis';
 import { createStream } from '@windlass/kinesis/testing';
-
-{  connectKube, findObject, type KubeClient, listAndWatch, namespaces, pods, statefulSets, toKubeconfigSource, } '@windlass/kube';
-
-import { formatSelector } from '@windlass/kube';
+import {
+  connectKube,
+  findObject,
+  formatSelector,
+  type KubeClient,
+  listAndWatch,
+  namespaces,
+  pods,
+  statefulSets,
+  toKubeconfigSource,
+} from '@windlass/kube';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
 import { readHold } from '@windlass/tool-stack';
 import { streamsSettings } from '../fleet/settings.ts';
@@ -85,8 +92,8 @@ const watch = listAndWatch({
       consumers.podGone({ name, uid });
       return;
     }
-const isDeleting = object.metadata.deletionTimestamp !== undefined;
-consumers.sawPod({ name, uid, isDeleting, graceMs: podGraceMs });
+    const isDeleting = object.metadata.deletionTimestamp !== undefined;
+    consumers.sawPod({ name, uid, isDeleting, graceMs: podGraceMs });
   },
 });
 while (!stopping.signal.aborted) {
@@ -141,4 +148,3 @@ async function end(): Promise<void> {
   kube.close();
   process.exit(0);
 }
-

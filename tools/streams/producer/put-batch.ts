@@ -1,9 +1,19 @@
 /** Repeats PutRecords for one batch until all entries are stored. Sends only failed ones again. */
 import { PutRecordsCommand, type PutRecordsRequestEntry } from '@aws-sdk/client-kinesis';
-
-{  type BackoffPolicy, fail, formatDuration, fullJitterMs, ok, type Result, } '@windlass/base';
-{  callWithRetries, type KinesisConnection, type KinesisFailure, systemTiming, } '@windlass/kinesis';
-
+import {
+  type BackoffPolicy,
+  fail,
+  formatDuration,
+  fullJitterMs,
+  ok,
+  type Result,
+} from '@windlass/base';
+import {
+  callWithRetries,
+  type KinesisConnection,
+  type KinesisFailure,
+  systemTiming,
+} from '@windlass/kinesis';
 
 /** Throttling ends within seconds. A reshard takes slightly longer. */
 const batchDeadlineMs = 60_000;

@@ -8,9 +8,12 @@ import { clientCredentials, GrpcError } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
 import { createMetrics } from '@windlass/telemetry';
 import { randomId } from '../base/ids.ts';
-
-{  getAdvertisedAddress, getOperatorTls, type LockmgrSettings, parsePeerTokens, } '../base/settings.ts';
-
+import {
+  getAdvertisedAddress,
+  getOperatorTls,
+  type LockmgrSettings,
+  parsePeerTokens,
+} from '../base/settings.ts';
 import { type CommandLine, commandUsage } from './command-line.ts';
 import { fetchBackup } from './fetch-backup.ts';
 import { replaceRegions } from './replace-regions.ts';
@@ -124,9 +127,7 @@ async function replace(file: string | null, settings: LockmgrSettings): Promise<
 with ${locks} locks.`);
     return 0;
   } catch (error) {
-    print(
-      `recovery failed, nothing was changed: ${getErrorMessage(error)}`,
-    );
+    print(`recovery failed, nothing was changed: ${getErrorMessage(error)}`);
     return error instanceof GrpcError ? ExitCode.TryAgain : ExitCode.Failure;
   }
 }

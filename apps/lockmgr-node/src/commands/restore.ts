@@ -13,9 +13,11 @@ import type { LockMachine } from '@windlass/lock-machine';
 import type { SnapshotDescription } from '@windlass/raft';
 import { type Identity, openWal, systemFiles } from '@windlass/wal';
 import { fsyncPath, removeUnfinished } from '../base/files.ts';
-
-{  computeFirstIndex, computeTokenFloor, streamSnapshot, } '../bootstrap/initial-state.ts';
-
+import {
+  computeFirstIndex,
+  computeTokenFloor,
+  streamSnapshot,
+} from '../bootstrap/initial-state.ts';
 import { readBackup } from './read-backup.ts';
 
 /** Entries that don't count as data. ext4 creates this one in every volume. */

@@ -1,6 +1,12 @@
 /** Converts a generated service (protobuf-es) into the definition that grpc-js needs. */
-{  create, type DescMethod, type DescService, fromBinary, type MessageInitShape, toBinary, } '@bufbuild/protobuf';
-
+import {
+  create,
+  type DescMethod,
+  type DescService,
+  fromBinary,
+  type MessageInitShape,
+  toBinary,
+} from '@bufbuild/protobuf';
 import type { ServiceDefinition } from '@grpc/grpc-js';
 import { getErrorMessage } from '@windlass/base';
 

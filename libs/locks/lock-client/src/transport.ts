@@ -9,9 +9,15 @@ import { unescape as decode } from 'node:querystring';
 import { checkServerIdentity } from 'node:tls';
 import { fromBinary } from '@bufbuild/protobuf';
 import { anyUnpack } from '@bufbuild/protobuf/wkt';
-
-{  Client, type ClientReadableStream, credentials as grpcCredentials, Metadata, type ServiceError, status, type VerifyOptions, } '@grpc/grpc-js';
-
+import {
+  Client,
+  type ClientReadableStream,
+  credentials as grpcCredentials,
+  Metadata,
+  type ServiceError,
+  status,
+  type VerifyOptions,
+} from '@grpc/grpc-js';
 import { getErrorMessage } from '@windlass/base';
 import { decodeSessionResponse, encodeSessionRequest } from '@windlass/lock-wire';
 import { StatusSchema } from '@windlass/proto/google/rpc';

@@ -3,9 +3,12 @@ import { create } from '@bufbuild/protobuf';
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-
-{  type DeadLetter, DeadLetterSchema, DeploymentWakeSchema, RevisionWakeSchema, } '@windlass/proto/deployment/v1';
-
+import {
+  type DeadLetter,
+  DeadLetterSchema,
+  DeploymentWakeSchema,
+  RevisionWakeSchema,
+} from '@windlass/proto/deployment/v1';
 import type { Bus } from './connection/bus.ts';
 import { decodeMessage, encodeMessage, type ReceivedMessage } from './message.ts';
 import { subjects } from './names.ts';
@@ -71,7 +74,7 @@ export async function publishDeadLetter(
     ...encodeMessage(DeadLetterSchema, letter),
   });
   if (!outcome.ok) {
-const { cause, reason } = outcome.error;
-throw new WindlassError('unavailable', `the dead letter was not stored: ${reason}`, { cause });
+    const { cause, reason } = outcome.error;
+    throw new WindlassError('unavailable', `the dead letter was not stored: ${reason}`, { cause });
   }
 }

@@ -1,6 +1,13 @@
 /** Publishes to streams, with acknowledgements, de-duplication, retries and limits. */
-{  type BackoffPolicy, backoffDelayMs, fail, ok, pause, type Result, systemRandom, } '@windlass/base';
-
+import {
+  type BackoffPolicy,
+  backoffDelayMs,
+  fail,
+  ok,
+  pause,
+  type Result,
+  systemRandom,
+} from '@windlass/base';
 import { currentTraceparent } from '@windlass/telemetry';
 import { type ApiFailure, toApiFailure } from '../api-failure.ts';
 import type { Bus } from '../connection/bus.ts';
@@ -106,14 +113,14 @@ async function publishInWindow(
     if (result.ok) return result;
     last = result.error;
     if (last.kind === 'refused' || last.kind === 'full') {
-return fail({ kind: last.kind, reason: last.message, cause: last.error });
-}
+      return fail({ kind: last.kind, reason: last.message, cause: last.error });
+    }
     if (last.kind === 'no-responders') await settleWithin(streams.restore(), remainingMs());
     const pauseMs = backoffDelayMs(attempt, retryBackoff, systemRandom);
     await pause(Math.max(0, Math.min(pauseMs, remainingMs())), link.closed);
   }
   const reason = last?.message ?? 'no connection to NATS';
-return fail({ kind: 'unavailable', reason, cause: last?.error ?? null });
+  return fail({ kind: 'unavailable', reason, cause: last?.error ?? null });
 }
 
 /** Like `publish`, for callers that repeat their own work after an error. */
@@ -137,4 +144,3 @@ async function publishOnce(
     return fail(toApiFailure(error));
   }
 }
-

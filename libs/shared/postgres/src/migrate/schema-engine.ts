@@ -4,9 +4,12 @@
  * to something else, `prisma migrate deploy` exits with 0 but applies nothing.
  */
 import { PrismaPg } from '@prisma/adapter-pg';
-
-{  bindMigrationAwareSqlAdapterFactory, type SqlDriverAdapter, type SqlMigrationAwareDriverAdapterFactory, type SqlQuery, } '@prisma/driver-adapter-utils';
-
+import {
+  bindMigrationAwareSqlAdapterFactory,
+  type SqlDriverAdapter,
+  type SqlMigrationAwareDriverAdapterFactory,
+  type SqlQuery,
+} from '@prisma/driver-adapter-utils';
 import { SchemaEngine } from '@prisma/schema-engine-wasm';
 import { getErrorMessage } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';

@@ -4,9 +4,21 @@
  * These tables are only read if they exist, which is checked once a minute.
  */
 import { fail, ok, type Result } from '@windlass/base';
-
-{  buildKclLayout, type Dynamodb, type DynamodbFailure, detectKclLayout, type KclLayout, type LeaderWritten, type LeaseTableView, openLeaderLock, removeStaleWorkerMetrics, removeWorkerMetrics, scanCoordinatorState, scanWorkerMetrics, writeWorkerMetrics, } '@windlass/lease-table';
-
+import {
+  buildKclLayout,
+  type Dynamodb,
+  type DynamodbFailure,
+  detectKclLayout,
+  type KclLayout,
+  type LeaderWritten,
+  type LeaseTableView,
+  openLeaderLock,
+  removeStaleWorkerMetrics,
+  removeWorkerMetrics,
+  scanCoordinatorState,
+  scanWorkerMetrics,
+  writeWorkerMetrics,
+} from '@windlass/lease-table';
 import type { LeaderLock } from '@windlass/stream-model';
 import type { KclFleet, KclRows, Time, Unavailable } from '../ports/index.ts';
 import { catchFailures } from './dynamodb-failures.ts';

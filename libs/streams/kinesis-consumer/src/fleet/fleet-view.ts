@@ -4,7 +4,13 @@
  * different hosts are never compared.
  */
 
-{  currentOwner, isShardEnd, type Lease, runnable, type WorkerStatus, } '@windlass/stream-model';
+import {
+  currentOwner,
+  isShardEnd,
+  type Lease,
+  runnable,
+  type WorkerStatus,
+} from '@windlass/stream-model';
 
 type Observation = { readonly counter: number; readonly sinceMs: number };
 

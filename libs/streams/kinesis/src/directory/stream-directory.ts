@@ -1,15 +1,35 @@
 /** Lists the shards of a stream, creates and describes streams, and waits until they are ACTIVE. */
-{  CreateStreamCommand, DescribeStreamSummaryCommand, ListShardsCommand, type ListShardsCommandInput, type Shard as SdkShard, type ShardFilter, type StreamDescriptionSummary, } '@aws-sdk/client-kinesis';
-{  assert, fail, formatDuration, ok, type Result, required, unreachable, } '@windlass/base';
-
+import {
+  CreateStreamCommand,
+  DescribeStreamSummaryCommand,
+  ListShardsCommand,
+  type ListShardsCommandInput,
+  type Shard as SdkShard,
+  type ShardFilter,
+  type StreamDescriptionSummary,
+} from '@aws-sdk/client-kinesis';
+import {
+  assert,
+  fail,
+  formatDuration,
+  ok,
+  type Result,
+  required,
+  unreachable,
+} from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
 import { callsUntil, callWithRetries, describeTimeout, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import { getStreamName, type StreamAddress, streamAddress } from './stream-address.ts';
-
-{  ShardListFilter, StreamDirectory, StreamStatus, StreamSummary, WaitOptions, } './types.ts';
+import type {
+  ShardListFilter,
+  StreamDirectory,
+  StreamStatus,
+  StreamSummary,
+  WaitOptions,
+} from './types.ts';
 
 export type StreamOptions = {
   /** Name or ARN. */
@@ -46,7 +66,6 @@ export function streamDirectory(
     whenActive: (wait) => whenActive(directory, wait),
   };
 }
-
 
 async function listShards(
   { address, client, pageSize }: Directory,
@@ -133,7 +152,6 @@ async function whenActive(
   return fail({ kind: 'deadline', message });
 }
 
-
 function toStreamSummary(sdk: StreamDescriptionSummary): StreamSummary {
   return {
     streamName: required(sdk.StreamName, 'StreamName'),
@@ -152,7 +170,6 @@ function parseStreamStatus(text: string): StreamStatus {
   assert(status !== undefined, `unknown stream status ${text}`);
   return status;
 }
-
 
 /** If Kinesis leaves a field out, the stand-in may return null instead. */
 function toShard(sdkShard: SdkShard): Shard {

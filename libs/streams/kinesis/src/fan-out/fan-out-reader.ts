@@ -12,6 +12,7 @@
  * Read next: subscription.ts (one subscription), subscribe-pacing.ts (when the next one may start).
  */
 import type { SubscribeToShardEvent } from '@aws-sdk/client-kinesis';
+import { systemClock, systemRandom } from '@windlass/base';
 import { callOnce } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
@@ -19,19 +20,29 @@ import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 import { checkMissingShard } from '../reader/missing-shard.ts';
 import { ReadGuard } from '../reader/read-guard.ts';
-
-{  endRead, notEnded, type ShardEnd, toChildShards, toShardRecord, } '../reader/responses.ts';
-
+import {
+  endRead,
+  notEnded,
+  type ShardEnd,
+  toChildShards,
+  toShardRecord,
+} from '../reader/responses.ts';
 import { positionAfterRejection, positionAfterRequest } from '../reader/shard-cursor.ts';
-
-{  ChildShard, OpenShard, Position, ShardRead, ShardReader, ShardSource, } '../reader/types.ts';
-
+import type {
+  ChildShard,
+  OpenShard,
+  Position,
+  ShardRead,
+  ShardReader,
+  ShardSource,
+} from '../reader/types.ts';
 import { ClosedShards } from './closed-shards.ts';
 import { ConsumerRegistration, type FanOutConsumer } from './registration.ts';
-
-{  defaultSubscribePacing, SubscribePacing, type SubscribePacingSettings, } './subscribe-pacing.ts';
-
-import { systemClock, systemRandom } from '@windlass/base';
+import {
+  defaultSubscribePacing,
+  SubscribePacing,
+  type SubscribePacingSettings,
+} from './subscribe-pacing.ts';
 import { type Subscription, subscribe } from './subscription.ts';
 
 export type FanOutOptions = {

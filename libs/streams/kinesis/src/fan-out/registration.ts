@@ -5,8 +5,10 @@
  * It stays registered after the last reader has ended, because other workers use it. AWS charges
  * for it per hour and shard until it is deregistered.
  */
-{  DescribeStreamConsumerCommand, RegisterStreamConsumerCommand, } '@aws-sdk/client-kinesis';
-
+import {
+  DescribeStreamConsumerCommand,
+  RegisterStreamConsumerCommand,
+} from '@aws-sdk/client-kinesis';
 import { fail, formatDuration, ok, type Result, required } from '@windlass/base';
 import { callsUntil, callWithRetries, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
@@ -67,7 +69,7 @@ export class ConsumerRegistration {
 
   async #whenActive(ConsumerName: string): Promise<Result<string, KinesisFailure>> {
     const { client, directory, signal } = this.#deps;
-const { call, leftMs } = callsUntil({ deadlineMs: registrationDeadlineMs, signal });
+    const { call, leftMs } = callsUntil({ deadlineMs: registrationDeadlineMs, signal });
     const stream = await directory.describe({ deadlineMs: leftMs(), signal });
     if (!stream.ok) return stream;
     const named = { StreamARN: stream.value.streamArn, ConsumerName };

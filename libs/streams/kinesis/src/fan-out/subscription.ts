@@ -2,8 +2,11 @@
  * One subscription to a shard. Events are only decoded when the caller requests them. Otherwise,
  * flow control applies backpressure to Kinesis.
  */
-{  SubscribeToShardCommand, type SubscribeToShardEvent, type SubscribeToShardEventStream, } '@aws-sdk/client-kinesis';
-
+import {
+  SubscribeToShardCommand,
+  type SubscribeToShardEvent,
+  type SubscribeToShardEventStream,
+} from '@aws-sdk/client-kinesis';
 import { fail, ok, type Result, required } from '@windlass/base';
 import { callOnce } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
@@ -67,8 +70,11 @@ export async function subscribe(
   const command = new SubscribeToShardCommand({
     ConsumerARN: consumerArn,
     ShardId: shardId,
-    StartingPosition: {      Type: ShardIteratorType,
-SequenceNumber: StartingSequenceNumber, Timestamp    },
+    StartingPosition: {
+      Type: ShardIteratorType,
+      SequenceNumber: StartingSequenceNumber,
+      Timestamp,
+    },
   });
   // Needed after the call too, to close the stream.
   const controller = new AbortController();

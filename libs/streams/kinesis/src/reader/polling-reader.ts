@@ -8,7 +8,16 @@
  * Read next: shard-cursor.ts (the position), ../pacing/shard-pacing.ts (the rate limits).
  */
 import { GetRecordsCommand, GetShardIteratorCommand } from '@aws-sdk/client-kinesis';
-import { assert, type BackoffPolicy, fail, fullJitterMs, ok, type Result, systemClock, systemRandom } from '@windlass/base';
+import {
+  assert,
+  type BackoffPolicy,
+  fail,
+  fullJitterMs,
+  ok,
+  type Result,
+  systemClock,
+  systemRandom,
+} from '@windlass/base';
 import { callOnce } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
@@ -17,9 +26,14 @@ import type { StreamDirectory } from '../directory/types.ts';
 import { defaultPacing, type PacingSettings, ShardPacing } from '../pacing/shard-pacing.ts';
 import { checkMissingShard } from './missing-shard.ts';
 import { ReadGuard } from './read-guard.ts';
-
-{  countBytes, endRead, notEnded, type ShardEnd, toChildShards, toShardRecord, } './responses.ts';
-
+import {
+  countBytes,
+  endRead,
+  notEnded,
+  type ShardEnd,
+  toChildShards,
+  toShardRecord,
+} from './responses.ts';
 import { iteratorInput, ShardCursor } from './shard-cursor.ts';
 import type { OpenShard, ShardRead, ShardReader, ShardSource } from './types.ts';
 
@@ -229,7 +243,8 @@ class PollingReader implements ShardReader {
 
   #backOff(): void {
     this.#failuresInRow += 1;
-    this.#notBeforeMs = systemClock.monotonicMs() + fullJitterMs(this.#failuresInRow, retryDelays, systemRandom);
+    this.#notBeforeMs =
+      systemClock.monotonicMs() + fullJitterMs(this.#failuresInRow, retryDelays, systemRandom);
   }
 }
 

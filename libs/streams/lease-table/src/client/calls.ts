@@ -8,11 +8,24 @@
  *
  * Read next: failures.ts, ../rows/row-store.ts.
  */
-import { formatDuration, fullJitterMs, getErrorMessage, isObject, pause, type Random, systemRandom, unreachable } from '@windlass/base';
+import {
+  formatDuration,
+  fullJitterMs,
+  getErrorMessage,
+  isObject,
+  pause,
+  type Random,
+  systemRandom,
+  unreachable,
+} from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-
-{  classifyError, type DynamodbFailure, type DynamodbRow, deniedReason, type ErrorClass, } './failures.ts';
-
+import {
+  classifyError,
+  type DynamodbFailure,
+  type DynamodbRow,
+  deniedReason,
+  type ErrorClass,
+} from './failures.ts';
 import { attemptsMax, callDeadlineMs, retryInitialMs, retryMaxMs } from './limits.ts';
 
 export type CallOptions = {
@@ -122,7 +135,6 @@ function getConsumedUnits(output: object): number | null {
   return typeof units === 'number' ? units : null;
 }
 
-
 type CallOutcome<Output> = CallResult<Output> | Failed;
 
 type Failed = {
@@ -203,7 +215,6 @@ function toFinalResult(
       return unreachable(classified);
   }
 }
-
 
 function toError(
   spec: CallSpec,

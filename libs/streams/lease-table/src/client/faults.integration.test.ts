@@ -8,6 +8,8 @@ import {
 import type { Lease, NewLease, ShardEndPlan } from '@windlass/stream-model';
 import { afterEach, describe, expect, it } from 'vitest';
 import { type LeaseTable, openLeaseTable } from '../lease/lease-table.ts';
+import { ensureTable } from '../tables/ensure-table.ts';
+import { leaseTableSchema } from '../tables/schemas.ts';
 import { connectTo, leaseIn, newLease, newLeaseTable, testServer } from '../testing/harness.ts';
 import { kclWriter } from '../testing/kcl-writer.ts';
 import type { CallReport } from './calls.ts';
@@ -27,17 +29,10 @@ afterEach(async () => {
   opened = null;
 });
 
-async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}): Promise<{
-  direct: LeaseTable;
-  table: LeaseTable;
-  lease: Lease;
-  proxy: FaultProxy;
-  /** One for each of the next calls; null lets a call pass. After that, all calls pass. */
-  faults: (Fault | null)[];
-  reports: CallReport[];
-}> {
+async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}) {
   const direct = await newLeaseTable(server.dynamodb());
   const proxy = await startFaultProxy(server.url());
+  /** One for each of the next calls; null lets a call pass. After that, all calls pass. */
   const faults: (Fault | null)[] = [];
   proxy.setRule(() => faults.shift() ?? null);
   const reports: CallReport[] = [];
@@ -53,7 +48,7 @@ async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}): 
   const taken = await direct.take(inserted, 'me');
   if (taken.kind !== 'done') throw new Error(taken.kind);
   const table = openLeaseTable(dynamodb, { tableName: direct.tableName });
-  return { direct, table, lease: taken.lease, proxy, faults, reports };
+  return { direct, dynamodb, table, lease: taken.lease, proxy, faults, reports };
 }
 
 describe('a lost response', () => {
@@ -181,9 +176,10 @@ describe('other failures', () => {
   });
 
   it('stops as soon as its signal aborts', async () => {
-    const { table, lease, faults } = await setUp();
+    const { dynamodb, table, faults } = await setUp();
     faults.push(hang);
-    const ended = table.renew(lease, { signal: AbortSignal.timeout(50) });
+    const schema = leaseTableSchema(table.tableName);
+    const ended = ensureTable(dynamodb, schema, { signal: AbortSignal.timeout(50) });
     await expect(ended).rejects.toMatchObject({ code: 'deadline' });
   });
 });

@@ -6,13 +6,20 @@ import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
 import { ofInteger, ofText, type RowProblem } from '../rows/attributes.ts';
-
-{  type DeletedRow, deleteRow, scanRows, updateRow, type WrittenRow, } '../rows/row-store.ts';
-
+import {
+  type DeletedRow,
+  deleteRow,
+  scanRows,
+  updateRow,
+  type WrittenRow,
+} from '../rows/row-store.ts';
 import { type Condition, equalNumber } from '../rows/row-update.ts';
 import type { KclLayout, KclLocation } from './layout.ts';
-
-{  decodeWorkerMetrics, encodeWorkerMetrics, workerMetricsEntityType, } './worker-metrics-row.ts';
+import {
+  decodeWorkerMetrics,
+  encodeWorkerMetrics,
+  workerMetricsEntityType,
+} from './worker-metrics-row.ts';
 
 export type WorkerMetricsScanned =
   | {
@@ -109,7 +116,7 @@ export async function removeStaleWorkerMetrics(
   layout: KclLayout,
   seen: Pick<WorkerMetrics, 'lastUpdateSeconds' | 'workerId'>,
 ): Promise<{ readonly kind: 'done' } | { readonly kind: 'conflict' } | DynamodbFailure> {
-const when = [equalNumber('lut', seen.lastUpdateSeconds)];
+  const when = [equalNumber('lut', seen.lastUpdateSeconds)];
   const { tableName, keyName } = layout.metricsLocation;
   const address = { tableName, keyName, key: seen.workerId };
   return deleteRow(dynamodb, 'remove-silent-worker-metrics', address, when);

@@ -4,21 +4,42 @@
  */
 import { assert } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-
-{  type Checkpoint, type Lease, type NewLease, type ShardEndPlan, type ShardStats, shardEnd, } '@windlass/stream-model';
-
+import {
+  type Checkpoint,
+  type Lease,
+  type NewLease,
+  type ShardEndPlan,
+  type ShardStats,
+  shardEnd,
+} from '@windlass/stream-model';
 import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { describeRowProblem, type RowProblem, unwrapDecoded } from '../rows/attributes.ts';
-import { type Conflict, decodeConflict, decodeWritten, deleteRow, scanRows, updateRow, type Written } from '../rows/row-store.ts';
+import {
+  type Conflict,
+  decodeConflict,
+  decodeWritten,
+  deleteRow,
+  scanRows,
+  updateRow,
+  type Written,
+} from '../rows/row-store.ts';
 import type { RowAddress, RowUpdate } from '../rows/row-update.ts';
 import { decodeLease, isLeaseRow, leaseKeyName } from './codec.ts';
-
-{  checkpointUpdate, completeHandoverUpdate, deleteConditions, handOverUpdate, insertUpdate, renewDuringHandoverUpdate, renewUpdate, setChildrenUpdate, takeUpdate, unassignUpdate, } './lease-updates.ts';
-
+import {
+  checkpointUpdate,
+  completeHandoverUpdate,
+  deleteConditions,
+  handOverUpdate,
+  insertUpdate,
+  renewDuringHandoverUpdate,
+  renewUpdate,
+  setChildrenUpdate,
+  takeUpdate,
+  unassignUpdate,
+} from './lease-updates.ts';
 import { type LeaseTableView, toLeaseTableView } from './table-view.ts';
-
 
 export type LeaseWritten =
   | { readonly kind: 'done'; readonly lease: Lease }
@@ -28,7 +49,6 @@ export type LeaseWritten =
 type LeaseDeleted = { readonly kind: 'done' } | Conflict<Lease> | DynamodbFailure;
 
 type LeasesScanned = ({ readonly kind: 'read' } & LeaseTableView) | DynamodbFailure;
-
 
 export type LeaseTable = {
   readonly tableName: string;
@@ -41,7 +61,10 @@ export type LeaseTable = {
    * @param stats missing values aren't written
    */
   readonly renew: (lease: Lease, stats?: Partial<ShardStats>) => Promise<LeaseWritten>;
-  readonly renewDuringHandover: (lease: Lease, stats?: Partial<ShardStats>) => Promise<LeaseWritten>;
+  readonly renewDuringHandover: (
+    lease: Lease,
+    stats?: Partial<ShardStats>,
+  ) => Promise<LeaseWritten>;
   /** Also renews the lease. */
   readonly checkpoint: (
     lease: Lease,
@@ -58,19 +81,13 @@ export type LeaseTable = {
     to: { readonly nextOwner: string; readonly checkpoint: Checkpoint },
   ) => Promise<LeaseWritten>;
   /** For a graceful shutdown, if there is no worker to take over. */
-  readonly unassign: (
-    lease: Lease,
-    checkpoint: Checkpoint,
-  ) => Promise<LeaseWritten>;
+  readonly unassign: (lease: Lease, checkpoint: Checkpoint) => Promise<LeaseWritten>;
   /**
    * Ends a shard: inserts the next leases (existing ones stay unchanged), writes the IDs of the
    * children to the parent, then sets its checkpoint to SHARD_END. After a crash in between, the
    * parent must be finished again. Returns the result for the parent.
    */
-  readonly finishShard: (
-    lease: Lease,
-    plan: ShardEndPlan,
-  ) => Promise<LeaseWritten>;
+  readonly finishShard: (lease: Lease, plan: ShardEndPlan) => Promise<LeaseWritten>;
   /** Deletes a lease that is no longer needed, according to @windlass/stream-model. */
   readonly delete: (lease: Lease) => Promise<LeaseDeleted>;
 };
@@ -112,7 +129,8 @@ export function openLeaseTable(dynamodb: Dynamodb, options: LeaseTableOptions): 
     },
     insert,
     renew: (lease, stats) => write('renew', lease.leaseKey, renewUpdate(lease, stats)),
-    renewDuringHandover: (lease, stats) => write('renew-during-handover', lease.leaseKey, renewDuringHandoverUpdate(lease, stats)),
+    renewDuringHandover: (lease, stats) =>
+      write('renew-during-handover', lease.leaseKey, renewDuringHandoverUpdate(lease, stats)),
     checkpoint,
     take: (lease, owner) => write('take', lease.leaseKey, takeUpdate(lease, owner)),
     completeHandover: (lease) =>
@@ -139,8 +157,6 @@ export function openLeaseTable(dynamodb: Dynamodb, options: LeaseTableOptions): 
     },
   };
 }
-
-
 
 /** @throws WindlassError `conflict` if the row is invalid */
 function decodeLeaseOrThrow(row: DynamodbRow): Lease {

@@ -6,13 +6,29 @@
  * `lease` is always the lease as the caller last saw it.
  */
 import { assert } from '@windlass/base';
-
-{  type Checkpoint, type Lease, type NewLease, type ShardStats, unownedLease, } '@windlass/stream-model';
-
+import {
+  type Checkpoint,
+  type Lease,
+  type NewLease,
+  type ShardStats,
+  unownedLease,
+} from '@windlass/stream-model';
 import { ofInteger, ofText, ofTexts } from '../rows/attributes.ts';
-import { type Condition, equalNumber, equalOrAbsent, equalText, type RowUpdate } from '../rows/row-update.ts';
-
-{  encodeCheckpoint, encodeLease, encodeStats, entityTypeName, leaseEntityType, leaseKeyName, } './codec.ts';
+import {
+  type Condition,
+  equalNumber,
+  equalOrAbsent,
+  equalText,
+  type RowUpdate,
+} from '../rows/row-update.ts';
+import {
+  encodeCheckpoint,
+  encodeLease,
+  encodeStats,
+  entityTypeName,
+  leaseEntityType,
+  leaseKeyName,
+} from './codec.ts';
 
 const pendingNames = [
   'pendingCheckpoint',
@@ -30,7 +46,9 @@ function counterUnchanged(lease: Lease): Condition {
 /** Owner and former owner are unchanged. */
 function ownersUnchanged(lease: Lease): readonly [Condition, Condition] {
   return [
-equalText('leaseOwner', lease.owner), equalText('checkpointOwner', lease.checkpointOwner)  ];
+    equalText('leaseOwner', lease.owner),
+    equalText('checkpointOwner', lease.checkpointOwner),
+  ];
 }
 
 function nextCounter(lease: Lease) {
@@ -154,8 +172,5 @@ export function setChildrenUpdate(childShardIds: readonly string[]): RowUpdate {
 
 /** For deleting a lease: counter and checkpoint unchanged. */
 export function deleteConditions(lease: Lease): readonly Condition[] {
-  return [
-    counterUnchanged(lease),
-    equalText('checkpoint', lease.checkpoint.sequenceNumber),
-  ];
+  return [counterUnchanged(lease), equalText('checkpoint', lease.checkpoint.sequenceNumber)];
 }

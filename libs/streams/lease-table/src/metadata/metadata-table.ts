@@ -5,13 +5,44 @@ import type { CoordinatorRow, FleetCounts, WorkerRow } from '@windlass/stream-mo
 import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
-import { describeRowProblem, ofInteger, ofText, type RowProblem, unwrapDecoded } from '../rows/attributes.ts';
-import { type Conflict, decodeConflict } from '../rows/row-store.ts';
-import { equalNumber, equalText } from '../rows/row-update.ts';
-
-{  decodeWritten, deleteRow, scanRows, updateRow, type WrittenRow, } '../rows/row-store.ts';
-{  type Condition, equalOrAbsent, type RowAddress, type RowUpdate, } '../rows/row-update.ts';
-{  coordinatorKey, decodeCoordinator, decodeStream, decodeWorker, encodeCoordinator, encodeCreation, encodeHeartbeat, encodeStream, encodeWorker, type Heartbeat, type StreamIdentity, workerIdName, } './rows.ts';
+import {
+  describeRowProblem,
+  ofInteger,
+  ofText,
+  type RowProblem,
+  unwrapDecoded,
+} from '../rows/attributes.ts';
+import {
+  type Conflict,
+  decodeConflict,
+  decodeWritten,
+  deleteRow,
+  scanRows,
+  updateRow,
+  type WrittenRow,
+} from '../rows/row-store.ts';
+import {
+  type Condition,
+  equalNumber,
+  equalOrAbsent,
+  equalText,
+  type RowAddress,
+  type RowUpdate,
+} from '../rows/row-update.ts';
+import {
+  coordinatorKey,
+  decodeCoordinator,
+  decodeStream,
+  decodeWorker,
+  encodeCoordinator,
+  encodeCreation,
+  encodeHeartbeat,
+  encodeStream,
+  encodeWorker,
+  type Heartbeat,
+  type StreamIdentity,
+  workerIdName,
+} from './rows.ts';
 
 /** A conflict contains the row of the worker that was faster. */
 type CoordinatorWritten =
@@ -25,10 +56,7 @@ type WorkerWritten =
   | Conflict<WorkerRow>
   | DynamodbFailure;
 
-type WorkerDeleted =
-  | { readonly kind: 'done' }
-  | Conflict<WorkerRow>
-  | DynamodbFailure;
+type WorkerDeleted = { readonly kind: 'done' } | Conflict<WorkerRow> | DynamodbFailure;
 
 type MetadataScanned =
   | {
@@ -58,9 +86,7 @@ export type MetadataTable = {
     claim: StreamIdentity & Pick<CoordinatorRow, 'createdAt'>,
   ) => Promise<StreamClaimed>;
   /** Condition: there is no coordinator row, or it can't be read. Then its `created_at` is kept. */
-  readonly createCoordinator: (
-    row: CoordinatorRow,
-  ) => Promise<CoordinatorWritten>;
+  readonly createCoordinator: (row: CoordinatorRow) => Promise<CoordinatorWritten>;
   /** Condition: the numbers of shards and workers are still those of `seen`. */
   readonly updateCoordinator: (
     row: CoordinatorRow,
@@ -101,12 +127,7 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
     createCoordinator: async (row) => {
       const when: readonly Condition[] = [{ attribute: workerIdName, is: 'absent' }];
       const set = { ...encodeCoordinator(row), ...encodeCreation(row) };
-      const created = await updateRow(
-        dynamodb,
-        'create-coordinator',
-        coordinator,
-        { set, when },
-      );
+      const created = await updateRow(dynamodb, 'create-coordinator', coordinator, { set, when });
       if (created.kind !== 'conflict' || created.row === null) return toCoordinatorWritten(created);
       if (decodeCoordinator(created.row).ok) return toCoordinatorWritten(created);
       const update = repairUpdate(created.row, set);
@@ -146,7 +167,7 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
       ];
       const at = address(seen.workerId);
       const result = await deleteRow(dynamodb, 'delete-worker', at, when);
-return result.kind === 'conflict' ? decodeConflict(result, decodeWorkerOrThrow) : result;
+      return result.kind === 'conflict' ? decodeConflict(result, decodeWorkerOrThrow) : result;
     },
   };
 }
@@ -166,10 +187,7 @@ function absentNames(row: WorkerRow): string[] {
   return names.filter((name) => row[name] === null);
 }
 
-async function scanMetadata(
-  dynamodb: Dynamodb,
-  tableName: string,
-): Promise<MetadataScanned> {
+async function scanMetadata(dynamodb: Dynamodb, tableName: string): Promise<MetadataScanned> {
   const table = { tableName, keyName: workerIdName };
   const result = await scanRows(dynamodb, 'scan-metadata', table);
   if (result.kind !== 'read') return result;
@@ -190,8 +208,6 @@ async function scanMetadata(
   return { kind: 'read', coordinator, workers, problems };
 }
 
-
-
 function toCoordinatorWritten(result: WrittenRow): CoordinatorWritten {
   const outcome = decodeWritten(result, decodeCoordinatorOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', coordinator: outcome.value } : outcome;
@@ -209,4 +225,3 @@ function decodeCoordinatorOrThrow(row: DynamodbRow): CoordinatorRow {
 function decodeWorkerOrThrow(row: DynamodbRow): WorkerRow {
   return unwrapDecoded(decodeWorker(row));
 }
-

@@ -1,14 +1,24 @@
 /** Reads and writes single rows, and scans tables. All tables of this library use it. */
-{  DeleteItemCommand, GetItemCommand, ScanCommand, UpdateItemCommand, } '@aws-sdk/client-dynamodb';
-
+import {
+  DeleteItemCommand,
+  GetItemCommand,
+  ScanCommand,
+  UpdateItemCommand,
+} from '@aws-sdk/client-dynamodb';
 import { required, unreachable } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { pagesMax } from '../client/limits.ts';
-
-{  type Condition, conditionRequest, isDoneBy, type RowAddress, type RowUpdate, updateRequest, } './row-update.ts';
+import {
+  type Condition,
+  conditionRequest,
+  isDoneBy,
+  type RowAddress,
+  type RowUpdate,
+  updateRequest,
+} from './row-update.ts';
 
 export type ReadRow = { readonly kind: 'read'; readonly row: DynamodbRow | null } | DynamodbFailure;
 
@@ -52,9 +62,8 @@ export async function readRow(
     ConsistentRead: true,
     ReturnConsumedCapacity: 'TOTAL',
   });
-  const result = await dynamodb.call(
-    { operation, tableName, access: 'read' },
-    (abortSignal) => dynamodb.client.send(command, { abortSignal }),
+  const result = await dynamodb.call({ operation, tableName, access: 'read' }, (abortSignal) =>
+    dynamodb.client.send(command, { abortSignal }),
   );
   if (result.kind === 'done') return { kind: 'read', row: result.output.Item ?? null };
   return unconditional(result);
@@ -131,9 +140,8 @@ export async function scanRows(
       ReturnConsumedCapacity: 'TOTAL',
       ExclusiveStartKey: start,
     });
-    const result = await dynamodb.call(
-      { operation, tableName, access: 'read' },
-      (abortSignal) => dynamodb.client.send(command, { abortSignal }),
+    const result = await dynamodb.call({ operation, tableName, access: 'read' }, (abortSignal) =>
+      dynamodb.client.send(command, { abortSignal }),
     );
     if (result.kind !== 'done') return unconditional(result);
     rows.push(...(result.output.Items ?? []));

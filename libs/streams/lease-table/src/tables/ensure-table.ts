@@ -1,7 +1,12 @@
 /** Creates a missing table, and waits until it can be used. Safe to call concurrently. */
 
-{  CreateTableCommand, type CreateTableCommandInput, DescribeTableCommand, type TableDescription, type TableStatus, } '@aws-sdk/client-dynamodb';
-
+import {
+  CreateTableCommand,
+  type CreateTableCommandInput,
+  DescribeTableCommand,
+  type TableDescription,
+  type TableStatus,
+} from '@aws-sdk/client-dynamodb';
 import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { CallOptions } from '../client/calls.ts';
