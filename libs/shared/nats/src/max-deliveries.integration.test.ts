@@ -12,14 +12,14 @@ import {
   afterTest,
   consumeRevisions,
   getManager,
+  recordingHandler,
   streamState,
   testStack,
   wake,
 } from './testing/harness.ts';
 
 async function setUp() {
-  const { bus, prefix } = await testStack();
-  const stream = streamName(prefix, StreamKind.Revisions);
+  const { bus, prefix, stream } = await testStack();
   const manager = await getManager(bus);
   await manager.consumers.add(stream, {
     durable_name: 'worker',
@@ -27,7 +27,7 @@ async function setUp() {
     ack_wait: nanos(300),
     max_deliver: 3,
   });
-  const handled: string[] = [];
+  const { handle, handled } = recordingHandler();
   /**
    * Takes a message three times without an ack, like a process that dies each time. Then starts a
    * working consumer, because the server only checks the number of deliveries when a client pulls
@@ -35,14 +35,7 @@ async function setUp() {
    */
   const crash = async () => {
     for (let each = 0; each < 3; each += 1) await bus.jetstream.pull(stream, 'worker', 30_000);
-    consumeRevisions(bus, prefix, {
-      ackWaitMs: 300,
-      deliveriesMax: 3,
-      handle: async ({ subject }) => {
-        handled.push(subject);
-        return { kind: 'ack' };
-      },
-    });
+    consumeRevisions(bus, prefix, { ackWaitMs: 300, deliveriesMax: 3, handle });
   };
   const watch = (
     onDeadLetter: (message: ReceivedMessage, reason: string, attempts: number) => Promise<void>,

@@ -13,16 +13,17 @@ import {
   getManager,
   openBus,
   publishMany,
+  recordingHandler,
   streamState,
   testPrefix,
   testStack,
   wake,
+  wakes,
 } from '../testing/harness.ts';
 import type { Verdict } from './verdict.ts';
 
 async function setUp() {
-  const { url, bus, prefix } = await testStack();
-  const stream = streamName(prefix, StreamKind.Revisions);
+  const { url, bus, prefix, stream } = await testStack();
   const waiting = async () => (await streamState(bus, stream)).messages;
   const info = async () => (await getManager(bus)).consumers.info(stream, 'worker');
   return { url, bus, prefix, stream, waiting, info };
@@ -38,11 +39,7 @@ function gate() {
 describe('concurrency', () => {
   it('starts as many handlers again while the first ones are slow', async () => {
     const { bus, prefix } = await setUp();
-    const names = Array.from({ length: 8 }, (_, index) => `web-${index}`);
-    await publishMany(
-      bus,
-      names.map((name) => wake(prefix, name)),
-    );
+    await publishMany(bus, wakes(prefix, 0, 8));
     const { wait, open } = gate();
     let [running, runningMax, done] = [0, 0, 0];
     consumeRevisions(bus, prefix, {
@@ -59,16 +56,13 @@ describe('concurrency', () => {
     });
     await eventually(() => running === 4);
     open();
-    await eventually(() => done === names.length);
+    await eventually(() => done === 8);
     expect(runningMax).toBe(4);
   });
 
   it('never exceeds its limits of handlers and messages', async () => {
     const { bus, prefix, waiting, info } = await setUp();
-    await publishMany(
-      bus,
-      Array.from({ length: 300 }, (_, index) => wake(prefix, `web-${index}`)),
-    );
+    await publishMany(bus, wakes(prefix, 0, 300));
     const busy = gate();
     let running = 0;
     let runningMax = 0;
@@ -98,11 +92,7 @@ describe('concurrency', () => {
   it('receives only messages that match its filter', async () => {
     const { bus, prefix, waiting } = await setUp();
     await publishMany(bus, [wake(prefix, 'web'), wake(prefix, 'api')]);
-    const handled: string[] = [];
-    const handle = async ({ subject }: ReceivedMessage): Promise<Verdict> => {
-      handled.push(subject);
-      return { kind: 'ack' };
-    };
+    const { handle, handled } = recordingHandler();
     const filterSubject = subjects.revision(prefix, 'api');
     consumeRevisions(bus, prefix, { filterSubject, handle });
     await eventually(async () => expect(await waiting()).toBe(1));
@@ -127,10 +117,7 @@ describe('concurrency', () => {
         },
       });
     }
-    await publishMany(
-      bus,
-      Array.from({ length: 500 }, (_, index) => wake(prefix, `web-${index}`)),
-    );
+    await publishMany(bus, wakes(prefix, 0, 500));
     await eventually(async () => expect(await waiting()).toBe(0));
     expect(handled).toHaveLength(500);
     expect(new Set(handled).size).toBe(500);
@@ -146,10 +133,7 @@ describe('a long handler', () => {
 
   async function deliveriesOfLongHandler(): Promise<readonly number[]> {
     const { bus, prefix, waiting } = await setUp();
-    await publishMany(
-      bus,
-      Array.from({ length: 2 }, (_, index) => wake(prefix, `web-${index}`)),
-    );
+    await publishMany(bus, wakes(prefix, 0, 2));
     const deliveries: number[] = [];
     consumeRevisions(bus, prefix, {
       concurrency: 1,
@@ -220,10 +204,7 @@ describe('a long handler', () => {
 describe('stop', () => {
   it('lets handlers finish, and returns messages that have not been started', async () => {
     const { url, bus, prefix, stream, waiting, info } = await setUp();
-    await publishMany(
-      bus,
-      Array.from({ length: 20 }, (_, index) => wake(prefix, `web-${index}`)),
-    );
+    await publishMany(bus, wakes(prefix, 0, 20));
     const busy = gate();
     let begun = 0;
     const consumption = consumeRevisions(bus, prefix, {
@@ -306,18 +287,10 @@ describe('stop', () => {
     const bus = await openBus(url);
     const prefix = 'stack';
     await ensureStreams(bus, workerStreams(prefix, 1));
-    await publishMany(
-      bus,
-      Array.from({ length: 50 }, (_, index) => wake(prefix, `web-${index}`)),
-    );
-    let handled = 0;
-    const consumption = consumeRevisions(bus, prefix, {
-      handle: async () => {
-        handled += 1;
-        return { kind: 'ack' };
-      },
-    });
-    await eventually(() => expect(handled).toBe(50));
+    await publishMany(bus, wakes(prefix, 0, 50));
+    const { handle, handled } = recordingHandler();
+    const consumption = consumeRevisions(bus, prefix, { handle });
+    await eventually(() => expect(handled).toHaveLength(50));
     await consumption.stop();
     await bus.close();
     await eventually(() => activeResources() <= before);

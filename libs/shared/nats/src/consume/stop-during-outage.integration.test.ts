@@ -8,15 +8,13 @@ import {
   getManager,
   openBus,
   ownNats,
+  ownStack,
   publishMany,
   wake,
 } from '../testing/harness.ts';
 
 it('stops without waiting for the server during an outage, which then delivers unfinished messages again', async () => {
-  const server = await ownNats();
-  const bus = await openBus(server.url);
-  const prefix = 'stack';
-  await ensureStreams(bus, workerStreams(prefix, 1));
+  const { server, bus, prefix } = await ownStack();
   await publishMany(bus, [wake(prefix, 'web'), wake(prefix, 'api')]);
   const busy = Promise.withResolvers<void>();
   const consumption = consumeRevisions(bus, prefix, {

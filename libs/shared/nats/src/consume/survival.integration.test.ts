@@ -10,17 +10,16 @@ import {
   getManager,
   openBus,
   ownNats,
+  ownStack,
   publishMany,
+  recordingHandler,
   streamState,
   testPrefix,
   testStack,
   wake,
+  wakes,
 } from '../testing/harness.ts';
 import type { Verdict } from './verdict.ts';
-
-/** Numbered wake-ups, so that a test can report which ones are missing. */
-const wakes = (prefix: string, from: number, count: number) =>
-  Array.from({ length: count }, (_, index) => wake(prefix, `web-${from + index}`));
 
 const ack = async (): Promise<Verdict> => ({ kind: 'ack' });
 /** Messages that were being handled during the outage are delivered again after this time. */
@@ -30,12 +29,8 @@ const timeout = 240_000;
 
 describe('a server that is killed under load', { timeout }, () => {
   it('loses nothing: every wake-up is handled, and few of them twice', async () => {
-    const server = await ownNats();
-    const bus = await openBus(server.url);
+    const { server, bus, prefix, stream } = await ownStack();
     const worker = await openBus(server.url);
-    const prefix = 'stack';
-    await ensureStreams(bus, workerStreams(prefix, 1));
-    const stream = streamName(prefix, StreamKind.Revisions);
     const handled = new Map<string, number>();
     consumeRevisions(worker, prefix, {
       ackWaitMs,
@@ -76,10 +71,7 @@ describe('a server that is killed under load', { timeout }, () => {
 
 describe('a handler that finishes during an outage', { timeout }, () => {
   it('has its acknowledgement sent after the outage', async () => {
-    const server = await ownNats();
-    const bus = await openBus(server.url);
-    const prefix = 'stack';
-    await ensureStreams(bus, workerStreams(prefix, 1));
+    const { server, bus, prefix, stream } = await ownStack();
     const end = Promise.withResolvers<void>();
     const deliveries: number[] = [];
     consumeRevisions(bus, prefix, {
@@ -97,7 +89,6 @@ describe('a handler that finishes during an outage', { timeout }, () => {
     await eventually(() => expect(bus.internal.link.clients).toBeNull());
     end.resolve();
     await server.restart();
-    const stream = streamName(prefix, StreamKind.Revisions);
     await eventually(async () => expect((await streamState(bus, stream)).messages).toBe(0));
     expect(deliveries).toEqual([1, 1, 1]);
   });
@@ -105,22 +96,16 @@ describe('a handler that finishes during an outage', { timeout }, () => {
 
 describe('the consumer', () => {
   it('is created again if it is deleted', async () => {
-    const { bus, prefix } = await testStack();
-    const stream = streamName(prefix, StreamKind.Revisions);
-    const handled = new Set<string>();
-    consumeRevisions(bus, prefix, {
-      handle: async ({ subject }) => {
-        handled.add(subject);
-        return { kind: 'ack' };
-      },
-    });
+    const { bus, prefix, stream } = await testStack();
+    const { handle, handled } = recordingHandler();
+    consumeRevisions(bus, prefix, { handle });
     for (let round = 0; round < 3; round += 1) {
       await publishMany(bus, wakes(prefix, round * 100, 50));
-      await eventually(() => expect(handled.size).toBe(round * 50 + 50));
+      await eventually(() => expect(new Set(handled).size).toBe(round * 50 + 50));
       await (await getManager(bus)).consumers.delete(stream, 'worker');
     }
     await publishMany(bus, wakes(prefix, 1_000, 50));
-    await eventually(() => expect(handled.size).toBe(200));
+    await eventually(() => expect(new Set(handled).size).toBe(200));
     // The reason varies: the server never responds to a request that arrives during the deletion,
     // and a new consumer can race with the deletion.
     const restarts = (await bus.metrics.text()).matchAll(/_consumer_restarts_total\{.*\} (\d+)/g);
@@ -130,8 +115,7 @@ describe('the consumer', () => {
   });
 
   it('is checked and used again after missed heartbeats', async () => {
-    const { bus, prefix } = await testStack();
-    const stream = streamName(prefix, StreamKind.Revisions);
+    const { bus, prefix, stream } = await testStack();
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
     onTestFinished(() => void vi.useRealTimers());
     consumeRevisions(bus, prefix, { handle: ack });
@@ -143,8 +127,7 @@ describe('the consumer', () => {
   });
 
   it('is updated if its settings change', async () => {
-    const { bus, prefix } = await testStack();
-    const stream = streamName(prefix, StreamKind.Revisions);
+    const { bus, prefix, stream } = await testStack();
     const first = consumeRevisions(bus, prefix, {
       ackWaitMs: 2_000,
       deliveriesMax: 5,
@@ -161,37 +144,26 @@ describe('the consumer', () => {
   });
 
   it('is created again with its stream if the stream is deleted', async () => {
-    const { bus, prefix } = await testStack();
-    const stream = streamName(prefix, StreamKind.Revisions);
-    let handled = 0;
-    consumeRevisions(bus, prefix, {
-      handle: async () => {
-        handled += 1;
-        return { kind: 'ack' };
-      },
-    });
+    const { bus, prefix, stream } = await testStack();
+    const { handle, handled } = recordingHandler();
+    consumeRevisions(bus, prefix, { handle });
     await publishMany(bus, wakes(prefix, 0, 10));
-    await eventually(() => expect(handled).toBe(10));
+    await eventually(() => expect(handled).toHaveLength(10));
     await (await getManager(bus)).streams.delete(stream);
     await eventually(async () => expect((await streamState(bus, stream)).messages).toBe(0));
     await publishMany(bus, wakes(prefix, 100, 10));
-    await eventually(() => expect(handled).toBe(20));
+    await eventually(() => expect(handled).toHaveLength(20));
   });
 
   it('starts as soon as its stream exists', async () => {
     const { url, prefix } = await testPrefix();
     const bus = await openBus(url);
-    let handled = 0;
-    consumeRevisions(bus, prefix, {
-      handle: async () => {
-        handled += 1;
-        return { kind: 'ack' };
-      },
-    });
+    const { handle, handled } = recordingHandler();
+    consumeRevisions(bus, prefix, { handle });
     await eventually(() => expect(bus.logged('nats_consumer_interrupted')).toHaveLength(1));
     await ensureStreams(bus, workerStreams(prefix, 1));
     await publishMany(bus, wakes(prefix, 0, 10));
-    await eventually(() => expect(handled).toBe(10));
+    await eventually(() => expect(handled).toHaveLength(10));
     // The problem is logged once, after any number of attempts.
     expect(bus.logged('nats_consumer_interrupted')).toHaveLength(1);
   });
@@ -199,24 +171,16 @@ describe('the consumer', () => {
 
 describe('a server that has lost its state', { timeout }, () => {
   it('gets its streams and consumers again', async () => {
-    const first = await ownNats();
-    const bus = await openBus(first.url);
-    const prefix = 'stack';
-    await ensureStreams(bus, workerStreams(prefix, 1));
-    let handled = 0;
-    consumeRevisions(bus, prefix, {
-      handle: async () => {
-        handled += 1;
-        return { kind: 'ack' };
-      },
-    });
+    const { server: first, bus, prefix } = await ownStack();
+    const { handle, handled } = recordingHandler();
+    consumeRevisions(bus, prefix, { handle });
     await publishMany(bus, wakes(prefix, 0, 10));
-    await eventually(() => expect(handled).toBe(10));
+    await eventually(() => expect(handled).toHaveLength(10));
     await first.current().process.kill();
     await ownNats({ port: first.port });
     const outcomes = await publishMany(bus, wakes(prefix, 100, 10));
     expect(outcomes.filter((outcome) => !outcome.ok)).toEqual([]);
-    await eventually(() => expect(handled).toBe(20));
+    await eventually(() => expect(handled).toHaveLength(20));
   });
 });
 
@@ -227,16 +191,10 @@ describe('a server that silently stops responding', { timeout }, () => {
     const bus = await openBus(server.url, { credentials: { kind: 'token', token: 'secret' } });
     const prefix = 'stack';
     await ensureStreams(bus, workerStreams(prefix, 1));
-    const handled = new Set<string>();
-    consumeRevisions(bus, prefix, {
-      ackWaitMs,
-      handle: async ({ subject }) => {
-        handled.add(subject);
-        return { kind: 'ack' };
-      },
-    });
+    const { handle, handled } = recordingHandler();
+    consumeRevisions(bus, prefix, { ackWaitMs, handle });
     await publishMany(bus, wakes(prefix, 0, 100));
-    await eventually(() => expect(handled.size).toBe(100));
+    await eventually(() => expect(new Set(handled).size).toBe(100));
     await server.current().process.pause();
     await eventually(() => expect(bus.ping()).rejects.toMatchObject({ code: 'unavailable' }));
     await eventually(() => expect(bus.logged('nats_connection_lost')).toHaveLength(1), {
@@ -249,7 +207,7 @@ describe('a server that silently stops responding', { timeout }, () => {
     await server.current().process.resume();
     const outcomes = await publishMany(bus, wakes(prefix, 1_000, 100));
     expect(outcomes.filter((outcome) => !outcome.ok)).toEqual([]);
-    await eventually(() => expect(handled.size).toBe(200));
+    await eventually(() => expect(new Set(handled).size).toBe(200));
     // The end of that socket must not affect the new connection (ADR 0057).
     const connections = async () => (await fetch(`${server.current().monitorUrl}/connz`)).json();
     await eventually(async () => expect(await connections()).toMatchObject({ total: 1 }));

@@ -13,8 +13,7 @@ import { consumeRevisions, getManager, streamState, testStack, wake } from '../t
 import { typedHandler } from './typed.ts';
 
 async function setUp() {
-  const { bus, prefix } = await testStack();
-  const stream = streamName(prefix, StreamKind.Revisions);
+  const { bus, prefix, stream } = await testStack();
   const deadLetters = streamName(prefix, StreamKind.DeadLetters);
   const isEmpty = () =>
     eventually(async () => expect((await streamState(bus, stream)).messages).toBe(0));

@@ -6,20 +6,21 @@ import { ensureStreams } from '../streams/ensure.ts';
 import {
   openBus,
   ownNats,
+  ownStack,
   publishMany,
   streamState,
   testPrefix,
   testStack,
   wake,
+  wakes,
 } from '../testing/harness.ts';
 import { publish } from './publish.ts';
 
 describe('publish', () => {
   it('stores a message once, however often it is published with its id', async () => {
-    const { bus, prefix } = await testStack();
+    const { bus, prefix, stream } = await testStack();
     const outcomes = [];
     for (let time = 0; time < 3; time += 1) outcomes.push(await publish(bus, wake(prefix, 'web')));
-    const stream = streamName(prefix, StreamKind.Revisions);
     expect(outcomes).toEqual([
       { ok: true, value: { stream, sequence: 1, duplicate: false } },
       { ok: true, value: { stream, sequence: 1, duplicate: true } },
@@ -29,11 +30,10 @@ describe('publish', () => {
   });
 
   it('sends type, id, content type and trace context as headers', async () => {
-    const { bus, prefix } = await testStack();
+    const { bus, prefix, stream } = await testStack();
     const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01';
     await runWithTraceparent(traceparent, () => publish(bus, wake(prefix, 'a')));
     await publish(bus, { ...wake(prefix, 'b'), traceparent: null });
-    const stream = streamName(prefix, StreamKind.Revisions);
     const { streams } = bus.internal.link.clients!.manager;
     const first = await streams.getMessage(stream, { seq: 1 });
     expect(
@@ -50,7 +50,7 @@ describe('publish', () => {
 
   it('reports a result for each message of a batch', async () => {
     const { bus, prefix } = await testStack();
-    const batch = Array.from({ length: 1_000 }, (_, index) => wake(prefix, `web-${index}`));
+    const batch = wakes(prefix, 0, 1_000);
     batch[500] = { ...batch[500]!, payload: new Uint8Array(20_000) };
     const outcomes = await publishMany(bus, batch);
     expect(outcomes.filter((outcome) => outcome.ok)).toHaveLength(999);
@@ -60,10 +60,9 @@ describe('publish', () => {
   });
 
   it('rejects new wake-ups instead of dropping older ones when REVISIONS is full', async () => {
-    const { bus, prefix } = await testStack();
-    const stream = streamName(prefix, StreamKind.Revisions);
+    const { bus, prefix, stream } = await testStack();
     await bus.internal.link.clients!.manager.streams.update(stream, { max_bytes: 2_000 });
-    const batch = Array.from({ length: 50 }, (_, index) => wake(prefix, `web-${index}`));
+    const batch = wakes(prefix, 0, 50);
     const outcomes = await publishMany(bus, batch);
     const stored = outcomes.filter((outcome) => outcome.ok).length;
     expect(outcomes.find((outcome) => !outcome.ok)).toMatchObject({ error: { kind: 'full' } });
@@ -82,18 +81,14 @@ describe('publish', () => {
   });
 
   it('creates a stream again that has disappeared', async () => {
-    const { bus, prefix } = await testStack();
-    const stream = streamName(prefix, StreamKind.Revisions);
+    const { bus, prefix, stream } = await testStack();
     await bus.internal.link.clients!.manager.streams.delete(stream);
     expect(await publish(bus, wake(prefix, 'web'))).toMatchObject({ ok: true });
     expect(bus.logged('nats_streams_restored')).toHaveLength(1);
   });
 
   it('waits during a restart of the server, and stores each message once', async () => {
-    const server = await ownNats();
-    const bus = await openBus(server.url);
-    const prefix = 'stack';
-    await ensureStreams(bus, workerStreams(prefix, 1));
+    const { server, bus, prefix } = await ownStack();
     const wave = (number: number) =>
       publishMany(
         bus,
@@ -112,10 +107,7 @@ describe('publish', () => {
   });
 
   it('limits the waiting messages during an outage', async () => {
-    const server = await ownNats();
-    const bus = await openBus(server.url);
-    const prefix = 'stack';
-    await ensureStreams(bus, workerStreams(prefix, 1));
+    const { server, bus, prefix } = await ownStack();
     await server.current().process.kill();
     const batch = Array.from({ length: 6_000 }, (_, index) => ({
       ...wake(prefix, `web-${index}`),

@@ -101,15 +101,20 @@ export async function testPrefix(): Promise<Pick<TestNats, 'url' | 'prefix'>> {
 }
 
 /** A bus on the shared server, with the streams of a unique prefix. */
-export async function testStack(): Promise<{
-  readonly url: string;
-  readonly bus: TestBus;
-  readonly prefix: string;
-}> {
+export async function testStack() {
   const { url, prefix } = await testPrefix();
-  const bus = await openBus(url);
+  return { url, ...(await withStreams(await openBus(url), prefix)) };
+}
+
+/** The same on a server that the test can kill and restart. */
+export async function ownStack() {
+  const server = await ownNats();
+  return { server, ...(await withStreams(await openBus(server.url), 'stack')) };
+}
+
+async function withStreams(bus: TestBus, prefix: string) {
   await ensureStreams(bus, workerStreams(prefix, 1));
-  return { url, bus, prefix };
+  return { bus, prefix, stream: streamName(prefix, StreamKind.Revisions) };
 }
 
 /** A wake-up for a deployment. Its ID consists of the deployment and the revision. */
@@ -119,11 +124,23 @@ export function wake(prefix: string, identifier: string, revision = 1): Publicat
     id: `${identifier}-${revision}`,
     // On an overloaded machine, a restart of the server takes longer than the default.
     deadlineMs: 45_000,
-    ...encodeMessage(
-      RevisionWakeSchema,
-      create(RevisionWakeSchema, { identifier, revision: BigInt(revision) }),
-    ),
+    ...encodeMessage(RevisionWakeSchema, { identifier, revision: BigInt(revision) }),
   };
+}
+
+/** Numbered wake-ups, so that a test can report which ones are missing. */
+export function wakes(prefix: string, from: number, count: number): Publication[] {
+  return Array.from({ length: count }, (_, index) => wake(prefix, `web-${from + index}`));
+}
+
+/** A handler that acknowledges every message. `handled` has the subject of each delivery. */
+export function recordingHandler() {
+  const handled: string[] = [];
+  const handle: ConsumeOptions['handle'] = async ({ subject }) => {
+    handled.push(subject);
+    return { kind: 'ack' };
+  };
+  return { handle, handled };
 }
 
 /**
