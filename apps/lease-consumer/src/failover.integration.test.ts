@@ -1,5 +1,5 @@
 /** Workers that stop, crash, stall or run twice, while records arrive. */
-import { assert } from '@windlass/base';
+import { assert, pause } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
 import { describe, expect, it } from 'vitest';
@@ -7,14 +7,8 @@ import { expectHeld, longWait, quickFailover, type TestFleet, testFleet } from '
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
-const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
-async function loadedPair(env: Readonly<Record<string, string>> = {}): Promise<{
-  readonly fleet: TestFleet;
-  readonly first: LeaseConsumer;
-  readonly second: LeaseConsumer;
-  readonly stop: () => Promise<void>;
-}> {
+async function loadedPair(env: Readonly<Record<string, string>> = {}) {
   const fleet = await testFleet(servers, { shards: 8, env });
   const [first, second] = await fleet.startPair();
   const stop = fleet.source.keepPutting(200, { entries: 10 });
@@ -60,7 +54,7 @@ describe('a worker', () => {
     const held = await readOwnedShards(fleet, 'consumer-0');
     await first.kill();
     await fleet.expectOwners({ 'consumer-1': 8 });
-    await sleep(500);
+    await pause(500);
     await stop();
     await fleet.expectAllStored();
     await eventually(() => {

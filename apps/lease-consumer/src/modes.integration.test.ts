@@ -1,5 +1,5 @@
 /** Settings that change what a fleet does: renewal, leases over the maximum, initial position. */
-import { required } from '@windlass/base';
+import { pause, required } from '@windlass/base';
 import { eventually } from '@windlass/testkit';
 import type { LeaseConsumer } from '@windlass/testkit/streams';
 import { describe, expect, it } from 'vitest';
@@ -7,7 +7,6 @@ import { expectHeld, longWait, type TestFleet, testFleet } from './testing/fleet
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
-const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 describe('LEASE_RENEWAL=worker', () => {
   it('writes heartbeats instead of leases, and the leases of a killed worker are taken over', async () => {
@@ -76,7 +75,7 @@ describe('LEASE_POLICY=strict', () => {
     await fleet.expectStored(readable.length);
     await fleet.source.put({ entries: 50 });
     // Nothing changes in the next checks either.
-    await sleep(1_000);
+    await pause(1_000);
     const subjects = new Set((await fleet.reader.all()).map(({ envelope }) => envelope.shardId));
     expect([...subjects].every((shardId) => owned.has(shardId))).toBe(true);
     expect(await fleet.owners()).toEqual({ 'consumer-0': 2, '': 3 });
@@ -124,9 +123,9 @@ describe('INITIAL_POSITION', () => {
     const { source } = fleet;
     await source.put({ entries: 100 });
     const beforeCount = source.putCount();
-    await sleep(50);
+    await pause(50);
     const timestamp = new Date().toISOString();
-    await sleep(50);
+    await pause(50);
     await source.put({ entries: 100 });
     const [first] = await source.shards();
     await source.split(required(first, 'a shard').shardId);

@@ -3,6 +3,7 @@
  * bounded memory during an outage are in @windlass/kinesis-consumer (modes.long.test.ts).
  */
 
+import { pause } from '@windlass/base';
 import { recordStreamName } from '@windlass/nats';
 import { eventually, ownServer, startNats } from '@windlass/testkit';
 import { type StoredRecord, toStoredRecord } from '@windlass/testkit/streams';
@@ -13,7 +14,6 @@ import { longWait, testFleet } from './testing/fleet.ts';
 import { testServers } from './testing/servers.ts';
 
 const servers = testServers();
-const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Accepts connections, but doesn't respond until it is resumed. */
 async function pausedDynamodb() {
@@ -40,7 +40,7 @@ describe('NATS', () => {
       async () => expect(await worker.ready()).toMatchObject({ status: 503 }),
       longWait,
     );
-    await sleep(2_000);
+    await pause(2_000);
     await nats.restart();
     await stop();
     await fleet.expectAllStored();
@@ -126,7 +126,7 @@ describe('a DynamoDB outage', () => {
     // Records in flight may still arrive, because new ones are put all the time.
     const stoppedCount = await eventually(async () => {
       const count = await fleet.reader.count();
-      await sleep(700);
+      await pause(700);
       expect(await fleet.reader.count()).toBe(count);
       return count;
     }, longWait);

@@ -58,7 +58,15 @@ function port(more: Partial<MetadataTable> = {}) {
     },
     ...more,
   };
-  return { fleet: fleetTablePort({ table, nowMs, version: '1.2.3' }), rows, table };
+  return { fleet: fleetTablePort({ table, nowMs, version: '1.2.3' }), rows };
+}
+
+/** Saves the row through the port, and then changes it behind the port's back. */
+async function saveAndChange(change: Partial<WorkerRow>) {
+  const { fleet, rows } = port();
+  await fleet.saveWorker(row);
+  for (const [workerId, stored] of rows) rows.set(workerId, { ...stored, ...change });
+  return { fleet, rows };
 }
 
 describe('a worker’s row', () => {
@@ -107,19 +115,13 @@ describe('a worker’s row', () => {
   });
 
   it('is deleted even if a timed-out heartbeat has changed it', async () => {
-    const { fleet, rows, table } = port();
-    await fleet.saveWorker(row);
-    const [stored] = rows.values();
-    if (stored !== undefined) await table.saveWorker({ ...stored, heartbeat: 2 });
+    const { fleet, rows } = await saveAndChange({ heartbeat: 2 });
     expect(await fleet.removeWorker(row)).toEqual({ ok: true, value: null });
     expect([...rows.keys()]).toEqual([]);
   });
 
   it('of another process with the same name is not deleted', async () => {
-    const { fleet, rows, table } = port();
-    await fleet.saveWorker(row);
-    const [stored] = rows.values();
-    if (stored !== undefined) await table.saveWorker({ ...stored, instanceId: 'second' });
+    const { fleet, rows } = await saveAndChange({ instanceId: 'second' });
     expect(await fleet.removeWorker(row)).toEqual({ ok: true, value: null });
     expect([...rows.keys()]).toEqual(['consumer-3']);
   });
@@ -127,10 +129,7 @@ describe('a worker’s row', () => {
 
 describe('two processes with the same name', () => {
   it('the newer one keeps the row, and the older one is notified', async () => {
-    const { fleet, rows, table } = port();
-    await fleet.saveWorker(row);
-    const [stored] = rows.values();
-    if (stored !== undefined) await table.saveWorker({ ...stored, instanceId: 'second' });
+    const { fleet, rows } = await saveAndChange({ instanceId: 'second' });
     const again = await fleet.saveWorker({ ...row, heartbeat: 2 });
     expect(again).toEqual({ ok: true, value: 'replaced' });
     expect(rows.get('consumer-3')?.instanceId).toBe('second');

@@ -1,4 +1,6 @@
 /** A fleet with KCL workers in its tables: who balances, who leads, and how workers change. */
+
+import { required } from '@windlass/base';
 import { currentOwner, hashKeyMax } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
 import type { ConsumerSettings } from '../settings.ts';
@@ -10,11 +12,17 @@ const deadMs = 150_000;
 /** By then, KCL has renewed its new leases. */
 const firstRenewalMs = 13_000;
 
+/** KCL 3.x workers that have run alone for a minute. */
+async function startKclFleet(shards: number, replicas: number, names: readonly string[]) {
+  const fleet = new FleetModel(shards, replicas);
+  const kcl = names.map((name) => fleet.startKcl(name, '3.x'));
+  await fleet.time.pass(60_000);
+  return { fleet, kcl, first: required(kcl[0], 'a KCL worker') };
+}
+
 /** Six shards: three for a KCL 3.x leader, and three for one of our workers. */
 async function halfEach() {
-  const fleet = new FleetModel(6, 1);
-  const kcl = fleet.startKcl('kcl-a', '3.x');
-  await fleet.time.pass(60_000);
+  const { fleet, first: kcl } = await startKclFleet(6, 1, ['kcl-a']);
   const ours = fleet.start('worker-0');
   await fleet.time.until(() => ours.consumer.holdings.length === 3, 120_000);
   await fleet.time.pass(firstRenewalMs);
@@ -40,9 +48,7 @@ describe('a fleet without KCL', () => {
 
 describe('our workers next to KCL 3.x', () => {
   it('get leases from its leader, and start no handover', async () => {
-    const fleet = new FleetModel(12, 2);
-    const kcl = [fleet.startKcl('kcl-a', '3.x'), fleet.startKcl('kcl-b', '3.x')];
-    await fleet.time.pass(60_000);
+    const { fleet, kcl } = await startKclFleet(12, 2, ['kcl-a', 'kcl-b']);
     expect(countByOwner(fleet)).toEqual({ 'kcl-a': 6, 'kcl-b': 6 });
     for (const name of ['worker-0', 'worker-1']) fleet.start(name);
     await fleet.time.until(() => fleet.tables.kcl.metrics.size === 4, 40_000);
@@ -69,9 +75,7 @@ describe('our workers next to KCL 3.x', () => {
   });
 
   it('take over when KCL workers stop one by one, then balance and hold the lock', async () => {
-    const fleet = new FleetModel(12, 2);
-    const kcl = [fleet.startKcl('kcl-a', '3.x'), fleet.startKcl('kcl-b', '3.x')];
-    await fleet.time.pass(60_000);
+    const { fleet, kcl } = await startKclFleet(12, 2, ['kcl-a', 'kcl-b']);
     for (const name of ['worker-0', 'worker-1']) fleet.start(name);
     await fleet.time.pass(60_000);
     for (const worker of kcl) {
@@ -93,9 +97,7 @@ describe('our workers next to KCL 3.x', () => {
   });
 
   it('share the leases of a dead KCL worker equally, whatever the others have', async () => {
-    const fleet = new FleetModel(12, 2);
-    const kcl = [fleet.startKcl('kcl-a', '3.x'), fleet.startKcl('kcl-b', '3.x')];
-    await fleet.time.pass(60_000);
+    const { fleet, kcl } = await startKclFleet(12, 2, ['kcl-a', 'kcl-b']);
     for (const name of ['worker-0', 'worker-1']) fleet.start(name);
     await fleet.time.until(() => isBalanced(fleet, 3), 120_000);
     await fleet.time.pass(firstRenewalMs);
@@ -117,9 +119,7 @@ describe('our workers next to KCL 3.x', () => {
   });
 
   it('leave a new KCL worker the leases that its leader assigns, and its metrics', async () => {
-    const fleet = new FleetModel(12, 1);
-    fleet.startKcl('kcl-a', '3.x');
-    await fleet.time.pass(60_000);
+    const { fleet } = await startKclFleet(12, 1, ['kcl-a']);
     const ours = fleet.start('worker-0');
     await fleet.time.until(() => ours.consumer.holdings.length === 6, 120_000);
     ours.events.length = 0;
@@ -132,9 +132,7 @@ describe('our workers next to KCL 3.x', () => {
   });
 
   it('leave free leases to its leader for twice the failover time', async () => {
-    const fleet = new FleetModel(6, 1);
-    const kcl = fleet.startKcl('kcl-a', '3.x');
-    await fleet.time.pass(60_000);
+    const { fleet, first: kcl } = await startKclFleet(6, 1, ['kcl-a']);
     const ours = fleet.start('worker-0');
     await fleet.time.until(() => ours.consumer.holdings.length === 3, 120_000);
     const given = [...fleet.tables.leases.values()].find(({ owner }) => owner === 'kcl-a');
@@ -153,9 +151,7 @@ describe('our workers next to KCL 3.x', () => {
   });
 
   it('hold the lock when a KCL worker starts later, and then release it', async () => {
-    const fleet = new FleetModel(6, 1);
-    const old = fleet.startKcl('kcl-a', '3.x');
-    await fleet.time.pass(60_000);
+    const { fleet, first: old } = await startKclFleet(6, 1, ['kcl-a']);
     old.stop();
     const ours = fleet.start('worker-0');
     await fleet.time.pass(deadMs);
@@ -169,9 +165,7 @@ describe('our workers next to KCL 3.x', () => {
   });
 
   it('delete the metrics of a dead KCL worker, so that it gets no leases again', async () => {
-    const fleet = new FleetModel(9, 1);
-    const kcl = [fleet.startKcl('kcl-a', '3.x'), fleet.startKcl('kcl-b', '3.x')];
-    await fleet.time.pass(60_000);
+    const { fleet, kcl } = await startKclFleet(9, 1, ['kcl-a', 'kcl-b']);
     const ours = fleet.start('worker-0');
     await fleet.time.until(() => ours.consumer.holdings.length === 3, 120_000);
     await fleet.time.pass(firstRenewalMs);
@@ -184,9 +178,7 @@ describe('our workers next to KCL 3.x', () => {
   });
 
   it('keep reading a lease that its leader wants to give to a dead worker', async () => {
-    const fleet = new FleetModel(6, 1);
-    const kcl = [fleet.startKcl('kcl-a', '3.x'), fleet.startKcl('kcl-b', '3.x')];
-    await fleet.time.pass(60_000);
+    const { fleet, kcl } = await startKclFleet(6, 1, ['kcl-a', 'kcl-b']);
     const ours = fleet.start('worker-0');
     await fleet.time.until(() => ours.consumer.holdings.length === 2, 120_000);
     for (const each of kcl) each.pauseLeading();
@@ -208,9 +200,7 @@ describe('our workers next to KCL 3.x', () => {
   });
 
   it('keep the lock after a restart', async () => {
-    const fleet = new FleetModel(6, 1);
-    const old = fleet.startKcl('kcl-a', '3.x');
-    await fleet.time.pass(60_000);
+    const { fleet, first: old } = await startKclFleet(6, 1, ['kcl-a']);
     old.stop();
     const first = fleet.start('worker-0');
     await fleet.time.pass(deadMs);
@@ -224,9 +214,7 @@ describe('our workers next to KCL 3.x', () => {
   });
 
   it('hand over to each other when they stop, and the last one to KCL workers', async () => {
-    const fleet = new FleetModel(12, 2);
-    const kcl = fleet.startKcl('kcl-a', '3.x');
-    await fleet.time.pass(60_000);
+    const { fleet, first: kcl } = await startKclFleet(12, 2, ['kcl-a']);
     for (const name of ['worker-0', 'worker-1']) fleet.start(name);
     await fleet.time.until(() => isBalanced(fleet, 4), 120_000);
     await stopped(fleet, fleet.workers.get('worker-0'));
@@ -316,12 +304,11 @@ async function put(fleet: FleetModel, count: number): Promise<void> {
 }
 
 function countByOwner(fleet: FleetModel): Readonly<Record<string, number>> {
-  const counts = new Map<string, number>();
-  for (const lease of fleet.tables.leases.values()) {
-    const owner = currentOwner(lease) ?? 'none';
-    counts.set(owner, (counts.get(owner) ?? 0) + 1);
-  }
-  return Object.fromEntries(counts);
+  const owners = Map.groupBy(
+    fleet.tables.leases.values(),
+    (lease) => currentOwner(lease) ?? 'none',
+  );
+  return Object.fromEntries([...owners].map(([owner, { length }]) => [owner, length]));
 }
 
 function isBalanced(fleet: FleetModel, each: number): boolean {

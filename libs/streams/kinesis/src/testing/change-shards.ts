@@ -5,7 +5,7 @@ import {
   UpdateShardCountCommand,
 } from '@aws-sdk/client-kinesis';
 import { assert, fail, type Result } from '@windlass/base';
-import { callWithRetries, type Send } from '../calls/call.ts';
+import { callsUntil, callWithRetries, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
@@ -18,8 +18,6 @@ export type Stream = {
 };
 
 type Changed = Result<StreamSummary, KinesisFailure>;
-
-const attemptTimeoutMs = 10_000;
 
 /** Creates the stream if it doesn't exist. An existing stream isn't changed. */
 export async function createStream(
@@ -40,6 +38,7 @@ export async function reshardTo(
   shardCount: number,
   options: WaitOptions & { readonly onStep?: (shardCount: number) => void },
 ): Promise<Changed> {
+  const { client } = stream.connection;
   let summary = await stream.directory.whenActive(options);
   if (!summary.ok) return summary;
   for (const target of reshardSteps(summary.value.openShardCount, shardCount)) {
@@ -48,11 +47,7 @@ export async function reshardTo(
       TargetShardCount: target,
       ScalingType: 'UNIFORM_SCALING',
     });
-    summary = await change(
-      stream,
-      (sendOptions) => stream.connection.client.send(command, sendOptions),
-      options,
-    );
+    summary = await change(stream, (sendOptions) => client.send(command, sendOptions), options);
     if (!summary.ok) return summary;
     options.onStep?.(target);
   }
@@ -75,11 +70,8 @@ export async function splitShard(
     ShardToSplit: shardId,
     NewStartingHashKey: middle.toString(),
   });
-  return change(
-    stream,
-    (sendOptions) => stream.connection.client.send(command, sendOptions),
-    options,
-  );
+  const { client } = stream.connection;
+  return change(stream, (sendOptions) => client.send(command, sendOptions), options);
 }
 
 /** Merges two open shards with adjacent hash keys. */
@@ -94,11 +86,8 @@ export function mergeShards(
     ShardToMerge: shardId,
     AdjacentShardToMerge: adjacentShardId,
   });
-  return change(
-    stream,
-    (sendOptions) => stream.connection.client.send(command, sendOptions),
-    options,
-  );
+  const { client } = stream.connection;
+  return change(stream, (sendOptions) => client.send(command, sendOptions), options);
 }
 
 async function change<Output>(
@@ -106,9 +95,7 @@ async function change<Output>(
   send: Send<Output>,
   options: WaitOptions,
 ): Promise<Changed> {
-  const { deadlineMs, signal } = options;
-  const call = { attemptTimeoutMs, deadlineMs, signal, timing: systemTiming };
-  const sent = await callWithRetries(send, call);
+  const sent = await callsUntil(options).call(send);
   return sent.ok ? directory.whenActive(options) : sent;
 }
 

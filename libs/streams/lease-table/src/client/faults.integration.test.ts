@@ -6,28 +6,29 @@ import {
   startFaultProxy,
 } from '@windlass/kinesis/testing/fault-proxy';
 import type { Lease, NewLease, ShardEndPlan } from '@windlass/stream-model';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { type LeaseTable, openLeaseTable } from '../lease/lease-table.ts';
 import { ensureTable } from '../tables/ensure-table.ts';
 import { leaseTableSchema } from '../tables/schemas.ts';
-import { connectTo, leaseIn, newLease, newLeaseTable, testServer } from '../testing/harness.ts';
+import {
+  connectTo,
+  done,
+  endPlan,
+  leaseIn,
+  newLease,
+  newLeaseTable,
+  testCredentials,
+  testServer,
+} from '../testing/harness.ts';
 import { kclWriter } from '../testing/kcl-writer.ts';
 import type { CallReport } from './calls.ts';
-import type { Dynamodb, DynamodbOptions } from './dynamodb.ts';
+import { connectDynamodb, type Dynamodb, type DynamodbOptions } from './dynamodb.ts';
 
 const server = testServer();
 const lost: Fault = { kind: 'lose-response' };
 const throttled = rejection('ProvisionedThroughputExceededException');
 /** Longer than any test. */
 const hang: Fault = { kind: 'hold', ms: 3_600_000 };
-
-let opened: { proxy: FaultProxy; dynamodb: Dynamodb } | null = null;
-
-afterEach(async () => {
-  opened?.dynamodb.close();
-  await opened?.proxy.close();
-  opened = null;
-});
 
 async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}) {
   const direct = await newLeaseTable(server.dynamodb());
@@ -41,31 +42,28 @@ async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}) {
     ...options,
     onCall: (report) => reports.push(report),
   });
-  opened = { proxy, dynamodb };
-  await direct.insert(newLease('s'));
-  const inserted = await leaseIn(direct, 's');
-  if (inserted === null) throw new Error('no lease');
-  const taken = await direct.take(inserted, 'me');
-  if (taken.kind !== 'done') throw new Error(taken.kind);
+  onTestFinished(async () => {
+    dynamodb.close();
+    await proxy.close();
+  });
+  const lease = await done(direct.take(await done(direct.insert(newLease('s'))), 'me'));
   const table = openLeaseTable(dynamodb, { tableName: direct.tableName });
-  return { direct, dynamodb, table, lease: taken.lease, proxy, faults, reports };
+  return { direct, dynamodb, table, lease, proxy, faults, reports };
 }
 
 describe('a lost response', () => {
   it('of a successful write causes no conflict', async () => {
     const { table, lease, faults } = await setUp();
     faults.push(lost);
-    const renewed = await table.renew(lease);
-    expect(renewed).toMatchObject({ kind: 'done', lease: { counter: lease.counter + 1 } });
-    if (renewed.kind !== 'done') throw new Error(renewed.kind);
+    const renewed = await done(table.renew(lease));
+    expect(renewed).toMatchObject({ counter: lease.counter + 1 });
     faults.push(lost);
     const at = { sequenceNumber: '7', subSequenceNumber: 1 };
-    const checkpointed = await table.checkpoint(renewed.lease, at);
-    expect(checkpointed).toMatchObject({ kind: 'done', lease: { checkpoint: at } });
-    if (checkpointed.kind !== 'done') throw new Error(checkpointed.kind);
+    const checkpointed = await done(table.checkpoint(renewed, at));
+    expect(checkpointed).toMatchObject({ checkpoint: at });
     faults.push(lost);
     const to = { nextOwner: 'next', checkpoint: at };
-    const handed = await table.handOver(checkpointed.lease, to);
+    const handed = await table.handOver(checkpointed, to);
     expect(handed).toMatchObject({ kind: 'done', lease: { owner: 'next' } });
   });
 
@@ -73,13 +71,11 @@ describe('a lost response', () => {
     const { direct, table, lease, faults } = await setUp();
     const during = await createKclLeader(table).requestHandover(lease, 'next');
     faults.push(lost);
-    const completed = await table.completeHandover(during);
-    expect(completed).toMatchObject({ lease: { counter: lease.counter + 1, owner: 'next' } });
-    if (completed.kind !== 'done') throw new Error(completed.kind);
-    const finished = await direct.finishShard(completed.lease, { childShardIds: [], leases: [] });
-    if (finished.kind !== 'done') throw new Error(finished.kind);
+    const completed = await done(table.completeHandover(during));
+    expect(completed).toMatchObject({ counter: lease.counter + 1, owner: 'next' });
+    const finished = await done(direct.finishShard(completed, { childShardIds: [], leases: [] }));
     faults.push(lost);
-    expect(await table.delete(finished.lease)).toEqual({ kind: 'done' });
+    expect(await table.delete(finished)).toEqual({ kind: 'done' });
   });
 
   it('of a write that lost a race is reported with the conflict', async () => {
@@ -193,8 +189,6 @@ describe('the connection', () => {
 
   it('uses AWS_ENDPOINT_URL, like the SDK itself', async () => {
     const { direct, proxy } = await setUp();
-    const { connectDynamodb } = await import('./dynamodb.ts');
-    const { testCredentials } = await import('../testing/harness.ts');
     const before = process.env['AWS_ENDPOINT_URL'];
     process.env['AWS_ENDPOINT_URL'] = proxy.url;
     try {
@@ -218,10 +212,6 @@ function rejection(exception: string, fields: object = {}): Fault {
     exception: `com.amazonaws.dynamodb.v20120810#${exception}`,
     fields,
   };
-}
-
-function endPlan(leases: readonly NewLease[]): ShardEndPlan {
-  return { leases, childShardIds: leases.map(({ leaseKey }) => leaseKey) };
 }
 
 function createKclLeader({ tableName }: Pick<LeaseTable, 'tableName'>) {

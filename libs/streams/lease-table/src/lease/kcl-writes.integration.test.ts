@@ -6,11 +6,12 @@ import { PutItemCommand, UpdateItemCommand } from '@aws-sdk/client-dynamodb';
 import type { Lease } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
 import type { DynamodbRow } from '../client/failures.ts';
+import { unwrapDecoded } from '../rows/attributes.ts';
 import { updateRow } from '../rows/row-store.ts';
 import { kclRequest } from '../testing/golden.ts';
 import { newLeaseTable, putRow, rawRow, testServer } from '../testing/harness.ts';
 import { decodeLease } from './codec.ts';
-import type { LeaseTable } from './lease-table.ts';
+import { type LeaseTable, openLeaseTable } from './lease-table.ts';
 import { setChildrenUpdate } from './lease-updates.ts';
 
 const server = testServer();
@@ -109,12 +110,6 @@ async function setUp(row: DynamodbRow) {
   return { theirs, ours };
 }
 
-function decodeLeaseOrThrow(row: DynamodbRow): Lease {
-  const lease = decodeLease(row);
-  if (!lease.ok) throw new Error(JSON.stringify(lease.error));
-  return lease.value;
-}
-
 describe('our write has the same effect as that of KCL', () => {
   it.each(cases)('$kind', async ({ kind, row, ours: write }) => {
     const request = kclRequest('UpdateItem', kind).request as unknown as Update;
@@ -128,7 +123,9 @@ describe('our write has the same effect as that of KCL', () => {
         TableName: theirs.tableName,
       }),
     );
-    expect(await write(ours, decodeLeaseOrThrow(before), request)).toMatchObject({ kind: 'done' });
+    expect(await write(ours, unwrapDecoded(decodeLease(before)), request)).toMatchObject({
+      kind: 'done',
+    });
     const expected = await rawRow(server.dynamodb(), theirs.tableName, leaseKey);
     expect(expected).not.toEqual(before);
     expect(await rawRow(server.dynamodb(), ours.tableName, leaseKey)).toEqual(expected);
@@ -144,13 +141,12 @@ describe('our write has the same effect as that of KCL', () => {
     await server
       .dynamodb()
       .client.send(new PutItemCommand({ ...request, Item: item, TableName: theirs.tableName }));
-    const { openLeaseTable } = await import('./lease-table.ts');
     const { tableName } = await newLeaseTable(server.dynamodb());
     const ours = openLeaseTable(server.dynamodb(), {
       tableName,
       marksEntityType: () => marksEntityType,
     });
-    const lease = decodeLeaseOrThrow(item);
+    const lease = unwrapDecoded(decodeLease(item));
     const inserted = await ours.insert({
       leaseKey: lease.leaseKey,
       checkpoint: lease.checkpoint,

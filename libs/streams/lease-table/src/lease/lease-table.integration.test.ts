@@ -2,6 +2,8 @@
 import type { Lease, NewLease, ShardEndPlan } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
 import {
+  done,
+  endPlan,
   leaseIn,
   newLease,
   newLeaseTable,
@@ -10,18 +12,12 @@ import {
   testServer,
 } from '../testing/harness.ts';
 import { kclWriter } from '../testing/kcl-writer.ts';
-import type { LeaseTable, LeaseWritten } from './lease-table.ts';
+import { type LeaseTable, type LeaseWritten, openLeaseTable } from './lease-table.ts';
 
 const server = testServer();
 
 const shard = 'shardId-000000000001';
 const at = (sequenceNumber: string) => ({ sequenceNumber, subSequenceNumber: 0 });
-
-async function done(result: Promise<LeaseWritten>): Promise<Lease> {
-  const response = await result;
-  if (response.kind !== 'done') throw new Error(JSON.stringify(response));
-  return response.lease;
-}
 
 /** A table with one lease, which has the given owner or none. */
 async function setUp(owner?: string): Promise<{ table: LeaseTable; lease: Lease }> {
@@ -241,13 +237,10 @@ describe('every write', () => {
       (from) => table.renew(from, { throughputKBps: 2 }),
       (from) => table.renewDuringHandover(from),
       (from) => table.checkpoint(from, at('2')),
-      (from) =>
-        createKclLeader(table)
-          .requestHandover(from, 'B')
-          .then((lease) => ({
-            kind: 'done',
-            lease,
-          })),
+      async (from) => ({
+        kind: 'done',
+        lease: await createKclLeader(table).requestHandover(from, 'B'),
+      }),
       (from) => table.completeHandover(from),
       (from) => table.handOver(from, { nextOwner: 'C', checkpoint: at('4') }),
       (from) => table.unassign(from, at('5')),
@@ -279,17 +272,12 @@ describe('scan', () => {
 
   it('reports a missing table', async () => {
     const { tableName } = await newLeaseTable(server.dynamodb());
-    const { openLeaseTable } = await import('./lease-table.ts');
     const missing = openLeaseTable(server.dynamodb(), { tableName: `${tableName}-none` });
     const expected = { kind: 'table-missing', tableName: `${tableName}-none` };
     expect(await missing.scan()).toEqual(expected);
     expect(await missing.insert(newLease('x'))).toEqual(expected);
   });
 });
-
-function endPlan(leases: readonly NewLease[]): ShardEndPlan {
-  return { leases, childShardIds: leases.map(({ leaseKey }) => leaseKey) };
-}
 
 function createKclLeader({ tableName }: Pick<LeaseTable, 'tableName'>) {
   return kclWriter(server.dynamodb(), tableName, 'leader');

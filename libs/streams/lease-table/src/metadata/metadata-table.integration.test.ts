@@ -1,10 +1,16 @@
 /** The coordinator row and the worker rows, with a real dynalite. */
 
 import type { CoordinatorRow, WorkerRow } from '@windlass/stream-model';
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { newMetadataTable, putRow, rawRow, testServer } from '../testing/harness.ts';
+import type { MetadataTable } from './metadata-table.ts';
 
 const server = testServer();
+let table: MetadataTable;
+
+beforeEach(async () => {
+  table = await newMetadataTable(server.dynamodb());
+});
 
 const createdAt = '2026-11-21T14:00:00.000Z';
 const updatedAt = '2026-11-21T15:00:00.000Z';
@@ -15,9 +21,9 @@ function coordinator(shardCount: number, workerCount: number, updatedBy = 'w0'):
 }
 
 function worker(workerId: string, more: Partial<WorkerRow> = {}): WorkerRow {
-  const { createdAt: _, ...said } = coordinator(30, 3, workerId);
+  const { createdAt: _, ...counts } = coordinator(30, 3, workerId);
   return {
-    ...said,
+    ...counts,
     workerId,
     state: 'live',
     instanceId: 'first',
@@ -31,7 +37,6 @@ function worker(workerId: string, more: Partial<WorkerRow> = {}): WorkerRow {
 
 describe('the coordinator row', () => {
   it('is created by exactly one of 10 workers, and the others get its row', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     const rows = Array.from({ length: 10 }, (_, index) => coordinator(30, 3, `w${index}`));
     const results = await Promise.all(rows.map((row) => table.createCoordinator(row)));
     const winners = results.flatMap((each) => (each.kind === 'done' ? [each.coordinator] : []));
@@ -43,7 +48,6 @@ describe('the coordinator row', () => {
   });
 
   it('is updated by exactly one of 10 workers that saw the same counts', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     const seen = coordinator(30, 3);
     await table.createCoordinator(seen);
     const results = await Promise.all(
@@ -57,7 +61,6 @@ describe('the coordinator row', () => {
   });
 
   it('keeps the time of its creation forever', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     const created = coordinator(30, 3);
     await table.createCoordinator(created);
     const later = { ...coordinator(60, 3), createdAt: '2026-11-22T00:00:00.000Z' };
@@ -68,7 +71,6 @@ describe('the coordinator row', () => {
   it.each([[{ shardCount: 31, workerCount: 3 }], [{ shardCount: 30, workerCount: 4 }]])(
     'is not changed by a worker that saw %j',
     async (seen) => {
-      const table = await newMetadataTable(server.dynamodb());
       const current = coordinator(30, 3);
       await table.createCoordinator(current);
       const rejected = await table.updateCoordinator(coordinator(99, 9), seen);
@@ -77,7 +79,6 @@ describe('the coordinator row', () => {
   );
 
   it('is repaired by exactly one of 10 workers, and keeps the time of its creation', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     const broken = { worker_id: { S: 'coordinator' }, shard_count: { S: '30' } };
     await putRow(server.dynamodb(), table.tableName, { ...broken, created_at: { S: createdAt } });
     const results = await Promise.all(
@@ -92,7 +93,6 @@ describe('the coordinator row', () => {
   });
 
   it('keeps the start of the application that was written with its stream', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     const earlier = '2025-01-01T00:00:00.000Z';
     await table.claim({ stream: 'orders', streamCreatedAt: null, createdAt: earlier });
     const created = await table.createCoordinator(coordinator(30, 3));
@@ -100,7 +100,6 @@ describe('the coordinator row', () => {
   });
 
   it('has the same names and types as older consumers use', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     await table.createCoordinator(coordinator(300, 3));
     const row = await rawRow(server.dynamodb(), table.tableName, 'coordinator', 'worker_id');
     expect(row).toEqual({
@@ -117,7 +116,6 @@ describe('the coordinator row', () => {
 
 describe('worker rows', () => {
   it('can be saved, updated by heartbeats, listed and deleted', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     const full = worker('w1', { ordinal: 1, version: '0.1.0' });
     expect(await table.saveWorker(full)).toEqual({ kind: 'done', worker: full });
     await table.saveWorker(worker('w0'));
@@ -135,7 +133,6 @@ describe('worker rows', () => {
   });
 
   it('reveal to a process that another one has the same ID', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     await table.saveWorker(worker('w0', { version: '0.1.0' }));
     const second = worker('w0', { instanceId: 'second' });
     expect(await table.saveWorker(second)).toEqual({ kind: 'done', worker: second });
@@ -146,19 +143,16 @@ describe('worker rows', () => {
   });
 
   it('are not created again by a heartbeat after they were deleted', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     expect(await table.beat(worker('w0'))).toEqual({ kind: 'conflict', current: null });
   });
 
   it('are saved again by their worker if they are damaged', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     const broken = { worker_id: { S: 'w0' }, instance_id: { S: 'first' }, shard_count: { S: '' } };
     await putRow(server.dynamodb(), table.tableName, broken);
     expect(await table.beat(worker('w0'))).toEqual({ kind: 'conflict', current: null });
   });
 
   it('are not deleted if there was a heartbeat in between', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     await table.saveWorker(worker('w0'));
     await table.beat(worker('w0', { heartbeat: 2 }));
     const kept = await table.deleteWorker(worker('w0'));
@@ -166,7 +160,6 @@ describe('worker rows', () => {
   });
 
   it('can be read as older consumers write them, even next to a damaged row', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     const seed = {
       worker_id: { S: 'old' },
       shard_count: { N: '30' },
@@ -188,7 +181,6 @@ describe('worker rows', () => {
   });
 
   it('cannot have the ID `coordinator`', async () => {
-    const table = await newMetadataTable(server.dynamodb());
     await expect(table.saveWorker(worker('coordinator'))).rejects.toThrow('must not be called');
   });
 });

@@ -1,12 +1,12 @@
 /** A real dynalite for each test file, with new tables for each test. */
 import { randomBytes } from 'node:crypto';
 import { PutItemCommand } from '@aws-sdk/client-dynamodb';
-import type { Lease, NewLease } from '@windlass/stream-model';
+import type { Lease, NewLease, ShardEndPlan } from '@windlass/stream-model';
 import { ownServer, startDynamodb } from '@windlass/testkit';
 import { afterAll, beforeAll, expect } from 'vitest';
 import { connectDynamodb, type Dynamodb, type DynamodbOptions } from '../client/dynamodb.ts';
 import type { DynamodbRow } from '../client/failures.ts';
-import { type LeaseTable, openLeaseTable } from '../lease/lease-table.ts';
+import { type LeaseTable, type LeaseWritten, openLeaseTable } from '../lease/lease-table.ts';
 import { openMetadataTable } from '../metadata/metadata-table.ts';
 import { readRow } from '../rows/row-store.ts';
 import { ensureTable, type TableSchema } from '../tables/ensure-table.ts';
@@ -83,6 +83,17 @@ export function newLease(leaseKey: string): NewLease {
     startingHashKey: '0',
     endingHashKey: '99',
   };
+}
+
+export function endPlan(leases: readonly NewLease[]): ShardEndPlan {
+  return { leases, childShardIds: leases.map(({ leaseKey }) => leaseKey) };
+}
+
+/** The lease after a write that must succeed. */
+export async function done(result: Promise<LeaseWritten>): Promise<Lease> {
+  const response = await result;
+  if (response.kind !== 'done') throw new Error(JSON.stringify(response));
+  return response.lease;
 }
 
 /** The current lease. null if the row doesn't exist. */
