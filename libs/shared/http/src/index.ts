@@ -2,8 +2,4 @@
 export { closeHttpServer, drainConnections } from './close.ts';
 export { defaultHttpLimits } from './limits.ts';
 export { serveProbes } from './serve-probes.ts';
-export {
-  createHttpServer,
-  type Listening,
-  listen,
-} from './server.ts';
+export { createHttpServer, type Listening, listen } from './server.ts';

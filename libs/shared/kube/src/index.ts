@@ -1,17 +1,10 @@
 /** The Kubernetes client, with list-and-watch. Read next: kube-client.ts, error-table.ts. */
 export type * from '@windlass/kube-types';
-export type {
-  LogOptions,
-  ObjectKey,
-} from './calls.ts';
+export type { LogOptions, ObjectKey } from './calls.ts';
 export { classifyKubeError } from './error-table.ts';
 export { findObject } from './find-object.ts';
 export type { ObjectChange } from './known-objects.ts';
-export {
-  type CallOptions,
-  connectKube,
-  type KubeClient,
-} from './kube-client.ts';
+export { type CallOptions, connectKube, type KubeClient } from './kube-client.ts';
 export { isDenied, KubeError } from './kube-error.ts';
 export { KubeconfigError, toKubeconfigSource } from './kubeconfig-source.ts';
 export { formatSelector } from './label-selector.ts';

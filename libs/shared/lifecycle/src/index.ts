@@ -3,11 +3,7 @@ export { type Batcher, createBatcher } from './batcher.ts';
 export { type AppContext, type BootSettings, bootApp } from './boot-app.ts';
 export { startComponent } from './component.ts';
 export { withDeadline } from './deadline.ts';
-export {
-  createHealth,
-  type Health,
-  type HealthReport,
-} from './health.ts';
+export { createHealth, type Health, type HealthReport } from './health.ts';
 
 export type { Scope, StopHook } from './scope.ts';
 export { superviseLoop } from './supervise.ts';

@@ -12,12 +12,7 @@ export { typedHandler } from './consume/typed.ts';
 export type { Verdict } from './consume/verdict.ts';
 export { publishDeadLetter, toDeadLetter } from './dead-letters.ts';
 export { watchMaxDeliveries } from './max-deliveries.ts';
-export {
-  type CoreMessage,
-  decodeMessage,
-  encodeMessage,
-  type ReceivedMessage,
-} from './message.ts';
+export { type CoreMessage, decodeMessage, encodeMessage, type ReceivedMessage } from './message.ts';
 export {
   objectBucketName,
   patterns,
@@ -35,10 +30,7 @@ export {
   publishAtomic,
 } from './publish/atomic.ts';
 export { publishCore, subscribeCore } from './publish/core.ts';
-export {
-  publish,
-  publishOrThrow,
-} from './publish/publish.ts';
+export { publish, publishOrThrow } from './publish/publish.ts';
 export { type StreamDefinition, workerStreams } from './streams/definitions.ts';
 export { ensureStreams } from './streams/ensure.ts';
 

@@ -6,12 +6,7 @@
  */
 
 export { type CommandOutcome, run, succeed } from './command.ts';
-export {
-  documentedArguments,
-  runExample,
-  runTypescript,
-  shellExamples,
-} from './documentation.ts';
+export { documentedArguments, runExample, runTypescript, shellExamples } from './documentation.ts';
 export { eventually } from './eventually.ts';
 export { findChromium, findRedis, isMissing } from './installed-programs.ts';
 export { movingName } from './moving-name.ts';
@@ -22,18 +17,10 @@ export { type OwnServer, ownServer } from './run/own-server.ts';
 export { queryOnce } from './run/query.ts';
 export { type TestKubernetes, testKubernetes } from './run/test-kubernetes.ts';
 export { type TestNats, testNats } from './run/test-nats.ts';
-export {
-  isPooled,
-  type TestPostgres,
-  testPostgres,
-} from './run/test-postgres.ts';
+export { isPooled, type TestPostgres, testPostgres } from './run/test-postgres.ts';
 export type { Directive } from './scripts/parse.ts';
 export { runScripts } from './scripts/run-scripts.ts';
-export {
-  findOnPath,
-  locateServers,
-  ServersMissingError,
-} from './servers/binaries.ts';
+export { findOnPath, locateServers, ServersMissingError } from './servers/binaries.ts';
 export { getServerTls, writeCertificates } from './servers/certificates.ts';
 export { createDistance } from './servers/distance.ts';
 export { type RunningDynamodb, startDynamodb } from './servers/dynamodb.ts';
@@ -69,8 +56,5 @@ export { type LockmgrRegions, startRegions } from './servers/regions.ts';
 export { isHealthy, logSize, whenReady } from './servers/starting.ts';
 export { signalProcess, stopProcess } from './servers/stop-process.ts';
 export { errorCode } from './servers/system-error.ts';
-export {
-  type IssuedCertificate,
-  testAuthority,
-} from './servers/test-authority.ts';
+export { type IssuedCertificate, testAuthority } from './servers/test-authority.ts';
 export * from './servers/types.ts';

@@ -10,11 +10,5 @@ export {
 } from './lease.ts';
 export { leasesPerWorkerMax, maxLeasesPerWorker, recommendedReplicas } from './maximum.ts';
 export { planLeases } from './plan.ts';
-export type {
-  LeasePlan,
-  LeaseView,
-  MoveReason,
-  PlanPolicy,
-  PlanView,
-} from './types.ts';
+export type { LeasePlan, LeaseView, MoveReason, PlanPolicy, PlanView } from './types.ts';
 export { parseOrdinal } from './workers.ts';

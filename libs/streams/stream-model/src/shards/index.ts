@@ -13,9 +13,5 @@ export {
 export { leasesToDelete } from './finished-leases.ts';
 export { coversHashRange, hashKeyMax, isHashKey } from './hash-range.ts';
 export { findChildren, listParentIds, runnable } from './lineage.ts';
-export {
-  leasesAtShardEnd,
-  leasesToCreate,
-  type ShardEndPlan,
-} from './missing-leases.ts';
+export { leasesAtShardEnd, leasesToCreate, type ShardEndPlan } from './missing-leases.ts';
 export type { InitialPosition, NewLease, Shard } from './types.ts';
