@@ -22,13 +22,6 @@ export type ObjectChange = {
   readonly object: KubeObject | null;
 };
 
-type Known = {
-  readonly namespace: string;
-  readonly name: string;
-  readonly uid: string;
-  readonly resourceVersion: string;
-};
-
 /** A running list. Watch events can arrive in between. */
 export type ListPass = {
   /** Takes an item of the list. Returns the change, or null if nothing is new. */
@@ -54,7 +47,7 @@ export type KnownObjects = {
 };
 
 export function createKnownObjects(): KnownObjects {
-  const known = new Map<string, Known>();
+  const known = new Map<string, Omit<WatchedObject, 'object'>>();
   /** Every object is known as of this version, so older events aren't new. */
   let floor = '0';
   let resumeAt: string | null = null;

@@ -151,16 +151,10 @@ export function errorWithoutResponse(
   message: string,
   cause?: unknown,
 ): KubeError {
-  return new KubeError(
-    {
-      operation: describeCall(subject),
-      status: 0,
-      reason,
-      message: `${describeCall(subject)}: ${message}`,
-      code: findSystemCode(cause),
-    },
-    cause === undefined ? undefined : { cause },
-  );
+  const operation = describeCall(subject);
+  const code = findSystemCode(cause);
+  const input = { operation, status: 0, reason, message: `${operation}: ${message}`, code };
+  return new KubeError(input, cause === undefined ? undefined : { cause });
 }
 
 /** Label for an error in metrics. Never the error's text, because labels need few values. */

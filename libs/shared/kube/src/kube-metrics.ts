@@ -22,11 +22,9 @@ export type KubeMetrics = {
 const shared = new WeakMap<Metrics, KubeMetrics>();
 
 export function getKubeMetrics(metrics: Metrics): KubeMetrics {
-  const present = shared.get(metrics);
-  if (present !== undefined) return present;
-  const created = createKubeMetrics(metrics);
-  shared.set(metrics, created);
-  return created;
+  const kubeMetrics = shared.get(metrics) ?? createKubeMetrics(metrics);
+  shared.set(metrics, kubeMetrics);
+  return kubeMetrics;
 }
 
 function createKubeMetrics(metrics: Metrics): KubeMetrics {

@@ -1,12 +1,5 @@
 import type { LabelSelector } from '@windlass/kube-types';
 
-/** Selects the objects that have all these labels. */
-function formatLabels(labels: Readonly<Record<string, string>>): string {
-  return Object.entries(labels)
-    .map(([name, value]) => `${name}=${value}`)
-    .join();
-}
-
 /** The selector of an object, such as a Deployment, in the form that lists take. */
 export function formatSelector({
   matchLabels = {},
@@ -17,5 +10,6 @@ export function formatSelector({
     if (operator === 'DoesNotExist') return `!${key}`;
     return `${key} ${operator.toLowerCase()} (${values.join()})`;
   });
-  return [formatLabels(matchLabels), ...expressions].filter((part) => part !== '').join();
+  const labels = Object.entries(matchLabels).map(([name, value]) => `${name}=${value}`);
+  return [...labels, ...expressions].join();
 }

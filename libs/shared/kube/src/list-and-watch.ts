@@ -35,7 +35,7 @@ import {
 import { readPages } from './list-pages.ts';
 import { compareResourceVersions } from './resource-version.ts';
 import type { Resource } from './resources.ts';
-import { toWatchedObject, type WatchEvent } from './watch-lines.ts';
+import { toWatchedObject, type WatchProgress } from './watch-lines.ts';
 import { runWatch, type WatchEnd } from './watch-stream.ts';
 
 export type ListAndWatchOptions = ListSelection & {
@@ -167,25 +167,15 @@ async function watchOnce(run: Run): Promise<{ readonly end: WatchEnd; readonly h
   return { end, healthy: end.opened && (events > 0 || lastedMs >= watchHealthyMs) };
 }
 
-function handleEvent(run: Run, event: WatchEvent): void {
+function handleEvent(run: Run, event: WatchProgress): void {
   run.signalled();
-  switch (event.type) {
-    case 'bookmark':
-      run.known.advance(event.resourceVersion);
-      return;
-    case 'changed':
-    case 'deleted': {
-      const change = run.known.event(event.type, event.watched);
-      if (change !== null) dispatch(run, change);
-      run.known.advance(event.watched.resourceVersion);
-      return;
-    }
-    case 'error':
-      // The stream ends with this error.
-      return;
-    default:
-      event satisfies never;
+  if (event.type === 'bookmark') {
+    run.known.advance(event.resourceVersion);
+    return;
   }
+  const change = run.known.event(event.type, event.watched);
+  if (change !== null) dispatch(run, change);
+  run.known.advance(event.watched.resourceVersion);
 }
 
 /** Passes a change to the handler. If it throws, the next list finds the change again. */

@@ -26,77 +26,32 @@ export type Resource<Kind extends KubeObject = KubeObject> = {
   readonly objects?: Kind;
 };
 
-export const deployments: Resource<Deployment> = {
-  group: 'apps',
-  version: 'v1',
-  plural: 'deployments',
-  kind: 'Deployment',
-  namespaced: true,
-};
-export const statefulSets: Resource<StatefulSet> = {
-  group: 'apps',
-  version: 'v1',
-  plural: 'statefulsets',
-  kind: 'StatefulSet',
-  namespaced: true,
-};
-export const replicaSets: Resource<ReplicaSet> = {
-  group: 'apps',
-  version: 'v1',
-  plural: 'replicasets',
-  kind: 'ReplicaSet',
-  namespaced: true,
-};
-export const pods: Resource<Pod> = {
-  group: '',
-  version: 'v1',
-  plural: 'pods',
-  kind: 'Pod',
-  namespaced: true,
-};
-export const services: Resource<Service> = {
-  group: '',
-  version: 'v1',
-  plural: 'services',
-  kind: 'Service',
-  namespaced: true,
-};
-export const ingresses: Resource<Ingress> = {
-  group: 'networking.k8s.io',
-  version: 'v1',
-  plural: 'ingresses',
-  kind: 'Ingress',
-  namespaced: true,
-};
-export const secrets: Resource<Secret> = {
-  group: '',
-  version: 'v1',
-  plural: 'secrets',
-  kind: 'Secret',
-  namespaced: true,
-};
-export const persistentVolumeClaims: Resource<PersistentVolumeClaim> = {
-  group: '',
-  version: 'v1',
-  plural: 'persistentvolumeclaims',
-  kind: 'PersistentVolumeClaim',
-  namespaced: true,
-};
+export const deployments = defineResource<Deployment>('apps', 'v1', 'deployments', 'Deployment');
+export const statefulSets = defineResource<StatefulSet>(
+  'apps',
+  'v1',
+  'statefulsets',
+  'StatefulSet',
+);
+export const replicaSets = defineResource<ReplicaSet>('apps', 'v1', 'replicasets', 'ReplicaSet');
+export const pods = defineResource<Pod>('', 'v1', 'pods', 'Pod');
+export const services = defineResource<Service>('', 'v1', 'services', 'Service');
+export const ingresses = defineResource<Ingress>('networking.k8s.io', 'v1', 'ingresses', 'Ingress');
+export const secrets = defineResource<Secret>('', 'v1', 'secrets', 'Secret');
+export const persistentVolumeClaims = defineResource<PersistentVolumeClaim>(
+  '',
+  'v1',
+  'persistentvolumeclaims',
+  'PersistentVolumeClaim',
+);
 /** Events of the core group, which have involvedObject. All components still write these. */
-export const events: Resource<KubeEvent> = {
-  group: '',
-  version: 'v1',
-  plural: 'events',
-  kind: 'Event',
-  namespaced: true,
-};
-export const horizontalPodAutoscalers: Resource<HorizontalPodAutoscaler> = {
-  group: 'autoscaling',
-  version: 'v2',
-  plural: 'horizontalpodautoscalers',
-  kind: 'HorizontalPodAutoscaler',
-  namespaced: true,
-};
+export const events = defineResource<KubeEvent>('', 'v1', 'events', 'Event');
+export const horizontalPodAutoscalers = defineResource<HorizontalPodAutoscaler>(
+  'autoscaling',
+  'v2',
+  'horizontalpodautoscalers',
+  'HorizontalPodAutoscaler',
+);
 export const namespaces: Resource = {
   group: '',
   version: 'v1',
@@ -104,6 +59,16 @@ export const namespaces: Resource = {
   kind: 'Namespace',
   namespaced: false,
 };
+
+/** For kinds whose objects have a namespace. */
+function defineResource<Kind extends KubeObject>(
+  group: string,
+  version: string,
+  plural: string,
+  kind: string,
+): Resource<Kind> {
+  return { group, version, plural, kind, namespaced: true };
+}
 
 /** Value of an object's apiVersion field. */
 export function getApiVersion(resource: Resource): string {

@@ -65,12 +65,8 @@ export function createTransport(credentials: Credentials, metrics: KubeMetrics):
   ): Promise<Attempt> => {
     const access = await race(Promise.resolve(credentials.access())).catch((error: unknown) => {
       signal.throwIfAborted();
-      throw errorWithoutResponse(
-        subject,
-        NoResponse.CredentialsFailed,
-        'could not load the credentials',
-        error,
-      );
+      const message = 'could not load the credentials';
+      throw errorWithoutResponse(subject, NoResponse.CredentialsFailed, message, error);
     });
     signal.throwIfAborted();
     const traceparent = currentTraceparent();

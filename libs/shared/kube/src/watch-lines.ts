@@ -11,12 +11,13 @@ export type WatchedObject = {
   readonly object: KubeObject;
 };
 
-export type WatchEvent =
+export type WatchProgress =
   | { readonly type: 'changed' | 'deleted'; readonly watched: WatchedObject }
   /** There were no other events up to this version. */
-  | { readonly type: 'bookmark'; readonly resourceVersion: string }
-  /** The API server ends the watch, with a reason. */
-  | { readonly type: 'error'; readonly error: KubeError };
+  | { readonly type: 'bookmark'; readonly resourceVersion: string };
+
+/** With an error, the API server ends the watch. */
+export type WatchEvent = WatchProgress | { readonly type: 'error'; readonly error: KubeError };
 
 /** The line isn't a watch event: it was truncated, or comes from a proxy. */
 export type MalformedLine = { readonly message: string };

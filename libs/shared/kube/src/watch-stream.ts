@@ -4,7 +4,7 @@ import { classifyKubeError } from './error-table.ts';
 import { errorWithoutResponse, KubeError, NoResponse } from './kube-error.ts';
 import { watchOpenMs } from './limits.ts';
 import type { Transport } from './transport.ts';
-import { createLineSplitter, parseWatchLine, type WatchEvent } from './watch-lines.ts';
+import { createLineSplitter, parseWatchLine, type WatchProgress } from './watch-lines.ts';
 
 /** How a watch ended. `opened`: the API server had accepted it. */
 export type WatchEnd = { readonly opened: boolean } & (
@@ -19,7 +19,7 @@ export async function runWatch(
   transport: Transport,
   request: StreamRequest,
   signal: AbortSignal,
-  onEvent: (event: WatchEvent) => void,
+  onEvent: (event: WatchProgress) => void,
 ): Promise<WatchEnd> {
   const { subject } = request;
   const split = createLineSplitter();
