@@ -67,14 +67,9 @@ export function toWindlassError(
     }
   }
   if (isTransient(error)) {
-    return new WindlassError(
-      'unavailable',
-      'A service that Windlass depends on is unavailable. Try again later.',
-      {
-        cause: error,
-        retryAfterMs: retryAfterMsDefault,
-      },
-    );
+    const detail = 'A service that Windlass depends on is unavailable. Try again later.';
+    const retryAfterMs = retryAfterMsDefault;
+    return new WindlassError('unavailable', detail, { cause: error, retryAfterMs });
   }
   return new WindlassError('internal', 'unexpected error', { cause: error });
 }

@@ -34,6 +34,7 @@ export function observeRequests(server: FastifyInstance, log: Log, metrics: Metr
     const startedMs = performance.now();
     const route = request.routeOptions.url ?? unmatchedRoute;
     const { method } = request;
+    const { traceparent } = request.headers;
     const isProbe = probePaths.has(route);
     const span = isProbe
       ? null
@@ -41,7 +42,7 @@ export function observeRequests(server: FastifyInstance, log: Log, metrics: Metr
           `${method} ${route}`,
           { 'http.request.method': method, 'http.route': route },
           'server',
-          getHeader(request, 'traceparent'),
+          typeof traceparent === 'string' ? traceparent : null,
         );
     inFlight.inc();
     reply.raw.once('close', () => {
@@ -73,9 +74,4 @@ function toLogFields(
     duration_ms: Math.round(durationMs * 100) / 100,
     ...(typeof requestId === 'string' && { request_id: requestId }),
   };
-}
-
-function getHeader(request: FastifyRequest, name: string): string | null {
-  const value = request.headers[name];
-  return typeof value === 'string' ? value : null;
 }

@@ -44,7 +44,7 @@ export function addProbes(server: FastifyInstance, options: ProbeOptions): void 
       const report = await health.ready();
       hasBeenReady ||= report.ok;
       // Until the first success, the process is starting. This isn't an error, and needs no stack.
-      const failed = listFailures(report, hasBeenReady ? asIs : getErrorMessage);
+      const failed = listFailures(report, hasBeenReady ? (error) => error : getErrorMessage);
       const failedNow = Object.keys(failed).join();
       if (failedNow !== failedBefore) {
         failedBefore = failedNow;
@@ -94,8 +94,4 @@ function listFailures(
       component.ok ? [] : [[name, shown(component.error)]],
     ),
   );
-}
-
-function asIs(error: unknown): unknown {
-  return error;
 }

@@ -1,6 +1,7 @@
 /** Responses without a Fastify reply: before routing, and if Node's parser rejects a request. */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
+import { isObject } from '@windlass/base';
 import { problemMediaType, toProblem, WindlassError } from '@windlass/errors';
 import type { HttpLimits } from './limits.ts';
 import { securityHeaders } from './security-headers.ts';
@@ -40,7 +41,7 @@ export function sendOnSocket(socket: Duplex, error: WindlassError | null): void 
   }
   const body = formatProblem(error, '');
   const head = [
-    `HTTP/1.1 ${error.status} ${reasonPhrase(error.status)}`,
+    `HTTP/1.1 ${error.status} ${phrases[error.status] ?? 'Error'}`,
     'Connection: close',
     `Content-Type: ${problemMediaType}`,
     `Content-Length: ${Buffer.byteLength(body)}`,
@@ -94,12 +95,7 @@ const pathLengthMax = 512;
 /** True if the head of a response was sent. Anything after it would become part of its body. */
 function hasSentHeaders(socket: Duplex): boolean {
   const message: unknown = '_httpMessage' in socket ? socket._httpMessage : null;
-  return (
-    typeof message === 'object' &&
-    message !== null &&
-    'headersSent' in message &&
-    message.headersSent === true
-  );
+  return isObject(message) && message['headersSent'] === true;
 }
 
 const phrases: Readonly<Record<number, string>> = {
@@ -109,7 +105,3 @@ const phrases: Readonly<Record<number, string>> = {
   413: 'Content Too Large',
   431: 'Request Header Fields Too Large',
 };
-
-function reasonPhrase(status: number): string {
-  return phrases[status] ?? 'Error';
-}

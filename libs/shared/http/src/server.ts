@@ -42,14 +42,8 @@ import { checkUnsafeValues } from './request-problems.ts';
 import { securityHeaders } from './security-headers.ts';
 import { createValidatorCompiler, type SchemaOptions, type SharedSchemas } from './validators.ts';
 
-export type HttpServerOptions = {
+export type HttpServerOptions = ProbeOptions & {
   readonly app: string;
-  readonly log: Log;
-  readonly metrics: Metrics;
-  readonly health: Health;
-  /** See ProbeOptions. */
-  readonly info?: ProbeOptions['info'];
-  readonly hasStarted?: ProbeOptions['hasStarted'];
   readonly limits?: Partial<HttpLimits>;
   /** Proxies whose X-Forwarded-* headers are trusted. Default: none. */
   readonly trustProxy?: NonNullable<FastifyServerOptions['trustProxy']>;
