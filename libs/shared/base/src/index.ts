@@ -24,6 +24,7 @@ export { fail, ok, type Result } from './result.ts';
 export type { SpecProblem } from './spec-problem.ts';
 export { escapeControls, keepOnlyColours } from './terminal.ts';
 export {
+  compareText,
   formatAge,
   formatCount,
   formatDuration,

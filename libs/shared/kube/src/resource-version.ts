@@ -3,12 +3,11 @@
  * a cluster. They can be too large for a double. Kubernetes documents them as comparable since
  * 1.35.
  */
+import { compareText } from '@windlass/base';
 
 /** Negative if `left` is older than `right`, 0 if they are equal, positive if it is newer. */
 export function compareResourceVersions(left: string, right: string): number {
-  if (left.length !== right.length) return left.length - right.length;
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
+  return left.length - right.length || compareText(left, right);
 }
 
 export function newerResourceVersion(left: string, right: string): string {

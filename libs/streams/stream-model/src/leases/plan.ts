@@ -17,7 +17,7 @@
  * notice it later than others (convergence.long.test.ts). As few leases as possible move: unread
  * leases, those of workers that must give up all their leases, and those above a worker's share.
  */
-import { required } from '@windlass/base';
+import { compareText, required } from '@windlass/base';
 import { pickLeasesToReturn, planSwap, settledLoads } from './hot-shards.ts';
 import { recommendedReplicas } from './maximum.ts';
 import { computeQuotas } from './quotas.ts';
@@ -233,19 +233,16 @@ function computeRank({ leaseKey }: LeaseView): Rank {
 }
 
 function compareRanks(left: Rank, right: Rank): number {
-  if (left.hash !== right.hash) return left.hash - right.hash;
-  if (left.key === right.key) return 0;
-  return left.key < right.key ? -1 : 1;
+  return left.hash - right.hash || compareText(left.key, right.key);
 }
 
 function byRank(leases: readonly LeaseView[]): readonly LeaseView[] {
-  const ranks = new Map(leases.map((lease) => [lease, computeRank(lease)]));
-  return leases.toSorted((left, right) =>
-    compareRanks(required(ranks.get(left), 'rank'), required(ranks.get(right), 'rank')),
-  );
+  return leases
+    .map((lease) => ({ lease, rank: computeRank(lease) }))
+    .sort((left, right) => compareRanks(left.rank, right.rank))
+    .map(({ lease }) => lease);
 }
 
 function byLease(left: { readonly leaseKey: string }, right: { readonly leaseKey: string }) {
-  if (left.leaseKey === right.leaseKey) return 0;
-  return left.leaseKey < right.leaseKey ? -1 : 1;
+  return compareText(left.leaseKey, right.leaseKey);
 }

@@ -1,4 +1,6 @@
 /** Chooses the workers that a plan can use. */
+
+import { compareText } from '@windlass/base';
 import type { LeaseView, PlanView, WorkerView } from './types.ts';
 
 export type Candidate = WorkerView & {
@@ -36,12 +38,7 @@ export function listCandidates({ workers, replicas }: PlanView): readonly Candid
 }
 
 function compare(left: WorkerView, right: WorkerView): number {
-  const [leftOrdinal, rightOrdinal] = [ordinalForOrder(left), ordinalForOrder(right)];
-  if (leftOrdinal !== rightOrdinal) return leftOrdinal - rightOrdinal;
-  if (left.workerId === right.workerId) return 0;
-  return left.workerId < right.workerId ? -1 : 1;
-}
-
-function ordinalForOrder({ ordinal }: WorkerView): number {
-  return ordinal ?? Number.MAX_SAFE_INTEGER;
+  const last = Number.MAX_SAFE_INTEGER;
+  const byOrdinal = (left.ordinal ?? last) - (right.ordinal ?? last);
+  return byOrdinal || compareText(left.workerId, right.workerId);
 }

@@ -2,7 +2,7 @@
  * Sequence numbers and checkpoints. A checkpoint is a position in a shard: a record (its sequence number, and
  * its position in an aggregated record), or one of four special values.
  */
-import { assert } from '@windlass/base';
+import { assert, compareText } from '@windlass/base';
 
 /** `sequenceNumber` consists of decimal digits, or is one of the values of `Sentinel`. */
 export type Checkpoint = {
@@ -93,9 +93,4 @@ function at(word: Sentinel): Checkpoint {
 
 function withoutLeadingZeros(digits: string): string {
   return digits.replace(/^0+(?=\d)/, '');
-}
-
-function compareText(left: string, right: string): number {
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
 }

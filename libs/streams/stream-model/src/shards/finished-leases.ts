@@ -10,9 +10,11 @@
  *   Otherwise, the rest of the stream would be read from the initial position of a new application, and not
  *   from its beginning.
  */
+
+import { compareText } from '@windlass/base';
 import { isShardEnd, Sentinel } from './checkpoint.ts';
 import { coversHashRange } from './hash-range.ts';
-import { compareIds, compareShards, listParentIds } from './lineage.ts';
+import { compareShards, listParentIds } from './lineage.ts';
 import type { Shard, ShardLease } from './types.ts';
 
 export type LeaseToDelete = {
@@ -114,7 +116,7 @@ function oldestFirst(
     if (leftShard !== undefined && rightShard !== undefined) {
       return compareShards(leftShard, rightShard);
     }
-    if (leftShard === rightShard) return compareIds(left.leaseKey, right.leaseKey);
+    if (leftShard === rightShard) return compareText(left.leaseKey, right.leaseKey);
     return leftShard === undefined ? -1 : 1;
   });
 }

@@ -1,4 +1,6 @@
 /** Parents and children of shards. Parents come first, in the stream and in all lists here. */
+
+import { compareText } from '@windlass/base';
 import { isShardEnd } from './checkpoint.ts';
 import type { Shard, ShardLease } from './types.ts';
 
@@ -14,7 +16,7 @@ export function findChildren(
 ): readonly Shard[] {
   return shards
     .filter((shard) => listParentIds(shard).includes(lease.leaseKey))
-    .toSorted((left, right) => compareIds(left.shardId, right.shardId));
+    .toSorted((left, right) => compareText(left.shardId, right.shardId));
 }
 
 /**
@@ -39,7 +41,7 @@ export function runnable<Some extends ShardLease>(leases: readonly Some[]): read
         !isShardEnd(lease.checkpoint) &&
         lease.parentShardIds.every((parent) => isParentFinished(parent, byKey)),
     )
-    .toSorted((left, right) => compareIds(left.leaseKey, right.leaseKey));
+    .toSorted((left, right) => compareText(left.leaseKey, right.leaseKey));
 }
 
 /**
@@ -47,10 +49,5 @@ export function runnable<Some extends ShardLease>(leases: readonly Some[]): read
  * sequence numbers contain the time: after two quick reshards, a child can have a lower one than its parent.
  */
 export function compareShards(left: Shard, right: Shard): number {
-  return compareIds(left.shardId, right.shardId);
-}
-
-export function compareIds(left: string, right: string): number {
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
+  return compareText(left.shardId, right.shardId);
 }
