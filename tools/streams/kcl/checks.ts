@@ -42,7 +42,7 @@ export function compareDeliveries(
     twiceByKcl: kcl.length - kclOnce.size,
     twiceByWindlass: doubled,
     outOfOrder,
-    byBoth: kclOnce.intersection(windlassOnce).size,
+    byBoth: [...kclOnce].filter((id) => windlassOnce.has(id)).length,
   };
 }
 

@@ -23,13 +23,7 @@ import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import { getStreamName, type StreamAddress, streamAddress } from './stream-address.ts';
-import type {
-  ShardListFilter,
-  StreamDirectory,
-  StreamStatus,
-  StreamSummary,
-  WaitOptions,
-} from './types.ts';
+import type { StreamDirectory, StreamStatus, StreamSummary, WaitOptions } from './types.ts';
 
 export type StreamOptions = {
   /** Name or ARN. */

@@ -8,16 +8,7 @@
  * Read next: shard-cursor.ts (the position), ../pacing/shard-pacing.ts (the rate limits).
  */
 import { GetRecordsCommand, GetShardIteratorCommand } from '@aws-sdk/client-kinesis';
-import {
-  assert,
-  type BackoffPolicy,
-  fail,
-  fullJitterMs,
-  ok,
-  type Result,
-  systemClock,
-  systemRandom,
-} from '@windlass/base';
+import { assert, type BackoffPolicy, fail, fullJitterMs, ok, type Result } from '@windlass/base';
 import { callOnce } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
 import { systemTiming, type Timing } from '../calls/timing.ts';
@@ -39,6 +30,7 @@ import type { OpenShard, ShardRead, ShardReader, ShardSource } from './types.ts'
 
 export type PollingOptions = {
   readonly pacing?: Partial<PacingSettings>;
+  readonly timing?: Timing;
 };
 
 /** Maximum size of a GetRecords response. The first one can be as large. */
@@ -55,6 +47,7 @@ const retryDelays: BackoffPolicy = { initialMs: 400, maxMs: 10_000 };
 type Source = {
   readonly connection: KinesisConnection;
   readonly directory: StreamDirectory;
+  readonly timing: Timing;
   readonly pacing: PacingSettings;
 };
 
@@ -64,7 +57,8 @@ export function pollingSource(
   directory: StreamDirectory,
   options: PollingOptions = {},
 ): ShardSource {
-  const source = { connection, directory, pacing: { ...defaultPacing, ...options.pacing } };
+  const { pacing = {}, timing = systemTiming } = options;
+  const source = { connection, directory, timing, pacing: { ...defaultPacing, ...pacing } };
   return { firstReadBytes: responseBytesMax, open: (shard) => new PollingReader(source, shard) };
 }
 
@@ -82,7 +76,7 @@ class PollingReader implements ShardReader {
   #notBeforeMs: number;
 
   constructor(source: Source, { from, shardId }: OpenShard) {
-    const nowMs = systemClock.monotonicMs();
+    const nowMs = source.timing.clock.monotonicMs();
     this.shardId = shardId;
     this.#guard = new ReadGuard(shardId);
     this.#source = source;
@@ -129,18 +123,19 @@ class PollingReader implements ShardReader {
 
   /** Waits until the limits of the shard and the back-off allow a call. */
   async #wait(signal: AbortSignal): Promise<void> {
+    const { sleep } = this.#source.timing;
     while (!signal.aborted) {
-      const nowMs = systemClock.monotonicMs();
+      const nowMs = this.#nowMs();
       const waitMs = Math.max(this.#pacing.waitMs(nowMs), Math.ceil(this.#notBeforeMs - nowMs));
       if (waitMs <= 0) return;
-      await systemTiming.sleep(waitMs, signal);
+      await sleep(waitMs, signal);
     }
   }
 
   /** Gets an iterator for the current position. */
   async #request(signal: AbortSignal): Promise<Result<null, KinesisFailure>> {
-    const { connection, directory } = this.#source;
-    const requestedAtMs = connection.serviceMs() ?? systemClock.nowMs();
+    const { connection, directory, timing } = this.#source;
+    const requestedAtMs = connection.serviceMs() ?? timing.clock.nowMs();
     const command = new GetShardIteratorCommand({
       ...directory.address,
       ShardId: this.shardId,
@@ -176,7 +171,7 @@ class PollingReader implements ShardReader {
       ShardIterator: iterator,
       Limit: recordsLimit,
     });
-    this.#pacing.onCall(systemClock.monotonicMs());
+    this.#pacing.onCall(this.#nowMs());
     const response = await callOnce(
       (sendOptions) => client.send(command, sendOptions),
       attemptTimeoutMs,
@@ -189,7 +184,7 @@ class PollingReader implements ShardReader {
     if (nextIterator === null && childShards.length === 0) return fail(incomplete);
     const records = (response.value.Records ?? []).map(toShardRecord);
     const millisBehindLatest = response.value.MillisBehindLatest ?? 0;
-    const nowMs = systemClock.monotonicMs();
+    const nowMs = this.#nowMs();
     const bytes = countBytes(records);
     const recordsCount = records.length;
     this.#pacing.onResponse({ recordsCount, bytes, recordsLimit, millisBehindLatest }, nowMs);
@@ -219,7 +214,7 @@ class PollingReader implements ShardReader {
     this.#backOff();
     switch (failure.kind) {
       case 'throttled':
-        this.#pacing.onRejected(systemClock.monotonicMs());
+        this.#pacing.onRejected(this.#nowMs());
         return { kind: 'throttled', refusals: this.#failuresInRow, message: failure.message };
       case 'unavailable':
         return isLastAttempt ? { kind: 'failed', failure } : null;
@@ -243,8 +238,12 @@ class PollingReader implements ShardReader {
 
   #backOff(): void {
     this.#failuresInRow += 1;
-    this.#notBeforeMs =
-      systemClock.monotonicMs() + fullJitterMs(this.#failuresInRow, retryDelays, systemRandom);
+    const { random } = this.#source.timing;
+    this.#notBeforeMs = this.#nowMs() + fullJitterMs(this.#failuresInRow, retryDelays, random);
+  }
+
+  #nowMs(): number {
+    return this.#source.timing.clock.monotonicMs();
   }
 }
 

@@ -23,7 +23,6 @@ import {
   deleteRow,
   scanRows,
   updateRow,
-  type Written,
 } from '../rows/row-store.ts';
 import type { RowAddress, RowUpdate } from '../rows/row-update.ts';
 import { decodeLease, isLeaseRow, leaseKeyName } from './codec.ts';
