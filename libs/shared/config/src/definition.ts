@@ -67,10 +67,7 @@ function makeRule(
   keys: readonly string[],
   check: (settings: never) => readonly SettingProblem[],
 ): SettingsRule {
-  return {
-    keys,
-    // parseSettings checks a rule only if all its keys have valid values of their types.
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the types are RuleMaker's
-    check: (values) => check(values as never),
-  };
+  // parseSettings checks a rule only if all its keys have valid values of their types.
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the types are RuleMaker's
+  return { keys, check: (values) => check(values as never) };
 }

@@ -1,5 +1,5 @@
 /** The first step of an app: reads the settings, prints the help, or exits with an error. */
-import { fail, ok, type Result } from '@windlass/base';
+import { fail, formatCount, ok, type Result } from '@windlass/base';
 import type { SettingProblem, SettingsDefinition } from './definition.ts';
 import { type Environment, findSecretFiles, parseSettings } from './parse.ts';
 import { secretFiles } from './rotation.ts';
@@ -57,6 +57,6 @@ export function loadSettings<const Map extends AnySettings>(
 
 function formatProblems(app: string, problems: readonly SettingProblem[]): string {
   const lines = problems.map(({ env, message }) => `  ${env} ${message}`);
-  const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
+  const count = formatCount(problems.length, 'problem');
   return `${app} can't start: ${count} with its settings\n${lines.join('\n')}\nSee ${app} --help.\n`;
 }

@@ -80,14 +80,14 @@ type NumberOptions = Common & Presence<number> & { readonly min?: number; readon
 function integer<const Options extends NumberOptions>(
   options: Options,
 ): Setting<ValueType<number, Options>> {
-  return wholeNumber(options, 'whole number', '');
+  return buildNumber(options, 'number');
 }
 
 /** Milliseconds. Accepts `1500`, `1500ms`, `90s`, `5m` and `2h`. */
 function durationMs<const Options extends NumberOptions>(
   options: Options,
 ): Setting<ValueType<number, Options>> {
-  return wholeNumber({ min: 0, ...options }, 'duration', ' ms');
+  return buildNumber({ min: 0, ...options }, 'duration');
 }
 
 function boolean<const Options extends Common & Presence<boolean>>(
@@ -214,26 +214,25 @@ function build<Value, Options extends Common & Presence<Value>>(
   return built as Setting<ValueType<Value, Options>>;
 }
 
-function wholeNumber<Options extends NumberOptions>(
+function buildNumber<Options extends NumberOptions>(
   options: Options,
-  name: string,
-  unit: '' | ' ms',
+  form: 'number' | 'duration',
 ): Setting<ValueType<number, Options>> {
   const min = options.min ?? Number.MIN_SAFE_INTEGER;
   const max = options.max ?? Number.MAX_SAFE_INTEGER;
-  const range = formatRange(options.min, options.max, unit);
-  const show = (value: number) => (unit === ' ms' ? formatDurationSetting(value) : String(value));
-  const form = unit === ' ms' ? 'duration' : 'number';
+  const isDuration = form === 'duration';
+  const name = isDuration ? 'duration' : 'whole number';
+  const show = isDuration ? formatDurationSetting : String;
+  const range = formatRange(options, show);
   return build<number, Options>(options, form, `${name}${range}`, false, show, (text) => {
-    const value = unit === ' ms' ? readDurationMs(text) : readWholeNumber(text);
+    const value = isDuration ? readDurationMs(text) : readWholeNumber(text);
     if (value !== null && value >= min && value <= max) return ok(value);
-    const forms = unit === ' ms' ? ' (such as 1500ms, 90s, 5m or 2h)' : '';
+    const forms = isDuration ? ' (such as 1500ms, 90s, 5m or 2h)' : '';
     return fail(`must be a ${name}${range}${forms}, not ${quote(text)}`);
   });
 }
 
-function formatRange(min: number | undefined, max: number | undefined, unit: '' | ' ms'): string {
-  const show = (value: number) => (unit === ' ms' ? formatDurationSetting(value) : String(value));
+function formatRange({ min, max }: NumberOptions, show: (value: number) => string): string {
   if (min !== undefined && max !== undefined) return ` from ${show(min)} to ${show(max)}`;
   if (min !== undefined) return ` of at least ${show(min)}`;
   return max === undefined ? '' : ` of at most ${show(max)}`;

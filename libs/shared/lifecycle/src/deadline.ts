@@ -18,10 +18,8 @@ export async function withDeadline<Value>(
   const controller = new AbortController();
   const started = typeof work === 'function' ? work(controller.signal) : work;
   return raceDeadline(started, deadlineMs, () => {
-    const error = new WindlassError(
-      'deadline',
-      `${what} timed out after ${formatDuration(deadlineMs)}`,
-    );
+    const detail = `${what} timed out after ${formatDuration(deadlineMs)}`;
+    const error = new WindlassError('deadline', detail);
     controller.abort(error);
     throw error;
   });

@@ -65,7 +65,7 @@ function computeAllocation(view: PlanView, policy: PlanPolicy): Allocation {
   const candidates = listCandidates(view);
   const known = new Set(candidates.map(({ workerId }) => workerId));
   const held = new Map<string, number>();
-  const movable = new Map<string, LeaseView[]>();
+  const notMoving: LeaseView[] = [];
   const free: LeaseView[] = [];
   const orphaned: Move[] = [];
   let underWay = 0;
@@ -80,8 +80,9 @@ function computeAllocation(view: PlanView, policy: PlanPolicy): Allocation {
     held.set(holder, (held.get(holder) ?? 0) + 1);
     if (isOrphaned) orphaned.push({ leaseKey, from: owner, to: holder, reason: 'expired' });
     if (nextOwner !== null) underWay += 1;
-    else getMovable(owner).push(lease);
+    else notMoving.push(lease);
   }
+  const movable = Map.groupBy(notMoving, ({ owner }) => owner);
   const members = candidates.map((worker) => ({
     workerId: worker.workerId,
     held: held.get(worker.workerId) ?? 0,
@@ -103,12 +104,6 @@ function computeAllocation(view: PlanView, policy: PlanPolicy): Allocation {
     movable: movable.get(worker.workerId) ?? [],
   }));
   return { leases: view.leases, slots, free, orphaned, underWay, capacity };
-
-  function getMovable(owner: string): LeaseView[] {
-    const leases = movable.get(owner) ?? [];
-    movable.set(owner, leases);
-    return leases;
-  }
 }
 
 type Waiting = { readonly lease: LeaseView; readonly reason: MoveReason };

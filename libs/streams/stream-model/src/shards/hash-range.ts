@@ -34,7 +34,7 @@ export function coversHashRange(shards: readonly Shard[]): Result<null, Coverage
 export function covers(shards: readonly Shard[], whole: HashRange): Result<null, CoverageProblem> {
   const ranges = shards
     .map((shard): NamedRange => ({ shardId: shard.shardId, ...toHashRange(shard) }))
-    .toSorted((left, right) => compareBigints(left.start, right.start));
+    .toSorted((left, right) => Number(left.start - right.start));
   let next = whole.start;
   let before: NamedRange | null = null;
   for (const range of ranges) {
@@ -92,9 +92,4 @@ function hole(
 function beyond(hashKey: bigint, last: NamedRange | null): CoverageProblem {
   const message = `${last?.shardId ?? 'a shard'} has hash keys from ${hashKey}, beyond the range`;
   return { kind: 'bad-range', hashKey: String(hashKey), message };
-}
-
-function compareBigints(left: bigint, right: bigint): number {
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
 }
