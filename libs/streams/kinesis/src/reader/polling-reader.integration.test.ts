@@ -163,9 +163,9 @@ describe('reading', () => {
       expect(read).toMatchObject({ kind: 'records', records: [], isEnd: true });
       if (read.kind === 'records') children.push(...read.childShards.map((each) => each.shardId));
     }
-    const open = must(
-      await directory.listShards({ ...wait, filter: { kind: 'at-latest' } }),
-    ).filter(({ endingSequenceNumber }) => endingSequenceNumber === null);
+    const open = must(await directory.listShards(wait)).filter(
+      ({ endingSequenceNumber }) => endingSequenceNumber === null,
+    );
     expect([...new Set(children)].toSorted()).toEqual(open.map(({ shardId }) => shardId));
   });
 });
