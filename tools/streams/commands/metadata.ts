@@ -1,7 +1,7 @@
 /** `make metadata`: prints the rows of the metadata table. FORMAT=json prints a JSON list. */
 import { metadataLines, metadataRows } from '../fleet/render.ts';
 import { runWithFleet } from './open.ts';
-import { print, runScript } from './print.ts';
+import { print } from './print.ts';
 
 await runWithFleet(async (fleet) => {
   const metadata = await fleet.metadata();

@@ -5,7 +5,7 @@ import { readLag, readPods } from '../fleet/read-fleet.ts';
 import { type FleetSeen, fleetLines, leaseCounts } from '../fleet/render.ts';
 import type { Fleet } from '../fleet/scenarios.ts';
 import { runWithFleet } from './open.ts';
-import { print, runScript } from './print.ts';
+import { print } from './print.ts';
 
 const pollMs = 1_000;
 /** Ages and lag are shown this often, even if nothing else changes. */

@@ -2,7 +2,7 @@
 import { scaleShards, scaleWorkers, scenarios, untilSettled } from '../fleet/scenarios.ts';
 import { change } from './change.ts';
 import { runWithFleet } from './open.ts';
-import { print, runScript } from './print.ts';
+import { print } from './print.ts';
 
 const start = scenarios[0];
 

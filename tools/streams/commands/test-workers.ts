@@ -2,7 +2,6 @@
 import { computeTarget } from '../fleet/scenarios.ts';
 import { change } from './change.ts';
 import { runWithFleet } from './open.ts';
-import { runScript } from './print.ts';
 
 await runWithFleet(async (fleet) => {
   const { count } = fleet.settings;

@@ -13,7 +13,7 @@ import { type Fleet, scaleShards, scaleWorkers, untilAgreed } from '../fleet/sce
 import { produce } from '../producer/produce.ts';
 import { recordNames } from '../producer/produced-records.ts';
 import { runWithFleet } from './open.ts';
-import { print, runScript, seconds } from './print.ts';
+import { print, seconds } from './print.ts';
 
 /** 80 / 1 also gives 80, and is easier for the stand-in for Kinesis than 300 / 3. */
 const steps = [

@@ -12,13 +12,7 @@ import { type StreamServers, standInAws } from '@windlass/testkit/streams';
 import { seconds } from '../commands/print.ts';
 import { produce } from '../producer/produce.ts';
 import { recordNames } from '../producer/produced-records.ts';
-import {
-  compareDeliveries,
-  type DeliveryGap,
-  findDeliveryGaps,
-  lostMarks,
-  type TableRows,
-} from './checks.ts';
+import { compareDeliveries, findDeliveryGaps, lostMarks, type TableRows } from './checks.ts';
 import { collectDeliveries, type Deliveries } from './deliveries.ts';
 import {
   type KclVersion,

@@ -6,13 +6,7 @@
  */
 import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  type BackoffPolicy,
-  backoffDelayMs,
-  pause,
-  type Random,
-  systemRandom,
-} from '@windlass/base';
+import { type BackoffPolicy, backoffDelayMs, pause, systemRandom } from '@windlass/base';
 import type { ConsumerRow } from '@windlass/tool-stack';
 import { type ConsumerProcess, isConsumerReady, startConsumer } from './consumer-process.ts';
 import { type PodSeen, planProcesses } from './plan.ts';

@@ -5,7 +5,7 @@
 import { mkdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname } from 'node:path';
-import { getErrorMessage, pause, required, systemRandom } from '@windlass/base';
+import { getErrorMessage, pause, required } from '@windlass/base';
 import { loadSettings } from '@windlass/config';
 import { connectKinesis, streamDirectory } from '@windlass/kinesis';
 import { createStream } from '@windlass/kinesis/testing';

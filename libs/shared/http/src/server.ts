@@ -14,8 +14,7 @@ import {
 } from '@fastify/fast-json-stringify-compiler';
 import { assert } from '@windlass/base';
 import { problemMediaType, toProblem, WindlassError } from '@windlass/errors';
-import type { Health } from '@windlass/lifecycle';
-import type { Log, Metrics } from '@windlass/telemetry';
+import type { Log } from '@windlass/telemetry';
 import {
   type FastifyInstance,
   type FastifyReply,

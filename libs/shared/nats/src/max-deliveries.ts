@@ -4,7 +4,7 @@
  * reads the advisories, stores a dead letter, and removes the message.
  */
 import { fail, ok, type Result } from '@windlass/base';
-import type { JetStreamManager, StoredMsg } from 'nats';
+import type { StoredMsg } from 'nats';
 import { toApiFailure } from './api-failure.ts';
 import type { Bus } from './connection/bus.ts';
 import { type Consumption, consume } from './consume/consume.ts';

@@ -1,5 +1,5 @@
 /** Stores data that is too large for a message as objects, which the server splits into chunks. */
-import { fail, ok, type Result } from '@windlass/base';
+import type { Result } from '@windlass/base';
 import { nanos, StorageType } from 'nats';
 import { type ApiFailure, catchApiFailure, toApiFailure } from './api-failure.ts';
 import { type Bus, requireClients } from './connection/bus.ts';

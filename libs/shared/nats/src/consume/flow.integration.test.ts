@@ -2,8 +2,7 @@
 
 import { eventually } from '@windlass/testkit';
 import { describe, expect, it } from 'vitest';
-import type { ReceivedMessage } from '../message.ts';
-import { StreamKind, streamName, subjects } from '../names.ts';
+import { subjects } from '../names.ts';
 import { publish } from '../publish/publish.ts';
 import { workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';

@@ -1,17 +1,7 @@
 import { eventually } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { StreamKind, streamName } from '../names.ts';
-import { workerStreams } from '../streams/definitions.ts';
-import { ensureStreams } from '../streams/ensure.ts';
-import {
-  consumeRevisions,
-  getManager,
-  openBus,
-  ownNats,
-  ownStack,
-  publishMany,
-  wake,
-} from '../testing/harness.ts';
+import { consumeRevisions, getManager, ownStack, publishMany, wake } from '../testing/harness.ts';
 
 it('stops without waiting for the server during an outage, which then delivers unfinished messages again', async () => {
   const { server, bus, prefix } = await ownStack();

@@ -2,7 +2,6 @@
 
 import { eventually } from '@windlass/testkit';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { StreamKind, streamName } from '../names.ts';
 import { workerStreams } from '../streams/definitions.ts';
 import { ensureStreams } from '../streams/ensure.ts';
 import {

@@ -1,11 +1,8 @@
 import { runWithTraceparent } from '@windlass/telemetry';
 import { describe, expect, it } from 'vitest';
 import { StreamKind, streamName } from '../names.ts';
-import { workerStreams } from '../streams/definitions.ts';
-import { ensureStreams } from '../streams/ensure.ts';
 import {
   openBus,
-  ownNats,
   ownStack,
   publishMany,
   streamState,

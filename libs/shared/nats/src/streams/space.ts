@@ -2,9 +2,9 @@
  * The space of a stream with the retention `limits`: how much is left, and how to free the space of
  * messages that all consumers have read.
  */
-import { fail, ok, type Result } from '@windlass/base';
+import type { Result } from '@windlass/base';
 import type { ConsumerInfo, JetStreamManager, StreamInfo } from 'nats';
-import { type ApiFailure, catchApiFailure, toApiFailure } from '../api-failure.ts';
+import { type ApiFailure, catchApiFailure } from '../api-failure.ts';
 import { type Bus, requireClients } from '../connection/bus.ts';
 import { computeAckFloor, isDurable } from './ack-floor.ts';
 

@@ -1,5 +1,4 @@
 /** Shared by the integration tests here: buses and servers that are closed after the test. */
-import { create } from '@bufbuild/protobuf';
 import { required } from '@windlass/base';
 import { RevisionWakeSchema } from '@windlass/proto/deployment/v1';
 import { createLog, createMetrics, type Metrics } from '@windlass/telemetry';

@@ -8,19 +8,11 @@ import {
   type ShardFilter,
   type StreamDescriptionSummary,
 } from '@aws-sdk/client-kinesis';
-import {
-  assert,
-  fail,
-  formatDuration,
-  ok,
-  type Result,
-  required,
-  unreachable,
-} from '@windlass/base';
+import { assert, fail, formatDuration, ok, type Result, required } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
-import { callsUntil, callWithRetries, describeTimeout, type Send } from '../calls/call.ts';
+import { callsUntil, describeTimeout } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
-import { systemTiming, type Timing } from '../calls/timing.ts';
+import { systemTiming } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import { getStreamName, type StreamAddress, streamAddress } from './stream-address.ts';
 import type { StreamDirectory, StreamStatus, StreamSummary, WaitOptions } from './types.ts';

@@ -2,7 +2,7 @@
  * Finds closed shards in the list of shards, in case a subscription doesn't report the end of its
  * shard. All readers of a source share one list, so many idle shards cause no more calls than one.
  */
-import { type Clock, systemClock } from '@windlass/base';
+import { systemClock } from '@windlass/base';
 import type { Shard } from '@windlass/stream-model';
 import type { StreamDirectory } from '../directory/types.ts';
 import { findChildShards } from '../reader/missing-shard.ts';

@@ -15,7 +15,7 @@ import type { SubscribeToShardEvent } from '@aws-sdk/client-kinesis';
 import { systemClock, systemRandom } from '@windlass/base';
 import { callOnce } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
-import { systemTiming, type Timing } from '../calls/timing.ts';
+import { systemTiming } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 import { checkMissingShard } from '../reader/missing-shard.ts';

@@ -10,9 +10,9 @@ import {
   RegisterStreamConsumerCommand,
 } from '@aws-sdk/client-kinesis';
 import { fail, formatDuration, ok, type Result, required } from '@windlass/base';
-import { callsUntil, callWithRetries, type Send } from '../calls/call.ts';
+import { callsUntil } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
-import { systemTiming, type Timing } from '../calls/timing.ts';
+import { systemTiming } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 

@@ -5,9 +5,8 @@ import {
   UpdateShardCountCommand,
 } from '@aws-sdk/client-kinesis';
 import { assert, fail, type Result } from '@windlass/base';
-import { callsUntil, callWithRetries, type Send } from '../calls/call.ts';
+import { callsUntil, type Send } from '../calls/call.ts';
 import type { KinesisFailure } from '../calls/failure.ts';
-import { systemTiming } from '../calls/timing.ts';
 import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory, StreamSummary, WaitOptions } from '../directory/types.ts';
 import { reshardSteps } from './reshard-steps.ts';

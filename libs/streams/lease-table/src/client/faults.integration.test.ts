@@ -1,12 +1,7 @@
 /** Lost responses, throttling and rejected calls between the client and a real dynalite. */
 import type { UpdateItemInput } from '@aws-sdk/client-dynamodb';
-import {
-  type Fault,
-  type FaultProxy,
-  startFaultProxy,
-} from '@windlass/kinesis/testing/fault-proxy';
-import type { Lease, NewLease, ShardEndPlan } from '@windlass/stream-model';
-import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { type Fault, startFaultProxy } from '@windlass/kinesis/testing/fault-proxy';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type LeaseTable, openLeaseTable } from '../lease/lease-table.ts';
 import { ensureTable } from '../tables/ensure-table.ts';
 import { leaseTableSchema } from '../tables/schemas.ts';
@@ -22,7 +17,7 @@ import {
 } from '../testing/harness.ts';
 import { kclWriter } from '../testing/kcl-writer.ts';
 import type { CallReport } from './calls.ts';
-import { connectDynamodb, type Dynamodb, type DynamodbOptions } from './dynamodb.ts';
+import { connectDynamodb, type DynamodbOptions } from './dynamodb.ts';
 
 const server = testServer();
 const lost: Fault = { kind: 'lose-response' };

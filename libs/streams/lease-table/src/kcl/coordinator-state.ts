@@ -1,7 +1,6 @@
 /** Rows of KCL's coordinators: the leader lock, and the version of KCL. */
 
 import type { LeaderLock } from '@windlass/stream-model';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure } from '../client/failures.ts';
 import type { RowProblem } from '../rows/attributes.ts';

@@ -5,7 +5,6 @@
  * check the layout from time to time.
  */
 import { DescribeTableCommand } from '@aws-sdk/client-dynamodb';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure } from '../client/failures.ts';
 import { leaseKeyName } from '../lease/codec.ts';

@@ -1,12 +1,10 @@
 /** Takes, renews and releases KCL's leader lock in one table, like KCL's own leader. */
 import { randomUUID } from 'node:crypto';
-import { WindlassError } from '@windlass/errors';
 import type { LeaderLock } from '@windlass/stream-model';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
-import { describeRowProblem, ofText, unwrapDecoded } from '../rows/attributes.ts';
+import { ofText, unwrapDecoded } from '../rows/attributes.ts';
 import {
   type Conflict,
   decodeConflict,

@@ -1,11 +1,10 @@
 /** KCL's rows of workers. Our workers write them, too, to show KCL's leader that they are alive. */
 import { assert } from '@windlass/base';
 import type { WorkerMetrics } from '@windlass/stream-model';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
-import { ofInteger, ofText, type RowProblem } from '../rows/attributes.ts';
+import { ofText, type RowProblem } from '../rows/attributes.ts';
 import {
   type DeletedRow,
   deleteRow,
@@ -13,7 +12,7 @@ import {
   updateRow,
   type WrittenRow,
 } from '../rows/row-store.ts';
-import { type Condition, equalNumber } from '../rows/row-update.ts';
+import { equalNumber } from '../rows/row-update.ts';
 import type { KclLayout, KclLocation } from './layout.ts';
 import {
   decodeWorkerMetrics,

@@ -1,5 +1,5 @@
 /** Races for leases, with a real dynalite: at most one accepted owner per lease and counter. */
-import type { Lease, NewLease, ShardEndPlan } from '@windlass/stream-model';
+import type { Lease } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
 import {
   done,

@@ -3,7 +3,6 @@
  * new lease, or a conflict with the current lease.
  */
 import { assert } from '@windlass/base';
-import { WindlassError } from '@windlass/errors';
 import {
   type Checkpoint,
   type Lease,
@@ -12,10 +11,9 @@ import {
   type ShardStats,
   shardEnd,
 } from '@windlass/stream-model';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
-import { describeRowProblem, type RowProblem, unwrapDecoded } from '../rows/attributes.ts';
+import { unwrapDecoded } from '../rows/attributes.ts';
 import {
   type Conflict,
   decodeConflict,

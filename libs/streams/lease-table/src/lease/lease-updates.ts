@@ -14,13 +14,7 @@ import {
   unownedLease,
 } from '@windlass/stream-model';
 import { ofInteger, ofText, ofTexts } from '../rows/attributes.ts';
-import {
-  type Condition,
-  equalNumber,
-  equalOrAbsent,
-  equalText,
-  type RowUpdate,
-} from '../rows/row-update.ts';
+import { type Condition, equalNumber, equalText, type RowUpdate } from '../rows/row-update.ts';
 import {
   encodeCheckpoint,
   encodeLease,

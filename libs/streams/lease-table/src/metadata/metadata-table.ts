@@ -1,17 +1,8 @@
 /** The metadata table: the coordinator row with its conditional writes, and the worker rows. */
-import { type Result } from '@windlass/base';
-import { WindlassError } from '@windlass/errors';
 import type { CoordinatorRow, FleetCounts, WorkerRow } from '@windlass/stream-model';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
-import {
-  describeRowProblem,
-  ofInteger,
-  ofText,
-  type RowProblem,
-  unwrapDecoded,
-} from '../rows/attributes.ts';
+import { type RowProblem, unwrapDecoded } from '../rows/attributes.ts';
 import {
   type Conflict,
   decodeConflict,

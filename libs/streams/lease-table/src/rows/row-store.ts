@@ -5,9 +5,8 @@ import {
   ScanCommand,
   UpdateItemCommand,
 } from '@aws-sdk/client-dynamodb';
-import { required, unreachable } from '@windlass/base';
+import { required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { pagesMax } from '../client/limits.ts';

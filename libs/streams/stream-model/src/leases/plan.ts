@@ -17,7 +17,7 @@
  * notice it later than others (convergence.long.test.ts). As few leases as possible move: unread
  * leases, those of workers that must give up all their leases, and those above a worker's share.
  */
-import { compareText, required } from '@windlass/base';
+import { compareText } from '@windlass/base';
 import { pickLeasesToReturn, planSwap, settledLoads } from './hot-shards.ts';
 import { recommendedReplicas } from './maximum.ts';
 import { computeQuotas } from './quotas.ts';
