@@ -30,7 +30,7 @@ export type Worker = {
 
 function toWorker(line: Line, { exited, kill, name, stop }: ServerProcess): Worker {
   let isRunning = true;
-  void exited.then(() => {
+  void exited.finally(() => {
     isRunning = false;
   });
   return {

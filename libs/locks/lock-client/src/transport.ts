@@ -18,7 +18,6 @@ import {
   status,
   type VerifyOptions,
 } from '@grpc/grpc-js';
-import { getErrorMessage } from '@windlass/base';
 import { decodeSessionResponse, encodeSessionRequest } from '@windlass/lock-wire';
 import { StatusSchema } from '@windlass/proto/google/rpc';
 import { LockErrorSchema } from '@windlass/proto/lock/v1';
@@ -276,7 +275,7 @@ const brokenEnd: StreamEnd = {
 /** Extracts the reason from the error of a call. */
 export function toCallFailure(error: unknown): CallFailure {
   if (!isServiceError(error)) {
-    const message = getErrorMessage(error);
+    const message = error instanceof Error ? error.message : String(error);
     return { code: null, status: status.UNKNOWN, message, leaderAddress: '', cause: error };
   }
   const detail = findLockErrorDetail(error.metadata);

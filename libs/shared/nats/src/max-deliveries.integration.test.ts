@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { publishDeadLetter, toDeadLetter } from './dead-letters.ts';
 import { watchMaxDeliveries } from './max-deliveries.ts';
 import { decodeMessage, type ReceivedMessage } from './message.ts';
-import { StreamKind, streamName } from './names.ts';
+import { type StreamKind, streamName } from './names.ts';
 import { publish } from './publish/publish.ts';
 import {
   afterTest,

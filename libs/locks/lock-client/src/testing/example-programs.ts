@@ -9,7 +9,6 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rename, rm, stat } from 'node:fs
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { getErrorMessage } from '@windlass/base';
 import { cacheDir, locateServers } from '@windlass/testkit';
 
 /** On two free cores, gRPC takes a minute to compile. Packages are downloaded, too. */
@@ -151,7 +150,7 @@ async function fetchTool(
   try {
     await execute(command, args, folder, env);
   } catch (error) {
-    const reason = getErrorMessage(error);
+    const reason = error instanceof Error ? error.message : String(error);
     throw new ToolsMissingError(`${command} ${args[0] ?? ''}: ${reason.slice(0, 500)}`, {
       cause: error,
     });

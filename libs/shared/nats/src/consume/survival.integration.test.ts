@@ -15,7 +15,6 @@ import {
   streamState,
   testPrefix,
   testStack,
-  wake,
   wakes,
 } from '../testing/harness.ts';
 import type { Verdict } from './verdict.ts';

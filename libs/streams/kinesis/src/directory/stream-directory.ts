@@ -5,7 +5,6 @@ import {
   ListShardsCommand,
   type ListShardsCommandInput,
   type Shard as SdkShard,
-  type ShardFilter,
   type StreamDescriptionSummary,
 } from '@aws-sdk/client-kinesis';
 import { assert, fail, formatDuration, ok, type Result, required } from '@windlass/base';
