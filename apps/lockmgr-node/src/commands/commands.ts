@@ -2,7 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { status } from '@grpc/grpc-js';
-import { decodeText, escapeControls, systemClock } from '@windlass/base';
+import { decodeText, escapeControls, getErrorMessage, systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { GrpcError } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
@@ -62,7 +62,7 @@ async function backup(
     );
     return 0;
   } catch (error) {
-    print(`backup failed: ${error instanceof Error ? error.message : String(error)}`);
+    print(`backup failed: ${getErrorMessage(error)}`);
     if (!(error instanceof GrpcError)) return ExitCode.Failure;
     return permanentStatuses.includes(error.code) ? ExitCode.Rejected : ExitCode.TryAgain;
   }
@@ -118,9 +118,7 @@ async function replace(file: string | null, settings: LockmgrSettings): Promise<
 with ${locks} locks.`);
     return 0;
   } catch (error) {
-    print(
-      `recovery failed, nothing was changed: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    print(`recovery failed, nothing was changed: ${getErrorMessage(error)}`);
     return error instanceof GrpcError ? ExitCode.TryAgain : ExitCode.Failure;
   }
 }

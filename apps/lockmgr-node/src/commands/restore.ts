@@ -8,7 +8,7 @@
 import { createReadStream } from 'node:fs';
 import { mkdtemp, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { fail, ok, type Result } from '@windlass/base';
+import { fail, getErrorMessage, ok, type Result } from '@windlass/base';
 import type { LockMachine } from '@windlass/lock-machine';
 import type { SnapshotDescription } from '@windlass/raft';
 import { type Identity, openWal, systemFiles } from '@windlass/wal';
@@ -70,7 +70,7 @@ export async function restoreBackup(deps: RestoreDeps): Promise<Result<Restored,
   try {
     machine = await readBackup(file === '-' ? process.stdin : createReadStream(file));
   } catch (error) {
-    return fail(`${file}: ${error instanceof Error ? error.message : String(error)}`);
+    return fail(`${file}: ${getErrorMessage(error)}`);
   }
   const tokenBefore = machine.counts().lastToken;
   const nodeId = newId();

@@ -7,6 +7,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf';
 import type { ServiceDefinition } from '@grpc/grpc-js';
+import { getErrorMessage } from '@windlass/base';
 
 /**
  * Replaces a message that can't be decoded. The server then rejects the call; see
@@ -64,7 +65,7 @@ export function tryDecode(read: () => unknown): unknown {
     return read();
   } catch (error) {
     // grpc-js would return INTERNAL, although the client has made the mistake.
-    return new MalformedMessage(error instanceof Error ? error.message : String(error));
+    return new MalformedMessage(getErrorMessage(error));
   }
 }
 

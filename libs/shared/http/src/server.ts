@@ -14,8 +14,7 @@ import {
 } from '@fastify/fast-json-stringify-compiler';
 import { assert } from '@windlass/base';
 import { problemMediaType, toProblem, WindlassError } from '@windlass/errors';
-import type { Health } from '@windlass/lifecycle';
-import type { Log, Metrics } from '@windlass/telemetry';
+import type { Log } from '@windlass/telemetry';
 import {
   type FastifyInstance,
   type FastifyReply,
@@ -42,14 +41,8 @@ import { checkUnsafeValues } from './request-problems.ts';
 import { securityHeaders } from './security-headers.ts';
 import { createValidatorCompiler, type SchemaOptions, type SharedSchemas } from './validators.ts';
 
-export type HttpServerOptions = {
+export type HttpServerOptions = ProbeOptions & {
   readonly app: string;
-  readonly log: Log;
-  readonly metrics: Metrics;
-  readonly health: Health;
-  /** See ProbeOptions. */
-  readonly info?: ProbeOptions['info'];
-  readonly hasStarted?: ProbeOptions['hasStarted'];
   readonly limits?: Partial<HttpLimits>;
   /** Proxies whose X-Forwarded-* headers are trusted. Default: none. */
   readonly trustProxy?: NonNullable<FastifyServerOptions['trustProxy']>;

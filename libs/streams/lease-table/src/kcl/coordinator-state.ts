@@ -1,7 +1,6 @@
 /** Rows of KCL's coordinators: the leader lock, and the version of KCL. */
 
 import type { LeaderLock } from '@windlass/stream-model';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure } from '../client/failures.ts';
 import type { RowProblem } from '../rows/attributes.ts';
@@ -27,9 +26,8 @@ export type CoordinatorState =
 export async function scanCoordinatorState(
   dynamodb: Dynamodb,
   location: KclLocation,
-  options?: CallOptions,
 ): Promise<CoordinatorState> {
-  const result = await scanRows(dynamodb, 'scan-coordinator-state', location, options);
+  const result = await scanRows(dynamodb, 'scan-coordinator-state', location);
   if (result.kind !== 'read') return result;
   const problems: RowProblem[] = [];
   let leader: LeaderLock | null = null;

@@ -57,7 +57,7 @@ export async function ensureTable(
     options.signal === undefined ? deadline : AbortSignal.any([options.signal, deadline]);
   let created = false;
   while (!signal.aborted) {
-    const seen = await describe(dynamodb, schema.tableName, { signal });
+    const seen = await describe(dynamodb, schema.tableName, signal);
     const status = seen.kind === 'described' ? seen.description.TableStatus : undefined;
     if (seen.kind === 'described' && isUsable(status)) {
       const keyNames = listKeyNames(seen.description);
@@ -91,13 +91,13 @@ function isUsable(status: TableStatus | undefined): boolean {
 async function describe(
   dynamodb: Dynamodb,
   tableName: string,
-  options?: CallOptions,
+  signal: AbortSignal,
 ): Promise<{ kind: 'described'; description: TableDescription } | DynamodbFailure> {
   const result = await dynamodb.call(
     { operation: 'describe-table', tableName, access: 'table' },
     (abortSignal) =>
       dynamodb.client.send(new DescribeTableCommand({ TableName: tableName }), { abortSignal }),
-    options,
+    { signal },
   );
   if (result.kind === 'done' && result.output.Table !== undefined) {
     return { kind: 'described', description: result.output.Table };
