@@ -3,10 +3,9 @@
  * calls them in one transaction.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { isUuid } from '@windlass/base';
 import { type DatabaseSpec, OperationType, storageBytes } from '@windlass/database-model';
 import type { Scope } from '@windlass/postgres';
-import { inScope, lockUsers, type Queryable, queryOne, scopeValues } from '@windlass/postgres/sql';
+import { inScope, lockUsers, type Queryable } from '@windlass/postgres/sql';
 import {
   type DatabaseOperation,
   type DatabaseQuota,
@@ -20,8 +19,9 @@ import {
   type QuotaExceeded,
 } from './contract.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
-import { exceededDatabaseQuota } from './quota.ts';
-import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
+import { findExceededQuota } from './quota.ts';
+import { queryDatabase } from './read-databases.ts';
+import { databaseColumns } from './records.ts';
 
 /** A locked database with its operations, oldest first. */
 export type OperationQueue = {
@@ -89,7 +89,7 @@ export async function holdStorage(
   if (moreBytes > 0) {
     await lockUsers(client, [userId]);
     const more = { databases: 0, storageBytes: moreBytes };
-    const exceeded = await exceededDatabaseQuota(client, userId, quota, more);
+    const exceeded = await findExceededQuota(client, userId, quota, more);
     if (exceeded !== null) return exceeded;
   }
   await client.$executeRawUnsafe(holdStatement, id, bytes);
@@ -123,14 +123,8 @@ function isSame(
 }
 
 /** By ID or name, within the scope. Null if there is none, or its data is deleted. */
-export async function lockDatabase(
-  client: Queryable,
-  scope: Scope,
-  target: string,
-): Promise<DatabaseRecord | null> {
-  const id = isUuid(target) ? target : null;
-  const row = await queryOne<DatabaseRow>(client, lockStatement, ...scopeValues(scope), target, id);
-  return row === null ? null : toDatabaseRecord(row);
+export function lockDatabase(client: Queryable, scope: Scope, target: string) {
+  return queryDatabase(client, lockStatement, scope, target);
 }
 
 /** Names are shorter than IDs, so a name can't be the ID of another database. */

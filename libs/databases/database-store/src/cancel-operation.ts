@@ -15,16 +15,8 @@ export async function cancelOperation(
   { userId, role, remoteAddress }: Actor,
 ): Promise<CancelOutcome> {
   if (!isUuid(id)) return { kind: 'not-found' };
-  const row = await queryOne<OperationRow>(
-    postgres.prisma,
-    cancelStatement,
-    ...scopeValues(scope),
-    id,
-    userId,
-    role,
-    remoteAddress,
-    newUuid(),
-  );
+  const values = [...scopeValues(scope), id, userId, role, remoteAddress, newUuid()];
+  const row = await queryOne<OperationRow>(postgres.prisma, cancelStatement, ...values);
   if (row !== null) return { kind: 'accepted', operation: toOperationRecord(row) };
   const operation = await getOperation(postgres, scope, id);
   return operation === null ? { kind: 'not-found' } : { kind: 'too-late', operation };

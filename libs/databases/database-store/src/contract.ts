@@ -17,6 +17,7 @@ import type {
   Reading,
   SpecChange,
 } from '@windlass/database-model';
+import type { Database, Operation } from '@windlass/database-model/diagnosis';
 import type { Actor, Page, PageInput, Scope, WriteContext } from '@windlass/postgres';
 import type { Queryable, RunTransaction } from '@windlass/postgres/sql';
 
@@ -29,33 +30,11 @@ export const DatabaseStatus = {
 } as const;
 export type DatabaseStatus = (typeof DatabaseStatus)[keyof typeof DatabaseStatus];
 
-export type DatabaseRecord = {
+export type DatabaseRecord = Database & {
   readonly id: string;
-  readonly name: string;
-  readonly namespace: string;
   /** Name of its resource in the cluster. Never used for another database. */
   readonly resourceName: string;
-  readonly userId: string;
-  readonly engine: Engine;
-  /** Null until an operator has been found in the cluster. */
-  readonly operator: Operator | null;
-  readonly spec: DatabaseSpec;
-  readonly status: DatabaseStatus;
-  readonly deletionProtection: boolean;
   readonly driftPolicy: DriftPolicy;
-  readonly health: DatabaseHealth;
-  readonly healthReason: string;
-  readonly healthMessage: string;
-  /** When `health` last changed. While `unreadSince` is set, users see that time instead. */
-  readonly healthSince: Date;
-  /** The newest good backup that existed at `backupsReadAt`. */
-  readonly lastBackupAt: Date | null;
-  /** When the reconciler last read the backups. Null: never, so nothing is known about them. */
-  readonly backupsReadAt: Date | null;
-  /** When the schedule was set, or the database was provisioned or resumed. Null without a schedule. */
-  readonly backupScheduleSince: Date | null;
-  /** The time of the last reading, if that is too long ago to know the health. Otherwise null. */
-  readonly unreadSince: Date | null;
   /** Increases with every change, except for readings of the backups. Used in the ETag. */
   readonly version: number;
   readonly createdAt: Date;
@@ -73,8 +52,7 @@ export const OperationStatus = {
   Cancelled: 'cancelled',
   Superseded: 'superseded',
   Deadline: 'deadline',
-} as const satisfies Record<string, FinalStatus | 'queued' | 'running'>;
-export type OperationStatus = (typeof OperationStatus)[keyof typeof OperationStatus];
+} as const satisfies Record<string, Operation['status']>;
 
 /**
  * Progress of an operation. It can be cancelled before `progressing`, and a deletion only while it is
@@ -91,37 +69,19 @@ export const OperationStep = {
 } as const;
 export type OperationStep = (typeof OperationStep)[keyof typeof OperationStep];
 
-export type DatabaseOperation = {
-  readonly id: string;
+export type DatabaseOperation = Omit<Operation, 'canRetry'> & {
   readonly databaseId: string;
   readonly database: string;
   readonly resourceName: string;
   readonly engine: Engine;
   readonly operator: Operator | null;
   readonly userId: string;
-  readonly type: OperationType;
-  readonly change: SpecChange;
   /** Only for deletions: also deletes volumes and credentials. */
   readonly removesData: boolean;
-  readonly origin: OperationOrigin;
-  readonly status: OperationStatus;
   readonly step: OperationStep;
-  /** For users: why it finished, or what it is waiting for. */
-  readonly reason: string;
-  /**
-   * No worker checks it any more, and the next one can start. An overdue operation settles late.
-   */
-  readonly isSettled: boolean;
   readonly isCancelled: boolean;
   /** Failed checks, because the cluster was unreachable or something had changed. */
   readonly failures: number;
-  readonly createdBy: string;
-  readonly createdAt: Date;
-  /** Null while it waits for its turn, or for the cluster to be reachable. */
-  readonly startedAt: Date | null;
-  /** Before the start: when it stops waiting. After the start: when it times out. */
-  readonly deadline: Date;
-  readonly endedAt: Date | null;
 };
 
 export type DatabaseWithOperations = {
@@ -179,7 +139,7 @@ export type OperationContext = AcceptContext & {
   readonly openOperationsMax: number;
 };
 
-type AcceptedOperation = {
+export type AcceptedOperation = {
   /** replayed: the same key was already accepted with the same payload. */
   readonly kind: 'accepted' | 'replayed';
   readonly database: DatabaseRecord;

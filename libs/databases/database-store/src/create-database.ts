@@ -26,7 +26,7 @@ import {
 } from './contract.ts';
 import { findRetry } from './idempotency-keys.ts';
 import { listUnsettled, openOperation } from './open-operation.ts';
-import { exceededDatabaseQuota } from './quota.ts';
+import { findExceededQuota } from './quota.ts';
 import { type DatabaseRow, databaseColumns, toDatabaseRecord } from './records.ts';
 
 /** If another transaction takes the name or key in between, the next attempt finds its row. */
@@ -41,7 +41,7 @@ export async function create(
   client: Queryable,
   input: CreateDatabaseInput,
 ): Promise<CreateDatabaseOutcome> {
-  const { actor, quota, key, payloadHash } = input;
+  const { actor, quota } = input;
   // Waits for any transaction that is taking the name, such as an earlier attempt of this request.
   const found = await queryOne<DatabaseRow>(client, holderStatement, input.name);
   const retry = await findRetry(client, input);
@@ -61,7 +61,7 @@ export async function create(
   await lockUsers(client, [creator]);
   const spec = holder === null ? input.spec : buildReusedSpec(holder.spec, input.requested);
   const bytes = storageBytes(spec);
-  const exceeded = await exceededDatabaseQuota(client, creator, quota, {
+  const exceeded = await findExceededQuota(client, creator, quota, {
     databases: holder === null ? 1 : 0,
     storageBytes: bytes - (holder === null ? 0 : storageBytes(holder.spec)),
   });
@@ -71,19 +71,11 @@ export async function create(
       ? await insert(client, input, bytes)
       : await reuseDatabase(client, holder, spec, bytes, input.deletionProtection);
   const database = toDatabaseRecord(required(row, 'the database that was written'));
-  const operation = await openOperation(client, {
-    database,
-    planned:
-      holder === null
-        ? { type: OperationType.Create, change: {} }
-        : { type: OperationType.Recreate, change: toRequestedChange(spec, input.requested) },
-    origin: 'user',
-    actor,
-    key,
-    payloadHash,
-    deadlineMs: input.deadlineMs,
-    traceparent: input.traceparent,
-  });
+  const planned =
+    holder === null
+      ? { type: OperationType.Create, change: {} }
+      : { type: OperationType.Recreate, change: toRequestedChange(spec, input.requested) };
+  const operation = await openOperation(client, { ...input, database, planned, origin: 'user' });
   return { kind: 'accepted', database, operation };
 }
 

@@ -1,23 +1,17 @@
 /** Idempotency keys of databases: finds the result of an earlier request with the same key. */
 import { isInScope } from '@windlass/postgres';
-import { type Model, type Queryable } from '@windlass/postgres/sql';
+import type { Model, Queryable } from '@windlass/postgres/sql';
 import {
   type AcceptContext,
-  type DatabaseOperation,
+  type AcceptedOperation,
   type DatabaseRecord,
   DatabaseStatus,
   type PutDatabaseOutcome,
 } from './contract.ts';
-import { databaseById, operationById } from './read-databases.ts';
+import { getDatabaseById, getOperationById } from './read-databases.ts';
 import { toOperationRecord, withDatabase } from './records.ts';
 
-type Retry =
-  | {
-      readonly kind: 'replayed';
-      readonly database: DatabaseRecord;
-      readonly operation: DatabaseOperation;
-    }
-  | { readonly kind: 'payload-mismatch' };
+type Retry = AcceptedOperation | { readonly kind: 'payload-mismatch' };
 
 /** Null if the key is new, or there is none. */
 export async function findRetry(
@@ -28,8 +22,8 @@ export async function findRetry(
   const used = await findKey(client, actor.userId, key);
   if (used === null) return null;
   if (used.payloadHash !== payloadHash) return { kind: 'payload-mismatch' };
-  const operation = await operationById(client, used.requestId);
-  const database = await databaseById(client, operation.databaseId);
+  const operation = await getOperationById(client, used.requestId);
+  const database = await getDatabaseById(client, operation.databaseId);
   // A user who has left the team must not read the database with an old key.
   if (!isInScope(scope, database)) return { kind: 'payload-mismatch' };
   return { kind: 'replayed', operation, database };
@@ -44,7 +38,7 @@ export async function findPutRetry(
   const used = await findKey(client, actor.userId, key);
   if (used === null) return null;
   if (used.payloadHash !== payloadHash) return { kind: 'payload-mismatch' };
-  const database = await databaseById(client, used.requestId);
+  const database = await getDatabaseById(client, used.requestId);
   if (!isInScope(scope, database)) return { kind: 'payload-mismatch' };
   if (database.status !== DatabaseStatus.Present) return { kind: 'deleted-since' };
   // The operations of a PUT have the same `createdAt` as its key: the start of their transaction.

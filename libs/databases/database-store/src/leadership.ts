@@ -4,7 +4,7 @@
  * elected.
  */
 import { required } from '@windlass/base';
-import type { DatabaseSpec, Operator, SpecChange } from '@windlass/database-model';
+import type { Operator, SpecChange } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
 import { createBinder, getSqlState, queryOne, toSanitizedJson } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, Leader, PlannedOperation } from './contract.ts';
@@ -69,19 +69,9 @@ export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
   const bound = createBinder(postgres);
   return {
     leader: bound(readLeader),
-    elect: bound((_postgres, instanceId: string, leaseMs: number) =>
-      queryTerm(postgres, electStatement, [instanceId, leaseMs]),
-    ),
-    begin: bound(async (_postgres, instanceId: string, leaseMs: number) =>
-      required(
-        await queryTerm(postgres, beginStatement, [instanceId, leaseMs]),
-        'the row of the leadership',
-      ),
-    ),
-    renew: bound(
-      async (_postgres, term: string, leaseMs: number) =>
-        (await queryTerm(postgres, renewStatement, [term, leaseMs])) !== null,
-    ),
+    elect: bound(elect),
+    begin: bound(begin),
+    renew: bound(renew),
     resign: bound(async ({ prisma }, term: string) => {
       await prisma.reconcilerLeadership.updateMany({
         where: { term: BigInt(term) },
@@ -100,12 +90,19 @@ export function createReconcilerStore(postgres: Postgres): ReconcilerStore {
   };
 }
 
-async function queryTerm(
-  { prisma }: Postgres,
-  statement: string,
-  values: readonly unknown[],
-): Promise<string | null> {
-  return (await queryOne<{ readonly term: string }>(prisma, statement, ...values))?.term ?? null;
+type TermRow = { readonly term: string };
+
+async function elect({ prisma }: Postgres, instanceId: string, leaseMs: number) {
+  return (await queryOne<TermRow>(prisma, electStatement, instanceId, leaseMs))?.term ?? null;
+}
+
+async function begin({ prisma }: Postgres, instanceId: string, leaseMs: number) {
+  const row = await queryOne<TermRow>(prisma, beginStatement, instanceId, leaseMs);
+  return required(row, 'the row of the leadership').term;
+}
+
+async function renew({ prisma }: Postgres, term: string, leaseMs: number) {
+  return (await queryOne(prisma, renewStatement, term, leaseMs)) !== null;
 }
 
 export async function readLeader({ prisma }: Postgres): Promise<Leader> {
@@ -198,16 +195,8 @@ async function adopt(
   change: SpecChange,
   reason: string,
 ): Promise<boolean> {
-  const wish: DatabaseSpec = { ...spec, ...change };
-  const rows = await prisma.$queryRawUnsafe<unknown[]>(
-    adoptStatement,
-    term,
-    id,
-    version,
-    toSanitizedJson(wish),
-    reason,
-  );
-  return rows.length > 0;
+  const values = [term, id, version, toSanitizedJson({ ...spec, ...change }), reason];
+  return (await queryOne(prisma, adoptStatement, ...values)) !== null;
 }
 
 const adoptStatement = `

@@ -27,22 +27,16 @@ export function leaseDatabase(
   return prisma.$transaction(async (client) => {
     type Row = DatabaseRow & Pick<Model.Database, 'leases'> & Pick<DatabaseLease, 'wasCreated'>;
     const row = await queryOne<Row>(client, leaseStatement, resourceName, leaseMs);
-    if (row === null) return busyOrUnknown(client, resourceName);
+    if (row === null) {
+      const left = await queryOne<{ delayMs: number | null }>(client, leftStatement, resourceName);
+      if (left === null) return { kind: 'unknown' };
+      return { kind: 'busy', delayMs: Math.max(0, Math.ceil(left.delayMs ?? 0)) };
+    }
     const operation = await nextOperation(client, row.id);
     const database = toDatabaseRecord(row);
     const lease = { token: String(row.leases), database, operation, wasCreated: row.wasCreated };
     return { kind: 'leased', lease };
   });
-}
-
-async function busyOrUnknown(client: Queryable, resourceName: string): Promise<LeaseOutcome> {
-  const row = await queryOne<{ readonly delayMs: number | null }>(
-    client,
-    leftStatement,
-    resourceName,
-  );
-  if (row === null) return { kind: 'unknown' };
-  return { kind: 'busy', delayMs: Math.max(0, Math.ceil(row.delayMs ?? 0)) };
 }
 
 async function nextOperation(

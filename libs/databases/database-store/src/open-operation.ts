@@ -34,12 +34,8 @@ export type NewOperation = {
 /** If the wake-up message gets lost, the sweeper finds a new operation after this time. */
 const firstCheckMs = 5_000;
 
-export async function openOperation(
-  client: Queryable,
-  { database, planned, origin, actor, ...more }: NewOperation,
-): Promise<DatabaseOperation> {
-  const added = await addOperation(client, { database, planned, origin, actor, ...more });
-  return required(added, 'the operation that was added');
+export async function openOperation(client: Queryable, operation: NewOperation) {
+  return required(await addOperation(client, operation), 'the operation that was added');
 }
 
 /** Null if the term is over, or another operation is open. */

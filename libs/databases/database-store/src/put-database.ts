@@ -18,7 +18,7 @@ import type {
 } from './contract.ts';
 import { create, reuseDatabase } from './create-database.ts';
 import { openOperation } from './open-operation.ts';
-import { databaseById } from './read-databases.ts';
+import { getDatabaseById } from './read-databases.ts';
 import { wasCreated } from './records.ts';
 
 /**
@@ -78,7 +78,7 @@ export async function updateByPut(
     const operation = { database, planned, origin: 'user', key: null, after } as const;
     added.push(await openOperation(tx, { ...context, ...operation }));
   }
-  const changed = await databaseById(tx, database.id);
+  const changed = await getDatabaseById(tx, database.id);
   return { kind: 'accepted', database: changed, earlier: open, added, settings };
 }
 

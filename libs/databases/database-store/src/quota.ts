@@ -3,7 +3,7 @@ import type { Queryable } from '@windlass/postgres/sql';
 import type { DatabaseQuota, QuotaExceeded } from './contract.ts';
 
 /** The quota that this increase would exceed. Null if it fits both. */
-export async function exceededDatabaseQuota(
+export async function findExceededQuota(
   client: Queryable,
   userId: string,
   { databasesMax, storageBytesMax }: DatabaseQuota,

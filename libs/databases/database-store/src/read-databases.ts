@@ -32,32 +32,24 @@ import {
   withDatabase,
 } from './records.ts';
 
-const anyRow = scopeValues({ userId: null });
-
-export async function getDatabase(
-  { prisma }: Postgres,
+/** @param statement gets the scope, then the name as $4 and the ID as $5 */
+export async function queryDatabase(
+  client: Queryable,
+  statement: string,
   scope: Scope,
   target: string,
 ): Promise<DatabaseRecord | null> {
   const id = isUuid(target) ? target : null;
-  const row = await queryOne<DatabaseRow>(
-    prisma,
-    databaseStatement,
-    ...scopeValues(scope),
-    target,
-    id,
-  );
+  const row = await queryOne<DatabaseRow>(client, statement, ...scopeValues(scope), target, id);
   return row === null ? null : toDatabaseRecord(row);
 }
 
-export async function getLastDatabase(
-  { prisma }: Postgres,
-  scope: Scope,
-  target: string,
-): Promise<DatabaseRecord | null> {
-  const id = isUuid(target) ? target : null;
-  const row = await queryOne<DatabaseRow>(prisma, lastStatement, ...scopeValues(scope), target, id);
-  return row === null ? null : toDatabaseRecord(row);
+export function getDatabase({ prisma }: Postgres, scope: Scope, target: string) {
+  return queryDatabase(prisma, databaseStatement, scope, target);
+}
+
+export function getLastDatabase({ prisma }: Postgres, scope: Scope, target: string) {
+  return queryDatabase(prisma, lastStatement, scope, target);
 }
 
 const lastStatement = `
@@ -67,9 +59,9 @@ SELECT ${databaseColumns}
  ORDER BY d.id DESC
  LIMIT 1`;
 
-export async function databaseById(client: Queryable, id: string): Promise<DatabaseRecord> {
-  const row = await queryOne<DatabaseRow>(client, databaseStatement, ...anyRow, '', id);
-  return toDatabaseRecord(required(row, `database ${id}`));
+export async function getDatabaseById(client: Queryable, id: string): Promise<DatabaseRecord> {
+  const database = await queryDatabase(client, databaseStatement, { userId: null }, id);
+  return required(database, `database ${id}`);
 }
 
 const databaseStatement = `
@@ -116,7 +108,7 @@ export async function getOperation(
   return row !== null && isInScope(scope, row.database) ? toOperationRecord(row) : null;
 }
 
-export async function operationById(client: Queryable, id: string): Promise<DatabaseOperation> {
+export async function getOperationById(client: Queryable, id: string): Promise<DatabaseOperation> {
   return toOperationRecord(
     await client.databaseOperation.findUniqueOrThrow({ where: { id }, include: withDatabase }),
   );

@@ -1,6 +1,6 @@
 /** What the API reads to say what is wrong with databases. Nothing here writes. */
 import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, scopeValues } from '@windlass/postgres/sql';
+import { inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, DatabaseWithOperations } from './contract.ts';
 import {
   type DatabaseRow,
@@ -17,10 +17,7 @@ const operationsMax = 100;
 const recent = "now() - $4 * interval '1 millisecond'";
 
 export async function countDatabases({ prisma }: Postgres, scope: Scope): Promise<number> {
-  const [row] = await prisma.$queryRawUnsafe<{ count: number }[]>(
-    countStatement,
-    ...scopeValues(scope),
-  );
+  const row = await queryOne<{ count: number }>(prisma, countStatement, ...scopeValues(scope));
   return row?.count ?? 0;
 }
 
@@ -78,9 +75,8 @@ export async function listRecentOperations(
   limit: number,
 ): Promise<readonly DatabaseOperation[]> {
   const values = [...scopeValues(scope), recentMs, limit];
-  return (await prisma.$queryRawUnsafe<OperationRow[]>(recentStatement, ...values)).map(
-    toOperationRecord,
-  );
+  const rows = await prisma.$queryRawUnsafe<OperationRow[]>(recentStatement, ...values);
+  return rows.map(toOperationRecord);
 }
 
 const recentStatement = `

@@ -2,7 +2,7 @@
 import { required } from '@windlass/base';
 import { storageBytes } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
-import { type Queryable, queryOne, toSanitizedJson, truncateMessage } from '@windlass/postgres/sql';
+import { queryOne, toSanitizedJson, truncateMessage } from '@windlass/postgres/sql';
 import type { DatabaseLease, DatabaseUpdate, OperationProgress } from './contract.ts';
 
 /** @returns null if the lease is lost */
@@ -36,7 +36,8 @@ export function recordAndRelease(
       );
     }
     const bytes = update.status === 'gone' ? 0 : storageBytes(spec);
-    return { canStartNext: await updateQuotaAndCheckQueue(client, lease, bytes) };
+    const queue = await queryOne<{ more: boolean }>(client, queueStatement, database.id, bytes);
+    return { canStartNext: required(queue, 'a leased database').more };
   });
 }
 
@@ -52,24 +53,6 @@ function progressValues(id: string, progress: OperationProgress): readonly unkno
     values.recheckMs,
     values.hasFailed,
   ];
-}
-
-/**
- * Returns whether a queued operation can start. When all operations are settled, only the storage
- * that the database has counts for the quota.
- */
-async function updateQuotaAndCheckQueue(
-  client: Queryable,
-  { database }: DatabaseLease,
-  bytes: number,
-): Promise<boolean> {
-  const row = await queryOne<{ readonly more: boolean }>(
-    client,
-    queueStatement,
-    database.id,
-    bytes,
-  );
-  return required(row, 'a leased database').more;
 }
 
 const readingStatement = `
@@ -119,6 +102,10 @@ SELECT 'database', d.user_id, d.namespace, d.name, w.id, 'operation.changed',
   FROM written w JOIN databases d ON d.id = w.database_id
  WHERE w.changed`;
 
+/**
+ * `more`: a queued operation can start. When all operations are settled, only the storage that the
+ * database has counts for the quota.
+ */
 const queueStatement = `
 WITH open AS MATERIALIZED (
   SELECT bool_or(status = 'queued') AS queued, bool_or(status <> 'queued') AS working

@@ -19,12 +19,8 @@ export async function recordBackups(
     // Anyone can create a backup. Text that PostgreSQL can't store would fail the statement.
     .filter(({ resourceName }) => /^[\w.-]+$/.test(resourceName))
     .map(({ namespace, resourceName, at }) => [`${namespace}/${resourceName}`, at]);
-  await prisma.$executeRawUnsafe(
-    backupsStatement,
-    term,
-    operators,
-    JSON.stringify(Object.fromEntries(times)),
-  );
+  const byResource = JSON.stringify(Object.fromEntries(times));
+  await prisma.$executeRawUnsafe(backupsStatement, term, operators, byResource);
 }
 
 /**

@@ -1,2 +1,3 @@
 /** What is wrong with a database. Read next: diagnose.ts. */
 export { describeOperation, diagnoseDatabase, summarizeDatabases } from './diagnose.ts';
+export type { Database, Operation } from './types.ts';

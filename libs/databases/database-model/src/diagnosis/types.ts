@@ -1,23 +1,36 @@
-/** The fields of the store's records that a diagnosis needs. The store documents them. */
+/** The fields of databases and operations that a diagnosis needs. The store's records add more. */
 import type { FinalStatus } from '../operations/index.ts';
-import type { DatabaseHealth, DatabaseSpec, OperationType, SpecChange } from '../spec/index.ts';
+import type {
+  DatabaseHealth,
+  DatabaseSpec,
+  Engine,
+  OperationType,
+  Operator,
+  SpecChange,
+} from '../spec/index.ts';
 
 export type Database = {
   readonly name: string;
   readonly namespace: string;
   readonly userId: string;
-  readonly engine: string;
-  readonly operator: string | null;
+  readonly engine: Engine;
+  /** Null until an operator has been found in the cluster. */
+  readonly operator: Operator | null;
   readonly spec: DatabaseSpec;
   readonly status: 'present' | 'deleted' | 'gone';
   readonly deletionProtection: boolean;
   readonly health: DatabaseHealth;
   readonly healthReason: string;
   readonly healthMessage: string;
+  /** When `health` last changed. While `unreadSince` is set, users see that time instead. */
   readonly healthSince: Date;
+  /** The newest good backup that existed at `backupsReadAt`. */
   readonly lastBackupAt: Date | null;
+  /** When the reconciler last read the backups. Null: never, so nothing is known about them. */
   readonly backupsReadAt: Date | null;
+  /** When the schedule was set, or the database was provisioned or resumed. Null without a schedule. */
   readonly backupScheduleSince: Date | null;
+  /** The time of the last reading, if that is too long ago to know the health. Otherwise null. */
   readonly unreadSince: Date | null;
 };
 
@@ -27,11 +40,15 @@ export type Operation = {
   readonly change: SpecChange;
   readonly origin: 'user' | 'drift';
   readonly status: FinalStatus | 'queued' | 'running';
+  /** For users: why it finished, or what it is waiting for. */
   readonly reason: string;
+  /** No worker checks it any more, and the next one can start. An overdue operation settles late. */
   readonly isSettled: boolean;
   readonly createdBy: string;
   readonly createdAt: Date;
+  /** Null while it waits for its turn, or for the cluster to be reachable. */
   readonly startedAt: Date | null;
+  /** Before the start: when it stops waiting. After the start: when it times out. */
   readonly deadline: Date;
   readonly endedAt: Date | null;
   /** Whether the API would accept a retry now. */
