@@ -5,11 +5,11 @@
  */
 import { AssertionError } from '@windlass/base';
 import { type Offer, parseVersion } from '../spec/choose-version.ts';
-import { databaseLabels } from '../spec/names.ts';
 import { isAppliedTo, isLarger, isSameValue, OperationType } from '../spec/operations.ts';
 import {
   type ClusterObject,
   DatabaseHealth,
+  type DatabaseIdentity,
   type DatabaseSpec,
   Engine,
   type Manifest,
@@ -24,12 +24,13 @@ import type {
   LiveState,
   PatchOperation,
 } from './driver.ts';
-import { asString, field, findByName } from './fields.ts';
+import { asString, field, findContainer, listField } from './fields.ts';
+import { toManifest, toObjectKind, toResources } from './manifests.ts';
 import { postgresOwnParameters } from './own-parameters.ts';
-import { resources } from './resources.ts';
 import { type Marker, readServerLog } from './server-log.ts';
 
 const group = 'postgresql.cnpg.io';
+const clusters = toObjectKind(group, 'v1', 'Cluster');
 const container = 'postgres';
 const healthyPhase = 'Cluster in healthy state';
 const hibernationName = 'cnpg.io/hibernation';
@@ -48,14 +49,8 @@ const passwordDelayMs = 10_000;
 export const cloudNativePgDriver: Driver = {
   engine: Engine.Postgres,
   operator: Operator.CloudNativePg,
-  resource: { group, version: 'v1', kind: 'Cluster', plural: 'clusters', namespaced: true },
-  catalogue: {
-    group,
-    version: 'v1',
-    kind: 'ClusterImageCatalog',
-    plural: 'clusterimagecatalogs',
-    namespaced: false,
-  },
+  resource: clusters,
+  catalogue: { ...toObjectKind(group, 'v1', 'ClusterImageCatalog'), namespaced: false },
   choosesVersion: true,
   keepData: null,
   ownParameters: [...postgresOwnParameters, markerName],
@@ -86,27 +81,19 @@ export const cloudNativePgDriver: Driver = {
   }),
 };
 
-function toResource(identity: Parameters<Driver['toResource']>[0], spec: DatabaseSpec): Manifest {
-  return {
-    apiVersion: `${group}/v1`,
-    kind: 'Cluster',
-    metadata: {
-      name: identity.resourceName,
-      namespace: identity.namespace,
-      labels: databaseLabels(identity),
-      annotations: { [hibernationName]: hibernation(spec) },
+function toResource(identity: DatabaseIdentity, spec: DatabaseSpec): Manifest {
+  const clusterSpec = {
+    instances: spec.replicas,
+    ...image(spec.version),
+    storage: {
+      size: spec.storage,
+      ...(spec.storageClass === null ? {} : { storageClass: spec.storageClass }),
     },
-    spec: {
-      instances: spec.replicas,
-      ...image(spec.version),
-      storage: {
-        size: spec.storage,
-        ...(spec.storageClass === null ? {} : { storageClass: spec.storageClass }),
-      },
-      resources: resources(spec),
-      postgresql: { parameters: spec.config },
-    },
+    resources: toResources(spec),
+    postgresql: { parameters: spec.config },
   };
+  const annotations = { [hibernationName]: hibernation(spec) };
+  return toManifest(clusters, identity, clusterSpec, { annotations });
 }
 
 function hibernation({ halted }: Pick<DatabaseSpec, 'halted'>): string {
@@ -133,16 +120,14 @@ function getVersion({ spec, status }: ClusterObject): string {
 }
 
 function offers(catalogue: readonly ClusterObject[]): readonly Offer[] {
-  return catalogue.flatMap(({ metadata: { name = '' }, spec }) => {
-    const images = field(spec, 'images');
-    if (!Array.isArray(images)) return [];
-    return images.map((each: unknown) => {
+  return catalogue.flatMap(({ metadata: { name = '' }, spec }) =>
+    listField(spec, 'images').map((each) => {
       const major = asString(field(each, 'major'));
       const tagged = parseVersion(asString(field(each, 'image')));
       const version = tagged?.startsWith(`${major}.`) ? tagged : major;
       return { name: `${major}-${name}`, version, flavour: name };
-    });
-  });
+    }),
+  );
 }
 
 function read(object: ClusterObject): Reading {
@@ -168,22 +153,19 @@ function read(object: ClusterObject): Reading {
 }
 
 function getHealth({ status }: ClusterObject, replicas: number): DatabaseHealth {
-  if (field(condition(status, hibernationName), 'reason') === 'Hibernated') {
+  if (field(findCondition(status, hibernationName), 'reason') === 'Hibernated') {
     return DatabaseHealth.Halted;
   }
   const ready = Number(field(status, 'readyInstances') ?? 0);
   if (ready >= replicas) return DatabaseHealth.Healthy;
   if (ready > 0) return DatabaseHealth.Degraded;
   // Set as soon as an instance has run, and never cleared.
-  const hasRun = field(condition(status, 'Initialized'), 'status') === 'True';
+  const hasRun = field(findCondition(status, 'Initialized'), 'status') === 'True';
   return hasRun ? DatabaseHealth.Unhealthy : DatabaseHealth.Provisioning;
 }
 
-function condition(status: unknown, type: string): unknown {
-  const conditions = field(status, 'conditions');
-  return Array.isArray(conditions)
-    ? conditions.find((each: unknown) => field(each, 'type') === type)
-    : undefined;
+function findCondition(status: unknown, type: string): unknown {
+  return listField(status, 'conditions').find((each) => field(each, 'type') === type);
 }
 
 function make(
@@ -195,7 +177,7 @@ function make(
     case OperationType.Scale:
       return patch('/spec/instances', desired.replicas);
     case OperationType.Resize:
-      return patch('/spec/resources', resources(desired));
+      return patch('/spec/resources', toResources(desired));
     case OperationType.Grow:
       return patch('/spec/storage/size', desired.storage);
     case OperationType.Update:
@@ -314,7 +296,7 @@ function isSettled({ resource: { spec, status }, pods }: LiveState): boolean {
     pods.every(
       (pod) =>
         pod.metadata.deletionTimestamp === undefined &&
-        field(condition(pod.status, 'Ready'), 'status') === 'True',
+        field(findCondition(pod.status, 'Ready'), 'status') === 'True',
     )
   );
 }
@@ -327,7 +309,7 @@ function runsWith(
   switch (type) {
     case OperationType.Resize:
       return pods.every((pod) => {
-        const found = field(findContainer(pod), 'resources');
+        const found = field(findContainer(pod.spec, container), 'resources');
         return (['cpu', 'memory'] as const).every((name) =>
           isSameValue(
             name,
@@ -348,7 +330,7 @@ function runsWith(
       const image = findImage(catalogue, reference) ?? field(spec, 'imageName');
       return (
         (reference === undefined || isNewMajor) &&
-        pods.every((pod) => field(findContainer(pod), 'image') === image)
+        pods.every((pod) => field(findContainer(pod.spec, container), 'image') === image)
       );
     }
     case OperationType.Restart:
@@ -370,11 +352,6 @@ function runsWith(
 /** The image that a reference stands for. Undefined if the catalogue has none. */
 function findImage(catalogue: LiveState['catalogue'], reference: unknown): unknown {
   const found = catalogue.find(({ metadata }) => metadata.name === field(reference, 'name'));
-  const images = field(found?.spec, 'images');
   const isMeant = (image: unknown) => field(image, 'major') === field(reference, 'major');
-  return Array.isArray(images) ? field(images.find(isMeant), 'image') : undefined;
-}
-
-function findContainer({ spec }: ClusterObject): unknown {
-  return findByName(field(spec, 'containers'), container);
+  return field(listField(found?.spec, 'images').find(isMeant), 'image');
 }

@@ -167,13 +167,9 @@ export type ChangeProgress =
   /** The database has rejected the new parameters, for this reason. */
   | { readonly rejection: string };
 
-export type RequestInput = {
+export type RequestInput = Pick<ChangeInput, 'type' | 'change' | 'spec'> & {
   readonly name: string;
   readonly identity: DatabaseIdentity;
-  readonly type: OperationType;
-  /** The fields of the spec that change, with their new values. */
-  readonly change: SpecChange;
-  readonly spec: DatabaseSpec;
   readonly resource: ClusterObject;
   /** Time limit for each step of the operator. */
   readonly timeoutSeconds: number;

@@ -10,10 +10,20 @@ export function field(value: unknown, ...path: readonly string[]): unknown {
   return current;
 }
 
-/** The list item with this name. */
-export function findByName(list: unknown, name: string): unknown {
-  if (!Array.isArray(list)) return undefined;
-  return list.find((item: unknown) => field(item, 'name') === name);
+/** Like `field`, but for a list. Empty for any other value. */
+export function listField(value: unknown, ...path: readonly string[]): readonly unknown[] {
+  const list = field(value, ...path);
+  return Array.isArray(list) ? list : [];
+}
+
+/** The container with this name, in the spec of a pod. */
+export function findContainer(podSpec: unknown, name: string): unknown {
+  return listField(podSpec, 'containers').find((each) => field(each, 'name') === name);
+}
+
+/** The message of the newest condition, which is the last one in the list. */
+export function getLastMessage(status: unknown): string {
+  return asString(field(listField(status, 'conditions').at(-1), 'message'));
 }
 
 /** A string or number as a string; empty for any other value. */

@@ -13,4 +13,4 @@ export type {
   SecretReference,
 } from './driver.ts';
 export { kubeStashKinds } from './kubestash.ts';
-export { drivers, getDriver, getRequestDriver } from './registry.ts';
+export { drivers, findDrivers, getDriver, getRequestDriver } from './registry.ts';

@@ -7,7 +7,6 @@
  */
 import { AssertionError, unreachable } from '@windlass/base';
 import type { Offer } from '../spec/choose-version.ts';
-import { databaseLabels } from '../spec/names.ts';
 import { isCreation, OperationType, type SpecChange } from '../spec/operations.ts';
 import {
   type ClusterObject,
@@ -21,9 +20,9 @@ import {
   RequestPhase,
 } from '../spec/types.ts';
 import type { ChangeInput, ChangeProgress, Driver, LiveState, RequestInput } from './driver.ts';
-import { asString, field, findByName } from './fields.ts';
+import { asString, field, findContainer, getLastMessage, listField } from './fields.ts';
 import { kubeStashBackups } from './kubestash.ts';
-import { resources } from './resources.ts';
+import { toManifest, toObjectKind, toOwnerReferences, toResources } from './manifests.ts';
 
 type KubeDbEngine = {
   readonly engine: Engine;
@@ -53,16 +52,11 @@ type KubeDbEngine = {
 
 const keepingPolicy = 'Halt';
 
-const resourceGroup = 'kubedb.com';
-const requestGroup = 'ops.kubedb.com';
-const catalogueGroup = 'catalog.kubedb.com';
-
 export function kubeDbDriver(engine: KubeDbEngine): Driver {
   const { kind, plural } = engine;
-  const resource = objectKind(resourceGroup, 'v1', kind, plural);
-  const requestKind = `${kind}OpsRequest`;
-  const request = objectKind(requestGroup, 'v1alpha1', requestKind, `${requestKind}s`);
-  const versions = objectKind(catalogueGroup, 'v1alpha1', `${kind}Version`, `${kind}Versions`);
+  const resource = toObjectKind('kubedb.com', 'v1', kind, plural);
+  const request = toObjectKind('ops.kubedb.com', 'v1alpha1', `${kind}OpsRequest`);
+  const versions = toObjectKind('catalog.kubedb.com', 'v1alpha1', `${kind}Version`);
   return {
     engine: engine.engine,
     operator: Operator.KubeDb,
@@ -76,16 +70,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
         : [{ op: 'add', path: '/spec/deletionPolicy', value: keepingPolicy }],
     ownParameters: engine.ownParameters,
     replicasProblem: (desired, current) => replicasProblem(engine, desired, current),
-    toResource: (identity, spec) => ({
-      apiVersion: `${resource.group}/${resource.version}`,
-      kind,
-      metadata: {
-        name: identity.resourceName,
-        namespace: identity.namespace,
-        labels: databaseLabels(identity),
-      },
-      spec: resourceSpec(engine, spec),
-    }),
+    toResource: (identity, spec) => toManifest(resource, identity, resourceSpec(engine, spec)),
     read: (object) => read(engine, object),
     offers,
     getMethod,
@@ -93,8 +78,8 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
       kind: request,
       make: (input) => toRequest(engine, resource, request, input),
       read: (object) => ({
-        phase: requestPhase(field(object.status, 'phase')),
-        message: lastMessage(object),
+        phase: requestPhases.get(field(object.status, 'phase')) ?? RequestPhase.Pending,
+        message: getLastMessage(object.status),
       }),
       getTargetName: ({ spec }) => asString(field(spec, 'databaseRef', 'name')),
       getChange: (object) => getChange(engine, object),
@@ -122,10 +107,6 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
   };
 }
 
-function objectKind(group: string, version: string, kind: string, plural: string): ObjectKind {
-  return { group, version, kind, plural: plural.toLowerCase(), namespaced: true };
-}
-
 function replicasProblem({ group }: KubeDbEngine, desired: number, current: number): string | null {
   if (group === null) return desired === 1 ? null : 'must be 1 for this engine';
   const { min, max, growsFromOne } = group;
@@ -149,7 +130,7 @@ function resourceSpec(engine: KubeDbEngine, spec: DatabaseSpec): Readonly<Record
       resources: { requests: { storage: spec.storage } },
       ...(spec.storageClass === null ? {} : { storageClassName: spec.storageClass }),
     },
-    podTemplate: { spec: { containers: [{ name: container, resources: resources(spec) }] } },
+    podTemplate: { spec: { containers: [{ name: container, resources: toResources(spec) }] } },
     ...(Object.keys(spec.config).length === 0
       ? {}
       : { configuration: { inline: configuration(engine, spec.config) } }),
@@ -186,17 +167,14 @@ function read({ container }: KubeDbEngine, object: ClusterObject): Reading {
   const observed = Number(field(status, 'observedGeneration') ?? 0);
   // False if there is no status yet, or if it belongs to an older version of the resource.
   const isCurrent = typeof phase === 'string' && observed >= (object.metadata.generation ?? 0);
-  const requests = field(
-    findByName(field(spec, 'podTemplate', 'spec', 'containers'), container),
-    'resources',
-    'requests',
-  );
+  const podSpec = field(spec, 'podTemplate', 'spec');
+  const requests = field(findContainer(podSpec, container), 'resources', 'requests');
   return {
     health: isCurrent
       ? (healthByPhase[phase] ?? DatabaseHealth.Unknown)
       : DatabaseHealth.Provisioning,
     reason: isCurrent ? phase : 'Provisioning',
-    message: isCurrent && phase !== 'Ready' ? lastMessage(object) : '',
+    message: isCurrent && phase !== 'Ready' ? getLastMessage(object.status) : '',
     spec: {
       version: asString(field(spec, 'version')),
       replicas: Number(field(spec, 'replicas') ?? 1),
@@ -205,39 +183,20 @@ function read({ container }: KubeDbEngine, object: ClusterObject): Reading {
       storage: asString(field(spec, 'storage', 'resources', 'requests', 'storage')),
       halted: field(spec, 'halted') === true,
     },
-    isPaused: conditions(object).some(
+    isPaused: listField(status, 'conditions').some(
       (each) => field(each, 'type') === 'Paused' && field(each, 'status') === 'True',
     ),
   };
 }
 
-function conditions({ status }: ClusterObject): readonly unknown[] {
-  const found = field(status, 'conditions');
-  return Array.isArray(found) ? found : [];
-}
-
-/** The message of the newest condition, which is the last one in the list. */
-function lastMessage(object: ClusterObject): string {
-  return asString(field(conditions(object).at(-1), 'message'));
-}
-
 /** WaitingForApproval and Approved count as pending, because KubeDB hasn't started yet. */
-function requestPhase(phase: unknown): RequestPhase {
-  switch (phase) {
-    case 'Progressing':
-      return RequestPhase.Progressing;
-    case 'Successful':
-      return RequestPhase.Successful;
-    case 'Failed':
-      return RequestPhase.Failed;
-    case 'Skipped':
-      return RequestPhase.Skipped;
-    case 'Denied':
-      return RequestPhase.Denied;
-    default:
-      return RequestPhase.Pending;
-  }
-}
+const requestPhases = new Map<unknown, RequestPhase>([
+  ['Progressing', RequestPhase.Progressing],
+  ['Successful', RequestPhase.Successful],
+  ['Failed', RequestPhase.Failed],
+  ['Skipped', RequestPhase.Skipped],
+  ['Denied', RequestPhase.Denied],
+]);
 
 function offers(catalogue: readonly ClusterObject[]): readonly Offer[] {
   return catalogue
@@ -286,29 +245,13 @@ function toRequest(
   input: RequestInput,
 ): Manifest {
   const { identity, name, timeoutSeconds } = input;
-  return {
-    apiVersion: `${request.group}/${request.version}`,
-    kind: request.kind,
-    metadata: {
-      name,
-      namespace: identity.namespace,
-      labels: databaseLabels(identity),
-      // Kubernetes deletes the request together with the database.
-      ownerReferences: [
-        {
-          apiVersion: `${resource.group}/${resource.version}`,
-          kind: resource.kind,
-          name: identity.resourceName,
-          uid: input.resource.metadata.uid ?? '',
-        },
-      ],
-    },
-    spec: {
-      databaseRef: { name: identity.resourceName },
-      timeout: `${timeoutSeconds}s`,
-      ...requestBody(engine, input),
-    },
+  const spec = {
+    databaseRef: { name: identity.resourceName },
+    timeout: `${timeoutSeconds}s`,
+    ...requestBody(engine, input),
   };
+  const ownerReferences = toOwnerReferences(resource, identity, input.resource);
+  return toManifest(request, identity, spec, { name, ownerReferences });
 }
 
 /**
@@ -330,7 +273,7 @@ function requestBody(
       return {
         type: 'VerticalScaling',
         apply: 'Always',
-        verticalScaling: { [engine.container]: { resources: resources(desired) } },
+        verticalScaling: { [engine.container]: { resources: toResources(desired) } },
       };
     case OperationType.Grow:
       return {

@@ -4,25 +4,20 @@
  * stored, and for how long.
  */
 import { required } from '@windlass/base';
-import { databaseLabels } from '../spec/names.ts';
 import { OperationType } from '../spec/operations.ts';
-import {
-  type ClusterObject,
-  type DatabaseIdentity,
-  type ObjectKind,
-  RequestPhase,
-} from '../spec/types.ts';
+import { type ClusterObject, type ObjectKind, RequestPhase } from '../spec/types.ts';
 import type { Backup, BackupDriver, BackupObjectInput, BackupObjectReading } from './driver.ts';
-import { asString, field } from './fields.ts';
+import { asString, field, getLastMessage } from './fields.ts';
+import { toManifest, toObjectKind, toOwnerReferences } from './manifests.ts';
 
 const coreGroup = 'core.kubestash.com';
 const storageGroup = 'storage.kubestash.com';
 const version = 'v1alpha1';
 export const kubeStashKinds = {
-  configurations: toObjectKind(coreGroup, 'BackupConfiguration'),
-  sessions: toObjectKind(coreGroup, 'BackupSession'),
-  restores: toObjectKind(coreGroup, 'RestoreSession'),
-  snapshots: toObjectKind(storageGroup, 'Snapshot'),
+  configurations: toObjectKind(coreGroup, version, 'BackupConfiguration'),
+  sessions: toObjectKind(coreGroup, version, 'BackupSession'),
+  restores: toObjectKind(coreGroup, version, 'RestoreSession'),
+  snapshots: toObjectKind(storageGroup, version, 'Snapshot'),
 };
 const { configurations, sessions, restores, snapshots } = kubeStashKinds;
 
@@ -30,35 +25,24 @@ const { configurations, sessions, restores, snapshots } = kubeStashKinds;
 const sessionName = 'backup';
 const backendName = 'default';
 
-function toObjectKind(group: string, kind: string): ObjectKind {
-  return { group, version, kind, plural: `${kind.toLowerCase()}s`, namespaced: true };
-}
-
 /** @param addonPrefix `postgres` for `postgres-addon` */
 export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): BackupDriver {
   const addon = `${addonPrefix}-addon`;
   return {
     sessions: {
       kind: sessions,
-      make: ({ name, identity, timeoutSeconds, resource: { metadata } }) => ({
-        ...toObjectHeader(sessions, identity, name),
-        metadata: {
-          ...toObjectHeader(sessions, identity, name).metadata,
-          ownerReferences: [toOwnerReference(resource, identity, metadata.uid)],
-        },
-        spec: {
-          invoker: {
-            apiGroup: coreGroup,
-            kind: configurations.kind,
-            name: identity.resourceName,
-          },
+      make: ({ name, identity, timeoutSeconds, resource: owner }) => {
+        const spec = {
+          invoker: { apiGroup: coreGroup, kind: configurations.kind, name: identity.resourceName },
           session: sessionName,
           backupTimeout: `${timeoutSeconds}s`,
-        },
-      }),
+        };
+        const ownerReferences = toOwnerReferences(resource, identity, owner);
+        return toManifest(sessions, identity, spec, { name, ownerReferences });
+      },
       read: ({ status }) => ({
         phase: sessionPhases[asString(field(status, 'phase'))] ?? RequestPhase.Pending,
-        message: lastMessage(status),
+        message: getLastMessage(status),
       }),
       getTargetName: ({ spec }) => asString(field(spec, 'invoker', 'name')),
       getChange: () => ({}),
@@ -81,15 +65,11 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
     },
     toObject: (kind, input) => {
       const { identity, owner } = input;
-      const head = toObjectHeader(kind, identity, identity.resourceName);
-      const ownerReferences = [toOwnerReference(resource, identity, owner.metadata.uid)];
-      const target = toTargetReference(resource, identity);
+      const { namespace, resourceName: name } = identity;
+      const target = { apiGroup: resource.group, kind: resource.kind, namespace, name };
       const spec = kind === restores ? restoreSpec(addon, input) : configurationSpec(addon, input);
-      return {
-        ...head,
-        metadata: { ...head.metadata, ownerReferences },
-        spec: { target, ...spec },
-      };
+      const ownerReferences = toOwnerReferences(resource, identity, owner);
+      return toManifest(kind, identity, { target, ...spec }, { ownerReferences });
     },
     readObject,
     toPausePatch: (paused) => ({ kind: configurations, patch: { spec: { paused } } }),
@@ -97,29 +77,6 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
     backupSelector: (resourceName) => `kubestash.com/app-ref-name=${resourceName}`,
     readBackup,
   };
-}
-
-function toObjectHeader(kind: ObjectKind, identity: DatabaseIdentity, name: string) {
-  return {
-    apiVersion: `${kind.group}/${kind.version}`,
-    kind: kind.kind,
-    metadata: { name, namespace: identity.namespace, labels: databaseLabels(identity) },
-  };
-}
-
-function toOwnerReference(
-  { group, kind, version: own }: ObjectKind,
-  identity: DatabaseIdentity,
-  uid = '',
-) {
-  return { apiVersion: `${group}/${own}`, kind, name: identity.resourceName, uid };
-}
-
-function toTargetReference(
-  { group, kind }: ObjectKind,
-  { namespace, resourceName }: DatabaseIdentity,
-) {
-  return { apiGroup: group, kind, namespace, name: resourceName };
 }
 
 function configurationSpec(addon: string, { identity, spec, encryptionSecret }: BackupObjectInput) {
@@ -167,7 +124,7 @@ function readObject({ spec, status }: ClusterObject): BackupObjectReading {
   // KubeStash doesn't update the status of a paused configuration.
   if (field(spec, 'paused') === true) return { state: 'ready', message: '' };
   const phase = asString(field(status, 'phase'));
-  const message = lastMessage(status) || phase;
+  const message = getLastMessage(status) || phase;
   if (phase === 'Ready' || phase === 'Succeeded') return { state: 'ready', message: '' };
   return { state: phase === 'Invalid' || phase === 'Failed' ? 'failed' : 'working', message };
 }
@@ -185,9 +142,4 @@ function readBackup({ metadata, spec, status }: ClusterObject): Backup {
     size: asString(field(status, 'size')) || null,
     createdAt: asString(field(status, 'snapshotTime')) || (metadata.creationTimestamp ?? ''),
   };
-}
-
-function lastMessage(status: unknown): string {
-  const conditions = field(status, 'conditions');
-  return Array.isArray(conditions) ? asString(field(conditions.at(-1), 'message')) : '';
 }

@@ -64,9 +64,15 @@ export const drivers: readonly Driver[] = [
   cloudNativePgDriver,
 ];
 
+/** The drivers for an engine, in order of preference. @param operator null: any */
+export function findDrivers(engine: Engine, operator: Operator | null): readonly Driver[] {
+  return drivers.filter(
+    (each) => each.engine === engine && (operator === null || each.operator === operator),
+  );
+}
+
 export function getDriver(engine: Engine, operator: Operator): Driver {
-  const driver = drivers.find((each) => each.engine === engine && each.operator === operator);
-  return required(driver, `a driver for ${engine} on ${operator}`);
+  return required(findDrivers(engine, operator)[0], `a driver for ${engine} on ${operator}`);
 }
 
 /** The requests for an operation. Only if the operation's `getMethod` is `request`. */
