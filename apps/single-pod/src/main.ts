@@ -5,31 +5,14 @@
  * `--leader`, work here too.
  */
 import { once } from 'node:events';
-import { startApi } from '@windlass/app-api';
+import { connectApi, startApi } from '@windlass/app-api';
 import { isCommand, runCommand, startReconciler } from '@windlass/app-reconciler';
 import { startWatcher } from '@windlass/app-watcher';
 import { startWorker } from '@windlass/app-worker';
 import { loadSettings } from '@windlass/config';
-import { createDatabaseStore, createReconcilerStore } from '@windlass/database-store';
-import { createDeploymentStores } from '@windlass/deployment-store';
-import { connectKube, type KubeClient, KubeconfigError, toKubeconfigSource } from '@windlass/kube';
-import {
-  type AppContext,
-  bootApp,
-  createHealth,
-  type Health,
-  type Scope,
-  startComponent,
-} from '@windlass/lifecycle';
+import { createReconcilerStore } from '@windlass/database-store';
+import { type AppContext, bootApp, type Health, startComponent } from '@windlass/lifecycle';
 import { type Bus, connectNats, toNatsOptions } from '@windlass/nats';
-import {
-  connectPostgres,
-  createJournal,
-  createRecoveryStore,
-  createTeamStore,
-  readInstallation,
-  toPostgresOptions,
-} from '@windlass/postgres';
 import { settings as definition, type SinglePodSettings } from './config.ts';
 
 const argv = process.argv.slice(2);
@@ -42,97 +25,51 @@ if (isCommand(command)) {
 
 async function start(context: AppContext<SinglePodSettings>): Promise<void> {
   const { settings, scope, metrics } = context;
-  const createChildLog = (part: string) => context.log.child({ part });
-  const health = createHealth();
-  const postgres = await connectPostgres({
-    ...toPostgresOptions(settings),
-    log: context.log,
-    metrics,
-  });
-  scope.onStop('postgres', postgres.close);
-  health.readiness('postgres', postgres.ping);
-  const stores = createDeploymentStores(postgres);
-  const databases = createDatabaseStore(postgres);
-  const teams = createTeamStore(postgres);
-  const kube = await connectCluster(context);
+  const { postgres, stores, health, kube } = await connectApi(context);
+  const shared = { ...stores, settings, metrics };
 
   health.liveness('api', () => undefined);
-  const log = createChildLog('api');
-  const journal = createJournal(postgres);
-  const recovery = createRecoveryStore(postgres);
-  const api = await startApi({
-    settings,
-    scope,
-    log,
-    metrics,
-    health,
-    ...stores,
-    installation: () => readInstallation(postgres),
-    journal,
-    databases,
-    teams,
-    recovery,
-    connectBus: createBusConnector(context),
-    kube,
-  });
+  const log = context.log.child({ part: 'api' });
+  const connectBus = createBusConnector(context);
+  const api = await startApi({ ...shared, scope, log, health, connectBus, kube });
   if (kube === null) return;
 
-  const part = (
+  const startPart = (
     name: string,
-    log: AppContext<SinglePodSettings>['log'],
-    start: (scope: Scope, health: Health) => Promise<void>,
-  ) => startComponent({ name, scope, health, log, start });
+    part: string,
+    start: (own: Pick<typeof context, 'scope' | 'log'>, health: Health) => Promise<void>,
+  ) => {
+    const log = context.log.child({ part });
+    return startComponent({
+      name,
+      scope,
+      health,
+      log,
+      start: (scope, health) => start({ scope, log }, health),
+    });
+  };
   // A restart doesn't fix NATS, and would stop the API too. So these components wait instead of
   // failing.
   const stopped = once(scope.signal, 'abort').then(() => null);
   const usableBus = Promise.race([api.usableBus, stopped]);
-  part('workers', createChildLog('worker'), async (componentScope) => {
+  startPart('workers', 'worker', async (own) => {
     const bus = await usableBus;
-    if (bus === null) return;
-    const log = createChildLog('worker');
-    startWorker({
-      ...stores,
-      settings,
-      databases,
-      teams,
-      recovery,
-      bus,
-      kube,
-      log,
-      metrics,
-      scope: componentScope,
-    });
+    if (bus !== null) startWorker({ ...shared, ...own, bus, kube });
   });
-  part('watcher', createChildLog('watcher'), async (componentScope, componentHealth) => {
+  startPart('watcher', 'watcher', async (own, componentHealth) => {
     const bus = await usableBus;
-    if (bus === null) return;
-    const log = createChildLog('watcher');
     // Without the cluster, the API still accepts requests. So it must stay ready.
     const health = { ...componentHealth, readiness: componentHealth.optional };
-    startWatcher({ settings, bus, kube, log, metrics, health, scope: componentScope });
+    if (bus !== null) startWatcher({ ...own, settings, metrics, bus, kube, health });
   });
-  part('reconciler', createChildLog('reconciler'), async (componentScope) => {
-    const log = createChildLog('reconciler');
-    const reconcilerStore = createReconcilerStore(postgres);
-    startReconciler({
-      settings,
-      store: reconcilerStore,
-      kube,
-      log,
-      metrics,
-      scope: componentScope,
-    });
+  startPart('reconciler', 'reconciler', async (own) => {
+    startReconciler({ ...own, settings, metrics, store: createReconcilerStore(postgres), kube });
   });
 }
 
 /** One connection for all components. The API accepts requests before it is established. */
-function createBusConnector({
-  app,
-  settings,
-  scope,
-  log,
-  metrics,
-}: AppContext<SinglePodSettings>): () => Promise<Bus> {
+function createBusConnector(context: AppContext<SinglePodSettings>): () => Promise<Bus> {
+  const { app, settings, scope, log, metrics } = context;
   let connecting: Promise<Bus> | null = null;
   scope.onStop('nats', async () => (await connecting?.catch(() => null))?.close());
   return () => {
@@ -143,22 +80,4 @@ function createBusConnector({
     });
     return connecting;
   };
-}
-
-/** Null without access to a cluster. This process then only accepts requests. */
-async function connectCluster({
-  settings,
-  scope,
-  log,
-  metrics,
-}: AppContext<SinglePodSettings>): Promise<KubeClient | null> {
-  try {
-    const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
-    scope.onStop('kubernetes', kube.close);
-    return kube;
-  } catch (error) {
-    if (!(error instanceof KubeconfigError)) throw error;
-    log.warn('cluster_access_missing', { error });
-    return null;
-  }
 }

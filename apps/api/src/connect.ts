@@ -1,0 +1,46 @@
+/** Connects to PostgreSQL and the cluster, for main.ts and the single pod. */
+import { createDatabaseStore } from '@windlass/database-store';
+import { createDeploymentStores } from '@windlass/deployment-store';
+import { connectKube, type KubeClient, KubeconfigError, toKubeconfigSource } from '@windlass/kube';
+import { type AppContext, createHealth } from '@windlass/lifecycle';
+import {
+  connectPostgres,
+  createJournal,
+  createRecoveryStore,
+  createTeamStore,
+  readInstallation,
+  toPostgresOptions,
+} from '@windlass/postgres';
+import type { ApiSettings } from './config.ts';
+
+/** Returns the stores and clients that `startApi` needs, except for NATS. The scope closes them. */
+export async function connectApi(context: AppContext<ApiSettings>) {
+  const { settings, scope, log, metrics } = context;
+  const postgres = await connectPostgres({ ...toPostgresOptions(settings), log, metrics });
+  scope.onStop('postgres', postgres.close);
+  const health = createHealth();
+  health.readiness('postgres', postgres.ping);
+  const stores = {
+    ...createDeploymentStores(postgres),
+    installation: () => readInstallation(postgres),
+    recovery: createRecoveryStore(postgres),
+    journal: createJournal(postgres),
+    databases: createDatabaseStore(postgres),
+    teams: createTeamStore(postgres),
+  };
+  return { postgres, stores, health, kube: await connectCluster(context) };
+}
+
+/** Null without access to a cluster, which most of the API doesn't need. */
+async function connectCluster(context: AppContext<ApiSettings>): Promise<KubeClient | null> {
+  const { settings, scope, log, metrics } = context;
+  try {
+    const kube = await connectKube({ ...toKubeconfigSource(settings), log, metrics });
+    scope.onStop('kubernetes', kube.close);
+    return kube;
+  } catch (error) {
+    if (!(error instanceof KubeconfigError)) throw error;
+    log.warn('cluster_access_missing', { error });
+    return null;
+  }
+}
