@@ -1,5 +1,5 @@
 /** The database engines and versions that the cluster's operators offer. */
-import { type Driver, drivers, type Offer } from '@windlass/database-model';
+import { type Driver, drivers, findDrivers, type Offer } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { isDenied, type KubeClient, KubeError } from '@windlass/kube';
 import { clusterFailure } from '../cluster/connection.ts';
@@ -38,8 +38,7 @@ export async function findOffer(
 ): Promise<EngineOffer | null> {
   if (kube === null) return null;
   try {
-    for (const driver of drivers) {
-      if (driver.engine !== engine || (operator !== null && driver.operator !== operator)) continue;
+    for (const driver of findDrivers(engine, operator)) {
       const offer = await readOffers(kube, driver);
       if (offer !== null) return offer;
     }

@@ -2,8 +2,7 @@
 
 import {
   checkChange,
-  type DatabaseSpec,
-  drivers,
+  findDrivers,
   getDriver,
   type Offer,
   OperationType,
@@ -11,7 +10,6 @@ import {
   versionProblem,
 } from '@windlass/database-model';
 import {
-  type DatabaseOperation,
   type DatabaseRecord,
   DatabaseStatus,
   type PlannedOperation,
@@ -50,13 +48,8 @@ export function toSpecChange({ type, ...given }: StartOperationBody): SpecChange
     problems.push({ field: first, message: `is required for ${type}` });
   }
   if (problems.length > 0) {
-    throw new WindlassError(
-      'validation-failed',
-      'The fields do not match the type of the operation.',
-      {
-        fields: problems,
-      },
-    );
+    const detail = 'The fields do not match the type of the operation.';
+    throw new WindlassError('validation-failed', detail, { fields: problems });
   }
   if (type === 'halt') return { halted: true };
   if (type === 'resume') return { halted: false };
@@ -69,25 +62,23 @@ export function toSpecChange({ type, ...given }: StartOperationBody): SpecChange
  */
 export function checkOperation(
   database: DatabaseRecord,
-  { type, change, removesData = false }: PlannedOperation,
+  operation: PlannedOperation,
   offers: readonly Offer[] | null,
 ): void {
-  const isDeletion = type === OperationType.Delete;
-  const conflict = isDeletion
-    ? deletionConflict(database, removesData)
-    : findConflict(type, database);
+  const { type, change } = operation;
+  const conflict = findConflict(operation, database);
   if (conflict !== null) throw new WindlassError('conflict', conflict);
-  if (isDeletion) return;
+  if (type === OperationType.Delete) return;
   if (type === OperationType.Backup || type === OperationType.ScheduleBackups) {
     requireBackupDriver(database);
   }
-  const problems = changeProblems(database, change, offers);
+  const problems = findChangeProblems(database, change, offers);
   if (problems.length > 0) throw invalidChange(problems);
 }
 
 const beingDeletedMessage = 'The database and its data are being deleted.';
 
-function deletionConflict(
+function findDeletionConflict(
   { name, status, deletionProtection, engine, operator }: DatabaseRecord,
   removesData: boolean,
 ): string | null {
@@ -103,19 +94,12 @@ function deletionConflict(
   );
 }
 
-/** Whether the API would accept a retry of this operation now. */
-export function canRetry(
-  { type, removesData }: DatabaseOperation,
+/** Why the state of the database doesn't allow the operation; null if it does. */
+export function findConflict(
+  { type, removesData = false }: PlannedOperation,
   database: DatabaseRecord,
-): boolean {
-  const conflict =
-    type === OperationType.Delete
-      ? deletionConflict(database, removesData)
-      : findConflict(type, database);
-  return conflict === null;
-}
-
-function findConflict(type: OperationType, database: DatabaseRecord): string | null {
+): string | null {
+  if (type === OperationType.Delete) return findDeletionConflict(database, removesData);
   const { name, status, spec, health } = database;
   if (status === DatabaseStatus.Gone) return beingDeletedMessage;
   if (status !== DatabaseStatus.Present) {
@@ -137,28 +121,18 @@ function findConflict(type: OperationType, database: DatabaseRecord): string | n
   }
 }
 
-function changeProblems(
+function findChangeProblems(
   { engine, operator, spec }: DatabaseRecord,
   change: SpecChange,
   offers: readonly Offer[] | null,
 ): readonly FieldProblem[] {
-  const driver = drivers.find(
-    (each) => each.engine === engine && (operator === null || each.operator === operator),
-  );
+  const [driver] = findDrivers(engine, operator);
   const problems: FieldProblem[] =
     driver === undefined ? [] : [...checkChange(driver, spec, change)];
   const schedule = scheduleProblem(change.backupSchedule);
   if (schedule !== null) problems.push(schedule);
-  const version = findVersionProblem(spec, change, offers);
-  return version === null ? problems : [...problems, { field: 'version', message: version }];
-}
-
-/** Null if the version is valid, or the cluster is unreachable. The operator also checks it. */
-function findVersionProblem(
-  spec: DatabaseSpec,
-  { version }: SpecChange,
-  offers: readonly Offer[] | null,
-): string | null {
-  if (version === undefined || version === null || offers === null) return null;
-  return versionProblem(offers, version, spec.version);
+  // Without the cluster, the version is accepted. The operator also checks it.
+  if (typeof change.version !== 'string' || offers === null) return problems;
+  const message = versionProblem(offers, change.version, spec.version);
+  return message === null ? problems : [...problems, { field: 'version', message }];
 }

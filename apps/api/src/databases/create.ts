@@ -56,8 +56,11 @@ export async function prepareCreation(
   const namespace = body.namespace ?? source?.database.namespace ?? deps.defaultNamespace;
   requireValidSpec(body, spec, offer, source);
   const rejection = deps.namespaceAdmission(buildNamespaceContext(caller, namespace));
-  if (rejection !== null && !(await hasRetainedData(deps, caller, body.name, namespace))) {
-    throw rejection;
+  if (rejection !== null) {
+    // A deleted database can be created again in its namespace, even if that is no longer allowed.
+    const former = await deps.databases.getLastDatabase(toScope(caller), body.name);
+    if (former?.status !== DatabaseStatus.Deleted || former.namespace !== namespace)
+      throw rejection;
   }
   await requireNoUnknownObject(deps, body.name, namespace);
   const creation = {
@@ -83,17 +86,6 @@ async function requireNoUnknownObject({ recovery }: DatabaseDeps, name: string, 
     'conflict',
     `A database ${name} already runs as ${namespace}/${found.name}, but Windlass has no record of it. Choose another name, or ask an admin (see docs/runbooks/backup-and-restore.md).`,
   );
-}
-
-/** A deleted database can be created again in its namespace, even if that is no longer allowed. */
-async function hasRetainedData(
-  { databases }: DatabaseDeps,
-  caller: Caller,
-  name: string,
-  namespace: string,
-): Promise<boolean> {
-  const former = await databases.getLastDatabase(toScope(caller), name);
-  return former?.status === DatabaseStatus.Deleted && former.namespace === namespace;
 }
 
 type RestoreSource = {
@@ -169,15 +161,9 @@ function requireValidSpec(
   if (offer !== null) {
     // Compares the spec with itself, because rules such as "storage can only grow" only apply to
     // changes. Parameters count as new, unless the backup's database has them.
-    const { replicas, config } = spec;
+    const { replicas, config, backupSchedule } = spec;
     const compared = { ...spec, config: source?.database.spec.config ?? {} };
-    problems.push(
-      ...checkChange(offer.driver, compared, {
-        replicas,
-        config,
-        backupSchedule: spec.backupSchedule,
-      }),
-    );
+    problems.push(...checkChange(offer.driver, compared, { replicas, config, backupSchedule }));
     const current = source?.database.spec.version ?? null;
     const message =
       version === undefined

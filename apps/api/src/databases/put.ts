@@ -9,7 +9,6 @@ import {
   hasBeenCreated,
   isOwn,
   lockDatabaseName,
-  type NewDatabase,
   type OperationContext,
   type PutDatabaseOutcome,
   readQueue,
@@ -79,6 +78,12 @@ async function acceptPut(
   const schedule = scheduleProblem(body.backupSchedule);
   if (schedule !== null) throw invalidChange([schedule]);
 
+  const createNew = async (tx: Transaction): Promise<PutDatabaseOutcome> => {
+    // The database still existed before the transaction.
+    if (creation === null) return { kind: 'deleting' };
+    checkPrecondition(command, 'database', null);
+    return createByPut(tx, { ...context, ...creation });
+  };
   const outcome = await deps.databases.transaction(
     async (tx) => {
       const database = await lockDatabaseName(tx, context.scope, name);
@@ -86,7 +91,7 @@ async function acceptPut(
       if (retry !== null) return retry;
       const put =
         database === null
-          ? await createNew(tx, command, context, creation)
+          ? await createNew(tx)
           : await updateExisting(tx, command, context, database, body, offer?.offers ?? null);
       if ('added' in put) await recordPutKey(tx, context, put.database);
       return put;
@@ -95,18 +100,6 @@ async function acceptPut(
   );
   if (!('added' in outcome)) throw toError(outcome, name);
   return outcome;
-}
-
-/** @param creation null if the database still existed before the transaction */
-async function createNew(
-  tx: Transaction,
-  command: Command,
-  context: OperationContext,
-  creation: NewDatabase | null,
-): Promise<PutDatabaseOutcome> {
-  if (creation === null) return { kind: 'deleting' };
-  checkPrecondition(command, 'database', null);
-  return createByPut(tx, { ...context, ...creation });
 }
 
 async function updateExisting(

@@ -4,11 +4,15 @@ import {
   diagnoseDatabase,
   summarizeDatabases,
 } from '@windlass/database-model/diagnosis';
-import type { DatabaseStore, DatabaseWithOperations } from '@windlass/database-store';
+import type {
+  DatabaseOperation,
+  DatabaseStore,
+  DatabaseWithOperations,
+} from '@windlass/database-store';
 import { problemThresholds } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { JobReports } from '../overview/sources.ts';
-import { canRetry } from './check-operation.ts';
+import { findConflict } from './check-operation.ts';
 
 export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): JobReports {
   return {
@@ -47,6 +51,7 @@ async function report(store: DatabaseStore, scope: Scope, nowMs: number) {
 }
 
 function diagnose({ database, operations }: DatabaseWithOperations, nowMs: number) {
-  const withRetry = operations.map((each) => ({ ...each, canRetry: canRetry(each, database) }));
+  const canRetry = (operation: DatabaseOperation) => findConflict(operation, database) === null;
+  const withRetry = operations.map((each) => ({ ...each, canRetry: canRetry(each) }));
   return diagnoseDatabase({ database, operations: withRetry }, nowMs);
 }

@@ -84,10 +84,8 @@ function deleteDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
       const removesData = request.query.data === 'delete';
-      return sendOperation(
-        reply,
-        await deleteDatabase(deps, command, request.params.id, removesData),
-      );
+      const result = await deleteDatabase(deps, command, request.params.id, removesData);
+      return sendOperation(reply, result);
     },
   });
 }

@@ -1,9 +1,20 @@
-/** The pods of a database, their events and their logs. */
+/** What the cluster knows about a database: address, credentials, pods, logs, backups and drift. */
+
+import {
+  type ConnectionInfo,
+  type Driver,
+  type FinishedRequest,
+  finishedRequests,
+  planDatabase,
+} from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
+import { WindlassError } from '@windlass/errors';
+import { type KubeClient, secrets, services } from '@windlass/kube';
 import { auditRead } from '../../audit/audit-read.ts';
 import {
   clusterDeadlineMs,
   clusterRateLimit,
+  fromCluster,
   orNull,
   requireKube,
 } from '../../cluster/connection.ts';
@@ -13,14 +24,33 @@ import { listPods, presentPod } from '../../cluster/pods.ts';
 import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import { requireBackupDriver } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
-import { requireRunning } from '../find.ts';
+import { adviseRecreate } from '../errors.ts';
+import { requireRunning, requireSource } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 import { databasesPath } from './respond.ts';
 
-export const observeDatabaseRoutes = [databasePodsRoute, databaseEventsRoute, databaseLogsRoute];
+export const observeDatabaseRoutes = [
+  connectionRoute,
+  credentialsRoute,
+  databasePodsRoute,
+  databaseEventsRoute,
+  databaseLogsRoute,
+  listBackupsRoute,
+  driftRoute,
+];
 
 const tailLinesDefault = 500;
+
+/** The parts of the schema that these routes share. */
+function describeRead(description: string, schemaName: string) {
+  const response = {
+    200: jsonResponse(description, schemaName),
+    ...problemResponses('not-found', 'conflict'),
+  };
+  return { tags: ['databases'], params: databaseParams, querystring: noQuery, response };
+}
 
 function databasePodsRoute(server: ApiServer, deps: DatabaseDeps): void {
   server.route({
@@ -31,21 +61,11 @@ function databasePodsRoute(server: ApiServer, deps: DatabaseDeps): void {
       operationId: 'listDatabasePods',
       summary: 'List the pods of a database',
       description: 'Read from the cluster, newest first.',
-      tags: ['databases'],
-      params: databaseParams,
-      querystring: noQuery,
-      response: {
-        200: jsonResponse('The pods.', 'PodList'),
-        ...problemResponses('not-found', 'conflict'),
-      },
+      ...describeRead('The pods.', 'PodList'),
     },
     handler: async (request, reply) => {
       const { database } = await requireRunning(deps, request.caller, request.params.id);
-      const pods = await listPods(
-        requireKube(deps.kube),
-        database.namespace,
-        podSelector(database),
-      );
+      const pods = await listDatabasePods(requireKube(deps.kube), database);
       return reply.send({ items: pods.map((pod) => presentPod(pod)), nextCursor: null });
     },
   });
@@ -61,13 +81,7 @@ function databaseEventsRoute(server: ApiServer, deps: DatabaseDeps): void {
       summary: 'List the Kubernetes events of a database',
       description:
         'Events of its resource and its pods, newest first. Kubernetes keeps them for an hour.',
-      tags: ['databases'],
-      params: databaseParams,
-      querystring: noQuery,
-      response: {
-        200: jsonResponse('The events.', 'ClusterEventList'),
-        ...problemResponses('not-found', 'conflict'),
-      },
+      ...describeRead('The events.', 'ClusterEventList'),
     },
     handler: async (request, reply) => {
       const { database, driver } = await requireRunning(deps, request.caller, request.params.id);
@@ -75,7 +89,7 @@ function databaseEventsRoute(server: ApiServer, deps: DatabaseDeps): void {
       const kube = requireKube(deps.kube);
       const [resource, pods] = await Promise.all([
         orNull(kube.get(driver.resource, { namespace, name, deadlineMs: clusterDeadlineMs })),
-        listPods(kube, namespace, podSelector(database)),
+        listDatabasePods(kube, database),
       ]);
       const owners = resource === null ? [] : [resource];
       const items = await listEventsWithPods(kube, namespace, owners, pods);
@@ -104,7 +118,7 @@ function databaseLogsRoute(server: ApiServer, deps: DatabaseDeps): void {
       const { database } = await requireRunning(deps, request.caller, request.params.id);
       const kube = requireKube(deps.kube);
       await auditRead(deps, request, 'database.logs', database.name, database.namespace);
-      const pods = await listPods(kube, database.namespace, podSelector(database));
+      const pods = await listDatabasePods(kube, database);
       return sendLogs(deps.logStreams, reply, query, {
         kube,
         namespace: database.namespace,
@@ -117,6 +131,155 @@ function databaseLogsRoute(server: ApiServer, deps: DatabaseDeps): void {
 }
 
 /** Operators set this label on everything that belongs to a resource. */
-function podSelector({ resourceName }: DatabaseRecord): string {
-  return `app.kubernetes.io/instance=${resourceName}`;
+function listDatabasePods(kube: KubeClient, { namespace, resourceName }: DatabaseRecord) {
+  return listPods(kube, namespace, `app.kubernetes.io/instance=${resourceName}`);
+}
+
+function connectionRoute(server: ApiServer, deps: DatabaseDeps): void {
+  server.route({
+    method: 'GET',
+    url: `${databasesPath}/:id/connection`,
+    config: { action: 'database.connection', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'getDatabaseConnection',
+      summary: 'Get the address of a database',
+      description:
+        'Host, port, and the Secret with the credentials. The `env` of a deployment can name the database instead. Never contains a password.',
+      ...describeRead('The address.', 'DatabaseConnection'),
+    },
+    handler: async (request, reply) => {
+      const found = await requireRunning(deps, request.caller, request.params.id);
+      const info = found.driver.connection(found.database);
+      const external = await findExternalAddress(deps.kube, found.database, info);
+      return reply.send({ ...info, external });
+    },
+  });
+}
+
+function credentialsRoute(server: ApiServer, deps: DatabaseDeps): void {
+  server.route({
+    method: 'GET',
+    url: `${databasesPath}/:id/credentials`,
+    config: { action: 'database.credentials', showsCredentials: true, rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'getDatabaseCredentials',
+      summary: 'Get the user name and password',
+      description: 'Each read is in the audit trail. Deployments should use the Secret instead.',
+      ...describeRead('The credentials.', 'DatabaseCredentials'),
+    },
+    handler: async (request, reply) => {
+      const found = await requireRunning(deps, request.caller, request.params.id);
+      const { secret } = found.driver.connection(found.database);
+      const { namespace } = found.database;
+      const kube = requireKube(deps.kube);
+      await auditRead(deps, request, 'database.credentials', found.database.name, namespace);
+      const key = { namespace, name: secret.name, deadlineMs: clusterDeadlineMs };
+      const object = await orNull(kube.get(secrets, key));
+      const [username, password] = [secret.usernameKey, secret.passwordKey].map(
+        (name) => object?.data?.[name],
+      );
+      if (username === undefined || password === undefined) {
+        const state = object === null ? "doesn't exist" : 'has no credentials';
+        const message = `The Secret ${secret.name} ${state}. The operator creates it with the database.`;
+        throw new WindlassError('conflict', message);
+      }
+      return reply.send({ username: fromBase64(username), password: fromBase64(password) });
+    },
+  });
+}
+
+/** The external address, if the database's Service has the type LoadBalancer. */
+async function findExternalAddress(
+  kube: KubeClient | null,
+  { namespace }: DatabaseRecord,
+  { host, port }: ConnectionInfo,
+): Promise<{ host: string; port: number } | null> {
+  if (kube === null) return null;
+  // The host starts with the name of the Service.
+  const [name = ''] = host.split('.', 1);
+  const service = await orNull(
+    kube.get(services, { namespace, name, deadlineMs: clusterDeadlineMs }),
+  );
+  const [ingress] = service?.status?.loadBalancer?.ingress ?? [];
+  const address = ingress?.hostname ?? ingress?.ip;
+  if (address === undefined) return null;
+  return { host: address, port: ingress?.ports?.[0]?.port ?? port };
+}
+
+function fromBase64(text: string): string {
+  return Buffer.from(text, 'base64').toString('utf8');
+}
+
+function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
+  server.route({
+    method: 'GET',
+    url: `${databasesPath}/:id/backups`,
+    config: { action: 'database.backups', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'listDatabaseBackups',
+      summary: 'List the backups of a database',
+      description:
+        'Newest first. Backups are kept when the database is deleted. If its name was reused, use its ID.',
+      ...describeRead('The backups.', 'BackupList'),
+    },
+    handler: async (request, reply) => {
+      const database = await requireSource(deps, request.caller, request.params.id);
+      const backups = requireBackupDriver(database);
+      const labelSelector = backups.backupSelector(database.resourceName);
+      const { namespace } = database;
+      const kube = requireKube(deps.kube);
+      const options = { namespace, labelSelector, deadlineMs: clusterDeadlineMs };
+      const found = await orNull(kube.listAll(backups.kind, options));
+      const items = (found?.items ?? [])
+        .map(backups.readBackup)
+        .toSorted((left, right) => (left.createdAt > right.createdAt ? -1 : 1))
+        .map(({ reference, status, size, createdAt }) => ({
+          name: reference.name,
+          status,
+          size,
+          createdAt,
+        }));
+      return reply.send({ items });
+    },
+  });
+}
+
+function driftRoute(server: ApiServer, deps: DatabaseDeps): void {
+  server.route({
+    method: 'GET',
+    url: `${databasesPath}/:id/drift`,
+    config: { action: 'database.drift', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'getDatabaseDrift',
+      summary: 'Compare the resource with the spec',
+      description: 'The current differences, and what the drift policy does about each one.',
+      ...describeRead('The differences.', 'DatabaseDrift'),
+    },
+    handler: async (request, reply) => {
+      const { database, driver } = await requireRunning(deps, request.caller, request.params.id);
+      const { namespace, resourceName: name, spec, driftPolicy } = database;
+      const kube = requireKube(deps.kube);
+      const key = { namespace, name, deadlineMs: clusterDeadlineMs };
+      const resource = await orNull(kube.get(driver.resource, key));
+      if (resource === null) {
+        const detail = `The cluster has no resource for this database. ${adviseRecreate(database.name)}`;
+        throw new WindlassError('conflict', detail);
+      }
+      const finished = await listFinishedRequests(kube, driver, namespace, name);
+      const items = planDatabase(spec, driver.read(resource).spec, driftPolicy, finished);
+      return reply.send({ items: items.map((item) => ({ ...item })) });
+    },
+  });
+}
+
+async function listFinishedRequests(
+  kube: KubeClient,
+  { requests }: Driver,
+  namespace: string,
+  name: string,
+): Promise<readonly FinishedRequest[]> {
+  if (requests === null) return [];
+  const options = { namespace, deadlineMs: clusterDeadlineMs };
+  const { items } = await fromCluster(kube.listAll(requests.kind, options));
+  return finishedRequests(requests, items).get(name) ?? [];
 }

@@ -22,20 +22,14 @@ import {
   teamSchema,
   timestamp,
 } from '../../http/schemas/primitives.ts';
-import {
-  changeable,
-  databaseNameSchema,
-  engineSchema,
-  optional,
-  scheduleSchema,
-} from './fields.ts';
+import { changeable, databaseNameSchema, engineSchema, scheduleSchema } from './fields.ts';
 
 export const createDatabaseSchema = Type.Object(
   {
     name: databaseNameSchema,
     engine: engineSchema,
     namespace: Type.Optional(namespaceSchema),
-    ...optional(changeable),
+    ...changeable,
     storageClass: Type.Optional(subdomain("Can't be changed later.")),
     deletionProtection: Type.Optional(
       Type.Boolean({ description: 'Prevents the deletion of the database.' }),
@@ -166,7 +160,7 @@ export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Dat
     engine: record.engine,
     operator: record.operator,
     resourceName: record.resourceName,
-    spec: presentSpec(record.spec),
+    spec: record.spec,
     status: record.status,
     ...presentHealth(record),
     lastBackupAt: record.lastBackupAt?.toISOString() ?? null,
@@ -186,23 +180,11 @@ export function databaseTag({ version, unreadSince, lastBackupAt }: DatabaseReco
   return entityTag(version, observed > 0 ? observed : null);
 }
 
-function presentHealth({
-  health,
-  healthReason,
-  healthMessage,
-  healthSince,
-  unreadSince,
-}: DatabaseRecord): Pick<
-  Database,
-  'healthStatus' | 'healthReason' | 'healthMessage' | 'healthSince'
-> {
+function presentHealth(record: DatabaseRecord) {
+  const { health, healthReason, healthMessage, healthSince, unreadSince } = record;
   const since = { healthSince: healthSince.toISOString() };
   if (unreadSince === null) return { healthStatus: health, healthReason, healthMessage, ...since };
   const unread = { healthStatus: DatabaseHealth.Unknown, ...notRead(unreadSince, health) };
   // If it was unknown before, only the reason has changed.
   return health === DatabaseHealth.Unknown ? { ...unread, ...since } : unread;
-}
-
-function presentSpec(spec: DatabaseSpec): Database['spec'] {
-  return { ...spec, config: { ...spec.config } };
 }

@@ -7,7 +7,7 @@ import {
   replicasMax,
 } from '@windlass/database-model';
 import { Type } from 'typebox';
-import { oneOf } from '../../http/schemas/primitives.ts';
+import { integer, oneOf } from '../../http/schemas/primitives.ts';
 
 export const databaseNameSchema = Type.String({
   description: 'Name of the database, unique among all users.',
@@ -48,33 +48,31 @@ const versionSchema = Type.String({
   'x-coerce': true,
 });
 
-/** Fields for new databases and for changes. */
+const configSchema = Type.Unsafe<Record<string, string>>({
+  type: 'object',
+  description: 'Parameters of the engine, such as max_connections.',
+  maxProperties: parametersMax,
+  propertyNames: {
+    pattern: '^[A-Za-z_][A-Za-z0-9_.-]{0,127}$',
+    'x-form': 'the name of a parameter, such as max_connections',
+  },
+  additionalProperties: {
+    type: 'string',
+    maxLength: parameterLengthMax,
+    pattern: '^[^\\x00-\\x1f\\x7f]*$',
+    'x-form': 'one line without control characters',
+    'x-coerce': true,
+  },
+});
+
+/** Fields for new databases and for changes. All are optional. */
 export const changeable = {
-  version: versionSchema,
-  replicas: Type.Integer({
-    description: 'Number of pods, each with a copy of the data.',
-    minimum: 1,
-    maximum: replicasMax,
-  }),
-  cpu: quantity('cpu', 'CPU for each replica'),
-  memory: quantity('memory', 'Memory for each replica'),
-  storage: quantity('storage', "Size of each replica's volume; it can only grow"),
-  config: Type.Unsafe<Record<string, string>>({
-    type: 'object',
-    description: 'Parameters of the engine, such as max_connections.',
-    maxProperties: parametersMax,
-    propertyNames: {
-      pattern: '^[A-Za-z_][A-Za-z0-9_.-]{0,127}$',
-      'x-form': 'the name of a parameter, such as max_connections',
-    },
-    additionalProperties: {
-      type: 'string',
-      maxLength: parameterLengthMax,
-      pattern: '^[^\\x00-\\x1f\\x7f]*$',
-      'x-form': 'one line without control characters',
-      'x-coerce': true,
-    },
-  }),
+  version: Type.Optional(versionSchema),
+  replicas: Type.Optional(integer('Number of pods, each with a copy of the data.', 1, replicasMax)),
+  cpu: Type.Optional(quantity('cpu', 'CPU for each replica')),
+  memory: Type.Optional(quantity('memory', 'Memory for each replica')),
+  storage: Type.Optional(quantity('storage', "Size of each replica's volume; it can only grow")),
+  config: Type.Optional(configSchema),
 };
 
 export const scheduleSchema = Type.Unsafe<string | null>({
@@ -83,13 +81,3 @@ export const scheduleSchema = Type.Unsafe<string | null>({
   description:
     'Backup schedule: a cron schedule in UTC, as Kubernetes reads it, such as `0 3 * * *`; null: backups on demand only.',
 });
-
-/** The same fields, all optional. */
-export function optional<
-  const Properties extends Record<string, Parameters<typeof Type.Optional>[0]>,
->(properties: Properties) {
-  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- fromEntries loses the names
-  return Object.fromEntries(
-    Object.entries(properties).map(([name, schema]) => [name, Type.Optional(schema)]),
-  ) as { [Name in keyof Properties]: ReturnType<typeof Type.Optional<Properties[Name]>> };
-}

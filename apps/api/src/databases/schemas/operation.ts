@@ -16,7 +16,7 @@ import {
   timestamp,
 } from '../../http/schemas/primitives.ts';
 import type { Database } from './database.ts';
-import { changeable, optional, scheduleSchema } from './fields.ts';
+import { changeable, scheduleSchema } from './fields.ts';
 
 /** Create and delete have their own endpoints. */
 const startable = Object.values(OperationType).filter(
@@ -26,7 +26,7 @@ const startable = Object.values(OperationType).filter(
 export const startOperationSchema = Type.Object(
   {
     type: oneOf('The kind of operation.', startable),
-    ...optional(changeable),
+    ...changeable,
     backupSchedule: Type.Optional(scheduleSchema),
   },
   {
