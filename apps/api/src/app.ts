@@ -27,7 +27,7 @@ import { createRejectionAudit } from './audit/rejections.ts';
 import { createAccess } from './auth/authenticate.ts';
 import { createNamespaceAdmission } from './auth/namespaces.ts';
 import { pingCluster } from './cluster/connection.ts';
-import { createLogStreams, type LogStreams } from './cluster/log-streams.ts';
+import { createLogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
 import { rewriteConsoleUrl } from './console/route.ts';
 import { toConsoleOptions } from './console/settings.ts';
@@ -49,8 +49,8 @@ import {
   type OverviewSources,
 } from './overview/sources.ts';
 import { type ApiServerOptions, addApi } from './server.ts';
-import { createStreamMonitor, type StreamMonitor } from './streams/monitor.ts';
-import { startTeamDirectory, type TeamDirectory } from './teams/directory.ts';
+import { createStreamMonitor } from './streams/monitor.ts';
+import { startTeamDirectory } from './teams/directory.ts';
 import { createWaitSlots } from './use-cases/wait-slots.ts';
 
 export type ApiDeps = {
@@ -92,18 +92,22 @@ const streamsJoinDeadlineMs = 5_000;
 /** Share of the grace period for the server. The components that stop after it get the rest. */
 const closeShare = 0.7;
 
+const { nowMs, monotonicMs } = systemClock;
+
 /** Starts everything and listens. Each component registers its stop function with the scope. */
 export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   const { settings, scope, log, metrics, journal, health } = deps;
-  const rejections = createRejectionAudit({ journal, nowMs: systemClock.nowMs, log, metrics });
+  const { natsSubjectPrefix: subjectPrefix, eventHeartbeatMs: heartbeatMs } = settings;
+  const rejections = createRejectionAudit({ journal, nowMs, log, metrics });
   scope.onStop('rejection-audit', rejections.stop);
   const feed = createActivityFeed({ journal, log });
   scope.onStop('activity-feed', feed.stop);
-  const streams = startStreamMonitor(deps);
+  const streams = createStreamMonitor({ subjectPrefix, clock: systemClock, log, metrics });
+  scope.onStop('stream-monitor', streams.stop);
   const messaging = startMessaging({
     journal,
     connectBus: deps.connectBus,
-    subjectPrefix: settings.natsSubjectPrefix,
+    subjectPrefix,
     streamReplicas: settings.natsStreamReplicas,
     onActivity: feed.wake,
     onConnected: streams.listen,
@@ -119,9 +123,9 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     feed,
     streamsMax: settings.eventStreamsMax,
     streamsPerUserMax: settings.eventStreamsPerUserMax,
-    heartbeatMs: settings.eventHeartbeatMs,
+    heartbeatMs,
     joinDeadlineMs: streamsJoinDeadlineMs,
-    nowMs: systemClock.nowMs,
+    nowMs,
     log,
     metrics,
   });
@@ -132,36 +136,36 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
     waitsMax: settings.waitsMax,
     timeoutMaxMs: settings.waitTimeoutMaxMs,
     stopping: scope.signal,
-    monotonicMs: systemClock.monotonicMs,
-    nowMs: systemClock.nowMs,
+    monotonicMs,
+    nowMs,
   });
   const onCommitted = (identifier: string) => {
     messaging.onCommitted(identifier);
     feed.wake();
   };
 
-  const teams = startTeams(deps);
+  const rules = toSafetyPolicy(settings);
+  const teams = startTeamDirectory({ store: deps.teams, rules, monotonicMs, log });
+  scope.onStop('teams', teams.stop);
+  health.readiness('teams', teams.ping);
   const locks = await startLocks(deps);
   const server = createServer(deps);
   // Streams stay open indefinitely, and the server waits for open ones.
   server.addHook('preClose', async () => events.stop());
+  const logStreams = createLogStreams({ heartbeatMs, stopping: scope.signal, nowMs, log });
   await addApi(server, {
-    ...buildRouteDeps(deps, { waits, logStreams: startLogStreams(deps), onCommitted }),
+    ...buildRouteDeps(deps, { waits, logStreams, onCommitted }),
     locks,
     streams,
     events,
-    overview: buildOverviewReader(deps, {
-      inspectNats: messaging.inspect,
-      locks,
-      streams,
-    }),
+    overview: buildOverviewReader(deps, { inspectNats: messaging.inspect, locks, streams }),
     journal,
-    nowMs: systemClock.nowMs,
-    access: createAccess(settings, systemClock.nowMs),
+    nowMs,
+    access: createAccess(settings, nowMs),
     console: toConsoleOptions(settings),
     teams,
-    namespaces: { ...toSafetyPolicy(settings), defaultNamespace: settings.defaultNamespace },
-    failedLogins: createFailedLogins({ nowMs: systemClock.nowMs, log, metrics }),
+    namespaces: { ...rules, defaultNamespace: settings.defaultNamespace },
+    failedLogins: createFailedLogins({ nowMs, log, metrics }),
     rejections,
     rateLimit: { max: settings.rateLimitMax, windowMs: settings.rateLimitWindowMs },
   });
@@ -170,26 +174,6 @@ export async function startApi(deps: ApiDeps): Promise<RunningApi> {
   scope.onStop('http-connections', () => drainConnections(server));
   log.info('api_listening', { url: listening.url, auth_mode: settings.authMode });
   return { ...listening, readTeams: teams.read, usableBus: messaging.usableBus };
-}
-
-function startStreamMonitor({ settings, scope, log, metrics }: ApiDeps): StreamMonitor {
-  const subjectPrefix = settings.natsSubjectPrefix;
-  const monitor = createStreamMonitor({ subjectPrefix, clock: systemClock, log, metrics });
-  scope.onStop('stream-monitor', monitor.stop);
-  return monitor;
-}
-
-function startTeams({ settings, teams: store, scope, health, log }: ApiDeps): TeamDirectory {
-  const rules = toSafetyPolicy(settings);
-  const teams = startTeamDirectory({ store, rules, monotonicMs: systemClock.monotonicMs, log });
-  scope.onStop('teams', teams.stop);
-  health.readiness('teams', teams.ping);
-  return teams;
-}
-
-function startLogStreams({ settings, scope, log }: ApiDeps): LogStreams {
-  const heartbeatMs = settings.eventHeartbeatMs;
-  return createLogStreams({ heartbeatMs, stopping: scope.signal, nowMs: systemClock.nowMs, log });
 }
 
 function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInstance {
@@ -216,13 +200,8 @@ function buildRouteDeps(
   running: Pick<DeploymentDeps, 'waits' | 'logStreams' | 'onCommitted'>,
 ): Pick<ApiServerOptions, 'deployments' | 'databases'> {
   const policy = toSafetyPolicy(settings);
-  const shared = {
-    ...running,
-    journal,
-    recovery,
-    kube,
-    defaultNamespace: settings.defaultNamespace,
-  };
+  const { defaultNamespace } = settings;
+  const shared = { ...running, journal, recovery, kube, defaultNamespace };
   return {
     deployments: {
       ...shared,
@@ -239,7 +218,7 @@ function buildRouteDeps(
         replicasMax: settings.quotaReplicasMax,
       },
       openRevisionsMax: settings.openRevisionsMax,
-      nowMs: systemClock.nowMs,
+      nowMs,
     },
     databases: {
       ...shared,
@@ -261,7 +240,6 @@ function buildOverviewReader(
   { requests, status, databases, journal, recovery, installation, kube, log }: ApiDeps,
   running: Pick<OverviewSources, 'locks' | 'streams' | 'inspectNats'>,
 ): OverviewReader {
-  const { nowMs } = systemClock;
   return createOverviewReader({
     ...running,
     pingKubernetes: () => pingCluster(kube),

@@ -5,11 +5,9 @@ import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox';
 import { WindlassError } from '@windlass/errors';
 import type { Journal } from '@windlass/postgres';
 import type { FastifyInstance } from 'fastify';
-import { auditRejections } from './audit/audit-hook.ts';
 import type { FailedLogins } from './audit/failed-logins.ts';
-import type { RejectionAudit } from './audit/rejections.ts';
-import { listAuditRoute } from './audit/route.ts';
-import { auditSchemas } from './audit/schemas.ts';
+import { auditRejections, type RejectionAudit } from './audit/rejections.ts';
+import { auditSchemas, listAuditRoute } from './audit/route.ts';
 import type { Access } from './auth/authenticate.ts';
 import { guardRoutes } from './auth/guard.ts';
 import { serveConsole } from './console/route.ts';
@@ -151,13 +149,9 @@ async function limitRates(
     hook: 'preParsing',
     keyGenerator: (request) => request.caller.userId,
     enableDraftSpec: true,
-    errorResponseBuilder: (_request, { after, max: allowed, ttl }) =>
-      new WindlassError(
-        'rate-limited',
-        `Rate limit of ${allowed} requests exceeded. Try again in ${after}.`,
-        {
-          retryAfterMs: ttl,
-        },
-      ),
+    errorResponseBuilder: (_request, { after, max: allowed, ttl }) => {
+      const detail = `Rate limit of ${allowed} requests exceeded. Try again in ${after}.`;
+      return new WindlassError('rate-limited', detail, { retryAfterMs: ttl });
+    },
   });
 }

@@ -6,9 +6,12 @@
  * A rate limit and a bounded queue keep a flood of rejections from filling the table or the
  * memory. Dropped entries are counted.
  */
-import type { ErrorCode } from '@windlass/errors';
+
+import { isObject } from '@windlass/base';
+import { type ErrorCode, getErrorCode } from '@windlass/errors';
 import type { Journal, NewAuditEntry } from '@windlass/postgres';
 import type { Log, Metrics } from '@windlass/telemetry';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { type Caller, toActor } from '../http/caller.ts';
 import { createRateCheck } from './rate-check.ts';
 
@@ -95,4 +98,30 @@ export function createRejectionAudit(options: {
     }
     isWriting = false;
   }
+}
+
+/** Records the rejected requests of all routes that name an `action`. */
+export function auditRejections(server: FastifyInstance, rejections: RejectionAudit): void {
+  server.addHook('onError', (request, _reply, error, done) => {
+    const { action } = request.routeOptions.config;
+    // Without a caller, there is no user to record.
+    if (action !== undefined && request.caller !== undefined) {
+      rejections.record({
+        caller: request.caller,
+        action,
+        target: getAuditTarget(request),
+        code: getErrorCode(error),
+      });
+    }
+    done();
+  });
+}
+
+/** The target of the change: from the path, the identifier of a creation, or the key of a lock. */
+function getAuditTarget({ params, body }: FastifyRequest): string {
+  return getString(params, 'id') ?? getString(body, 'identifier') ?? getString(body, 'key') ?? '';
+}
+
+function getString(value: unknown, name: string): string | null {
+  return isObject(value) && typeof value[name] === 'string' ? value[name] : null;
 }

@@ -1,13 +1,18 @@
 /** GET /api/v1/audit */
 import { WindlassError } from '@windlass/errors';
-import type { Journal } from '@windlass/postgres';
-import { Type } from 'typebox';
+import type { AuditRecord, Journal } from '@windlass/postgres';
+import { type Static, Type } from 'typebox';
 import type { ApiServer } from '../http/api-server.ts';
-import { listQuery, readPage, userFilterSchema } from '../http/page.ts';
-import { text, timestamp } from '../http/schemas/primitives.ts';
+import { listQuery, pageSchema, readPage, userFilterSchema } from '../http/page.ts';
+import {
+  nullableInteger,
+  nullableText,
+  oneOf,
+  text,
+  timestamp,
+} from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
 import { targetLengthMax } from './rejections.ts';
-import { presentAudit } from './schemas.ts';
 
 const querySchema = listQuery({
   user: Type.Optional(
@@ -62,3 +67,29 @@ function parseSince(since: string): Date {
     fields: [{ field: 'query.since', message: 'must be a time such as 2026-01-05T10:00:00Z' }],
   });
 }
+
+const auditEntrySchema = Type.Object(
+  {
+    id: Type.String(),
+    at: timestamp('When it happened.'),
+    userId: Type.String({ description: 'The user.' }),
+    role: oneOf('The role of the user. Viewers are recorded as `user`.', ['user', 'admin']),
+    action: Type.String({ description: 'The action.' }),
+    target: Type.String({ description: 'The target of the action.' }),
+    namespace: nullableText('The namespace of the target; null for rejections and old entries.'),
+    revision: nullableInteger('The revision that the action created.'),
+    outcome: Type.String({ description: '`accepted`, or the error code of the rejection.' }),
+    remoteAddress: nullableText('The address of the client.'),
+    detail: nullableText('For a force-release: scope, token and reason.'),
+  },
+  { $id: 'AuditEntry', description: 'An entry of the audit trail. Entries are never changed.' },
+);
+type AuditEntry = Static<typeof auditEntrySchema>;
+
+const auditListSchema = pageSchema<AuditEntry>('AuditList', 'AuditEntry');
+
+function presentAudit(record: AuditRecord): AuditEntry {
+  return { ...record, at: record.at.toISOString() };
+}
+
+export const auditSchemas = [auditEntrySchema, auditListSchema];

@@ -64,7 +64,5 @@ export function clusterFailure(error: unknown): unknown {
 
 /** @throws WindlassError `unavailable` if there is a cluster, and it doesn't respond */
 export async function pingCluster(kube: KubeClient | null): Promise<void> {
-  await kube?.version({ deadlineMs: clusterDeadlineMs }).catch((error: unknown) => {
-    throw clusterFailure(error);
-  });
+  if (kube !== null) await fromCluster(kube.version({ deadlineMs: clusterDeadlineMs }));
 }

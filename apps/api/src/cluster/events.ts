@@ -25,29 +25,14 @@ export async function listEventsWithPods(
     (left, right) => Number(isReady(left)) - Number(isReady(right)),
   );
   const objects = [...owners, ...unreadyFirst.slice(0, podsMax)];
-  const found = await Promise.all(
-    objects.map((object) => listObjectEvents(kube, namespace, object)),
+  const options = { namespace, limit: eventsPerObjectMax, deadlineMs: clusterDeadlineMs };
+  const lists = objects.map(({ metadata: { uid = '' } }) =>
+    kube.list(events, { ...options, fieldSelector: `involvedObject.uid=${uid}` }),
   );
-  return found
-    .flat()
+  return (await fromCluster(Promise.all(lists)))
+    .flatMap(({ items }) => items)
     .map(presentEvent)
     .toSorted((left, right) => (right.lastSeenAt ?? '').localeCompare(left.lastSeenAt ?? ''));
-}
-
-async function listObjectEvents(
-  kube: KubeClient,
-  namespace: string,
-  object: KubeObject,
-): Promise<readonly KubeEvent[]> {
-  const list = await fromCluster(
-    kube.list(events, {
-      namespace,
-      fieldSelector: `involvedObject.uid=${object.metadata.uid ?? ''}`,
-      limit: eventsPerObjectMax,
-      deadlineMs: clusterDeadlineMs,
-    }),
-  );
-  return list.items;
 }
 
 function presentEvent(event: KubeEvent): ClusterEvent {

@@ -19,17 +19,10 @@ export async function listPods(
   labelSelector: string,
   options: Pick<CallOptions, 'signal'> = {},
 ): Promise<readonly KubePod[]> {
-  const list = await fromCluster(
-    kube.listAll(pods, {
-      namespace,
-      labelSelector,
-      itemsMax: podsMax,
-      deadlineMs: clusterDeadlineMs,
-      ...options,
-    }),
-  );
+  const limits = { itemsMax: podsMax, deadlineMs: clusterDeadlineMs, ...options };
+  const list = await fromCluster(kube.listAll(pods, { namespace, labelSelector, ...limits }));
   return list.items.toSorted(
-    (left, right) => createdAt(right).localeCompare(createdAt(left)) || byName(left, right),
+    (left, right) => getCreatedAt(right).localeCompare(getCreatedAt(left)) || byName(left, right),
   );
 }
 
@@ -56,13 +49,13 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
       name: status.name,
       ready: status.ready,
       restarts: status.restartCount,
-      state: stateName(status),
+      state: getStateName(status),
       reason: getReason(status),
       message: getMessage(status),
       exitCode:
         status.state?.terminated?.exitCode ?? status.lastState?.terminated?.exitCode ?? null,
     })),
-    createdAt: createdAt(pod),
+    createdAt: getCreatedAt(pod),
     deletedAt: pod.metadata.deletionTimestamp ?? null,
   };
 }
@@ -79,11 +72,9 @@ export function getActiveStatuses(pod: KubePod): readonly ContainerStatus[] {
 /** The init container that the pod waits for; null if there is none. A sidecar only has to start. */
 export function blockingInitContainer({ status }: KubePod): ContainerStatus | null {
   if (status?.phase === 'Running') return null;
-  return status?.initContainerStatuses?.find((each) => !isDone(each)) ?? null;
-}
-
-function isDone({ state, ready }: ContainerStatus): boolean {
-  return ready || state?.terminated?.exitCode === 0;
+  const isBlocking = ({ state, ready }: ContainerStatus) =>
+    !ready && state?.terminated?.exitCode !== 0;
+  return status?.initContainerStatuses?.find(isBlocking) ?? null;
 }
 
 export function isReady(pod: KubePod): boolean {
@@ -95,7 +86,7 @@ export function isReady(pod: KubePod): boolean {
   );
 }
 
-function createdAt(pod: KubePod): string {
+function getCreatedAt(pod: KubePod): string {
   return pod.metadata.creationTimestamp ?? '1970-01-01T00:00:00Z';
 }
 
@@ -103,7 +94,7 @@ function byName(left: KubePod, right: KubePod): number {
   return (left.metadata.name ?? '').localeCompare(right.metadata.name ?? '');
 }
 
-function stateName(status: ContainerStatus): string {
+function getStateName(status: ContainerStatus): string {
   if (status.state?.running !== undefined) return 'running';
   if (status.state?.waiting !== undefined) return 'waiting';
   return status.state?.terminated === undefined ? 'unknown' : 'terminated';

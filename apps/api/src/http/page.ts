@@ -1,7 +1,7 @@
 /** Pages of lists: their query and schema, and how one is read from a store. */
 import { WindlassError } from '@windlass/errors';
 import type { Page, PageInput, Scope } from '@windlass/postgres';
-import { type TProperties, type TUnsafe, Type } from 'typebox';
+import { type TProperties, Type } from 'typebox';
 import { type Caller, type CallerTeams, toScope, userIdForm, userIdLengthMax } from './caller.ts';
 import { type CursorBinding, cursorLengthMax, decodeCursor, encodeCursor } from './cursor.ts';
 import { oneOf, text } from './schemas/primitives.ts';
@@ -70,20 +70,18 @@ function namespaceFilter(
 function parsePosition(binding: CursorBinding, cursor: string) {
   const decoded = decodeCursor(binding, cursor);
   if (decoded.ok) return decoded.value;
-  if (decoded.error === 'malformed') {
-    throw new WindlassError('invalid-cursor', 'The cursor is not from this list.', {
-      fields: [{ field: 'query.cursor', message: 'must be the nextCursor of an earlier page' }],
-    });
-  }
-  throw new WindlassError(
-    'cursor-filter-mismatch',
-    'The cursor was created with other filters, for another list or for another user.',
-    {
-      fields: [
-        { field: 'query.cursor', message: 'must be used with the same filters, list and user' },
-      ],
-    },
-  );
+  if (decoded.error === 'malformed') throw invalidCursor();
+  const detail = 'The cursor was created with other filters, for another list or for another user.';
+  const message = 'must be used with the same filters, list and user';
+  throw new WindlassError('cursor-filter-mismatch', detail, {
+    fields: [{ field: 'query.cursor', message }],
+  });
+}
+
+export function invalidCursor(): WindlassError {
+  return new WindlassError('invalid-cursor', 'The cursor is not from this list.', {
+    fields: [{ field: 'query.cursor', message: 'must be the nextCursor of an earlier page' }],
+  });
 }
 
 /** Query of a list: its filters, the page size and the cursor. Unknown parameters are errors. */
@@ -141,10 +139,7 @@ export const teamFilterSchema = Type.String({
 
 /** A page of a list. */
 // oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the type
-export function pageSchema<Item>(
-  id: string,
-  itemName: string,
-): TUnsafe<{ items: Item[]; nextCursor: string | null }> {
+export function pageSchema<Item>(id: string, itemName: string) {
   return Type.Unsafe<{ items: Item[]; nextCursor: string | null }>({
     $id: id,
     type: 'object',

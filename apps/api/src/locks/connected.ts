@@ -19,6 +19,7 @@ import {
 } from '@windlass/lock-status';
 import type { Actor } from '@windlass/postgres';
 import { type Lock, LockMode, LockScope } from '@windlass/proto/lock/v1';
+import { invalidCursor } from '../http/page.ts';
 import { type ClusterWatch, watchCluster } from './cluster-watch.ts';
 import { isTransient, LockNodes } from './nodes.ts';
 import { type ForceRelease, keyBytesMax, type LockList } from './schemas.ts';
@@ -199,7 +200,7 @@ async function forceRelease(connection: Connection, request: ForceRelease, actor
   } catch (error) {
     const failure = toReleaseError(error, request, locksToken !== null);
     const outcome = getErrorCode(failure);
-    // ../audit/audit-hook.ts records conflicts, as for all endpoints.
+    // ../audit/rejections.ts records conflicts, as for all endpoints.
     if (outcome !== 'conflict') {
       await journal.audit({ ...entry, outcome }).catch((cause: unknown) => {
         log.warn('audit_write_failed', { action: entry.action, outcome, error: cause });
@@ -211,11 +212,8 @@ async function forceRelease(connection: Connection, request: ForceRelease, actor
 
 /** Without this check, the audit trail would record the release of a lock that was already free. */
 async function requireHeld(nodes: LockNodes, request: ForceRelease): Promise<void> {
-  const message = {
-    scope: LockScope[request.scope],
-    key: request.key,
-    token: BigInt(request.token),
-  };
+  const { scope, key, token } = request;
+  const message = { scope: LockScope[scope], key, token: BigInt(token) };
   const { valid } = await nodes
     .call((calls) => calls.validate(message, { deadlineMs: callDeadlineMs }))
     .catch((cause: unknown) => {
@@ -241,11 +239,7 @@ async function requireWorking(cluster: ClusterWatch, scope: ScopeName): Promise<
 
 function toListError(cause: unknown): unknown {
   if (!(cause instanceof GrpcError)) return cause;
-  if (cause.message.startsWith('page_token:')) {
-    return new WindlassError('invalid-cursor', 'The cursor is not from this list.', {
-      fields: [{ field: 'query.cursor', message: 'must be the nextCursor of an earlier page' }],
-    });
-  }
+  if (cause.message.startsWith('page_token:')) return invalidCursor();
   const detail = `The lock manager could not list its locks: ${cause.message}`;
   return new WindlassError('unavailable', detail, { cause });
 }

@@ -119,17 +119,11 @@ export function createOutboxRelay(options: {
     const { id, traceparent } = row;
     try {
       const message = toWakeMessage(row, subjectPrefix);
-      const result = await publish(bus, {
-        id,
-        traceparent,
-        deadlineMs: publishDeadlineMs,
-        ...message,
-      });
+      const options = { id, traceparent, deadlineMs: publishDeadlineMs };
+      const result = await publish(bus, { ...options, ...message });
       if (!result.ok) {
-        log.debug('outbox_publish_failed', {
-          kind: result.error.kind,
-          reason: result.error.reason,
-        });
+        const { kind, reason } = result.error;
+        log.debug('outbox_publish_failed', { kind, reason });
       }
       return result.ok;
     } catch (error) {

@@ -22,6 +22,8 @@ import { withDeadline } from '@windlass/lifecycle';
 import type { Replication } from '@windlass/nats';
 import type { Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
+import type { LockDeps } from '../locks/start.ts';
+import type { StreamDeps } from '../streams/monitor.ts';
 import { createTimedReader, waitMsDefault } from './timed-reader.ts';
 
 /** What deployments and databases provide. Each returns only what is in the scope. */
@@ -36,16 +38,8 @@ export type JobReports = {
 export type OverviewSources = {
   readonly deployments: JobReports;
   readonly databases: JobReports;
-  readonly locks: {
-    readonly isConnected: boolean;
-    readonly report: () => Promise<PartReport>;
-    readonly diagnose: (key: string) => Promise<readonly Diagnosis[]>;
-  };
-  readonly streams: {
-    readonly isConnected: () => boolean;
-    readonly report: () => PartReport;
-    readonly diagnose: (name: string) => readonly Diagnosis[];
-  };
+  readonly locks: Pick<LockDeps, 'isConnected' | 'report' | 'diagnose'>;
+  readonly streams: Pick<StreamDeps, 'isConnected' | 'report' | 'diagnose'>;
   readonly stores: Pick<Journal, 'ping' | 'outboxLag'> &
     Pick<StatusStore, 'countDeadLetters' | 'readStalledRevisions'> &
     Pick<DatabaseStore, 'countDatabases' | 'readLeader' | 'readStalledOperations'>;

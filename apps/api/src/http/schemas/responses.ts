@@ -87,11 +87,8 @@ const common: readonly ErrorCode[] = [
 
 /** The errors of an endpoint, grouped by status. All of them are problem documents. */
 export function problemResponses(...codes: readonly ErrorCode[]) {
-  const byStatus = new Map<number, ErrorCode[]>();
-  for (const code of new Set([...common, ...codes])) {
-    const { status } = getErrorEntry(code);
-    byStatus.set(status, [...(byStatus.get(status) ?? []), code]);
-  }
+  const all = new Set([...common, ...codes]);
+  const byStatus = Map.groupBy(all, (code) => getErrorEntry(code).status);
   return Object.fromEntries(
     [...byStatus].map(([status, statusCodes]) => [
       status,
