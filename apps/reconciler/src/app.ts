@@ -13,7 +13,7 @@ import type { KubeClient } from '@windlass/kube';
 import { type Scope, superviseLoop } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { ReconcilerSettings } from './config.ts';
-import { createElection } from './election.ts';
+import { winElection } from './election.ts';
 import { createClusterReader } from './read-cluster.ts';
 import { reconcileAll } from './reconcile-all.ts';
 import { recordBackups } from './record-backups.ts';
@@ -50,12 +50,11 @@ export function startReconciler(deps: ReconcilerDeps): void {
     'Databases that the last comparison did not repair, because they were repaired too often.',
   );
   const seconds = metrics.histogram('reconcile_seconds', 'Duration of a comparison.');
-  const election = createElection({ settings, store, log });
   const readCluster = createClusterReader(kube);
   const loop = superviseLoop(
     'reconciler',
     async (signal) => {
-      const term = await election.win(signal);
+      const term = await winElection(deps, signal);
       if (term === null) return;
       log.info('leadership_acquired', { instance_id: instanceId, term: term.id });
       isLeader.set(1);

@@ -1,7 +1,7 @@
 /** Commands for operators, which are safe to run while a reconciler is running. */
 
 import { escapeControls } from '@windlass/base';
-import { createReconcilerStore } from '@windlass/database-store';
+import { createReconcilerStore, type ReconcilerStore } from '@windlass/database-store';
 import { connectKube, toKubeconfigSource } from '@windlass/kube';
 import { connectPostgres, toPostgresOptions } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
@@ -51,7 +51,7 @@ export async function runCommand(command: Command, settings: ReconcilerSettings)
   }
 }
 
-async function describeLeader(store: ReturnType<typeof createReconcilerStore>): Promise<string> {
+async function describeLeader(store: ReconcilerStore): Promise<string> {
   const { instanceId, term, leasedUntil } = await store.leader();
   if (instanceId === null) return `There is no leader. The last term was ${term}.`;
   return `${instanceId} is the leader in term ${term}, until ${leasedUntil?.toISOString()}.`;

@@ -11,7 +11,7 @@ import {
   testPostgres,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createElection } from './election.ts';
+import { winElection } from './election.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'text' });
 let database: TestPostgres;
@@ -37,16 +37,16 @@ it.each(['PostgreSQL', 'the lock manager'])(
   'has one leader at a time, each with a new term: %s',
   async (elector) => {
     const lockmgrAddress = elector === 'PostgreSQL' ? [] : locks.addresses;
-    const createCandidate = (instanceId: string, own = store) =>
-      createElection({ settings: { instanceId, lockmgrAddress }, store: own, log });
+    const campaign = (instanceId: string, signal: AbortSignal, own = store) =>
+      winElection({ settings: { instanceId, lockmgrAddress }, store: own, log }, signal);
     const { signal } = new AbortController();
 
     // Retried, because a pause of the machine for longer than the lease legitimately ends the term.
     const { first, waiting } = await eventually(async () => {
       const stopping = new AbortController();
-      const term = await createCandidate('pod-a').win(stopping.signal);
+      const term = await campaign('pod-a', stopping.signal);
       expect(await store.leader()).toMatchObject({ instanceId: 'pod-a', term: term?.id });
-      const others = createCandidate('pod-b').win(stopping.signal);
+      const others = campaign('pod-b', stopping.signal);
       // Longer than the lease, to check that the leader renews it.
       const second = await Promise.race([others, sleep(3_000)]);
       if (second === undefined && !term?.signal.aborted) return { first: term, waiting: others };
@@ -63,15 +63,15 @@ it.each(['PostgreSQL', 'the lock manager'])(
     expect(await store.leader()).toMatchObject({ instanceId: null });
 
     const isDown = () => Promise.reject(new Error('PostgreSQL is down'));
-    const deposed = await createCandidate('pod-c', { ...store, resign: isDown }).win(signal);
+    const deposed = await campaign('pod-c', signal, { ...store, resign: isDown });
     await store.depose();
     await eventually(() => expect(deposed?.signal.aborted).toBe(true));
     await expect(deposed?.resign()).rejects.toThrow('PostgreSQL is down');
-    await (await createCandidate('pod-d').win(signal))?.resign();
+    await (await campaign('pod-d', signal))?.resign();
 
     const stopping = new AbortController();
     stopping.abort();
-    expect(await createCandidate('pod-e').win(stopping.signal)).toBeNull();
+    expect(await campaign('pod-e', stopping.signal)).toBeNull();
   },
   120_000,
 );

@@ -17,11 +17,6 @@ type Term = {
   readonly resign: () => Promise<void>;
 };
 
-export type Election = {
-  /** Resolves when this process becomes the leader; null if the signal aborts first. */
-  readonly win: (signal: AbortSignal) => Promise<Term | null>;
-};
-
 /** A crashed leader is replaced within 3 s: the lease, plus one poll of a standby. */
 const leaseMs = 2_400;
 /** Two renewals can fail before the lease expires. */
@@ -36,57 +31,36 @@ type ElectionDeps = {
   readonly log: Log;
 };
 
-export function createElection(deps: ElectionDeps): Election {
-  return deps.settings.lockmgrAddress.length === 0
-    ? createPostgresElection(deps)
-    : createLockManagerElection(deps);
+/** Resolves when this process becomes the leader; null if the signal aborts first. */
+export function winElection(deps: ElectionDeps, signal: AbortSignal): Promise<Term | null> {
+  const win = deps.settings.lockmgrAddress.length === 0 ? winInPostgres : winInLockManager;
+  return win(deps, signal);
 }
 
-function createPostgresElection(deps: ElectionDeps): Election {
-  return {
-    win: async (signal) => {
-      for (; !signal.aborted; await pause(standbyMs, signal)) {
-        const sentMs = performance.now();
-        const id = await deps.store.elect(deps.settings.instanceId, leaseMs);
-        if (id !== null) return startTerm(deps, id, sentMs, signal);
-      }
-      return null;
-    },
-  };
+async function winInPostgres(deps: ElectionDeps, signal: AbortSignal): Promise<Term | null> {
+  for (; !signal.aborted; await pause(standbyMs, signal)) {
+    const sentMs = performance.now();
+    const id = await deps.store.elect(deps.settings.instanceId, leaseMs);
+    if (id !== null) return startTerm(deps, id, sentMs, signal);
+  }
+  return null;
 }
 
-function createLockManagerElection(deps: ElectionDeps): Election {
-  const { instanceId, lockmgrAddress } = deps.settings;
-  return {
-    win: async (signal) => {
-      const locks = createLockClient({
-        addresses: lockmgrAddress,
-        clientName: instanceId,
-        ttlMs: leaseMs,
-      });
-      try {
-        const leadership = await locks.elect(electionName, { value: instanceId, signal });
-        const sentMs = performance.now();
-        const id = await deps.store.begin(instanceId, leaseMs);
-        const term = startTerm(deps, id, sentMs, AbortSignal.any([signal, leadership.signal]));
-        // An open client would keep the lock, and no process could become the leader.
-        return {
-          ...term,
-          resign: async () => {
-            try {
-              await term.resign();
-            } finally {
-              await locks.close();
-            }
-          },
-        };
-      } catch (error) {
-        await locks.close();
-        if (signal.aborted) return null;
-        throw error;
-      }
-    },
-  };
+async function winInLockManager(deps: ElectionDeps, signal: AbortSignal): Promise<Term | null> {
+  const { instanceId, lockmgrAddress: addresses } = deps.settings;
+  const locks = createLockClient({ addresses, clientName: instanceId, ttlMs: leaseMs });
+  try {
+    const leadership = await locks.elect(electionName, { value: instanceId, signal });
+    const sentMs = performance.now();
+    const id = await deps.store.begin(instanceId, leaseMs);
+    const term = startTerm(deps, id, sentMs, AbortSignal.any([signal, leadership.signal]));
+    // An open client would keep the lock, and no process could become the leader.
+    return { ...term, resign: () => term.resign().finally(() => locks.close()) };
+  } catch (error) {
+    await locks.close();
+    if (signal.aborted) return null;
+    throw error;
+  }
 }
 
 /** Renews the lease of a term until it ends. */
@@ -129,11 +103,11 @@ async function keepLease(
       throw new Error('the lease could not be renewed in time', { cause: problem });
     }
     try {
-      if (!(await store.renew(id, leaseMs))) throw new Error('another process is the leader');
+      if (!(await store.renew(id, leaseMs))) break;
       heldSinceMs = nowMs;
     } catch (error) {
-      if (error instanceof Error && error.message === 'another process is the leader') throw error;
       problem = error;
     }
   }
+  throw new Error('another process is the leader');
 }

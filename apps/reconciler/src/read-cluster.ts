@@ -3,15 +3,14 @@ import { labelNames, managerName } from '@windlass/base';
 import {
   type Driver,
   drivers,
-  type Engine,
   type FinishedRequest,
   finishedRequests,
   type ObjectKind,
-  type Operator,
   type Reading,
   RequestPhase,
   readMark,
 } from '@windlass/database-model';
+import type { DatabaseRecord } from '@windlass/database-store';
 import {
   findObject,
   type KubeClient,
@@ -46,13 +45,7 @@ const readConcurrency = 8;
 
 const labelSelector = `${labelNames.managedBy}=${managerName}`;
 
-export function formatKind({
-  engine,
-  operator,
-}: {
-  readonly engine: Engine;
-  readonly operator: Operator | null;
-}): string {
+export function formatKind({ engine, operator }: Pick<DatabaseRecord, 'engine' | 'operator'>) {
   return `${engine} on ${operator}`;
 }
 

@@ -81,7 +81,8 @@ async function reconcile(
   if (term === null) return;
   const adopted = adoptedChange(plan);
   const fix = nextFix(plan);
-  if (adopted !== null) await store.adopt(term, database, adopted, findReason(plan, 'adopt'));
+  const reason = plan.find(({ action }) => action === 'adopt')?.reason ?? '';
+  if (adopted !== null) await store.adopt(term, database, adopted, reason);
   else if (fix !== null && isRepairThrottled(row, Date.now())) {
     counts['held-back'] += 1;
     log.warn('repair_held_back', { database: name, fixes: row.fixes });
@@ -91,10 +92,6 @@ async function reconcile(
     if (operation !== null)
       log.info('repair_started', { database: name, type: fix.type, id: operation.id });
   }
-}
-
-function findReason(plan: readonly Difference[], action: Difference['action']): string {
-  return plan.find((difference) => difference.action === action)?.reason ?? '';
 }
 
 async function readSettled({ store }: ReconcileDeps): Promise<readonly ReconciledDatabase[]> {
