@@ -99,19 +99,14 @@ async function checkExpansion(
   const patch = { spec: { resources: { requests: { storage: operation.change.storage } } } };
   const options = { fieldManager, dryRun: true, signal };
   try {
-    for (const {
-      metadata: { name = '' },
-    } of claims) {
+    for (const { metadata } of claims) {
+      const name = metadata.name ?? '';
       await kube.mergePatch(persistentVolumeClaims, { namespace, name }, patch, options);
     }
     return null;
   } catch (error) {
-    if (
-      !(error instanceof KubeError) ||
-      isDenied(error) ||
-      classifyKubeError(error) !== 'permanent'
-    )
-      throw error;
+    const isPermanent = error instanceof KubeError && classifyKubeError(error) === 'permanent';
+    if (!isPermanent || isDenied(error)) throw error;
     return `The volumes can't be expanded: ${error.message}`;
   }
 }

@@ -6,7 +6,7 @@ import { fail, ok, type Result } from '@windlass/base';
 import {
   type DatabaseSpec,
   type Driver,
-  drivers,
+  findDrivers,
   getDriver,
   newestVersion,
 } from '@windlass/database-model';
@@ -32,8 +32,7 @@ async function choose(
   if (operator !== null && spec.version !== null) {
     return ok({ driver: getDriver(engine, operator), spec });
   }
-  for (const driver of drivers) {
-    if (driver.engine !== engine || (operator !== null && driver.operator !== operator)) continue;
+  for (const driver of findDrivers(engine, operator)) {
     if (!(await kube.serves(driver.resource, { signal }))) continue;
     if (spec.version !== null) return ok({ driver, spec });
     const { items } = await kube.listAll(driver.catalogue, { namespace: null, signal });

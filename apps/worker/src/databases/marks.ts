@@ -44,7 +44,7 @@ export async function catchUpIfNewer(
   // The resource is newer if its operation has no record, or is still queued in the records.
   if (marked?.isSettled === true || (marked !== null && marked.databaseId !== database.id))
     return null;
-  const request = await findRequest(deps, { database, operation: mark, driver });
+  const request = await findRequest(deps, driver, database, mark);
   const spec = { ...database.spec, ...readMarkedSpec(driver, mark, resource, request) };
   if (await deps.store.catchUp(lease, mark, spec)) {
     deps.log.warn('records_caught_up', { database: database.name, operation: mark.id });

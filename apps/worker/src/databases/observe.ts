@@ -65,7 +65,7 @@ export async function observeOperation(
   known: Omit<OperationContext, 'request' | 'backupObjects'>,
 ): Promise<{ readonly context: OperationContext; readonly observation: Observation }> {
   const { database, operation, driver, spec, resource } = known;
-  const request = await findRequest(cluster, known);
+  const request = await findRequest(cluster, driver, database, operation);
   const context = { ...known, request, backupObjects: await findBackupObjects(cluster, known) };
   const isHalted = resource !== null && driver.read(resource).spec.halted;
   const undoesHalting = (database.driftPolicy.halted ?? DriftAction.Fix) === DriftAction.Fix;
@@ -98,22 +98,13 @@ function getResourceState(resource: KubeObject | null): Observation['resource'] 
 
 export async function findRequest(
   { kube, signal }: Cluster,
-  {
-    database,
-    operation,
-    driver,
-  }: Pick<OperationContext, 'database' | 'driver'> & {
-    readonly operation: Pick<DatabaseOperation, 'id' | 'type'>;
-  },
+  driver: Driver,
+  { namespace, resourceName }: DatabaseRecord,
+  { id, type }: Pick<DatabaseOperation, 'id' | 'type'>,
 ): Promise<KubeObject | null> {
-  if (driver.getMethod(operation.type) !== 'request') return null;
-  const { namespace, resourceName } = database;
-  const name = toRequestName(resourceName, operation.id);
-  return findObject(kube, getRequestDriver(driver, operation.type).kind, {
-    namespace,
-    name,
-    signal,
-  });
+  if (driver.getMethod(type) !== 'request') return null;
+  const name = toRequestName(resourceName, id);
+  return findObject(kube, getRequestDriver(driver, type).kind, { namespace, name, signal });
 }
 
 async function findBackupObjects(

@@ -73,19 +73,11 @@ export function updateWithoutOperator(lease: DatabaseLease, message: string): Da
     const done = { kind: 'settled', status: 'done', reason: '' } as const;
     return { ...toEmptyUpdate(database), status: 'gone', operation: done };
   }
-  const reading = {
-    health: 'missing',
-    reason: 'NoOperator',
-    message,
-    resourceVersion: '0',
-  } as const;
+  const reading = toMissingReading('NoOperator', message);
   if (operation?.isCancelled === true && operation.step === 'starting') {
     const reason = 'The operation was cancelled before it started.';
-    return {
-      ...toEmptyUpdate(database),
-      reading,
-      operation: { kind: 'settled', status: 'cancelled', reason },
-    };
+    const cancelled = { kind: 'settled', status: 'cancelled', reason } as const;
+    return { ...toEmptyUpdate(database), reading, operation: cancelled };
   }
   const progress = operation && toBlockedProgress(operation, message, { hasFailed: false });
   return { ...toEmptyUpdate(database), reading, operation: progress };
@@ -156,17 +148,20 @@ function toReading(
 ): DatabaseUpdate['reading'] {
   const resourceVersion = resource?.metadata.resourceVersion ?? '0';
   if (resource !== null) return { ...driver.read(resource), resourceVersion };
-  const missing = (reason: string, message: string) =>
-    ({ health: 'missing', reason, message, resourceVersion }) as const;
   if (operation !== null && isCreation(operation.type) && operation.endedAt === null) {
-    if (progress?.kind === 'settled') return missing(notCreated, progress.reason);
+    if (progress?.kind === 'settled') return toMissingReading(notCreated, progress.reason);
     return { health: 'provisioning', reason: 'Creating', message: '', resourceVersion };
   }
   // A deletion that completes in this check has not changed the status yet.
-  if (operation?.type === OperationType.Delete) return missing('Deleted', '');
-  if (database.healthReason === notCreated) return missing(notCreated, database.healthMessage);
-  if (database.status !== 'present') return missing('Deleted', '');
-  return missing('NotFound', 'The resource does not exist in the cluster.');
+  if (operation?.type === OperationType.Delete) return toMissingReading('Deleted', '');
+  if (database.healthReason === notCreated)
+    return toMissingReading(notCreated, database.healthMessage);
+  if (database.status !== 'present') return toMissingReading('Deleted', '');
+  return toMissingReading('NotFound', 'The resource does not exist in the cluster.');
+}
+
+function toMissingReading(reason: string, message: string): DatabaseUpdate['reading'] {
+  return { health: 'missing', reason, message, resourceVersion: '0' };
 }
 
 export function logProgress(log: Log, lease: DatabaseLease, update: DatabaseUpdate): void {
