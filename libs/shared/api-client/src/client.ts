@@ -111,10 +111,7 @@ export function createApiClient(options: ApiClientOptions): ApiClient {
   if (!/^https?:\/\//i.test(baseUrl)) {
     throw new TypeError(`baseUrl must start with http:// or https://, but is "${baseUrl}"`);
   }
-  const deps = {
-    ...systemDeps,
-    ...(options.fetch === undefined ? {} : { fetch: options.fetch }),
-  };
+  const deps = { ...systemDeps, fetch: options.fetch ?? systemDeps.fetch };
   const credentials = () => getCredentialHeaders(options);
   const send = createSend({ deps, deadlineMs, credentials });
   const calls = createCalls({ baseUrl, headers, send, nowMs: deps.clock.nowMs });
@@ -141,11 +138,8 @@ export function createApiClient(options: ApiClientOptions): ApiClient {
   };
 }
 
-async function getCredentialHeaders({
-  userId,
-  groups,
-  token,
-}: ApiClientOptions): Promise<Readonly<Record<string, string>>> {
+async function getCredentialHeaders(options: ApiClientOptions): Promise<Record<string, string>> {
+  const { userId, groups, token } = options;
   const bearer = typeof token === 'function' ? await token() : token;
   return {
     ...(userId === undefined ? {} : { 'x-user-id': userId }),

@@ -3,6 +3,7 @@
  * changes. After a timeout or a transient error, the client polls again until the deadline.
  */
 
+import { fail, ok, type Result } from '@windlass/base';
 import type { Deps } from './deps.ts';
 import { ApiProblem, ApiUnreachable, UnreachableReason } from './problem.ts';
 
@@ -31,61 +32,45 @@ type Target<State> = {
  * @throws the last transient error if nothing was seen before the deadline; others immediately
  */
 export async function longPoll<State>(
-  deps: Deps,
-  options: WaitOptions,
-  target: Target<State>,
+  { clock, pause }: Deps,
+  { deadlineMs = WAIT_DEADLINE_MS_DEFAULT, signal: aborted }: WaitOptions,
+  { read, isOpen }: Target<State>,
 ): Promise<State> {
-  const expired = new AbortController();
-  const { deadlineMs = WAIT_DEADLINE_MS_DEFAULT } = options;
-  const timer = setTimeout(() => expired.abort(), deadlineMs + LAST_POLL_GRACE_MS);
+  const expiry = new AbortController();
+  const timer = setTimeout(() => expiry.abort(), deadlineMs + LAST_POLL_GRACE_MS);
+  const deadlineAtMs = clock.monotonicMs() + deadlineMs;
+  const signal = aborted === undefined ? expiry.signal : AbortSignal.any([aborted, expiry.signal]);
+  let seen: State | null = null;
   try {
-    const deadlineAtMs = deps.clock.monotonicMs() + deadlineMs;
-    return await pollUntil(deps, target, { ...options, deadlineAtMs, expired: expired.signal });
+    for (;;) {
+      const leftSeconds = Math.ceil((deadlineAtMs - clock.monotonicMs()) / 1_000);
+      const timeoutSeconds = Math.min(Math.max(leftSeconds, 1), ROUND_SECONDS_MAX);
+      const poll = await pollOnce(read(timeoutSeconds, signal), expiry.signal);
+      if (poll.ok) {
+        seen = poll.value;
+        if (!isOpen(seen)) return seen;
+      }
+      if (clock.monotonicMs() + ROUND_PAUSE_MS >= deadlineAtMs) {
+        if (seen !== null) return seen;
+        if (!poll.ok) throw poll.error;
+      }
+      await pause(ROUND_PAUSE_MS, signal);
+      aborted?.throwIfAborted();
+    }
   } finally {
     clearTimeout(timer);
   }
 }
 
-async function pollUntil<State>(
-  { clock, pause }: Deps,
-  { read, isOpen }: Target<State>,
-  wait: WaitOptions & { readonly deadlineAtMs: number; readonly expired: AbortSignal },
-): Promise<State> {
-  const { deadlineAtMs, expired } = wait;
-  const signal = wait.signal === undefined ? expired : AbortSignal.any([wait.signal, expired]);
-  let seen: State | null = null;
-  for (;;) {
-    const leftSeconds = Math.ceil((deadlineAtMs - clock.monotonicMs()) / 1_000);
-    const timeoutSeconds = Math.min(Math.max(leftSeconds, 1), ROUND_SECONDS_MAX);
-    const poll = await pollOnce(read(timeoutSeconds, signal), expired);
-    if (poll.kind === 'seen') {
-      seen = poll.state;
-      if (!isOpen(seen)) return seen;
-    }
-    if (clock.monotonicMs() + ROUND_PAUSE_MS >= deadlineAtMs) {
-      if (seen !== null) return seen;
-      if (poll.kind === 'failed') throw poll.error;
-    }
-    await pause(ROUND_PAUSE_MS, signal);
-    wait.signal?.throwIfAborted();
-  }
-}
-
-type PollResult<State> =
-  | { readonly kind: 'seen'; readonly state: State }
-  | { readonly kind: 'failed'; readonly error: Error };
-
 async function pollOnce<State>(
   reading: Promise<State>,
   expired: AbortSignal,
-): Promise<PollResult<State>> {
+): Promise<Result<State, Error>> {
   try {
-    return { kind: 'seen', state: await reading };
+    return ok(await reading);
   } catch (error) {
-    if (expired.aborted) {
-      return { kind: 'failed', error: new ApiUnreachable(UnreachableReason.Deadline, 1, error) };
-    }
-    if (isTransient(error)) return { kind: 'failed', error };
+    if (expired.aborted) return fail(new ApiUnreachable(UnreachableReason.Deadline, 1, error));
+    if (isTransient(error)) return fail(error);
     throw error;
   }
 }

@@ -30,14 +30,7 @@ export class ApiProblem extends Error {
   /** From Retry-After: when to try again. null without this header. */
   readonly retryAfterMs: number | null;
 
-  constructor(problem: {
-    readonly status: number;
-    readonly code: string;
-    readonly title: string;
-    readonly detail: string;
-    readonly errors: readonly ProblemField[];
-    readonly retryAfterMs: number | null;
-  }) {
+  constructor(problem: Omit<ApiProblem, keyof Error>) {
     const fields = problem.errors.map(({ field, message }) => `${field} ${message}`).join('; ');
     const more = fields === '' ? '' : ` (${fields})`;
     super(`${problem.status} ${problem.code}: ${problem.detail}${more}`);
@@ -72,18 +65,16 @@ export class ApiUnreachable extends Error {
 export async function readProblem(response: Response, nowMs: number): Promise<ApiProblem> {
   const text = await response.text();
   const retryAfterMs = parseRetryAfterMs(response.headers, nowMs);
-  const body = parseObject(text);
-  const code = body === null ? undefined : Reflect.get(body, 'code');
-  if (body === null || typeof code !== 'string') {
-    const detail = describeRedirect(response) ?? text.slice(0, FOREIGN_DETAIL_CHARS_MAX);
-    return unexpectedResponse(response, detail, retryAfterMs);
+  const { code, title, detail, errors } = parseObject(text) ?? {};
+  const excerpt = text.slice(0, FOREIGN_DETAIL_CHARS_MAX);
+  if (typeof code !== 'string') {
+    return unexpectedResponse(response, describeRedirect(response) ?? excerpt, retryAfterMs);
   }
-  const errors: unknown = Reflect.get(body, 'errors');
   return new ApiProblem({
     status: response.status,
     code,
-    title: String(Reflect.get(body, 'title')),
-    detail: String(Reflect.get(body, 'detail') ?? text.slice(0, FOREIGN_DETAIL_CHARS_MAX)),
+    title: String(title),
+    detail: String(detail ?? excerpt),
     errors: Array.isArray(errors) ? errors : [],
     retryAfterMs,
   });
@@ -94,14 +85,8 @@ export function unexpectedResponse(
   detail: string,
   retryAfterMs: number | null = null,
 ): ApiProblem {
-  return new ApiProblem({
-    status,
-    code: UNEXPECTED_ANSWER,
-    title,
-    detail,
-    errors: [],
-    retryAfterMs,
-  });
+  const code = UNEXPECTED_ANSWER;
+  return new ApiProblem({ status, code, title, detail, errors: [], retryAfterMs });
 }
 
 /** Without the query, in which login pages have long secrets. */
@@ -119,7 +104,7 @@ export function parseRetryAfterMs(headers: Headers, nowMs: number): number | nul
   return Number.isNaN(dateMs) ? null : Math.max(0, dateMs - nowMs);
 }
 
-export function parseObject(text: string): object | null {
+export function parseObject(text: string): Record<string, unknown> | null {
   if (!text.trimStart().startsWith('{')) return null;
   try {
     return JSON.parse(text);

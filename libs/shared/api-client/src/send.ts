@@ -118,16 +118,9 @@ function delayBeforeNextMs(outcome: Outcome, nowMs: number): number | null {
 function mayRetry(request: Request, outcome: Outcome): boolean {
   const safe = request.method === 'GET' || keyHeaders.some((name) => request.headers.has(name));
   if (outcome.kind === 'no-response') return safe;
-  switch (outcome.response.status) {
-    case 429:
-      return true;
-    // 502: a proxy couldn't reach the API.
-    case 502:
-    case 503:
-      return safe;
-    default:
-      return false;
-  }
+  const { status } = outcome.response;
+  // 502: a proxy couldn't reach the API.
+  return status === 429 || (safe && (status === 502 || status === 503));
 }
 
 function getServerWaitMs(request: Request): number {
