@@ -4,8 +4,9 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { type Finding, sortFindings } from './finding.ts';
-import { asString, isRecord, type Json, parseJson } from './json.ts';
+import { isRecord, type Json, parseJson } from './json.ts';
 
 export function checkLockFile(root: string): readonly Finding[] {
   const readManifest = (folder: string) => {
@@ -28,29 +29,13 @@ export function lockFindings(
     const manifest = readManifest(folder);
     const same =
       isRecord(manifest) &&
-      (['dependencies', 'devDependencies'] as const).every(
-        (kind) => sortedEntries(manifest[kind]) === sortedEntries(entry[kind]),
+      (['dependencies', 'devDependencies'] as const).every((kind) =>
+        isDeepStrictEqual(manifest[kind] ?? {}, entry[kind] ?? {}),
       );
     if (same) return [];
     const path = folder === '' ? 'package.json' : `${folder}/package.json`;
-    return [
-      {
-        path,
-        line: null,
-        message: "doesn't match package-lock.json: run npm install",
-      },
-    ];
+    return [{ path, line: null, message: "doesn't match package-lock.json: run npm install" }];
   });
-}
-
-function sortedEntries(value: Json | undefined): string {
-  return JSON.stringify(
-    isRecord(value)
-      ? Object.keys(value)
-          .toSorted()
-          .map((name) => [name, asString(value[name])])
-      : [],
-  );
 }
 
 function lockedPackages(file: string): LockedPackages {

@@ -15,6 +15,8 @@ import { parseJson } from './json.ts';
 import type { SourceTree } from './source-tree.ts';
 import { type Project, readWorkspace } from './workspace.ts';
 
+type Definition = SettingsDefinition<AnySettings>;
+
 const openingMark = '<!-- settings -->';
 const closingMark = '<!-- /settings -->';
 
@@ -54,9 +56,18 @@ async function appFindings(
 ): Promise<readonly Finding[]> {
   const definition = await loadDefinition(root, app);
   if (definition === null) return [undefinedSettings(app)];
+  const own = tableFindings(
+    root,
+    `${app.folder}/README.md`,
+    formatSettingsTable(definition),
+    write,
+  );
+  const chart = chartFolder(app);
+  if (!existsSync(join(root, chart))) return own;
   return [
-    ...tableFindings(root, `${app.folder}/README.md`, formatSettingsTable(definition), write),
-    ...chartFindings(root, chartFolder(app), definition, write),
+    ...own,
+    ...tableFindings(root, `${chart}/README.md`, chartTable(definition), write),
+    ...schemaFindings(root, chart, definition, write),
   ];
 }
 
@@ -70,24 +81,10 @@ function chartFolder(app: Project): string {
   return `deploy/charts/${basename(app.folder).replace(/-node$/, '')}`;
 }
 
-/** No findings if the app has no chart. */
-function chartFindings(
-  root: string,
-  chart: string,
-  definition: SettingsDefinition<AnySettings>,
-  write: boolean,
-): readonly Finding[] {
-  if (!existsSync(join(root, chart))) return [];
-  return [
-    ...tableFindings(root, `${chart}/README.md`, chartTable(definition), write),
-    ...schemaFindings(root, chart, definition, write),
-  ];
-}
-
 function schemaFindings(
   root: string,
   chart: string,
-  definition: SettingsDefinition<AnySettings>,
+  definition: Definition,
   write: boolean,
 ): readonly Finding[] {
   const path = `${chart}/values.schema.json`;
@@ -135,35 +132,14 @@ function tableFindings(
  */
 export function replaceTable(text: string, table: string): string | null {
   const [before, between, ...more] = text.split(openingMark);
-  const [old, after, ...rest] = (between ?? '').split(closingMark);
-  const wellFormed =
-    before !== undefined &&
-    old !== undefined &&
-    after !== undefined &&
-    more.length + rest.length === 0;
-  if (!wellFormed) return null;
+  const [, after, ...rest] = (between ?? '').split(closingMark);
+  if (after === undefined || more.length + rest.length > 0) return null;
   return `${before}${openingMark}\n\n${table.trim()}\n\n${closingMark}${after}`;
 }
 
-async function loadDefinition(
-  root: string,
-  app: Project,
-): Promise<SettingsDefinition<AnySettings> | null> {
+async function loadDefinition(root: string, app: Project): Promise<Definition | null> {
   const file = join(root, app.folder, 'src/config.ts');
   if (!existsSync(file)) return null;
-  const module: unknown = await import(pathToFileURL(file).href);
-  return hasSettings(module) ? module.settings : null;
-}
-
-function hasSettings(
-  module: unknown,
-): module is { readonly settings: SettingsDefinition<AnySettings> } {
-  return (
-    typeof module === 'object' &&
-    module !== null &&
-    'settings' in module &&
-    typeof module.settings === 'object' &&
-    module.settings !== null &&
-    'settings' in module.settings
-  );
+  const module: { readonly settings?: Definition } = await import(pathToFileURL(file).href);
+  return module.settings?.settings === undefined ? null : module.settings;
 }

@@ -19,32 +19,26 @@ const skippedNames: ReadonlySet<string> = new Set([
 const probeBytes = 8_000;
 
 export function readSourceTree(root: string): SourceTree {
-  const paths = readdirSync(root, { withFileTypes: true }).flatMap((entry) =>
-    pathsBelow(root, entry.name, entry.isDirectory(), entry.isFile()),
-  );
-  const texts = paths.toSorted().flatMap((path) => {
-    // Documents link to pictures, so the checks must know that they exist.
-    if (path.endsWith('.png')) return [[path, ''] as const];
-    const bytes = readFileSync(join(root, path));
-    if (bytes.subarray(0, probeBytes).includes(0)) return [];
-    return [[path, bytes.toString('utf8')] as const];
-  });
+  const texts = listFiles(root, '')
+    .toSorted()
+    .flatMap((path) => {
+      // Documents link to pictures, so the checks must know that they exist.
+      if (path.endsWith('.png')) return [[path, ''] as const];
+      const bytes = readFileSync(join(root, path));
+      if (bytes.subarray(0, probeBytes).includes(0)) return [];
+      return [[path, bytes.toString('utf8')] as const];
+    });
   return new Map(texts);
 }
 
-function pathsBelow(
-  root: string,
-  path: string,
-  isDirectory: boolean,
-  isFile: boolean,
-): readonly string[] {
-  const name = path.slice(path.lastIndexOf('/') + 1);
-  if (skippedNames.has(name)) return [];
-  if (isFile) return name.endsWith('.log') || name === '.env' ? [] : [path];
-  if (!isDirectory) return [];
-  return readdirSync(join(root, path), { withFileTypes: true }).flatMap((entry) =>
-    pathsBelow(root, `${path}/${entry.name}`, entry.isDirectory(), entry.isFile()),
-  );
+/** @param folder empty, or with a slash at its end */
+function listFiles(root: string, folder: string): readonly string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const { name } = entry;
+    if (skippedNames.has(name)) return [];
+    if (entry.isDirectory()) return listFiles(root, `${folder}${name}/`);
+    return entry.isFile() && !name.endsWith('.log') && name !== '.env' ? [`${folder}${name}`] : [];
+  });
 }
 
 /** True for generated files. Rules for handwritten code don't apply to them. */

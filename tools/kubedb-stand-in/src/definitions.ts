@@ -39,7 +39,7 @@ export async function installDefinitions(kube: KubeClient, signal: AbortSignal):
     const kinds = [driver.resource, driver.requests.kind, driver.catalogue];
     const rules = { [driver.resource.kind]: resourceSchema };
     for (const kind of kinds) {
-      const definition = buildDefinition(kind, rules[kind.kind] ?? anySchema);
+      const definition = buildDefinition(kind, rules[kind.kind] ?? open);
       await ensure(kube, customResourceDefinitions, definition);
     }
     for (const kind of kinds) {
@@ -58,7 +58,7 @@ export async function installDefinitions(kube: KubeClient, signal: AbortSignal):
     }
   }
   for (const kind of Object.values(kubeStashKinds)) {
-    await ensure(kube, customResourceDefinitions, buildDefinition(kind, anySchema));
+    await ensure(kube, customResourceDefinitions, buildDefinition(kind, open));
   }
   for (const kind of Object.values(kubeStashKinds)) {
     while (!signal.aborted && !(await kube.serves(kind))) await pause(servedPollMs, signal);
@@ -79,7 +79,6 @@ export async function ensure(
 }
 
 const open = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true };
-const anySchema = open;
 
 const resourceSchema = {
   ...open,

@@ -2,7 +2,6 @@
 import ts from 'typescript';
 import type { Finding } from '../finding.ts';
 import { getLine, type ParsedModule, walkNodes } from '../syntax.ts';
-import { isReference } from './references.ts';
 
 /** Names that give access to the outside world. */
 const impureGlobals: ReadonlySet<string> = new Set([
@@ -45,16 +44,15 @@ function findImpurity(node: ts.Node): string | null {
   }
   if (!ts.isIdentifier(node) || !isReference(node)) return null;
   if (impureGlobals.has(node.text)) return node.text;
-  if (node.text === 'Math') return usesMember(node, ['random']) ? 'Math.random' : null;
+  if (node.text === 'Math') return mayUseRandom(node) ? 'Math.random' : null;
   if (node.text === 'Date') return isDateConversion(node) ? null : 'the clock (Date)';
   return null;
 }
 
-/** True if the code uses one of the members, or passes on the whole object. */
-function usesMember(node: ts.Identifier, members: readonly string[]): boolean {
+/** True if the code uses `Math.random`, or passes on the whole object. */
+function mayUseRandom(node: ts.Identifier): boolean {
   const { parent } = node;
-  if (!ts.isPropertyAccessExpression(parent) || parent.expression !== node) return true;
-  return members.includes(parent.name.text);
+  return !ts.isPropertyAccessExpression(parent) || parent.name.text === 'random';
 }
 
 /** `new Date(value)`, `Date.parse(text)` and `Date.UTC(…)` don't read the clock. */
@@ -70,5 +68,33 @@ function isDateConversion(node: ts.Identifier): boolean {
     ts.isPropertyAccessExpression(parent) &&
     parent.expression === node &&
     ['parse', 'UTC'].includes(parent.name.text)
+  );
+}
+
+/** True if the name is used as a value, not as a member, declaration, type or label. */
+function isReference(node: ts.Identifier): boolean {
+  const { parent } = node;
+  if (ts.isPropertyAccessExpression(parent)) return parent.expression === node;
+  if (ts.isTypeNode(parent) || ts.isQualifiedName(parent)) return false;
+  if (ts.isImportSpecifier(parent) || ts.isExportSpecifier(parent)) return false;
+  if (ts.isPropertyAssignment(parent)) return parent.initializer === node;
+  if (ts.isBindingElement(parent)) return parent.initializer === node;
+  if (ts.isVariableDeclaration(parent) || ts.isParameter(parent))
+    return parent.initializer === node;
+  return !isNamedBy(parent, node);
+}
+
+function isNamedBy(parent: ts.Node, node: ts.Identifier): boolean {
+  return (
+    (ts.isFunctionDeclaration(parent) ||
+      ts.isMethodDeclaration(parent) ||
+      ts.isMethodSignature(parent) ||
+      ts.isPropertySignature(parent) ||
+      ts.isPropertyDeclaration(parent) ||
+      ts.isTypeAliasDeclaration(parent) ||
+      ts.isInterfaceDeclaration(parent) ||
+      ts.isClassDeclaration(parent) ||
+      ts.isTypeParameterDeclaration(parent)) &&
+    parent.name === node
   );
 }

@@ -21,15 +21,9 @@ export function readmeFindings(project: Project, tree: SourceTree): readonly Fin
   const path = `${project.folder}/README.md`;
   const text = tree.get(path);
   if (text === undefined) return [{ path, line: null, message: 'is missing' }];
-  return text.length >= readmeLengthMin
-    ? []
-    : [
-        {
-          path,
-          line: null,
-          message: `is too short: it needs at least ${readmeLengthMin} characters`,
-        },
-      ];
+  if (text.length >= readmeLengthMin) return [];
+  const message = `is too short: it needs at least ${readmeLengthMin} characters`;
+  return [{ path, line: null, message }];
 }
 
 /** Nx runs each kind of test with a script of the project. */

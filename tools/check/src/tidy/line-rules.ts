@@ -5,7 +5,8 @@ import { isGenerated } from '../source-tree.ts';
 type LineRule = {
   readonly pattern: RegExp;
   readonly message: string;
-  readonly appliesTo: (path: string) => boolean;
+  /** Default: all files. */
+  readonly appliesTo?: (path: string) => boolean;
 };
 
 /** The package registry is a setting of the machine, not of the repository. */
@@ -22,18 +23,9 @@ const rules: readonly LineRule[] = [
   {
     pattern: /\b(?:TOD[O]|FIXM[E]|XX[X])\b/,
     message: 'marks an open task: do it, or create an issue',
-    appliesTo: everywhere,
   },
-  {
-    pattern: registryHosts,
-    message: 'names the host of a package registry',
-    appliesTo: everywhere,
-  },
-  {
-    pattern: machinePaths,
-    message: 'contains a path of a personal machine',
-    appliesTo: everywhere,
-  },
+  { pattern: registryHosts, message: 'names the host of a package registry' },
+  { pattern: machinePaths, message: 'contains a path of a personal machine' },
   {
     pattern: /^\s*(?:export\s+)?(?:declare\s+)?(?:const\s+)?enum\s+\w/,
     message: 'declares an enum: use a const object and a union',
@@ -47,7 +39,7 @@ const rules: readonly LineRule[] = [
 ];
 
 export function lineFindings(path: string, text: string): readonly Finding[] {
-  const applicable = rules.filter((rule) => rule.appliesTo(path));
+  const applicable = rules.filter((rule) => rule.appliesTo?.(path) ?? true);
   return text
     .split('\n')
     .flatMap((line, index) =>
@@ -55,10 +47,6 @@ export function lineFindings(path: string, text: string): readonly Finding[] {
         .filter((rule) => rule.pattern.test(line))
         .map((rule) => ({ path, line: index + 1, message: rule.message })),
     );
-}
-
-function everywhere(): boolean {
-  return true;
 }
 
 function isTypeScript(path: string): boolean {
