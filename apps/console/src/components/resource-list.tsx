@@ -1,6 +1,6 @@
 /** The page that lists deployments or databases, with the filters that both have. */
 
-import { capitalized } from '../data/format.ts';
+import { capitalize } from '../data/format.ts';
 import type { ListPage, Position } from '../data/list-range.ts';
 import { useOverview } from '../data/overview.ts';
 import { usePagedList } from '../data/poll.ts';
@@ -48,7 +48,7 @@ export function ResourceList<Item, Health extends string>(props: {
   const names = healths.map((each) => each.toLowerCase());
   const choices = [names.slice(0, 2).join(','), ...names];
   const options = Object.fromEntries(choices.map((each) => [each, each.replace(',', ', ')]));
-  const title = capitalized(`${kind}s`);
+  const title = capitalize(`${kind}s`);
   return (
     <Page title={title} state={<Summary kind={kind} />}>
       <Filters>

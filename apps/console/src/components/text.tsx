@@ -4,7 +4,7 @@ import { formatAge } from '@windlass/base';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { apiUrl } from '../data/api-url.ts';
-import { clockText, getTone } from '../data/format.ts';
+import { formatClock, getTone } from '../data/format.ts';
 import { useTicking } from '../data/now.ts';
 
 function TimeElement({ at, children }: { readonly at: string; readonly children: ReactNode }) {
@@ -23,7 +23,7 @@ export function Time(props: {
 }) {
   const { at, seconds, dated } = props;
   const text = useTicking((nowMs) =>
-    clockText(new Date(at), dated ? null : new Date(nowMs), seconds),
+    formatClock(new Date(at), dated ? null : new Date(nowMs), seconds),
   );
   return <TimeElement at={at}>{text}</TimeElement>;
 }

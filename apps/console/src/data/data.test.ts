@@ -1,10 +1,10 @@
 import { ApiProblem, type Schemas } from '@windlass/api-client';
 import { expect, test } from 'vitest';
-import { logShare } from '../pages/log-share.ts';
-import { rolloutLines } from '../pages/rollout-lines.ts';
-import { unresolvedFailures } from '../pages/unresolved-failures.ts';
+import { getLogShare } from '../pages/log-share.ts';
+import { toRolloutLines } from '../pages/rollout-lines.ts';
+import { findUnresolvedFailures } from '../pages/unresolved-failures.ts';
 import { describeError, isRejection } from './errors.ts';
-import { clockText } from './format.ts';
+import { formatClock } from './format.ts';
 import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
 import { mayChange } from './permissions.ts';
 import { keepOrder, toRows } from './steady-rows.ts';
@@ -78,13 +78,14 @@ test("a proxy's 404 is an outage, and its page isn't shown", () => {
 
 test('only times of other days have a date', () => {
   const time = new Date(2026, 11, 26, 3, 7);
-  expect(clockText(time, time)).toBe('03:07');
-  expect(clockText(time, null)).toBe('2026-12-26 03:07');
-  expect(clockText(time, new Date(2026, 11, 27))).toBe('2026-12-26 03:07');
+  expect(formatClock(time, time)).toBe('03:07');
+  expect(formatClock(time, null)).toBe('2026-12-26 03:07');
+  expect(formatClock(time, new Date(2026, 11, 27))).toBe('2026-12-26 03:07');
 });
 
 test('the bar of a lock node shows a real lag, and is only empty for an unreachable node', () => {
-  const share = (entriesBehind: number | null) => logShare({ entriesBehind }, [{ entriesBehind }]);
+  const share = (entriesBehind: number | null) =>
+    getLogShare({ entriesBehind }, [{ entriesBehind }]);
   expect([0, 5_000, null].map(share)).toEqual([1, 0.75, 0]);
   expect(share(9_000_000)).toBeCloseTo(0.2);
 });
@@ -94,7 +95,7 @@ test('a rollout has a line for each revision with pods, and always one for the c
   const ending = { ...pod(38, false), deletedAt: '2026-12-26T03:00:00Z' };
   const pods = [pod(null, false), pod(40, true), pod(40, true), pod(41, false), ending];
   const lines = (revision: number, replicas: number) =>
-    rolloutLines({ revision, replicas }, pods).map(({ name, text }) => `${name}: ${text}`);
+    toRolloutLines({ revision, replicas }, pods).map(({ name, text }) => `${name}: ${text}`);
   expect(lines(41, 1)).toEqual([
     'rev 41: 0 of 1 ready',
     'rev 40: 2 ready, serving traffic',
@@ -124,7 +125,7 @@ test('a list of any length is read with at most three requests, and skips no row
 
 test('a failed operation can be retried until there is a newer one of its type', () => {
   expect(
-    unresolvedFailures([
+    findUnresolvedFailures([
       { id: 'retry', type: 'restart', status: 'queued' },
       { id: 'retried', type: 'restart', status: 'failed' },
       { id: 'withdrawn', type: 'backup', status: 'cancelled' },

@@ -16,23 +16,23 @@ export function formatValue(value: unknown): string {
 }
 
 /** Such as `resize: cpu 2, memory 4Gi`. */
-export function operationText({ type, change }: Schemas['DatabaseOperation']): string {
+export function formatOperation({ type, change }: Schemas['DatabaseOperation']): string {
   const fields = Object.entries(change).map(([field, value]) => `${field} ${formatValue(value)}`);
   return type === 'create' || fields.length === 0 ? type : `${type}: ${fields.join(', ')}`;
 }
 
-export function databaseState({ status, healthStatus }: Schemas['Database']): string {
+export function getDatabaseState({ status, healthStatus }: Schemas['Database']): string {
   return status === 'present' ? healthStatus : status;
 }
 
-export function capitalized(text: string): string {
+export function capitalize(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
 const two = (number: number) => String(number).padStart(2, '0');
 
 /** Local time, such as `03:12`. Includes the date, unless it is the same day as `now`. */
-export function clockText(time: Date, now: Date | null, withSeconds = false): string {
+export function formatClock(time: Date, now: Date | null, withSeconds = false): string {
   const parts = [time.getHours(), time.getMinutes(), ...(withSeconds ? [time.getSeconds()] : [])];
   const clock = parts.map(two).join(':');
   if (time.toDateString() === now?.toDateString()) return clock;

@@ -9,7 +9,7 @@ import { useSession } from '../session/session.ts';
 import type { Subject, Tab } from './details.tsx';
 import { Logs } from './logs.tsx';
 
-export function clusterTabs(subject: Subject): Tab[] {
+export function createClusterTabs(subject: Subject): Tab[] {
   return [
     { id: 'pods', label: 'Pods', content: <Pods {...subject} /> },
     { id: 'logs', label: 'Logs', content: <Logs {...subject} /> },

@@ -8,7 +8,7 @@ import { DataTable } from '../components/data-table.tsx';
 import { Failure } from '../components/page.tsx';
 import { Quiet } from '../components/text.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
-import { capitalized } from '../data/format.ts';
+import { capitalize } from '../data/format.ts';
 import { useSession } from '../session/session.ts';
 import { useDialogs } from './dialog.ts';
 
@@ -79,7 +79,7 @@ export function Confirm(props: {
     if (!isSent.current) cancel();
   };
   return (
-    <Frame title={region ? `${region}: ${question}` : capitalized(question)} onClose={close}>
+    <Frame title={region ? `${region}: ${question}` : capitalize(question)} onClose={close}>
       <form onSubmit={submit}>
         <Stack gap="sm">
           {children}

@@ -5,7 +5,7 @@ import { isSameValue, type SizeField } from '@windlass/database-model';
 import { useState } from 'react';
 import { Loaded } from '../components/page.tsx';
 import { Ago } from '../components/text.tsx';
-import { formatValue, operationText } from '../data/format.ts';
+import { formatOperation, formatValue } from '../data/format.ts';
 import { useOnce } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, type FieldChange } from './confirm.tsx';
@@ -88,8 +88,8 @@ function NewestOperation({ of: { newest } }: { readonly of: DatabaseView }) {
   if (newest === undefined) return null;
   return (
     <div data-tone="quiet">
-      Latest operation: {operationText(newest)} by {newest.createdBy}, <Ago at={newest.createdAt} />{' '}
-      ({newest.status}).
+      Latest operation: {formatOperation(newest)} by {newest.createdBy},{' '}
+      <Ago at={newest.createdAt} /> ({newest.status}).
     </div>
   );
 }
@@ -197,7 +197,7 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
         {(it) => (
           <>
             <div>
-              {operationText(it)} by {it.createdBy}, {it.status}
+              {formatOperation(it)} by {it.createdBy}, {it.status}
               {it.reason && `: ${it.reason}`}
             </div>
             <Loaded once result={seen}>

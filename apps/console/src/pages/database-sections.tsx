@@ -5,11 +5,11 @@ import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-
 import { Note, Section } from '../components/page.tsx';
 import { Age, Ago, PageLink, Quiet, RunbookLink, State, Time } from '../components/text.tsx';
 import { describeError } from '../data/errors.ts';
-import { formatValue, operationText } from '../data/format.ts';
+import { formatOperation, formatValue } from '../data/format.ts';
 import { type PagedList, usePagedList, usePoll } from '../data/poll.ts';
 import { DialogLink } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
-import { unresolvedFailures } from './unresolved-failures.ts';
+import { findUnresolvedFailures } from './unresolved-failures.ts';
 
 type Operation = Schemas['DatabaseOperation'];
 
@@ -80,7 +80,7 @@ export function Operations(props: {
 }) {
   const { list, canChange } = props;
   // Without the newest operations, it isn't known what has been retried.
-  const failures = list.showEarlier ? [] : unresolvedFailures(list.data ?? []);
+  const failures = list.showEarlier ? [] : findUnresolvedFailures(list.data ?? []);
   const columns: readonly Column<Operation>[] = [
     {
       title: 'Operation',
@@ -88,7 +88,7 @@ export function Operations(props: {
       phone: 'name',
       cell: (it) => (
         <>
-          {operationText(it)}{' '}
+          {formatOperation(it)}{' '}
           <Quiet>{it.origin === 'drift' ? '(drift)' : `by ${it.createdBy}`}</Quiet>
         </>
       ),
@@ -143,7 +143,7 @@ export function Drift({ name }: { readonly name: string }) {
   );
 }
 
-function scheduleText(schedule: string): string {
+function formatSchedule(schedule: string): string {
   const words = describeSchedule(schedule);
   return words === schedule ? `, schedule ${schedule} (UTC)` : `, scheduled ${words}`;
 }
@@ -158,7 +158,7 @@ export function BackupSummary(props: {
       <div className="line prose">
         {lastBackupAt === null ? 'No successful backup' : 'Last successful backup: '}
         <Ago at={lastBackupAt} />
-        {spec.backupSchedule === null ? ', no schedule' : scheduleText(spec.backupSchedule)}
+        {spec.backupSchedule === null ? ', no schedule' : formatSchedule(spec.backupSchedule)}
         <div className="steps">
           {props.canChange && (
             <DialogLink dialog={{ kind: 'database', name, action: 'backup' }}>

@@ -4,12 +4,12 @@ import { formatCount } from '@windlass/base';
 import { Explanation } from '../components/diagnosis.tsx';
 import { Loaded, Page, Section } from '../components/page.tsx';
 import { Quiet, State } from '../components/text.tsx';
-import { databaseState } from '../data/format.ts';
+import { getDatabaseState } from '../data/format.ts';
 import { mayChange } from '../data/permissions.ts';
 import { usePoll } from '../data/poll.ts';
 import { useName } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
-import { clusterTabs } from '../details/cluster.tsx';
+import { createClusterTabs } from '../details/cluster.tsx';
 import { Backups, Connection, Credentials } from '../details/database.tsx';
 import { Details, type Tab } from '../details/details.tsx';
 import type { DialogProps } from '../dialogs/dialog.ts';
@@ -70,7 +70,7 @@ function createTabs(name: string, canChange: boolean): Tab[] {
     { id: 'connection', label: 'Connection', content: <Connection name={name} /> },
     ...(canChange ? [credentials] : []),
     { id: 'backups', label: 'Backups', content: <Backups name={name} /> },
-    ...clusterTabs({ kind: 'database', name }),
+    ...createClusterTabs({ kind: 'database', name }),
   ];
 }
 
@@ -87,7 +87,7 @@ function Summary({ of: it }: { readonly of: Database }) {
   return (
     <>
       <b>
-        <State of={databaseState(it)} />
+        <State of={getDatabaseState(it)} />
       </b>
       <Quiet>{facts.filter(Boolean).join(', ')}</Quiet>
     </>

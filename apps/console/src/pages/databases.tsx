@@ -2,7 +2,7 @@ import { bodyOf, type Schemas } from '@windlass/api-client';
 import type { Column } from '../components/data-table.tsx';
 import { ResourceList } from '../components/resource-list.tsx';
 import { Ago, PageLink, Quiet, State } from '../components/text.tsx';
-import { databaseState } from '../data/format.ts';
+import { getDatabaseState } from '../data/format.ts';
 import { useSession } from '../session/session.ts';
 
 const healths = [
@@ -16,7 +16,12 @@ const healths = [
 ] as const;
 
 const columns: readonly Column<Schemas['Database']>[] = [
-  { title: 'Health', widthRem: 8, phone: 'state', cell: (it) => <State of={databaseState(it)} /> },
+  {
+    title: 'Health',
+    widthRem: 8,
+    phone: 'state',
+    cell: (it) => <State of={getDatabaseState(it)} />,
+  },
   {
     title: 'Name',
     widthRem: 14,

@@ -5,7 +5,7 @@ import { Ago, Bar, Quiet, State, Time } from '../components/text.tsx';
 import type { PagedList } from '../data/poll.ts';
 import { usePods } from '../details/cluster.tsx';
 import { DialogLink } from '../dialogs/openers.tsx';
-import { rolloutLines } from './rollout-lines.ts';
+import { toRolloutLines } from './rollout-lines.ts';
 
 type Deployment = Schemas['Deployment'];
 type Revision = Schemas['Revision'];
@@ -28,7 +28,7 @@ export function Rollout(props: {
       <DataTable
         headless
         label="Rollout"
-        items={pods ? rolloutLines(props.of, pods.items) : [known]}
+        items={pods ? toRolloutLines(props.of, pods.items) : [known]}
         getKey={(it) => it.name}
         columns={[
           { title: 'Pods', widthRem: 14, phone: 'name', cell: (it) => `${it.name}: ${it.text}` },

@@ -8,7 +8,7 @@ import { mayChange } from '../data/permissions.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
 import { useName } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
-import { clusterTabs } from '../details/cluster.tsx';
+import { createClusterTabs } from '../details/cluster.tsx';
 import { Details } from '../details/details.tsx';
 import type { DialogProps } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
@@ -86,7 +86,7 @@ export default function DeploymentPage() {
               {deployment && <OutsideChanges of={deployment} />}
               <History name={name} list={history} deployment={deployment} canChange={canChange} />
               {deployment && (history.data || history.error) && (
-                <Details tabs={[...clusterTabs({ kind: 'deployment', name }), specTab]} />
+                <Details tabs={[...createClusterTabs({ kind: 'deployment', name }), specTab]} />
               )}
             </>
           )

@@ -10,7 +10,7 @@ import { usePagedList, usePoll } from '../data/poll.ts';
 import { useFilters } from '../data/url-params.ts';
 import { DialogLink } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
-import { logShare } from './log-share.ts';
+import { getLogShare } from './log-share.ts';
 
 type Lock = Schemas['Lock'];
 type Cluster = Schemas['LockCluster'];
@@ -131,7 +131,7 @@ function Nodes({ of: { scope, summary, nodes, regions } }: { readonly of: Cluste
   const log: Column<Schemas['LockNode']> = {
     title: 'Log',
     widthRem: 22,
-    cell: (it) => <Bar share={logShare(it, nodes)} />,
+    cell: (it) => <Bar share={getLogShare(it, nodes)} />,
   };
   const headline = <div className="line prose">{summary}</div>;
   return (

@@ -1,12 +1,12 @@
 /** The first page: the problems, a summary of each job, and the recent changes. */
 import { Title } from '@mantine/core';
-import { type Schemas } from '@windlass/api-client';
+import type { Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
 import { type Column, DataTable } from '../components/data-table.tsx';
 import { Problems } from '../components/diagnosis.tsx';
 import { Loaded, Note, Page } from '../components/page.tsx';
 import { PageLink, Quiet, Time } from '../components/text.tsx';
-import { capitalized } from '../data/format.ts';
+import { capitalize } from '../data/format.ts';
 import { useOverview } from '../data/overview.ts';
 import { getPagePath } from '../data/steps.ts';
 
@@ -27,7 +27,7 @@ const partColumns: readonly Column<Part>[] = [
     phone: 'name',
     cell: ({ name, state }) => (
       <PageLink to={name === 'windlass' || state === 'not-connected' ? null : `/${name}`}>
-        {capitalized(name)}
+        {capitalize(name)}
       </PageLink>
     ),
   },
@@ -60,7 +60,7 @@ const changeColumns: readonly Column<Overview['changes']['items'][number]>[] = [
 export function OverviewPage() {
   const result = useOverview();
   return (
-    <Page title="Overview" heading={result.data && capitalized(result.data.summary)}>
+    <Page title="Overview" heading={result.data && capitalize(result.data.summary)}>
       <Loaded result={result}>
         {({ problems, problemCount, parts, changes }) => (
           <>

@@ -12,7 +12,7 @@ export type RolloutLine = {
 };
 
 /** A line for the current revision, and for each other one that has pods. Newest first. */
-export function rolloutLines(desired: Desired, pods: readonly Pod[]): RolloutLine[] {
+export function toRolloutLines(desired: Desired, pods: readonly Pod[]): RolloutLine[] {
   const active = pods.filter(({ deletedAt }) => deletedAt === null);
   const revisions = new Set([desired.revision, ...active.map(({ revision }) => revision)]);
   return [...revisions]
@@ -24,18 +24,20 @@ export function rolloutLines(desired: Desired, pods: readonly Pod[]): RolloutLin
       return {
         name: revision === null ? 'unmanaged' : `rev ${revision}`,
         isCurrent,
-        text: isCurrent ? currentText(ready, own.length, desired) : olderText(ready, own.length),
+        text: isCurrent
+          ? describeCurrent(ready, own.length, desired)
+          : describeOlder(ready, own.length),
         share: ready / Math.max(1, desired.replicas),
       };
     });
 }
 
-function currentText(ready: number, count: number, { replicas }: Desired): string {
+function describeCurrent(ready: number, count: number, { replicas }: Desired): string {
   const text = count === 0 ? 'no pods' : `${ready} of ${count} ready`;
   return count === replicas ? text : `${text}, ${replicas} desired`;
 }
 
-function olderText(ready: number, count: number): string {
+function describeOlder(ready: number, count: number): string {
   const text = ready === count ? `${ready} ready` : `${ready} of ${count} ready`;
   return ready === 0 ? text : `${text}, serving traffic`;
 }

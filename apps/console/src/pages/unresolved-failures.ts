@@ -8,7 +8,7 @@ type Operation = Pick<Schemas['DatabaseOperation'], 'id' | 'type' | 'status'>;
  *
  * @param operations newest first
  */
-export function unresolvedFailures(operations: readonly Operation[]): string[] {
+export function findUnresolvedFailures(operations: readonly Operation[]): string[] {
   const attempted = operations.filter(({ status }) => status !== 'cancelled');
   return attempted
     .filter(({ status }) => status === 'failed' || status === 'deadline')
