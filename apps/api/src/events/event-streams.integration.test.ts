@@ -30,12 +30,12 @@ async function created(user: string, identifier = name('web'), of = api) {
 }
 
 /** The events of a stream, without the first frame. */
-function changeEvents(client: Pick<SseClient, 'events'>): readonly SseEvent[] {
+function listChanges(client: Pick<SseClient, 'events'>): readonly SseEvent[] {
   return client.events.filter(({ event }) => event !== 'ready');
 }
 
 function listIdentifiers(client: SseClient): readonly string[] {
-  return changeEvents(client).map(({ data }) => data.identifier);
+  return listChanges(client).map(({ data }) => data.identifier);
 }
 
 describe('event streams', () => {
@@ -49,13 +49,13 @@ describe('event streams', () => {
     const request = await created(user);
     await finishOldestRevision(api, request.identifier);
     await showDeployment(api, request);
-    await eventually(() => expect(changeEvents(client)).toHaveLength(3));
-    expect(changeEvents(client).map(({ event }) => event)).toEqual([
+    await eventually(() => expect(listChanges(client)).toHaveLength(3));
+    expect(listChanges(client).map(({ event }) => event)).toEqual([
       'request.created',
       'request.succeeded',
       'deployment.changed',
     ]);
-    expect(changeEvents(client)[0]).toMatchObject({
+    expect(listChanges(client)[0]).toMatchObject({
       id: expect.any(String),
       data: { type: 'request.created', identifier: request.identifier, requestId: request.id },
     });
@@ -96,17 +96,15 @@ describe('event streams', () => {
     const user = name('resumer');
     const first = await follow(user);
     await created(user);
-    await eventually(() => expect(changeEvents(first)).toHaveLength(1));
+    await eventually(() => expect(listChanges(first)).toHaveLength(1));
     first.close();
-    const seen = changeEvents(first)[0]?.id ?? '';
+    const seen = listChanges(first)[0]?.id ?? '';
     const missed = await created(user);
     const byHeader = await follow(user, '', { 'last-event-id': seen });
     const byQuery = await follow(user, `?lastEventId=${seen}`);
     for (const client of [byHeader, byQuery]) {
       await eventually(() =>
-        expect(changeEvents(client).map(({ data }) => data.identifier)).toEqual([
-          missed.identifier,
-        ]),
+        expect(listChanges(client).map(({ data }) => data.identifier)).toEqual([missed.identifier]),
       );
       client.close();
     }
@@ -120,7 +118,7 @@ describe('event streams', () => {
     const missed = await created(user);
     const again = await follow(user, '', { 'last-event-id': first.events[0]?.id ?? '' });
     await eventually(() =>
-      expect(changeEvents(again).map(({ data }) => data.identifier)).toEqual([missed.identifier]),
+      expect(listChanges(again).map(({ data }) => data.identifier)).toEqual([missed.identifier]),
     );
     again.close();
   });
@@ -143,17 +141,17 @@ describe('event streams', () => {
     const resumed = () => follow(user, '', { 'last-event-id': lastId });
     for (let cuts = 0; cuts < 15; cuts += 1) {
       const client = await resumed();
-      await eventually(() => changeEvents(client).length > 0);
+      await eventually(() => listChanges(client).length > 0);
       client.close();
-      seen.push(...changeEvents(client));
+      seen.push(...listChanges(client));
       lastId = seen.at(-1)?.id ?? lastId;
     }
     progress.cutting = false;
     await written;
     const rest = await resumed();
-    await eventually(() => seen.length + changeEvents(rest).length >= identifiers.length);
+    await eventually(() => seen.length + listChanges(rest).length >= identifiers.length);
     rest.close();
-    seen.push(...changeEvents(rest));
+    seen.push(...listChanges(rest));
     const names = seen.map(({ data }) => data.identifier);
     expect(new Set(names)).toEqual(new Set(identifiers));
     expect(names).toHaveLength(identifiers.length);
@@ -167,7 +165,7 @@ describe('event streams', () => {
       await eventually(() => expect(client.events.map(({ event }) => event)).toContain('gap'));
       const request = await created(user);
       await eventually(() =>
-        expect(changeEvents(client).at(-1)?.data.identifier).toBe(request.identifier),
+        expect(listChanges(client).at(-1)?.data.identifier).toBe(request.identifier),
       );
       client.close();
     }
@@ -181,7 +179,7 @@ describe('event streams', () => {
     const client = await follow('alice', '', {}, here);
     const request = await created('alice', name('web'), there);
     await eventually(() =>
-      expect(changeEvents(client).map(({ data }) => data.identifier)).toEqual([request.identifier]),
+      expect(listChanges(client).map(({ data }) => data.identifier)).toEqual([request.identifier]),
     );
     client.close();
     await here.stop();
