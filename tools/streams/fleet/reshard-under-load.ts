@@ -20,7 +20,7 @@ import { produce } from '../producer/produce.ts';
 import { producedRecords, recordNames } from '../producer/produced-records.ts';
 import { pollUntilOk } from './poll.ts';
 import { readRun } from './read-run.ts';
-import { describeMismatch } from './scenarios.ts';
+import { describeMismatch, toWaitOptions } from './scenarios.ts';
 import { type FleetTables, openFleetTables } from './tables.ts';
 
 export type ReshardOptions = {
@@ -69,13 +69,8 @@ export async function reshardUnderLoad(options: ReshardOptions): Promise<Reshard
   const written = new AbortController();
   const consumers: LeaseConsumer[] = [];
   try {
-    must(
-      await createStream(
-        stream,
-        required(shardCounts[0], 'a first step'),
-        toWaitOptions(deadlineMs),
-      ),
-    );
+    const initialShards = required(shardCounts[0], 'a first step');
+    must(await createStream(stream, initialShards, toWaitOptions(deadlineMs)));
     for (let ordinal = 0; ordinal < workersCount; ordinal += 1) {
       consumers.push(await startOne(options, application, streamName, ordinal));
     }
@@ -167,8 +162,4 @@ function startOne(
       WORKER_COUNT: String(workersCount),
     },
   });
-}
-
-function toWaitOptions(deadlineMs: number) {
-  return { deadlineMs, signal: AbortSignal.timeout(deadlineMs) };
 }

@@ -30,11 +30,9 @@ export type Worker = {
 
 function toWorker(line: Line, { exited, kill, name, stop }: ServerProcess): Worker {
   let isRunning = true;
-  const watchExit = async () => {
-    await exited;
+  void exited.finally(() => {
     isRunning = false;
-  };
-  void watchExit();
+  });
   return {
     name,
     line,
@@ -59,7 +57,7 @@ function startJava(name: string, folder: string, args: readonly string[]): Promi
     logFile: join(folder, `${name}.log`),
     pidFile: join(folder, `${name}.pid`),
     stopSignal: 'SIGTERM',
-    stopDeadlineMs: stopDeadlineMs,
+    stopDeadlineMs,
   });
 }
 
@@ -86,7 +84,7 @@ export async function startKcl(
     stream,
     application,
     worker: name,
-    file: recordFile(folder, name),
+    file: join(folder, `${name}.jsonl`),
     compatible2x: String(version === '3-compatible-with-2'),
   };
   const worker = await startJava(name, folder, [
@@ -101,10 +99,6 @@ export async function startKcl(
     ...Object.entries(settings).map(([key, value]) => `${key}=${value}`),
   ]);
   return toWorker('kcl', worker);
-}
-
-function recordFile(folder: string, name: string): string {
-  return join(folder, `${name}.jsonl`);
 }
 
 export const subjectPrefix = 'windlass';

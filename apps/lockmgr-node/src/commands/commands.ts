@@ -2,15 +2,14 @@
 
 import { readFile } from 'node:fs/promises';
 import { status } from '@grpc/grpc-js';
-import { decodeText, escapeControls, systemClock } from '@windlass/base';
+import { decodeText, escapeControls, getErrorMessage, systemClock } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
-import { clientCredentials, GrpcError } from '@windlass/grpc';
+import { GrpcError } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
-import { createMetrics } from '@windlass/telemetry';
 import { randomId } from '../base/ids.ts';
 import {
   getAdvertisedAddress,
-  getOperatorTls,
+  getOperatorConnection,
   type LockmgrSettings,
   parsePeerTokens,
 } from '../base/settings.ts';
@@ -55,23 +54,15 @@ async function backup(
       tokenFile === null
         ? (settings.adminToken ?? parsePeerTokens(settings)[0] ?? null)
         : decodeText(await readFile(tokenFile)).trim();
-    const { bytes, holds, index, sessions, waiters } = await fetchBackup({
-      address,
-      file,
-      scope,
-      token,
-      connection: {
-        credentials: clientCredentials(getOperatorTls(settings)),
-        metrics: createMetrics('lockmgr-node'),
-        httpProxy: settings.peerHttpProxy,
-      },
-    });
+    const connection = getOperatorConnection(settings);
+    const fetched = await fetchBackup({ address, file, scope, token, connection });
+    const { bytes, holds, index, sessions, waiters } = fetched;
     print(
       `${file}: ${bytes} bytes from ${address}, index ${index}: ${sessions} sessions, ${holds} holds, ${waiters} waiters`,
     );
     return 0;
   } catch (error) {
-    print(`backup failed: ${error instanceof Error ? error.message : String(error)}`);
+    print(`backup failed: ${getErrorMessage(error)}`);
     if (!(error instanceof GrpcError)) return ExitCode.Failure;
     return permanentStatuses.includes(error.code) ? ExitCode.Rejected : ExitCode.TryAgain;
   }
@@ -127,9 +118,7 @@ async function replace(file: string | null, settings: LockmgrSettings): Promise<
 with ${locks} locks.`);
     return 0;
   } catch (error) {
-    print(
-      `recovery failed, nothing was changed: ${error instanceof Error ? error.message : String(error)}`,
-    );
+    print(`recovery failed, nothing was changed: ${getErrorMessage(error)}`);
     return error instanceof GrpcError ? ExitCode.TryAgain : ExitCode.Failure;
   }
 }

@@ -1,20 +1,15 @@
 /** The service for operators: status of the cluster, changes of its members, and backups. */
 
-import { create } from '@bufbuild/protobuf';
-import type { ServerWritableStream } from '@grpc/grpc-js';
+import { create, type DescMethodUnary } from '@bufbuild/protobuf';
 import { pause } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import { getPeerIdentity, type ServedService, serve, type UnaryContext } from '@windlass/grpc';
 import type { CallRequest } from '@windlass/lock-replica';
 import { LockCode, LockScope } from '@windlass/lock-wire';
-import { ProbeRequestSchema } from '@windlass/proto/lock/internal/v1/raft';
 import {
   type AddMemberRequest,
   type AddMemberResponse,
   AddMemberResponseSchema,
-  type BackupRequest,
-  type BackupResponse,
-  BackupResponseSchema,
   ClusterService,
   type Member as MemberMessage,
   MemberRole,
@@ -33,7 +28,7 @@ import {
 } from '@windlass/proto/lock/v1/cluster';
 import type { Configuration, RaftStatus } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import { versionTooOldError } from '../base/machine-versions.ts';
 import { isAddress, type PeerAddress } from '../base/settings.ts';
 import { type CallContext, type LockCalls, toLockFailure } from '../group/lock-calls.ts';
@@ -89,52 +84,36 @@ export type MemberCalls = {
 };
 
 export function createMemberCalls(deps: ClusterServiceDeps): MemberCalls {
-  const { forwarding, log } = deps;
-  const { method } = ClusterService;
   return {
     status: (request, context) => statusWithLeader(deps, request, context),
-    addMember: forwarding.unary(
-      method.addMember,
-      async (request, context) => {
-        const actor = requireOperator(deps, context);
-        log.info('member_add_requested', { actor, name: truncateName(request.name) });
-        return addMember(deps, request, context);
-      },
-      'operators',
-    ),
-    removeMember: forwarding.unary(
-      method.removeMember,
-      async (request, context) => {
-        const actor = requireOperator(deps, context);
-        log.info('member_remove_requested', { actor, name: truncateName(request.name) });
-        return removeMember(deps, request, context);
-      },
-      'operators',
-    ),
+    addMember: serveAtLeader(deps, ClusterService.method.addMember, addMember),
+    removeMember: serveAtLeader(deps, ClusterService.method.removeMember, removeMember),
   };
 }
 
 export function clusterService(deps: ClusterServiceDeps, members: MemberCalls): ServedService {
-  const { forwarding, log } = deps;
+  const { method } = ClusterService;
   return serve(ClusterService, {
     ...members,
-    transferLeadership: forwarding.unary(
-      ClusterService.method.transferLeadership,
-      async (request, context) => {
-        log.info('transfer_requested', { actor: requireOperator(deps, context) });
-        return transferLeadership(deps, request, context);
-      },
-      'operators',
-    ),
-    backup: (stream: ServerWritableStream<BackupRequest, BackupResponse>) => {
-      const actor = requireOperator(deps, {
-        metadata: stream.metadata,
-        peer: () => getPeerIdentity(stream),
-      });
-      log.info('backup_requested', { actor });
-      return sendBackup(deps, stream, (chunk) => create(BackupResponseSchema, { chunk }));
+    transferLeadership: serveAtLeader(deps, method.transferLeadership, transferLeadership),
+    backup: (stream) => {
+      const context = { metadata: stream.metadata, peer: () => getPeerIdentity(stream) };
+      const actor = requireOperator(deps, context);
+      deps.log.info('backup_requested', { actor });
+      return sendBackup(deps, stream);
     },
   });
+}
+
+function serveAtLeader<Method extends DescMethodUnary>(
+  deps: ClusterServiceDeps,
+  method: Method,
+  handle: (
+    deps: ClusterServiceDeps,
+    ...call: Parameters<UnaryHandler<Method>>
+  ) => ReturnType<UnaryHandler<Method>>,
+): UnaryHandler<Method> {
+  return deps.forwarding.unary(method, (...call) => handle(deps, ...call), 'operators');
 }
 
 function requireOperator(
@@ -229,36 +208,39 @@ async function readConfiguration(calls: LockCalls, context: CallContext): Promis
 }
 
 async function addMember(
-  { calls, group, peerCalls, peers }: ClusterServiceDeps,
+  deps: ClusterServiceDeps,
   request: AddMemberRequest,
-  context: CallContext,
+  context: UnaryContext,
 ): Promise<AddMemberResponse> {
+  const { calls, group, log, peerCalls, peers } = deps;
   const { name } = request;
-  if (name === '') throw new LockFailure(LockCode.Invalid, 'name: is missing');
+  const actor = requireOperator(deps, context);
+  log.info('member_add_requested', { actor, name: truncateName(name) });
+  if (name === '') throw invalidArgument('name: is missing');
   const isOverRegions = group.scope === LockScope.Global;
   // In the global group, the name is the address.
   const configured = peers.find((peer) => peer.name === name)?.address ?? '';
   const address = isOverRegions ? name : request.address || configured;
   if (isOverRegions && !regionMemberPattern.test(name)) {
-    throw new LockFailure(LockCode.Invalid, 'name: must be region/node');
+    throw invalidArgument('name: must be region/node');
   }
   if (!isOverRegions && !isAddress(address)) {
     const message =
       address === ''
         ? "name: isn't in LOCKMGR_PEERS; add it there, and wait until all nodes have restarted"
         : 'address: must be host:port';
-    throw new LockFailure(LockCode.Invalid, message);
+    throw invalidArgument(message);
   }
   const before = await readConfiguration(calls, context);
-  const probed = await peerCalls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
-  if (!probed.ok) throw new LockFailure(LockCode.Invalid, `address: ${probed.error.message}`);
+  const probed = await peerCalls.probe(address, {}, probeDeadlineMs);
+  if (!probed.ok) throw invalidArgument(`address: ${probed.error.message}`);
   const member = { id: Number(probed.value.memberId), name, address };
   // The call can be retried, for example to add the node to the other group.
   const isMember = before.members.some(({ id }) => id === member.id);
   if ((probed.value.clusterId !== 0n && !isMember) || probed.value.name !== name) {
     const state = probed.value.clusterId === 0n ? '' : ', which is already in a cluster';
     const message = `address: expected the empty node ${name}, but found ${probed.value.name}${state}`;
-    throw new LockFailure(LockCode.Invalid, message);
+    throw invalidArgument(message);
   }
   const { machineVersionMax } = probed.value;
   const addition = { kind: 'add-member', member, machineVersionMax } as const;
@@ -270,30 +252,32 @@ async function addMember(
 }
 
 async function removeMember(
-  { calls }: ClusterServiceDeps,
+  deps: ClusterServiceDeps,
   request: RemoveMemberRequest,
-  context: CallContext,
+  context: UnaryContext,
 ): Promise<RemoveMemberResponse> {
+  const { calls, log } = deps;
+  const actor = requireOperator(deps, context);
+  log.info('member_remove_requested', { actor, name: truncateName(request.name) });
   const before = await readConfiguration(calls, context);
   const requestedId = toSafeInteger('id', request.id);
   const member = before.members.find(({ id, name }) =>
     requestedId === 0 ? name === request.name : id === requestedId,
   );
   if (member === undefined) throw new LockFailure(LockCode.NotFound, 'id, name: no such member');
-  const configuration = await changeMembers(
-    calls,
-    { kind: 'remove-member', id: member.id },
-    context,
-  );
+  const removal = { kind: 'remove-member', id: member.id } as const;
+  const configuration = await changeMembers(calls, removal, context);
   const members = toMemberMessages(configuration, getProgress(calls));
   return create(RemoveMemberResponseSchema, { members });
 }
 
 async function transferLeadership(
-  { calls }: ClusterServiceDeps,
+  deps: ClusterServiceDeps,
   request: TransferLeadershipRequest,
-  context: CallContext,
+  context: UnaryContext,
 ): Promise<TransferLeadershipResponse> {
+  const { calls, log } = deps;
+  log.info('transfer_requested', { actor: requireOperator(deps, context) });
   const to = toSafeInteger('id', request.id);
   const { replica } = calls.runner();
   // Only the leader knows the voters for certain. Other nodes forward the call.

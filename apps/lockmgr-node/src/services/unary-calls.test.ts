@@ -9,7 +9,6 @@ import {
   OpenSessionRequestSchema,
   ResignRequestSchema,
 } from '@windlass/proto/lock/v1';
-import { temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { LockCalls } from '../group/lock-calls.ts';
 import { newMember } from '../testing/new-member.ts';
@@ -18,7 +17,7 @@ import { EventHistory } from './event-history.ts';
 import { createRequestChecks } from './request-checks.ts';
 import { SessionQuota } from './session-quota.ts';
 import { TokenAges } from './token-ages.ts';
-import { UnaryLockCalls } from './unary-calls.ts';
+import { createUnaryLockCalls } from './unary-calls.ts';
 
 const context = {
   metadata: new Metadata(),
@@ -27,24 +26,17 @@ const context = {
   onCancelled: () => undefined,
 };
 
-function createService(calls: LockCalls, history = new EventHistory(0)): UnaryLockCalls {
+function createService(calls: LockCalls, history = new EventHistory(0)) {
   const bounds = { ttlMinMs: 1, ttlMaxMs: 2, missingForGlobal: null };
   const checks = createRequestChecks({ ...bounds, scope: LockScope.Regional });
   const getClientAddress = createClientAddressResolver({ isNode: () => false });
   const ages = new TokenAges(() => 0);
-  return new UnaryLockCalls({
-    ages,
-    calls,
-    checks,
-    getClientAddress,
-    history,
-    quota: new SessionQuota(20),
-  });
+  const quota = new SessionQuota(20);
+  return createUnaryLockCalls({ ages, calls, checks, getClientAddress, history, quota });
 }
 
 it('returns the first response if the force-release of a hold is retried', async () => {
-  const folder = temporaryFolder();
-  const { group, runner, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
+  const { group, runner } = await newMember();
   const history = new EventHistory(0);
   const locks = createService(new LockCalls(group), history);
   let calls = 0;
@@ -73,24 +65,18 @@ it('returns the first response if the force-release of a hold is retried', async
   await expect(again('taken', 32n)).rejects.toMatchObject(notFound);
   // Token 0 means all holds. These could be new ones, so it isn't treated as a retry.
   await expect(again('taken', 0n)).rejects.toMatchObject(notFound);
-  await wal.close();
-  folder.remove();
 });
 
 it('limits reasons to 1,024 bytes, not characters', async () => {
-  const folder = temporaryFolder();
-  const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
+  const { group } = await newMember();
   const locks = createService(new LockCalls(group));
   const request = create(ForceReleaseRequestSchema, { key: 'a', reason: 'é'.repeat(513) });
   const rejected = locks.forceRelease(request, context, 'operator');
   await expect(rejected).rejects.toMatchObject({ code: LockCode.Invalid });
-  await wal.close();
-  folder.remove();
 });
 
 it('accepts retries after a lost response, but no session of another scope', async () => {
-  const folder = temporaryFolder();
-  const { group, wal } = await newMember(folder.path, { clusterId: 5, nodeId: 7 });
+  const { group } = await newMember();
   const codes: LockCode[] = [];
   class CallsOfLeader extends LockCalls {
     override submit(): Promise<CallResponse> {
@@ -118,6 +104,4 @@ it('accepts retries after a lost response, but no session of another scope', asy
     code: LockCode.SessionExpired,
     message: expect.stringContaining('scope must be GLOBAL'),
   });
-  await wal.close();
-  folder.remove();
 });

@@ -1,4 +1,6 @@
 /** Endpoints that every app has: health, readiness, metrics and build information. */
+
+import { getErrorMessage } from '@windlass/base';
 import type { Health, HealthReport } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { FastifyInstance, FastifySchema } from 'fastify';
@@ -42,7 +44,7 @@ export function addProbes(server: FastifyInstance, options: ProbeOptions): void 
       const report = await health.ready();
       hasBeenReady ||= report.ok;
       // Until the first success, the process is starting. This isn't an error, and needs no stack.
-      const failed = listFailures(report, hasBeenReady ? asIs : getErrorMessage);
+      const failed = listFailures(report, hasBeenReady ? (error) => error : getErrorMessage);
       const failedNow = Object.keys(failed).join();
       if (failedNow !== failedBefore) {
         failedBefore = failedNow;
@@ -92,12 +94,4 @@ function listFailures(
       component.ok ? [] : [[name, shown(component.error)]],
     ),
   );
-}
-
-function asIs(error: unknown): unknown {
-  return error;
-}
-
-function getErrorMessage(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,10 +1,11 @@
 /** One process or four: the memory of each while idle, and how fast they apply deployments. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Pool } from 'pg';
+import type { Pool } from 'pg';
 import { acceptBurst, untilSucceeded } from '../parts/burst.ts';
 import type { AppName, Platform, RunningApp } from '../parts/platform.ts';
 import { cpuSeconds, processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
+import { average, sum } from '../parts/statistics.ts';
 import { unlimited } from '../parts/unlimited.ts';
 
 const idleMs = 30_000;
@@ -18,13 +19,13 @@ const separateApps: readonly AppName[] = ['api', 'worker', 'watcher', 'reconcile
 export async function measureIdleMemory(platform: Platform): Promise<void> {
   const [single = 0] = await measureIdleMebibytes(platform, ['single-pod']);
   const separate = await measureIdleMebibytes(platform, separateApps);
-  const sum = total(separate);
+  const total = sum(separate);
   printTable('Resident memory, idle for 30 s (MiB)', [
     { what: 'single pod', mebibytes: single },
     ...separateApps.map((what, index) => ({ what, mebibytes: separate[index] ?? 0 })),
-    { what: 'separate processes together', mebibytes: sum },
+    { what: 'separate processes together', mebibytes: total },
   ]);
-  printResult({ name: 'databases.idle-mib', ours: single, peer: sum });
+  printResult({ name: 'databases.idle-mib', ours: single, peer: total });
 }
 
 async function measureIdleMebibytes(
@@ -42,7 +43,7 @@ type Burst = { readonly perSecond: number; readonly cpuMs: number };
 /** @param count requests per burst; there are four bursts */
 export async function measureDeployments(platform: Platform, count: number): Promise<void> {
   await platform.stopControllers();
-  const database = new Pool({ connectionString: platform.databaseUrl, max: 1 });
+  const { database } = platform;
   const rows: Row[] = [];
   const rates = { single: [] as number[], separate: [] as number[] };
   const measure = async (mode: keyof typeof rates, names: readonly AppName[]) => {
@@ -51,20 +52,12 @@ export async function measureDeployments(platform: Platform, count: number): Pro
     rates[mode].push(burst.perSecond);
     rows.push({ what: names.join(' + '), ...burst });
   };
-  try {
-    for (let round = 0; round < roundsPerVariant; round += 1) {
-      await measure('single', ['single-pod']);
-      await measure('separate', ['api', 'worker', 'watcher']);
-    }
-  } finally {
-    await database.end();
+  for (let round = 0; round < roundsPerVariant; round += 1) {
+    await measure('single', ['single-pod']);
+    await measure('separate', ['api', 'worker', 'watcher']);
   }
   printTable(`Deployments per second, ${count} from the first POST to the last SUCCESS`, rows);
-  const [ours, peer] = [
-    total(rates.single) / roundsPerVariant,
-    total(rates.separate) / roundsPerVariant,
-  ];
-  printResult({ name: 'databases', ours, peer });
+  printResult({ name: 'databases', ours: average(rates.single), peer: average(rates.separate) });
 }
 
 /** @param apps the first one serves the API */
@@ -99,8 +92,4 @@ async function withApps<Value>(
   const value = await use(apps);
   await Promise.all(apps.map((app) => app.stop()));
   return value;
-}
-
-function total(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0);
 }

@@ -72,8 +72,8 @@ export async function subscribe(
     ShardId: shardId,
     StartingPosition: {
       Type: ShardIteratorType,
-      ...(StartingSequenceNumber === undefined ? {} : { SequenceNumber: StartingSequenceNumber }),
-      ...(Timestamp === undefined ? {} : { Timestamp }),
+      SequenceNumber: StartingSequenceNumber,
+      Timestamp,
     },
   });
   // Needed after the call too, to close the stream.

@@ -14,7 +14,7 @@ import {
   unownedLease,
 } from '@windlass/stream-model';
 import { ofInteger, ofText, ofTexts } from '../rows/attributes.ts';
-import { type Condition, equalOrAbsent, type RowUpdate } from '../rows/row-update.ts';
+import { type Condition, equalNumber, equalText, type RowUpdate } from '../rows/row-update.ts';
 import {
   encodeCheckpoint,
   encodeLease,
@@ -34,17 +34,14 @@ const exists: Condition = { attribute: leaseKeyName, is: 'present' };
 const noHandover: Condition = { attribute: 'checkpointOwner', is: 'absent' };
 
 function counterUnchanged(lease: Lease): Condition {
-  return { attribute: 'leaseCounter', is: 'equal', value: ofInteger(lease.counter) };
+  return equalNumber('leaseCounter', lease.counter);
 }
 
 /** Owner and former owner are unchanged. */
 function ownersUnchanged(lease: Lease): readonly [Condition, Condition] {
   return [
-    equalOrAbsent('leaseOwner', lease.owner === null ? null : ofText(lease.owner)),
-    equalOrAbsent(
-      'checkpointOwner',
-      lease.checkpointOwner === null ? null : ofText(lease.checkpointOwner),
-    ),
+    equalText('leaseOwner', lease.owner),
+    equalText('checkpointOwner', lease.checkpointOwner),
   ];
 }
 
@@ -169,9 +166,5 @@ export function setChildrenUpdate(childShardIds: readonly string[]): RowUpdate {
 
 /** For deleting a lease: counter and checkpoint unchanged. */
 export function deleteConditions(lease: Lease): readonly Condition[] {
-  const { sequenceNumber } = lease.checkpoint;
-  return [
-    counterUnchanged(lease),
-    { attribute: 'checkpoint', is: 'equal', value: ofText(sequenceNumber) },
-  ];
+  return [counterUnchanged(lease), equalText('checkpoint', lease.checkpoint.sequenceNumber)];
 }

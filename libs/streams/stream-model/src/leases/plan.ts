@@ -17,7 +17,7 @@
  * notice it later than others (convergence.long.test.ts). As few leases as possible move: unread
  * leases, those of workers that must give up all their leases, and those above a worker's share.
  */
-import { required } from '@windlass/base';
+import { compareText } from '@windlass/base';
 import { pickLeasesToReturn, planSwap, settledLoads } from './hot-shards.ts';
 import { recommendedReplicas } from './maximum.ts';
 import { computeQuotas } from './quotas.ts';
@@ -65,7 +65,7 @@ function computeAllocation(view: PlanView, policy: PlanPolicy): Allocation {
   const candidates = listCandidates(view);
   const known = new Set(candidates.map(({ workerId }) => workerId));
   const held = new Map<string, number>();
-  const movable = new Map<string, LeaseView[]>();
+  const notMoving: LeaseView[] = [];
   const free: LeaseView[] = [];
   const orphaned: Move[] = [];
   let underWay = 0;
@@ -80,8 +80,9 @@ function computeAllocation(view: PlanView, policy: PlanPolicy): Allocation {
     held.set(holder, (held.get(holder) ?? 0) + 1);
     if (isOrphaned) orphaned.push({ leaseKey, from: owner, to: holder, reason: 'expired' });
     if (nextOwner !== null) underWay += 1;
-    else getMovable(owner).push(lease);
+    else notMoving.push(lease);
   }
+  const movable = Map.groupBy(notMoving, ({ owner }) => owner);
   const members = candidates.map((worker) => ({
     workerId: worker.workerId,
     held: held.get(worker.workerId) ?? 0,
@@ -103,12 +104,6 @@ function computeAllocation(view: PlanView, policy: PlanPolicy): Allocation {
     movable: movable.get(worker.workerId) ?? [],
   }));
   return { leases: view.leases, slots, free, orphaned, underWay, capacity };
-
-  function getMovable(owner: string): LeaseView[] {
-    const leases = movable.get(owner) ?? [];
-    movable.set(owner, leases);
-    return leases;
-  }
 }
 
 type Waiting = { readonly lease: LeaseView; readonly reason: MoveReason };
@@ -233,19 +228,16 @@ function computeRank({ leaseKey }: LeaseView): Rank {
 }
 
 function compareRanks(left: Rank, right: Rank): number {
-  if (left.hash !== right.hash) return left.hash - right.hash;
-  if (left.key === right.key) return 0;
-  return left.key < right.key ? -1 : 1;
+  return left.hash - right.hash || compareText(left.key, right.key);
 }
 
 function byRank(leases: readonly LeaseView[]): readonly LeaseView[] {
-  const ranks = new Map(leases.map((lease) => [lease, computeRank(lease)]));
-  return leases.toSorted((left, right) =>
-    compareRanks(required(ranks.get(left), 'rank'), required(ranks.get(right), 'rank')),
-  );
+  return leases
+    .map((lease) => ({ lease, rank: computeRank(lease) }))
+    .sort((left, right) => compareRanks(left.rank, right.rank))
+    .map(({ lease }) => lease);
 }
 
 function byLease(left: { readonly leaseKey: string }, right: { readonly leaseKey: string }) {
-  if (left.leaseKey === right.leaseKey) return 0;
-  return left.leaseKey < right.leaseKey ? -1 : 1;
+  return compareText(left.leaseKey, right.leaseKey);
 }
