@@ -5,13 +5,14 @@
 import { mkdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { dirname } from 'node:path';
-import { required, systemRandom } from '@windlass/base';
+import { getErrorMessage, pause, required } from '@windlass/base';
 import { loadSettings } from '@windlass/config';
 import { connectKinesis, streamDirectory } from '@windlass/kinesis';
 import { createStream } from '@windlass/kinesis/testing';
 import {
   connectKube,
   findObject,
+  formatSelector,
   type KubeClient,
   listAndWatch,
   namespaces,
@@ -67,7 +68,6 @@ const consumers = new Consumers({
       '--type=strategic',
       `--patch=${JSON.stringify(status)}`,
     ),
-  random: systemRandom,
   note: (line) => log.info(line),
 });
 /** Why it isn't ready, or null. */
@@ -85,26 +85,21 @@ const watch = listAndWatch({
   client: kube,
   resource: pods,
   namespace,
-  labelSelector: formatSelector(podLabels(settings)),
+  labelSelector: formatSelector({ matchLabels: podLabels(settings) }),
   signal: stopping.signal,
   onEvent: ({ name, object, type, uid }) => {
     if (type === 'deleted' || object === null) {
       consumers.podGone({ name, uid });
       return;
     }
-    const { deletionTimestamp } = object.metadata;
-    consumers.sawPod({
-      name,
-      uid,
-      isDeleting: deletionTimestamp !== undefined,
-      graceMs: podGraceMs,
-    });
+    const isDeleting = object.metadata.deletionTimestamp !== undefined;
+    consumers.sawPod({ name, uid, isDeleting, graceMs: podGraceMs });
   },
 });
 while (!stopping.signal.aborted) {
   consumers.reconcile();
   problem = await checkReadiness();
-  await new Promise((resolve) => setTimeout(resolve, problem === null ? pollMs : pollMs / 5));
+  await pause(problem === null ? pollMs : pollMs / 5);
 }
 
 async function makeStream(): Promise<void> {
@@ -141,7 +136,7 @@ async function checkReadiness(): Promise<string | null> {
     if (found === null) return `StatefulSet ${namespace}/${statefulSetName} doesn't exist`;
     return consumers.problem(found.spec?.replicas ?? 1);
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return getErrorMessage(error);
   }
 }
 
@@ -152,10 +147,4 @@ async function end(): Promise<void> {
   await watch.stopped;
   kube.close();
   process.exit(0);
-}
-
-function formatSelector(labels: Readonly<Record<string, string>>): string {
-  return Object.entries(labels)
-    .map(([name, value]) => `${name}=${value}`)
-    .join(',');
 }

@@ -2,20 +2,12 @@
 import {
   create,
   type DescMethod,
-  type DescService,
   fromBinary,
   type MessageInitShape,
   toBinary,
 } from '@bufbuild/protobuf';
 import type { ServiceDefinition } from '@grpc/grpc-js';
-
-export type DefinitionOptions = {
-  /**
-   * Methods (by their local names) whose messages stay bytes in both directions, because they have
-   * their own codec. Their handlers must reject malformed messages themselves.
-   */
-  readonly raw?: readonly string[];
-};
+import { getErrorMessage } from '@windlass/base';
 
 /**
  * Replaces a message that can't be decoded. The server then rejects the call; see
@@ -34,19 +26,8 @@ export function getMethodPath(method: DescMethod): string {
   return `/${method.parent.typeName}/${method.name}`;
 }
 
-export function serviceDefinition(
-  service: DescService,
-  options: DefinitionOptions = {},
-): ServiceDefinition {
-  return Object.fromEntries(
-    service.methods.map((method) => [
-      method.localName,
-      methodDefinition(method, options.raw?.includes(method.localName) ?? false),
-    ]),
-  );
-}
-
-function methodDefinition(method: DescMethod, isRaw: boolean): ServiceDefinition[string] {
+/** @param isRaw its messages stay bytes in both directions */
+export function defineMethod(method: DescMethod, isRaw: boolean): ServiceDefinition[string] {
   const { input, output, methodKind } = method;
   const isStreaming = methodKind === 'server_streaming' || methodKind === 'bidi_streaming';
   return {
@@ -84,7 +65,7 @@ export function tryDecode(read: () => unknown): unknown {
     return read();
   } catch (error) {
     // grpc-js would return INTERNAL, although the client has made the mistake.
-    return new MalformedMessage(error instanceof Error ? error.message : String(error));
+    return new MalformedMessage(getErrorMessage(error));
   }
 }
 

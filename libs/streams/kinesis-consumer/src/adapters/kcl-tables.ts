@@ -102,9 +102,9 @@ type OlderScanned = { readonly kind: 'read'; readonly found: Found } | DynamodbF
 async function scanOlder(dynamodb: Dynamodb, layout: KclLayout): Promise<OlderScanned> {
   const metrics = await scanWorkerMetrics(dynamodb, layout);
   if (metrics.kind !== 'read') return metrics;
-  const getLockLocation = layout.leaderLocations.at(-1);
-  if (getLockLocation === undefined) return { kind: 'read', found: nothing };
-  const state = await scanCoordinatorState(dynamodb, getLockLocation);
+  const location = layout.leaderLocations.at(-1);
+  if (location === undefined) return { kind: 'read', found: nothing };
+  const state = await scanCoordinatorState(dynamodb, location);
   if (state.kind !== 'read') return state;
   const { kclClientVersion, leader } = state;
   return { kind: 'read', found: { kclClientVersion, leader, workerMetrics: metrics.workers } };

@@ -1,17 +1,23 @@
 /** Lost responses, throttling and rejected calls between the client and a real dynalite. */
 import type { UpdateItemInput } from '@aws-sdk/client-dynamodb';
-import {
-  type Fault,
-  type FaultProxy,
-  startFaultProxy,
-} from '@windlass/kinesis/testing/fault-proxy';
-import type { Lease, NewLease, ShardEndPlan } from '@windlass/stream-model';
-import { afterEach, describe, expect, it } from 'vitest';
+import { type Fault, startFaultProxy } from '@windlass/kinesis/testing/fault-proxy';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { type LeaseTable, openLeaseTable } from '../lease/lease-table.ts';
-import { connectTo, leaseIn, newLease, newLeaseTable, testServer } from '../testing/harness.ts';
+import { ensureTable } from '../tables/ensure-table.ts';
+import { leaseTableSchema } from '../tables/schemas.ts';
+import {
+  connectTo,
+  done,
+  endPlan,
+  leaseIn,
+  newLease,
+  newLeaseTable,
+  testCredentials,
+  testServer,
+} from '../testing/harness.ts';
 import { kclWriter } from '../testing/kcl-writer.ts';
 import type { CallReport } from './calls.ts';
-import type { Dynamodb, DynamodbOptions } from './dynamodb.ts';
+import { connectDynamodb, type DynamodbOptions } from './dynamodb.ts';
 
 const server = testServer();
 const lost: Fault = { kind: 'lose-response' };
@@ -19,25 +25,10 @@ const throttled = rejection('ProvisionedThroughputExceededException');
 /** Longer than any test. */
 const hang: Fault = { kind: 'hold', ms: 3_600_000 };
 
-let opened: { proxy: FaultProxy; dynamodb: Dynamodb } | null = null;
-
-afterEach(async () => {
-  opened?.dynamodb.close();
-  await opened?.proxy.close();
-  opened = null;
-});
-
-async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}): Promise<{
-  direct: LeaseTable;
-  table: LeaseTable;
-  lease: Lease;
-  proxy: FaultProxy;
-  /** One for each of the next calls; null lets a call pass. After that, all calls pass. */
-  faults: (Fault | null)[];
-  reports: CallReport[];
-}> {
+async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}) {
   const direct = await newLeaseTable(server.dynamodb());
   const proxy = await startFaultProxy(server.url());
+  /** One for each of the next calls; null lets a call pass. After that, all calls pass. */
   const faults: (Fault | null)[] = [];
   proxy.setRule(() => faults.shift() ?? null);
   const reports: CallReport[] = [];
@@ -46,31 +37,28 @@ async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}): 
     ...options,
     onCall: (report) => reports.push(report),
   });
-  opened = { proxy, dynamodb };
-  await direct.insert(newLease('s'));
-  const inserted = await leaseIn(direct, 's');
-  if (inserted === null) throw new Error('no lease');
-  const taken = await direct.take(inserted, 'me');
-  if (taken.kind !== 'done') throw new Error(taken.kind);
+  onTestFinished(async () => {
+    dynamodb.close();
+    await proxy.close();
+  });
+  const lease = await done(direct.take(await done(direct.insert(newLease('s'))), 'me'));
   const table = openLeaseTable(dynamodb, { tableName: direct.tableName });
-  return { direct, table, lease: taken.lease, proxy, faults, reports };
+  return { direct, dynamodb, table, lease, proxy, faults, reports };
 }
 
 describe('a lost response', () => {
   it('of a successful write causes no conflict', async () => {
     const { table, lease, faults } = await setUp();
     faults.push(lost);
-    const renewed = await table.renew(lease);
-    expect(renewed).toMatchObject({ kind: 'done', lease: { counter: lease.counter + 1 } });
-    if (renewed.kind !== 'done') throw new Error(renewed.kind);
+    const renewed = await done(table.renew(lease));
+    expect(renewed).toMatchObject({ counter: lease.counter + 1 });
     faults.push(lost);
     const at = { sequenceNumber: '7', subSequenceNumber: 1 };
-    const checkpointed = await table.checkpoint(renewed.lease, at);
-    expect(checkpointed).toMatchObject({ kind: 'done', lease: { checkpoint: at } });
-    if (checkpointed.kind !== 'done') throw new Error(checkpointed.kind);
+    const checkpointed = await done(table.checkpoint(renewed, at));
+    expect(checkpointed).toMatchObject({ checkpoint: at });
     faults.push(lost);
     const to = { nextOwner: 'next', checkpoint: at };
-    const handed = await table.handOver(checkpointed.lease, to);
+    const handed = await table.handOver(checkpointed, to);
     expect(handed).toMatchObject({ kind: 'done', lease: { owner: 'next' } });
   });
 
@@ -78,13 +66,11 @@ describe('a lost response', () => {
     const { direct, table, lease, faults } = await setUp();
     const during = await createKclLeader(table).requestHandover(lease, 'next');
     faults.push(lost);
-    const completed = await table.completeHandover(during);
-    expect(completed).toMatchObject({ lease: { counter: lease.counter + 1, owner: 'next' } });
-    if (completed.kind !== 'done') throw new Error(completed.kind);
-    const finished = await direct.finishShard(completed.lease, { childShardIds: [], leases: [] });
-    if (finished.kind !== 'done') throw new Error(finished.kind);
+    const completed = await done(table.completeHandover(during));
+    expect(completed).toMatchObject({ counter: lease.counter + 1, owner: 'next' });
+    const finished = await done(direct.finishShard(completed, { childShardIds: [], leases: [] }));
     faults.push(lost);
-    expect(await table.delete(finished.lease)).toEqual({ kind: 'done' });
+    expect(await table.delete(finished)).toEqual({ kind: 'done' });
   });
 
   it('of a write that lost a race is reported with the conflict', async () => {
@@ -181,9 +167,10 @@ describe('other failures', () => {
   });
 
   it('stops as soon as its signal aborts', async () => {
-    const { table, lease, faults } = await setUp();
+    const { dynamodb, table, faults } = await setUp();
     faults.push(hang);
-    const ended = table.renew(lease, { signal: AbortSignal.timeout(50) });
+    const schema = leaseTableSchema(table.tableName);
+    const ended = ensureTable(dynamodb, schema, { signal: AbortSignal.timeout(50) });
     await expect(ended).rejects.toMatchObject({ code: 'deadline' });
   });
 });
@@ -197,8 +184,6 @@ describe('the connection', () => {
 
   it('uses AWS_ENDPOINT_URL, like the SDK itself', async () => {
     const { direct, proxy } = await setUp();
-    const { connectDynamodb } = await import('./dynamodb.ts');
-    const { testCredentials } = await import('../testing/harness.ts');
     const before = process.env['AWS_ENDPOINT_URL'];
     process.env['AWS_ENDPOINT_URL'] = proxy.url;
     try {
@@ -222,10 +207,6 @@ function rejection(exception: string, fields: object = {}): Fault {
     exception: `com.amazonaws.dynamodb.v20120810#${exception}`,
     fields,
   };
-}
-
-function endPlan(leases: readonly NewLease[]): ShardEndPlan {
-  return { leases, childShardIds: leases.map(({ leaseKey }) => leaseKey) };
 }
 
 function createKclLeader({ tableName }: Pick<LeaseTable, 'tableName'>) {

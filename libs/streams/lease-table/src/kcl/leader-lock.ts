@@ -1,25 +1,28 @@
 /** Takes, renews and releases KCL's leader lock in one table, like KCL's own leader. */
 import { randomUUID } from 'node:crypto';
-import { WindlassError } from '@windlass/errors';
 import type { LeaderLock } from '@windlass/stream-model';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
-import { describeRowProblem, ofText } from '../rows/attributes.ts';
-import { decodeWritten, deleteRow, updateRow, type WrittenRow } from '../rows/row-store.ts';
-import type { Condition } from '../rows/row-update.ts';
+import { ofText, unwrapDecoded } from '../rows/attributes.ts';
+import {
+  type Conflict,
+  decodeConflict,
+  decodeWritten,
+  deleteRow,
+  updateRow,
+  type WrittenRow,
+} from '../rows/row-store.ts';
+import { type Condition, equalText } from '../rows/row-update.ts';
 import type { KclLocation } from './layout.ts';
 import { decodeLeader, encodeLeader, leaderEntityType, leaderKey } from './leader-row.ts';
 
-type LeaderConflict = { readonly kind: 'conflict'; readonly current: LeaderLock | null };
-
 export type LeaderWritten =
   | { readonly kind: 'done'; readonly lock: LeaderLock }
-  | LeaderConflict
+  | Conflict<LeaderLock>
   | DynamodbFailure;
 
-type LeaderReleased = { readonly kind: 'done' } | LeaderConflict | DynamodbFailure;
+type LeaderReleased = { readonly kind: 'done' } | Conflict<LeaderLock> | DynamodbFailure;
 
 type LeaderTake = {
   readonly ownerName: string;
@@ -31,11 +34,11 @@ type LeaderTake = {
 
 export type LeaderLockRow = {
   /** Condition: there is no row, or its version is unchanged. */
-  readonly take: (take: LeaderTake, options?: CallOptions) => Promise<LeaderWritten>;
+  readonly take: (take: LeaderTake) => Promise<LeaderWritten>;
   /** Condition: version and owner unchanged. The lock gets a new version. */
-  readonly renew: (lock: LeaderLock, options?: CallOptions) => Promise<LeaderWritten>;
+  readonly renew: (lock: LeaderLock) => Promise<LeaderWritten>;
   /** Deletes the row, like KCL. Condition: version and owner unchanged. */
-  readonly release: (lock: LeaderLock, options?: CallOptions) => Promise<LeaderReleased>;
+  readonly release: (lock: LeaderLock) => Promise<LeaderReleased>;
 };
 
 /** @param newVersion returns a record version number; default: a random UUID */
@@ -47,49 +50,37 @@ export function openLeaderLock(
   const address = { tableName: location.tableName, keyName: location.keyName, key: leaderKey };
   const exists: Condition = { attribute: location.keyName, is: 'present' };
   return {
-    take: async ({ ownerName, leaseDurationMs, seen }, options) => {
+    take: async ({ ownerName, leaseDurationMs, seen }) => {
       const lock = { ownerName, leaseDurationMs, recordVersionNumber: newVersion() };
       const mark = location.marksEntityType ? { [entityTypeName]: ofText(leaderEntityType) } : {};
       const update = {
         set: { ...encodeLeader(lock), ...mark },
         remove: ['isReleased'],
-        when: seen === null ? [absent(location.keyName)] : [exists, versionUnchanged(seen)],
+        when:
+          seen === null ? [equalText(location.keyName, null)] : [exists, versionUnchanged(seen)],
       };
-      return toLeaderWritten(await updateRow(dynamodb, 'take-leader', address, update, options));
+      return toLeaderWritten(await updateRow(dynamodb, 'take-leader', address, update));
     },
-    renew: async (lock, options) => {
-      const { leaseDuration, recordVersionNumber } = encodeLeader({
-        ...lock,
-        recordVersionNumber: newVersion(),
-      });
+    renew: async (lock) => {
       const update = {
         set: {
-          ...(leaseDuration === undefined ? {} : { leaseDuration }),
-          ...(recordVersionNumber === undefined ? {} : { recordVersionNumber }),
+          leaseDuration: ofText(String(lock.leaseDurationMs)),
+          recordVersionNumber: ofText(newVersion()),
         },
-        when: [exists, versionUnchanged(lock), ownerUnchanged(lock)],
+        when: [exists, versionUnchanged(lock), equalText('ownerName', lock.ownerName)],
       };
-      return toLeaderWritten(await updateRow(dynamodb, 'renew-leader', address, update, options));
+      return toLeaderWritten(await updateRow(dynamodb, 'renew-leader', address, update));
     },
-    release: async (lock, options) => {
-      const when = [exists, versionUnchanged(lock), ownerUnchanged(lock)];
-      const result = await deleteRow(dynamodb, 'release-leader', address, when, options);
-      return result.kind === 'conflict' ? toConflict(result.row) : result;
+    release: async (lock) => {
+      const when = [exists, versionUnchanged(lock), equalText('ownerName', lock.ownerName)];
+      const result = await deleteRow(dynamodb, 'release-leader', address, when);
+      return result.kind === 'conflict' ? decodeConflict(result, decodeLockOrThrow) : result;
     },
   };
 }
 
-function absent(attribute: string): Condition {
-  return { attribute, is: 'absent' };
-}
-
 function versionUnchanged(lock: LeaderLock): Condition {
-  const value = ofText(lock.recordVersionNumber);
-  return { attribute: 'recordVersionNumber', is: 'equal', value };
-}
-
-function ownerUnchanged(lock: LeaderLock): Condition {
-  return { attribute: 'ownerName', is: 'equal', value: ofText(lock.ownerName) };
+  return equalText('recordVersionNumber', lock.recordVersionNumber);
 }
 
 function toLeaderWritten(result: WrittenRow): LeaderWritten {
@@ -97,13 +88,7 @@ function toLeaderWritten(result: WrittenRow): LeaderWritten {
   return outcome.kind === 'done' ? { kind: 'done', lock: outcome.value } : outcome;
 }
 
-function toConflict(row: DynamodbRow | null): LeaderConflict {
-  return { kind: 'conflict', current: row === null ? null : decodeLockOrThrow(row) };
-}
-
 /** @throws WindlassError `conflict` for a row that can't be read */
 function decodeLockOrThrow(row: DynamodbRow): LeaderLock {
-  const lock = decodeLeader(row);
-  if (lock.ok) return lock.value;
-  throw new WindlassError('conflict', describeRowProblem(lock.error));
+  return unwrapDecoded(decodeLeader(row));
 }
