@@ -229,10 +229,10 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     await shell('helm -n $ns install web $chart --set image=shop:1,replicas=1');
     const pods = await podUids(selector, 1);
     const original = await deployment();
-    expect((await call('POST', 'web/adopt', { namespace })).detail).toContain('--from helm');
+    expect((await call('POST', 'web/adopt', { namespace })).detail).toContain('"from": "helm"');
     await step('get values');
     await step('delete secret');
-    await step('"from": "helm"');
+    await step('--from helm');
     await operate(selector, original, pods);
 
     const last = await podUids(selector, 2);
