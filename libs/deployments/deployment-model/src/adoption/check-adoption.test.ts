@@ -53,7 +53,7 @@ describe('the spec', () => {
         image: 'shop:1',
         replicas: 2,
         labels: { app: 'shop' },
-        securityContext,
+        containerSecurityContext: securityContext,
         minReadySeconds: 5,
         strategy: { type: 'RollingUpdate', maxUnavailable: 0 },
       },

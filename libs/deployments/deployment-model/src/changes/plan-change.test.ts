@@ -119,10 +119,10 @@ describe('a change', () => {
     });
     const good = live(toDeployment(spec, identity), {
       metadata: { labels: { tier: 'theirs' } },
-      spec: { template: { spec: { priorityClassName: 'high' } } },
+      spec: { template: { spec: { hostname: 'high' } } },
     }) as ReturnType<typeof toDeployment>;
     const bad = live(good, {
-      spec: { template: { metadata: { labels: { x: 'y' } }, spec: { priorityClassName: null } } },
+      spec: { template: { metadata: { labels: { x: 'y' } }, spec: { hostname: null } } },
     }) as ReturnType<typeof toDeployment>;
     const { template } = good.spec;
     const hashed = applyMergePatch(template, {
@@ -133,7 +133,7 @@ describe('a change', () => {
       formerTemplate(
         { spec, identity, patch: { restores: { podHash } } },
         sets,
-        (each) => each.spec?.priorityClassName ?? '',
+        (each) => each.spec?.hostname ?? '',
       );
     expect(former('gone')).toBeNull();
     expect(former(null)).toBeNull();
@@ -148,7 +148,7 @@ describe('a change', () => {
       sets.slice(1),
       () => 'h',
     );
-    expect(own?.spec).toMatchObject({ priorityClassName: 'high', containers: [{ args: ['-v'] }] });
+    expect(own?.spec).toMatchObject({ hostname: 'high', containers: [{ args: ['-v'] }] });
     const change = { operation: 'ROLLBACK', patch: { image: spec.image, labels: null } };
     const back = after(change, bad, { formerTemplate: template });
     expect(back.spec.template).toEqual(template);
