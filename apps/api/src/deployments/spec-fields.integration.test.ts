@@ -16,7 +16,12 @@ const image = 'nginx:1.27';
 let api: TestApi;
 
 beforeAll(async () => {
-  const env = { SHARED_SECRETS: '*', IMAGE_ALLOW_LIST: 'nginx', NAMESPACE_ALLOW_LIST: '*' };
+  const env = {
+    SHARED_SECRETS: '*',
+    IMAGE_ALLOW_LIST: 'nginx',
+    NAMESPACE_ALLOW_LIST: '*',
+    POD_FIELDS_ALLOWED: 'persistentVolumeClaim',
+  };
   api = await startTestApi({ kubernetes: true, env });
 });
 afterAll(async () => {
@@ -41,17 +46,41 @@ it("rejects another user's database, other images, privileges and the control pl
       { name: 'i', image: 'miner:1', envFrom, securityContext: { privileged: true } },
     ],
     tolerations: [{ operator: 'Exists' }],
+    volumes: [
+      {
+        name: 'db',
+        persistentVolumeClaim: { claimName: `data-${database.body.database.resourceName}-0` },
+      },
+      { name: 'nas', nfs: { server: 'nas', path: '/' } },
+    ],
   };
   const fields = [
+    'initContainers[0].image',
     'envFrom[0].secretRef.name',
     'initContainers[0].envFrom[0].secretRef.name',
-    'initContainers[0].image',
+    'volumes[0].persistentVolumeClaim.claimName',
     'initContainers[0].securityContext.privileged',
     'tolerations[0].key',
+    'volumes[1].nfs',
   ];
   expect(rejectedFields(await create({ identifier: 'attack', ...attack }))).toEqual(fields);
   const harmless = await create({ identifier: 'harmless' });
   expect(rejectedFields(await patch(harmless.body.id, attack))).toEqual(fields);
+});
+
+it("rejects replacing the volume of an operator's privileged sidecar", async () => {
+  const volumes = [{ name: 'scripts', configMap: { name: 'theirs' } }];
+  const { body: made } = await create({ identifier: 'steered', volumes });
+  await finishOldestRevision(api, 'steered');
+  const volumeMounts = [{ name: 'scripts', mountPath: '/scripts' }];
+  const containers = [
+    { name: 'agent', image, volumeMounts, securityContext: { privileged: true } },
+  ];
+  const running = readRunningFields(toPod({ ...made.spec, containers }, ''), '');
+  await showDeployment(api, made, { running });
+  const replaced = [{ name: 'scripts', configMap: { name: 'mine' } }];
+  expect(rejectedFields(await patch(made.id, { volumes: replaced }))).toEqual(['volumes[0]']);
+  expect((await patch(made.id, { image: 'nginx:1.28', volumes })).status).toBe(202);
 });
 
 describe('a variable that names a database', () => {

@@ -45,6 +45,14 @@ it.each([
   expect(rollBack(former, {}, spec, true).kind).toBe('calls');
 });
 
+it('a rollback keeps a Secret that an operator has given to the main container, but not after its removal', () => {
+  const edited = toDeployment({ ...spec, envFrom: [{ secretRef: { name: 'corp-ca' } }] }, identity);
+  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' } };
+  const formerTemplate = edited.spec.template;
+  expect(plan(change, { formerTemplate, deployment: live(edited) }).kind).toBe('calls');
+  expect(plan(change, { formerTemplate }).kind).toBe('obstacle');
+});
+
 it('a rollback keeps the rights of a container that has moved in the list', () => {
   expect(rollBack({ containers: [{ name: 'logs' }, debug] }, { containers: [debug] }).kind).toBe(
     'calls',
