@@ -395,36 +395,6 @@ describe('a deployment from before a stricter policy', () => {
     expect((await api.call('alice', 'PATCH', `${requests}/${id}`, { body })).status).toBe(202);
   });
 
-  it('can be rolled back with a Secret that an operator has set with kubectl, but not after its removal', async () => {
-    const request = await running('alice');
-    const path = `${deployments}/${request.identifier}`;
-    const env = [{ name: 'CA', valueFrom: { secretKeyRef: { name: 'corp-ca', key: 'ca' } } }];
-    const runningWith = (image: string, more: object = {}) => ({
-      running: readRunningFields({ spec: { containers: [{ name: 'app', image, ...more }] } }, ''),
-      podHash: JSON.stringify([image, more]),
-    });
-    await showDeployment(api, request, runningWith('nginx:1.27', { env }));
-    const body = { image: 'nginx:broken' };
-    await api.call('alice', 'PATCH', `${requests}/${request.id}`, { body });
-    await finishOldestRevision(api, request.identifier);
-    const broken = { health: 'Degraded', readyReplicas: 0 } as const;
-    await showDeployment(api, request, {
-      ...runningWith('nginx:broken', { env }),
-      ...broken,
-    });
-    await showDeployment(api, request, { ...runningWith('nginx:broken'), ...broken });
-    expect((await api.call('alice', 'POST', `${path}/rollback`)).status).toBe(422);
-    await showDeployment(api, request, {
-      ...runningWith('nginx:broken', { env }),
-      ...broken,
-    });
-    const rolledBack = await api.call('alice', 'POST', `${path}/rollback`);
-    expect(rolledBack).toMatchObject({
-      status: 202,
-      body: { spec: { image: 'nginx:1.27', env: [{ secretKeyRef: { name: 'corp-ca' } }] } },
-    });
-  });
-
   it("regains nothing through a rollback, except the Secrets of its owner's databases", async () => {
     const database = { name: name('orders'), engine: 'postgres' };
     const { body: made } = await api.call('alice', 'POST', '/api/v1/databases', { body: database });

@@ -61,11 +61,11 @@ const table: readonly (readonly [string, readonly string[], readonly string[]])[
 ];
 
 describe('matchesImage', () => {
-  for (const [pattern, allowed, refused] of table) {
+  for (const [pattern, allowed, rejected] of table) {
     it(`matches ${pattern} as documented`, () => {
       expect(checkImagePattern(pattern)).toBeNull();
       expect(allowed.filter((image) => !matches(pattern, image))).toEqual([]);
-      expect(refused.filter((image) => matches(pattern, image))).toEqual([]);
+      expect(rejected.filter((image) => matches(pattern, image))).toEqual([]);
     });
   }
 });
@@ -83,7 +83,7 @@ describe('checkImagePattern', () => {
     'a/b**',
     'a b',
     'ghcr.io/acme/',
-  ])('refuses %j', (pattern) => {
+  ])('rejects %j', (pattern) => {
     expect(checkImagePattern(pattern)).not.toBeNull();
   });
 });
@@ -108,7 +108,7 @@ describe('parseImageReference', () => {
     'http://a/b',
     'a\n',
     `${'a/'.repeat(128)}a`,
-  ])('refuses %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(parseImageReference(text)).toBeNull();
   });
 
