@@ -249,8 +249,8 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     const pods = await podUids('app=web', 1);
     const original = await deployment();
     const rejected = await call('POST', 'web/adopt', { namespace, from: 'helm' });
-    expect(rejected.detail).toContain('--from argocd');
-    await step('"from": "argocd"');
+    expect(rejected.detail).toContain('"from": "argocd"');
+    await step('--from argocd');
     await operate('app=web', original, pods);
 
     const last = await podUids('app=web', 2);

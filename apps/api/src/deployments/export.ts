@@ -1,5 +1,11 @@
 /** Describes a deployment as it is in the cluster, in a form that PUT accepts. */
-import { chooseExport, type DeploymentSpec, listOmissions } from '@windlass/deployment-model';
+import {
+  chooseExport,
+  type DeploymentSpec,
+  isDeleted,
+  listOmissions,
+  RequestStatus,
+} from '@windlass/deployment-model';
 import { type RequestRecord, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { clusterDeadlineMs, fromCluster, requireKube } from '../cluster/connection.ts';
@@ -8,6 +14,7 @@ import { listSchemaProblems, type SpecValidator } from './apply-patch.ts';
 import { readLiveDeployment } from './cluster.ts';
 import { checkCreation } from './create.ts';
 import type { DeploymentDeps } from './dependencies.ts';
+import { notFound } from './errors.ts';
 import { requireRequest } from './find.ts';
 
 type Export = { readonly spec: DeploymentSpec; readonly warnings: readonly FieldProblem[] };
@@ -19,6 +26,8 @@ export async function exportDeployment(
   validateSpec: SpecValidator,
 ): Promise<Export> {
   const request = await requireRequest(deps.requests, toScope(caller), { identifier });
+  if (isDeleted(request) && request.status === RequestStatus.Success)
+    throw notFound({ identifier });
   // After the loss of a cluster, users need the export most.
   const found = await readExport(deps, request).catch((error: unknown) => {
     if (!(error instanceof WindlassError)) throw error;
@@ -42,7 +51,10 @@ export async function exportDeployment(
 /** @throws WindlassError if the Deployment can't be read */
 async function readExport(deps: DeploymentDeps, request: RequestRecord): Promise<Export> {
   const { identifier, namespace, id: requestId } = request;
-  const { names, live } = await readLiveDeployment(deps, { identifier, namespace, requestId });
+  // `kubectl rollout undo` can remove our annotations, so the UID counts too.
+  const seen = await deps.requests.getDeployment({ userId: null }, identifier);
+  const known = seen?.requestId === requestId ? seen : { identifier, namespace, requestId };
+  const { names, live } = await readLiveDeployment(deps, known);
   if (live === null) throw new WindlassError('not-found', 'The Deployment is not in the cluster.');
   const options = { deadlineMs: clusterDeadlineMs };
   const running = await fromCluster(readRunningSpec(requireKube(deps.kube), names, live, options));

@@ -136,7 +136,7 @@ describe('POST /requests/create', () => {
       body: {
         identifier: 'Not A Label',
         replicas: 1001,
-        nodeName: 'node-1',
+        nodeNmae: 'node-1',
         ports: [{ containerPort: 0 }, { containerPort: 80, nmae: 'http' }],
       },
     });
@@ -145,7 +145,7 @@ describe('POST /requests/create', () => {
     expect(response.body.errors.map(({ field }: { field: string }) => field).sort()).toEqual([
       'identifier',
       'image',
-      'nodeName',
+      'nodeNmae',
       'ports[0].containerPort',
       'ports[1].nmae',
       'query.colour',
@@ -281,10 +281,10 @@ describe('PATCH /requests/:id', () => {
       'namespace',
     ]);
     expect((await patch({ identifier, replicas: 2 })).status).toBe(202);
-    const unknown = await patch({ restartedAt: 'now', nodeName: 'n' });
+    const unknown = await patch({ restartedAt: 'now', nodeNmae: 'n' });
     expect(unknown.body.errors.map(({ field }: { field: string }) => field)).toEqual([
       'restartedAt',
-      'nodeName',
+      'nodeNmae',
     ]);
     const withoutImage = await patch({ image: null, readinessProbe: { httpGet: { path: '/' } } });
     expect(withoutImage.status).toBe(400);
