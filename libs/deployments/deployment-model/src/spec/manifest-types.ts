@@ -29,7 +29,7 @@ export type DeploymentManifest = Manifest<Deployment> & {
   };
 };
 
-export type PodManifest = PodSpec & { readonly containers: readonly [Container] };
+type PodManifest = PodSpec & { readonly containers: readonly [Container] };
 
 export type ServiceManifest = Manifest<Service>;
 export type IngressManifest = Manifest<Ingress>;
