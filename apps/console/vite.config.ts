@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { brotliCompressSync, gzipSync } from 'node:zlib';
 import { defineConfig, type Plugin } from 'vite';
 
-/** Compresses once, so that the API needn't. Browsers only accept Brotli over HTTPS. */
+/** Compresses at build time, so the API doesn't have to. Browsers need HTTPS for Brotli. */
 const precompress: Plugin = {
   name: 'precompress',
   writeBundle({ dir = 'dist' }, bundle) {

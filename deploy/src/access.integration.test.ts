@@ -48,7 +48,7 @@ describe('permissions', () => {
     expect(expected).toContain('* list namespaces ');
   });
 
-  it('of the API only allow it to read if dry runs are off', async () => {
+  it('of the API are read-only if dry runs are disabled', async () => {
     const permissions = listPermissions(await render('api', { set: ['rbac.dryRun=false'] }));
     expect(permissions.filter((permission) => !/ (get|list) /.test(permission))).toEqual([]);
   });
@@ -114,7 +114,7 @@ describe.each(['api', 'single-pod'] as const)('users of the chart %s', (chart) =
     ['settings.NAMESPACE_ALLOW_LIST={*}', 'rbac.namespaces={*}'],
     ['settings.NAMESPACE_ALLOW_LIST={shop}', 'rbac.namespaces=null'],
     ['settings.NAMESPACE_ALLOW_LIST={shop}', 'rbac.create=false'],
-  ])('can be allowed others: %s, %s', async (...set) => {
+  ])('can be allowed other namespaces: %s, %s', async (...set) => {
     expect((await render(chart, { set })).length).toBeGreaterThan(0);
   });
 

@@ -252,7 +252,7 @@ describe('every chart', () => {
   });
 });
 
-it('the commands in the documentation fit the charts', async () => {
+it('the commands in the documentation match the charts', async () => {
   const documents = globSync(['deploy/README.md', 'deploy/charts/*/README.md'], {
     cwd: repositoryDir,
   });
@@ -294,7 +294,7 @@ describe('the single pod', () => {
     }
   });
 
-  it('loses one replica at most if a machine is drained, and no requests, with and without Helm', async () => {
+  it('loses at most one replica and no requests in a drain, with or without Helm', async () => {
     for (const manifests of [plain, await render('single-pod')]) {
       expect(only(manifests, 'PodDisruptionBudget').spec).toMatchObject({ maxUnavailable: 1 });
       const deployment = only(manifests, 'Deployment');
@@ -307,12 +307,12 @@ describe('the single pod', () => {
 });
 
 describe('options', () => {
-  it('of the Ingress: need a host', async () => {
+  it('for the Ingress require a host', async () => {
     const { stderr } = await tryRender('api', { set: ['ingress.enabled=true'] });
     expect(stderr).toContain('set ingress.hosts');
   });
 
-  it('of the pod: volumes, init containers, sidecars, labels', async () => {
+  it('for the pod add volumes, init containers, sidecars and labels', async () => {
     const manifests = await render('worker', {
       set: ['commonLabels.team=platform'],
       setJson: [
@@ -334,7 +334,7 @@ describe('options', () => {
       expect(metadata.labels).toMatchObject({ team: 'platform' });
   });
 
-  it('of monitoring: the ServiceMonitor matches the Service and its port', async () => {
+  it('for monitoring create a ServiceMonitor that matches the Service and its port', async () => {
     const manifests = await render('watcher', { set: ['serviceMonitor.enabled=true'] });
     const { selector, endpoints } = only(manifests, 'ServiceMonitor').spec as {
       selector: { matchLabels: Record<string, string> };
@@ -346,13 +346,13 @@ describe('options', () => {
     expect(endpoints[0]?.path).toBe('/metrics');
   });
 
-  it('of one namespace: the watcher has only a Role in that namespace', async () => {
+  it('for a single namespace give the watcher only a Role in that namespace', async () => {
     const manifests = await render('watcher', { set: ['settings.WATCH_NAMESPACE=shop'] });
     expect(manifests.filter(({ kind }) => kind.startsWith('Cluster'))).toEqual([]);
     expect(only(manifests, 'Role').metadata.namespace).toBe('shop');
   });
 
-  it('of accounts: creates no service account and no permissions', async () => {
+  it('for accounts can disable the service account and the permissions', async () => {
     const set = ['serviceAccount.create=false', 'serviceAccount.name=theirs', 'rbac.create=false'];
     const manifests = await render('worker', { set });
     expect(getPodSpec(only(manifests, 'Deployment')).serviceAccountName).toBe('theirs');
@@ -377,7 +377,7 @@ describe('the migrations', () => {
     });
   });
 
-  it('have an object that is no hook and changes with the Job, so that Argo CD syncs', async () => {
+  it('include a non-hook object that changes with the Job, so that Argo CD syncs', async () => {
     const configMap = async (...set: string[]) =>
       only(await render('migrations', { set }), 'ConfigMap');
     const { metadata, data } = await configMap();

@@ -104,7 +104,7 @@ describe('the chart', () => {
     expect(env['REGION_PORT']).toBe('9091');
   });
 
-  it('finds the token of the regions in a Secret that can be missing', async () => {
+  it('reads the token of the regions from an optional Secret', async () => {
     const renderToken = async (...set: readonly string[]) => {
       const manifests = await render('lockmgr', { region: true, set });
       const { env = [] } = getContainer(only(manifests, 'StatefulSet'));
@@ -271,7 +271,7 @@ describe('a release', () => {
       expect(await upgrade('--set=replicaCount=5')).toEqual([5, names(5)]);
       const force = helm === 'helm' ? ['--force-conflicts'] : [];
       expect(await upgrade('--set=replicaCount=7', ...force)).toEqual([7, names(7)]);
-      // To restore a backup. Nodes without addresses would later start a cluster each.
+      // As when restoring a backup. Without addresses, each node would start its own cluster.
       await change('scale', 'sts/lockmgr', '--replicas=0');
       expect(await upgrade('--set=replicaCount=7')).toEqual([0, names(7)]);
     },

@@ -182,7 +182,7 @@ describe('an image', () => {
   });
 });
 
-it('deploy.sh uses no regular expressions that only GNU sed knows, because macOS has another', () => {
+it('deploy.sh avoids GNU-only sed syntax, so that it works on macOS', () => {
   expect(read('deploy/deploy.sh')).not.toMatch(/\\[|+?]/);
 });
 

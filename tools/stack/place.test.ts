@@ -56,12 +56,12 @@ function make(command: string, variables: Variables = {}): Promise<string> {
 
 const here = 'On this machine, stack default\nstack.sh clean';
 
-describe('make clean runs', () => {
-  it('on this machine, if nothing was deployed', async () => {
+describe('make clean', () => {
+  it('runs on this machine if nothing was deployed', async () => {
     expect(await make('clean')).toBe(here);
   });
 
-  it('where the last make run or make deploy did', async () => {
+  it('runs where the last make run or make deploy ran', async () => {
     await make('deploy', { CLUSTER: 'kind', NAMESPACE: 'mine', KUBECONFIG: '/my config' });
     expect(await make('clean')).toBe('deploy.sh clean kind-kind mine /my config');
     expect(await make('clean', { CURRENT: 'other', KUBECONFIG: '/other' })).toBe(
@@ -71,7 +71,7 @@ describe('make clean runs', () => {
     expect(await make('clean')).toBe(here);
   });
 
-  it('on this machine, if the cluster of the last make deploy was unreachable', async () => {
+  it('runs locally if the cluster of the last make deploy was unreachable', async () => {
     await make('deploy', { CURRENT: 'unreachable' });
     expect(await make('clean')).toBe(here);
   });
@@ -82,7 +82,7 @@ describe('make clean runs', () => {
     [{ CLUSTER: 'minikube', NAMESPACE: 'x' }, 'deploy.sh clean minikube x'],
     [{ CLUSTER: 'local', NAMESPACE: 'x' }, 'On this machine, stack default\nstack.sh clean  x'],
     [{ CLUSTER: 'prod' }, 'CLUSTER=prod: must be current, kind, minikube or local'],
-  ])('where %o selects, also from .env', async (variables: Variables, expected) => {
+  ])('runs where %o points, even from .env', async (variables: Variables, expected) => {
     expect(await make('clean', variables)).toBe(expected);
     const lines = Object.entries(variables).map(([name, value]) => `${name}="${value}" # mine\n`);
     writeFileSync(join(checkout, '.env'), lines.join(''));
@@ -90,7 +90,7 @@ describe('make clean runs', () => {
     expect(await make('clean', { CLUSTER: 'local', NAMESPACE: '' })).toBe(here);
   });
 
-  it('with the KUBECONFIG of .env, unless the environment or the last make deploy has another', async () => {
+  it('uses KUBECONFIG from .env unless the environment or last deploy overrides it', async () => {
     const env = join(checkout, '.env');
     writeFileSync(env, "KUBECONFIG='/my config/x' # mine\n");
     const current = { CLUSTER: 'current' };
@@ -106,7 +106,7 @@ describe('make clean runs', () => {
     expect(await make('clean')).toBe('deploy.sh clean shared dep-manager');
   });
 
-  it.each(['fb env', 'fb_env', '../fb'])('with STACK=%s from .env, unchanged', async (stack) => {
+  it.each(['fb env', 'fb_env', '../fb'])('uses STACK=%s from .env as is', async (stack) => {
     const expected = `On this machine, stack ${stack}\nstack.sh clean`;
     expect(await make('clean', { STACK: stack })).toBe(expected);
     for (const value of [stack, `"${stack}"`, `${stack} # mine`]) {
@@ -115,18 +115,18 @@ describe('make clean runs', () => {
     }
   });
 
-  it('in the last namespace and cluster, unless the variables override them', async () => {
+  it('uses the last namespace and cluster, unless variables override them', async () => {
     await make('deploy', { CLUSTER: 'kind', NAMESPACE: 'mine' });
     expect(await make('clean', { NAMESPACE: 'x' })).toBe('deploy.sh clean kind-kind x');
     expect(await make('clean', { CLUSTER: 'kind' })).toBe('deploy.sh clean kind-kind mine');
     expect(await make('clean', { CLUSTER: 'current' })).toBe('deploy.sh clean shared dep-manager');
   });
 
-  it.each(['build', 'deploy'])('only in a cluster, for make %s', async (command) => {
+  it.each(['build', 'deploy'])('make %s needs a cluster', async (command) => {
     expect(await make(command, { CLUSTER: 'local' })).toContain('needs a cluster');
   });
 
-  it('locally, if STACK differs from that of make deploy', async () => {
+  it('runs locally if STACK differs from that of make deploy', async () => {
     await make('deploy');
     expect(await make('clean', { STACK: 'b' })).toBe('On this machine, stack b\nstack.sh clean');
     expect(await make('clean')).toBe('deploy.sh clean shared dep-manager');

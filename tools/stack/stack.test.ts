@@ -144,7 +144,7 @@ describe('the first make run', { timeout }, () => {
 });
 
 describe('make run with packages that must be updated', { timeout }, () => {
-  it('fails to update them while a stack is running', async () => {
+  it('does not update the packages while a stack is running', async () => {
     installedWith(JSON.stringify(ownIdentity()));
     const { output } = await make('run');
     expect(output).toContain(
@@ -167,7 +167,7 @@ describe('make run with packages that must be updated', { timeout }, () => {
   it.each([
     ['a reused pid', JSON.stringify({ ...ownIdentity(), startTime: 'before the crash' })],
     ['an empty lock', ''],
-  ])('updates them after a crash that left %s', async (_, lock) => {
+  ])('updates the packages after a crash that left %s', async (_, lock) => {
     installedWith(lock);
     await make('run');
     expect(existsSync(join(checkout, 'npm-ran'))).toBe(true);

@@ -63,7 +63,7 @@ describe('make verify', () => {
     );
   });
 
-  it('checks what a cluster needs instead, if that is the target', async () => {
+  it('checks the cluster requirements instead if the target is a cluster', async () => {
     program('make', 'GNU Make 4.3');
     program('docker', '27.5.1');
     const { exitCode, lines } = await verify(bin, 'cluster');

@@ -97,7 +97,7 @@ describe('users cannot read or change resources outside their scope', () => {
       const response = await probeRoute(user, route, resources, id);
       // In a shared namespace, only admins can adopt and unadopt.
       if (route.endsWith('adopt') && namespace === 'default') continue;
-      // And only they can unadopt what Windlass has created.
+      // Only admins can unadopt a Deployment that Windlass created.
       if (route.endsWith('unadopt') && response.status === 403 && user !== 'root') continue;
       // 404: no revision to roll back to. 409: an earlier request has changed it. 503: no cluster.
       const statuses = route.startsWith('PUT ') ? [202] : [200, 202, 204, 404, 409, 503];
@@ -146,7 +146,7 @@ describe('users cannot read or change resources outside their scope', () => {
     }
   });
 
-  it('a viewer reads all but credentials, and changes no more than a stranger', async () => {
+  it('a viewer can read everything but credentials, and has no extra write access', async () => {
     const resources = await createdEarlier('owner', 'shop', 'viewed');
     expect(await listsWith('viewer', routes, resources)).toEqual(routes.filter(isList));
     const withId = routes.filter((each) => each.includes('{id}'));
@@ -311,7 +311,7 @@ describe('the audit trail', () => {
     }
   });
 
-  it('has accepted and rejected requests, with user and address', async () => {
+  it('records accepted and rejected requests, with the user and address', async () => {
     // Earlier tests have used up the limit per second for rejections in the audit trail.
     await sleep(1_000);
     const user = 'audited';
@@ -377,7 +377,7 @@ async function listsWith(user: string, routes: readonly string[], resources: Res
   return found;
 }
 
-/** All that the user gets from a list, with and without filters, or from the event stream. */
+/** Everything the user gets from a list, with and without filters, or from the event stream. */
 async function listed(user: string, route: string, resources: Resources): Promise<string> {
   const path = route.replace('GET ', '');
   if (path === '/api/v1/events') return JSON.stringify(await pastEvents(user, resources));

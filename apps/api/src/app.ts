@@ -81,7 +81,7 @@ export type ApiDeps = {
 export type RunningApi = Listening & {
   /** Reads the teams now, so that a test needn't wait for the next read. */
   readonly readTeams: () => Promise<void>;
-  /** Resolves when NATS is first reached, and has the streams. */
+  /** Resolves once NATS is reachable and the streams exist. */
   readonly usableBus: Promise<Bus>;
 };
 

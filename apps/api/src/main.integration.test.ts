@@ -101,7 +101,7 @@ describe('the process', { timeout }, () => {
     await database.drop();
   });
 
-  it('loses and repeats no accepted request when it is killed', async () => {
+  it('neither loses nor duplicates accepted requests when it is killed', async () => {
     const [database, nats] = [await testPostgres(), await testNats()];
     const env = {
       DATABASE_URL: database.url,

@@ -62,7 +62,7 @@ export type ApiServerOptions = {
 /** Number of users whose requests are counted. The least recently active one is removed first. */
 const rateLimitedUsersMax = 10_000;
 
-/** For `$ref`, in the order of the OpenAPI document. Both jobs list some of them. */
+/** Schemas for `$ref`, in the order of the OpenAPI document. The Set removes duplicates. */
 const namedSchemas = new Set([
   problemSchema,
   ...schemasOfDeployments,

@@ -212,7 +212,7 @@ async function createDatabase(name: string, namespace = shop): Promise<string> {
 }
 
 describe.concurrent('advice about deployments', () => {
-  it('never deletes the one in another namespace', async () => {
+  it('never deletes a deployment in another namespace', async () => {
     await deploy('web');
     await kubectl('create deployment other --image a:1');
     const moved = await run('ada', `deploy web --image a:1 -n ${doomed}`);
@@ -242,7 +242,7 @@ describe.concurrent('advice about deployments', () => {
     expect(JSON.parse(spec).items).toMatchObject([{ image: 'a:1', replicas }]);
   });
 
-  it('resumes one, and creates one again', async () => {
+  it('resumes a paused deployment, and recreates a missing one', async () => {
     await deploy('paused');
     await succeed('ada', 'pause paused');
     await followWhy('paused', /windlass resume/);
@@ -250,7 +250,7 @@ describe.concurrent('advice about deployments', () => {
     expect(await followWhy('paused', /Missing/)).toEqual(['restart paused']);
   });
 
-  it('does not restart an adopted one that was deleted', async () => {
+  it('does not restart an adopted deployment that was deleted', async () => {
     const create = 'create deployment cart --image a:1';
     await kubectl(create);
     await succeed('ada', `adopt ${shop}/cart --as basket`);
@@ -276,7 +276,7 @@ describe.concurrent('advice about deployments', () => {
     expect(await run('ada', 'status')).not.toContain('after all retries');
   });
 
-  it('lets an admin take over those of a lost installation', async () => {
+  it('lets an admin take over the deployments of a lost installation', async () => {
     const output = await why('admin', 'unknown-deployments', new RegExp(lostInstallation));
     expect(await run('ada', `adopt ${shop}/orphan`)).toContain(
       `an admin can run \`windlass takeover ${lostInstallation}\``,
@@ -284,7 +284,7 @@ describe.concurrent('advice about deployments', () => {
     await follow('admin', output, new RegExp(lostInstallation));
   });
 
-  it('names options, and no fields of the API', async () => {
+  it('names CLI options instead of API fields', async () => {
     await deploy('logged');
     for (const [line, expected] of [
       ['logs logged --tail 99999', '--tail must be at most'],
@@ -303,7 +303,7 @@ describe.concurrent('advice about deployments', () => {
 });
 
 describe.concurrent('advice about databases', () => {
-  it('retries an operation, but not while that is rejected', async () => {
+  it('suggests retrying an operation only if the retry would be accepted', async () => {
     const annotate = `annotate --overwrite postgres ${await createDatabase('failing')} stand-in.windlass.dev/operations`;
     await kubectl(`${annotate}=failed`);
     const failure = await run('ada', 'db restart failing');
@@ -316,7 +316,7 @@ describe.concurrent('advice about databases', () => {
     await follow('ada', failure);
   });
 
-  it('recreates one, and makes a missing backup', async () => {
+  it('recreates a missing database, and makes a missed backup', async () => {
     const resource = await createDatabase('lost');
     await kubectl(`delete postgres ${resource}`);
     await why('ada', 'lost', /Missing/);
@@ -330,7 +330,7 @@ describe.concurrent('advice about databases', () => {
     await followWhy('lost', /backups are missing/);
   });
 
-  it('keeps the data of one that is deleted', async () => {
+  it('keeps the data of a deleted database', async () => {
     await createDatabase('kept');
     await succeed('ada', 'db protect kept');
     await follow('ada', await run('ada', 'db delete kept --yes'));
@@ -340,19 +340,19 @@ describe.concurrent('advice about databases', () => {
     expect(await follow('ada', taken, /^$/)).toEqual(await followWhy('kept', /Deleted/));
   });
 
-  it('offers to halt one whose operator removes the data', async () => {
+  it('offers to halt a database if deleting it would remove its data', async () => {
     await createDatabase('volatile');
     const setOperator = (name: string, leaseHours: number) =>
       sql(`UPDATE databases SET operator = '${name}', leases = leases + 1,
              leased_until = now() + ${leaseHours} * interval '1 h' WHERE name = 'volatile'`);
-    // The cluster only has a stand-in for KubeDB. The lease keeps workers from writing that back.
+    // The cluster only simulates KubeDB. The lease stops workers from resetting the operator.
     await setOperator('cloudnative-pg', 1);
     const rejection = await run('ada', 'db delete volatile --yes');
     await setOperator('kubedb', 0);
     expect(await follow('ada', rejection)).toHaveLength(2);
   });
 
-  it('cancels a deletion that waits', async () => {
+  it('cancels a pending deletion', async () => {
     const resource = await createDatabase('leaving');
     await kubectl(`annotate postgres ${resource} stand-in.windlass.dev/operations=stuck`);
     await follow('ada', await run('ada', 'db restart leaving --timeout 1s'));
@@ -366,7 +366,7 @@ describe.concurrent('advice about databases', () => {
 });
 
 describe.concurrent('other advice', () => {
-  it('clears what a deleted namespace leaves, also without its RoleBinding', async () => {
+  it('cleans up after a deleted namespace, even without its RoleBinding', async () => {
     await Promise.all([deploy('gone', doomed), createDatabase('gone', doomed)]);
     await kubectl(
       `delete -n ${doomed} rolebinding ${shop}`,
@@ -385,7 +385,7 @@ describe.concurrent('other advice', () => {
     await follow('admin', output);
   });
 
-  it('shows a contended lock, no election, and a lost node', async () => {
+  it('reports a contended lock and a lost node, but not an election', async () => {
     const { addresses, nodes } = servers[3];
     const clients = ['holder', 'waiter'].map((clientName) =>
       createLockClient({ addresses, clientName }),

@@ -64,7 +64,7 @@ beforeAll(async () => {
     },
     { deadlineMs: 90_000 },
   );
-  // As the local stack leaves it.
+  // Writes the same state file as the local stack.
   const api = Number(/api_listening url=\S+:(\d+)/.exec(log)?.[1]);
   mkdirSync(join(folder.path, '.windlass/b'), { recursive: true });
   const state = JSON.stringify({ plan: { ports: { api } } });
@@ -141,7 +141,7 @@ describe.concurrent('windlass', () => {
     );
   });
 
-  it('moves init containers to the new image, and verifies nothing without pods', async () => {
+  it('moves init containers to the new image, and skips verification without pods', async () => {
     const inits = '[{name: migrate, image: "api:1"}, {name: fetch, image: "curl:1"}]';
     await windlass(
       'apply -f -',

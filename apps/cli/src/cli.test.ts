@@ -81,7 +81,7 @@ describe('next steps', () => {
     for (const step of steps) await parse(step);
   });
 
-  it('have whole addresses and quotes, and skip unknown actions', () => {
+  it('use absolute URLs and shell quoting, and skip unknown actions', () => {
     const next = [{ action: 'new' }, { action: 'runbook', path: '/runbooks/quota' }] as never;
     expect(nextSteps({ kind: 'deployment', name: 'web', next }, endpoint)).toEqual([
       'https://eu.example.com/runbooks/quota',
@@ -99,7 +99,7 @@ it('removes control characters before it aligns a table', () => {
   ).toEqual(['a[2J  x y', 'b     -']);
 });
 
-it('quotes what readers of YAML 1.1, such as kubectl, would not read as a string', () => {
+it('quotes strings that YAML 1.1 parsers, such as kubectl, would read as another type', () => {
   expect(toYaml(['on', '12:30', '0o7', 'web'])).toBe('- "on"\n- "12:30"\n- "0o7"\n- web\n');
 });
 
@@ -212,7 +212,7 @@ describe('the values of a file', () => {
       properties?: Record<string, Schema>;
       additionalProperties?: Schema;
     };
-    /** With 1 and `yes` in YAML, and as the API needs them. */
+    /** A sample value: as written in YAML (1, `yes`), or with the types that the API needs. */
     const sample = (schema: Schema, isYaml: boolean): unknown => {
       const { type, items, properties = { any: schema.additionalProperties } } = schema;
       if (items) return [sample(items, isYaml)];

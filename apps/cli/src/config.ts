@@ -96,7 +96,7 @@ export function parseContexts(file: string, read: () => string): readonly Contex
   const invalid = (text: string) => new Failure('usage', `${file}: ${text}`);
   let config: unknown;
   try {
-    // All fields are strings, also a user such as 007.
+    // All fields are strings, even a user such as 007.
     config = parse(read(), {
       schema: 'failsafe',
       customTags: ['null'],

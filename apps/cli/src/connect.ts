@@ -95,7 +95,7 @@ export async function runTokenCommand(
   io: Pick<Io, 'env' | 'stderr'>,
   deadlineMs = TOKEN_DEADLINE_MS,
 ): Promise<string> {
-  // Without stdin, which may hold the files of `apply -f -`.
+  // The command gets no stdin, which may hold the files of `apply -f -`.
   const child = spawn(command, { shell: true, env: io.env, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {

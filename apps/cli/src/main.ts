@@ -48,5 +48,5 @@ const exitCode = await runProgram(process.argv.slice(2), {
     return () => void process.off('SIGINT', end);
   },
 });
-// `lock run` sets its own.
+// `lock run` sets its own exit code.
 process.exitCode ??= exitCode;

@@ -26,7 +26,7 @@ const untrustedCodes = /SELF_SIGNED|UNABLE_TO_GET_ISSUER|UNABLE_TO_VERIFY_LEAF/;
 const statusesWithoutBody = [204, 205, 304];
 const PROXY_LOGIN_REQUIRED = 407;
 
-/** It follows no redirects. @param proxy null for direct connections */
+/** Doesn't follow redirects. @param proxy null for direct connections */
 export function createFetch(proxy: URL | null, { env, version }: Io): Fetch {
   const trust: { secureContext?: tls.SecureContext } = {};
   return async (request) => {

@@ -20,7 +20,7 @@ it.each([
   [api, [',', 'ample.com', 'example.com:8443', '10.0.0.0/8', '10.0.0.0/99'], false],
   ['https://10.1.2.3', ['10.0.0.0/8', '10.1.2.3'], true],
   ['https://[fd00::1]:8', ['fd00::/8', 'fd00::1', '[fd00::1]:8'], true],
-])('%s is an exception in each NO_PROXY of %j: %s', (url, lists, isDirect) => {
+])('%s bypasses the proxy with each NO_PROXY in %j: %s', (url, lists, isDirect) => {
   for (const NO_PROXY of lists) {
     const proxy = findProxy(new URL(url), { HTTPS_PROXY, NO_PROXY });
     expect([NO_PROXY, proxy === null]).toEqual([NO_PROXY, isDirect]);

@@ -16,7 +16,7 @@ export function findProxy(target: URL, env: Io['env']): URL | null {
   // A proxy on another machine can't reach this one's loopback, such as `kubectl port-forward`.
   if (isLoopback(target) && (proxy === null || !isLoopback(proxy))) return null;
   if (proxy !== null && /^(?:https?|socks(?:4a?|5h?)):$/.test(proxy.protocol)) return proxy;
-  // Without the value, which may have a password.
+  // The message omits the value, which may contain a password.
   throw new Failure('usage', `${name} must be a URL such as http://proxy.example.com:3128.`);
 }
 

@@ -14,7 +14,7 @@ export type Session = {
   readonly out: Output;
   readonly endpoint: Endpoint;
   readonly advice: Advice;
-  /** `io.stdout` would remove the escape sequence for it. */
+  /** Separate from `io.stdout`, which would strip the escape sequence. */
   readonly clearScreen: () => void;
 };
 

@@ -147,7 +147,7 @@ it('does not mistake the list of engines for a database', async () => {
   expect(await api.run('get databases engines')).toMatchObject({ code: 2 });
 });
 
-it('only shows the message of a dead letter that has one', async () => {
+it('shows the message of a dead letter only if it has one', async () => {
   const letter = { id: 'a', createdAt: '2026-01-01T00:00:00Z', reason: 'timeout' };
   const api = await standIn(['', 'e30='].map((payload) => [200, { ...letter, payload }]));
   expect((await api.run('get dead-letter a')).stdout).not.toContain('base64');

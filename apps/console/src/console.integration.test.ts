@@ -80,7 +80,7 @@ describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 },
         inputs.map(({ input }) => `cart-${input}`),
       ),
     ]);
-    // The tests that wait for them report an error.
+    // The tests that await `failures` report the error.
     failures.catch(() => {});
   }, 300_000);
   afterAll(() => Promise.all([browser?.close(), stack?.stop()]));
@@ -293,7 +293,7 @@ function journeys({ input, press, viewport }: (typeof inputs)[number]): void {
     await expect.poll(() => fetchState(stack, `cart-${input}`), pollOptions).toBe('healthy');
   });
 
-  it('force-releases a lock, so that the next one gets it', async () => {
+  it('force-releases a lock, so that the next waiter gets it', async () => {
     const lock = await stuckLock(stack, `invoice-${input}`);
     onTestFinished(async () => void (await lock.close()));
     const page = await open('', 'admin', viewport);

@@ -3,7 +3,7 @@ import './styles.css';
 import inter from '@fontsource-variable/inter/files/inter-latin-wght-normal.woff2';
 import { type CSSVariablesResolver, createTheme } from '@mantine/core';
 
-// Only Latin letters. The package's own style sheet would bring all scripts.
+// Loads only Latin letters. The package's own style sheet would load all alphabets.
 document.fonts.add(new FontFace('Inter', `url(${inter})`, { weight: '100 900', display: 'swap' }));
 
 export const theme = createTheme({

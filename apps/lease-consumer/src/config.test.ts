@@ -21,7 +21,7 @@ function load(env: Readonly<Record<string, string>>): LeaseConsumerSettings {
 }
 
 describe('settings', () => {
-  it('need the names, and have defaults for everything else', () => {
+  it('require the names, and have defaults for everything else', () => {
     expect(load(needed)).toMatchObject({
       streamName: 'orders.eu',
       statefulSetName: 'kds-consumer',
@@ -96,18 +96,18 @@ describe('storing the last records at shutdown', () => {
     [{ FAILOVER_MS: '3s' }, 3_000],
     [{ FAILOVER_MS: '5m' }, 5_000],
     [{ SHUTDOWN_GRACE_MS: '4s' }, 1_500],
-  ])('can take as long as the lease is valid, but fits into the grace period: %j', (env, ms) => {
+  ])('may last as long as the lease, within the grace period: %j', (env, ms) => {
     expect(computeDrainMs(load({ ...needed, ...env }))).toBe(ms);
   });
 });
 
-describe('the stream of records', () => {
+describe('the JetStream output stream', () => {
   it('is named after the Kinesis stream, even if that is set by its ARN', () => {
     const byArn = recordStream(load({ ...needed, STREAM_NAME: streamArn }));
     expect(byArn).toEqual(recordStream(load(needed)));
   });
 
-  it('rejects records when it is full, and accepts batches as a whole', () => {
+  it('rejects records when it is full, and stores batches atomically', () => {
     expect(recordStream(load(needed))).toMatchObject({
       name: 'WINDLASS_RECORDS_orders-to-nats+orders=eu',
       subjects: ['windlass.streams.records.orders-to-nats.orders=eu.*'],

@@ -124,7 +124,7 @@ describe('two applications on one stream', () => {
 });
 
 describe('a split and a merge under load', () => {
-  it('children come after their parents, and every record is stored once', async () => {
+  it('stores every record once, with child shards after their parents', async () => {
     const fleet = await testFleet(servers, { shards: 4 });
     const { source } = fleet;
     await fleet.startPair();
@@ -150,7 +150,7 @@ describe('a split and a merge under load', () => {
   });
 });
 
-describe('the startup', () => {
+describe('startup', () => {
   it('fails with a list of all invalid settings', async () => {
     const folder = temporaryFolder();
     onTestFinished(folder.remove);

@@ -28,7 +28,7 @@ function shardsIn(entries: ReturnType<LeaseConsumer['entries']>): readonly strin
 }
 
 describe('a worker', () => {
-  it('that is stopped hands over its leases instead of letting them expire, and no record is repeated', async () => {
+  it('that is stopped hands over its leases before they expire, with no duplicates', async () => {
     const { first, fleet, second, stop } = await loadedPair();
     const held = await readOwnedShards(fleet, 'consumer-0');
     const stopping = first.stop();
@@ -63,7 +63,7 @@ describe('a worker', () => {
     }, longWait);
   });
 
-  it('that is paused past its leases writes nothing late, and takes its share again', async () => {
+  it('that is paused past lease expiry writes nothing late, and regains its share', async () => {
     const { first, fleet, stop } = await loadedPair(quickFailover);
     await first.pause();
     await fleet.expectOwners({ 'consumer-1': 8 });
@@ -85,7 +85,7 @@ describe('a worker', () => {
 });
 
 describe('two processes with one name', () => {
-  it('the older one exits with a reason, and no record is lost or repeated', async () => {
+  it('make the older process exit with a reason, and lose or repeat no record', async () => {
     const fleet = await testFleet(servers, { shards: 4, env: { WORKER_COUNT: '1' } });
     const stop = fleet.source.keepPutting(200, { entries: 10 });
     const older = await fleet.start('consumer-0');

@@ -44,7 +44,7 @@ function setUpMetrics() {
   const destination = { write: () => undefined };
   const log = createLog({ app: 'test', level: 'error', format: 'json', destination });
   const consumerMetrics = createConsumerMetrics(metrics, log);
-  /** Null: no such line. */
+  /** Returns null if the scrape has no such line. */
   const seconds = async (name: string): Promise<number | null> => {
     const line = (await metrics.text())
       .split('\n')

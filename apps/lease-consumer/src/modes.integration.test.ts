@@ -48,7 +48,7 @@ describe('LEASE_RENEWAL=worker', () => {
 });
 
 describe('LEASE_POLICY=strict', () => {
-  it('leaves shards above the maximum unread, reports this, and more workers read them', async () => {
+  it('reports shards above the maximum as unread, until more workers read them', async () => {
     const fleet = await testFleet(servers, {
       shards: 5,
       env: {

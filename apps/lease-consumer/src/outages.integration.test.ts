@@ -24,7 +24,7 @@ async function pausedDynamodb() {
 }
 
 describe('NATS', () => {
-  it('unavailable for seconds: reading pauses, and no record is lost or repeated', async () => {
+  it('is down for a few seconds: reading pauses, and no record is lost or repeated', async () => {
     const nats = await ownServer(startNats, {});
     onTestFinished(nats.drop);
     const fleet = await testFleet(servers, {
@@ -51,7 +51,7 @@ describe('NATS', () => {
     );
   });
 
-  it('with a low message limit: large records go to the object store, and block nothing', async () => {
+  it('has a low size limit: large records go to the object store, and block nothing', async () => {
     const nats = await ownServer(startNats, { payloadBytesMax: 150_000 });
     onTestFinished(nats.drop);
     const own = { url: nats.current().url, prefix: 'stack' };
@@ -72,7 +72,7 @@ describe('NATS', () => {
     expect(data).toBe(fleet.source.puts()[1]?.data);
   });
 
-  it('full: further records wait until a durable consumer frees space', async () => {
+  it('is full: new records wait until a durable consumer frees space', async () => {
     const fleet = await testFleet(servers, { shards: 4, env: { WORKER_COUNT: '1' } });
     const worker = await fleet.start('consumer-0');
     const manager = await fleet.reader.connection.jetstreamManager({
@@ -112,7 +112,7 @@ describe('NATS', () => {
 });
 
 describe('a DynamoDB outage', () => {
-  it('has no effect if it is short; otherwise, reading stops, and continues after it', async () => {
+  it('has no effect if it is short, and pauses reading until it ends if it is long', async () => {
     // Long enough to store records meanwhile, even if everything stalls for seconds.
     const env = { WORKER_COUNT: '1', FAILOVER_MS: '15s' };
     const fleet = await testFleet(servers, { shards: 4, env });
@@ -160,7 +160,7 @@ describe('a DynamoDB outage', () => {
   });
 });
 
-describe('deleted while a worker uses it', () => {
+describe('deleting a resource that a worker is using', () => {
   it.each([
     { what: 'the lease table', suffix: '' },
     { what: 'the metadata table', suffix: '-metadata' },
@@ -178,7 +178,7 @@ describe('deleted while a worker uses it', () => {
     await fleet.expectAllStored();
   });
 
-  it('the JetStream stream: it is created again, for all later records', async () => {
+  it('the JetStream stream: it is recreated, and receives all later records', async () => {
     const fleet = await testFleet(servers, { shards: 2, env: { WORKER_COUNT: '1' } });
     const worker = await fleet.start('consumer-0');
     await fleet.source.put({ entries: 20 });
@@ -197,7 +197,7 @@ describe('deleted while a worker uses it', () => {
     );
   });
 
-  it('the stream: the worker exits, waits for a new one, and does not mix them up', async () => {
+  it('the Kinesis stream: the worker exits, and does not confuse it with a new one', async () => {
     const fleet = await testFleet(servers, { shards: 2, env: { WORKER_COUNT: '1' } });
     const worker = await fleet.start('consumer-0');
     await fleet.source.remove();
@@ -211,7 +211,7 @@ describe('deleted while a worker uses it', () => {
     expect(next.output()).toContain('was recreated at');
   });
 
-  it('the stream, recreated immediately: the worker notices it', async () => {
+  it('the Kinesis stream, recreated immediately: the worker detects it', async () => {
     const env = { WORKER_COUNT: '1', SHARD_SYNC_MS: '10s' };
     const fleet = await testFleet(servers, { shards: 2, env });
     const worker = await fleet.start('consumer-0');

@@ -12,7 +12,7 @@ import { testServers } from './testing/servers.ts';
 const servers = testServers();
 const run = promisify(execFile);
 
-it('the maximum follows replicas and shards in the same process', async () => {
+it('the lease maximum follows replica and shard changes without a restart', async () => {
   const cluster = await testKubernetes();
   onTestFinished(cluster.drop);
   const { kubeconfigPath, namespace } = cluster;

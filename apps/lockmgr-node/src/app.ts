@@ -40,16 +40,16 @@ import { awaitStartup } from './services/startup.ts';
 import { sampleTokens, TokenAges } from './services/token-ages.ts';
 import { createUnaryLockCalls } from './services/unary-calls.ts';
 
-/** At most 50 rejected operators per second are logged. */
+/** At most 50 denied operator calls are logged per second. */
 const logIntervalMs = 20;
 
-/** Client streams have closed by then. Remaining calls are cancelled. */
+/** Client streams close within this time. Any remaining calls are cancelled. */
 const closeDeadlineMs = 2_000;
 
 /** Clients can have many streams and calls on one connection. */
 const concurrentStreamsMax = 10_000;
 
-/** Longer than an election, which a reconnect of all clients would only delay. */
+/** Longer than an election: making all clients reconnect would only delay it. */
 const leaderlessMsMax = 1_000;
 
 export type RunningLockmgr = {

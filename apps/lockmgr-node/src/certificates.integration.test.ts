@@ -72,7 +72,7 @@ function issuerAt({ address }: LockmgrNode, own: IssuedCertificate): Promise<str
   });
 }
 
-/** Number of reloads for its server, and for its own calls. */
+/** Number of certificate reloads, for the node's server and for its outgoing calls. */
 async function countReloads(node: LockmgrNode): Promise<readonly number[]> {
   const reloads = (await readLogLines(node)).filter((line) =>
     line.includes('"certificates_reloaded"'),
@@ -128,7 +128,7 @@ describe('mutual TLS', () => {
     }, patiently);
   });
 
-  it('can change to certificates of another CA under load, without a restart', async () => {
+  it('switches to certificates from another CA under load, without a restart', async () => {
     await reloaded(() => renew('ca.crt', both));
     const own = await second.issue('app');
     const { addresses } = cluster();

@@ -63,7 +63,7 @@ describe('a cluster of three', () => {
     await leader.start();
   });
 
-  it('is created even if a node crashed while it became a member', async () => {
+  it('is created even if a node crashed while becoming a member', async () => {
     const { nodes } = await startCluster(3, async (folder) => {
       const wal = await emptyLog(join(folder, 'lockmgr-1', 'data'));
       await wal.setIdentity({ clusterId: 5, nodeId: 77, name: 'lockmgr-1', attributes: {} });

@@ -75,9 +75,9 @@ describe('a full disk', () => {
 });
 
 // Must be the last test, because it destroys the cluster.
-describe('a loss of two of three disks', () => {
+describe('losing two of three disks', () => {
   it('stops the cluster, and creates no second one (invariant 10)', async () => {
-    // The node with the first name creates clusters. It is one of those that have lost their data.
+    // Clusters are created by the node whose name sorts first. It has lost its data too.
     const lost = cluster().nodes.slice(0, 2);
     const survivor = required(cluster().nodes[2], 'a third node');
     const before = await fetchStatus(survivor);
@@ -85,7 +85,7 @@ describe('a loss of two of three disks', () => {
     await Promise.all([survivor, ...lost].map((node) => node.kill()));
     for (const node of lost) await rm(node.dataFolder, { recursive: true });
     await Promise.all([survivor, ...lost].map((node) => node.launch()));
-    // Waits for some rounds, in which they find the old cluster.
+    // Wait a few bootstrap rounds, in which the empty nodes find the old cluster.
     await eventually(async () => {
       const rejections = await Promise.all(lost.map(countRejections));
       const isPast = rejections.map((count, index) => count > (rejectionsBefore[index] ?? 0) + 2);

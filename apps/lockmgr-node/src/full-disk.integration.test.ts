@@ -36,7 +36,7 @@ const usersCount = 200;
 /** Enough for more than 32 MiB of log, after which a node writes a snapshot. */
 const locksMax = 16_000;
 
-describe('a disk that gets full while a snapshot is written', () => {
+describe('a disk that fills up while a snapshot is written', () => {
   it('stops only this node, which catches up when there is space again', async () => {
     const folder = temporaryFolder();
     cleanups.push(() => folder.remove());
@@ -142,7 +142,7 @@ describe('a disk without enough space for a snapshot from the leader', () => {
   }
 });
 
-describe('the log on a disk that gets full', () => {
+describe('the log on a disk that fills up', () => {
   it('keeps acknowledged data, opens without free space, and continues with more space', async () => {
     const disk = await smallDisk();
     const filled = await disk.run(fillModule, ['append']);

@@ -51,7 +51,7 @@ const huge = noise(
 );
 const { cleanUp, connect, cluster } = testCluster();
 
-/** Without UNKNOWN, which would be an unexpected error. */
+/** Excludes UNKNOWN, which would indicate an unexpected error. */
 const expectedCodes: ReadonlySet<status> = new Set([
   status.OK,
   status.CANCELLED,
@@ -68,7 +68,7 @@ const expectedCodes: ReadonlySet<status> = new Set([
 ]);
 
 describe('a node that gets malformed and extreme messages', () => {
-  it('returns an expected status for each, keeps running, and keeps its locks', {
+  it('returns an expected status for each message, stays up, and keeps its locks', {
     timeout,
   }, async () => {
     const leader = await cluster().leader();

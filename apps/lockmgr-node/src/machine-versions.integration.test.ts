@@ -76,8 +76,8 @@ async function runBeside(peer: string): Promise<{ readonly code: unknown; readon
   return { code: exitCode, log: stdout };
 }
 
-describe('a node whose version is too old', () => {
-  it("isn't added, and the error has the versions", async () => {
+describe('a node that is too old for the cluster', () => {
+  it('is rejected by AddMember, with the cluster version in the error', async () => {
     const { close, operators } = connect();
     const name = 'lockmgr-old';
     const peer = await startFakePeer({ name, memberId: 77n, machineVersionMax: 0 });

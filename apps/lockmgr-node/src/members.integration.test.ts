@@ -18,7 +18,7 @@ async function atLeader() {
 }
 
 describe('a running cluster', () => {
-  it('grows by a node, and shrinks again', async () => {
+  it('adds a node, then removes it again', async () => {
     const { name, address } = await cluster().launchExtra();
     // It forwards calls to the leader before it is a member.
     await eventually(async () => {
@@ -54,7 +54,7 @@ describe('a running cluster', () => {
     await eventually(async () => expect((await atLeader()).members).toHaveLength(3), patiently);
   });
 
-  it('forwards the calls of operators on the same machine', async () => {
+  it('forwards calls from operators on the same machine', async () => {
     // Retried, because the leadership can move on a busy machine.
     await eventually(async () => {
       const { followers } = await cluster().roles();
@@ -65,7 +65,7 @@ describe('a running cluster', () => {
     }, patiently);
   });
 
-  it('has no failed operation of the library during a rolling restart', async () => {
+  it('fails no client operation during a rolling restart', async () => {
     const users = useLocks({ addresses: cluster().addresses });
     cleanUp(users.stop);
     await users.waitForProgress();

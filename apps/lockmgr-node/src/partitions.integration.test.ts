@@ -26,12 +26,12 @@ const isolate: Cut = (cuts, leader, follower) => {
   blockOutbound(cuts, leader, follower);
 };
 
-describe('a leader that', () => {
+describe('a partitioned leader', () => {
   it.each([
     ['cannot receive', blockInbound],
     ['cannot send', blockOutbound],
     ['is isolated', isolate],
-  ])('%s is replaced, grants nothing more, and is a follower afterwards', async (_name, cut) => {
+  ])('that %s is replaced, stops granting, and ends up as a follower', async (_name, cut) => {
     const cuts = await network;
     cleanUp(cuts.heal);
     const { leader, followers } = await cluster().roles();
@@ -64,7 +64,7 @@ describe('a leader that', () => {
     expect(await during.release()).toEqual({ lost: false });
   });
 
-  it('receives nothing from one follower stays the leader', async () => {
+  it('that receives nothing from one follower stays the leader', async () => {
     const cuts = await network;
     cleanUp(cuts.heal);
     // Retried, because a busy machine can cause an election. If the follower disrupted the leader,

@@ -67,7 +67,7 @@ async function countRejections(node: LockmgrNode): Promise<number> {
 }
 
 describe('a cluster with PEER_TOKEN', () => {
-  it('rejects all internal calls without it, before it decodes them', async () => {
+  it('rejects internal calls without the token, before decoding them', async () => {
     const [node] = cluster().nodes;
     if (node === undefined) throw new Error('no node');
     const before = await countRejections(node);
@@ -82,7 +82,7 @@ describe('a cluster with PEER_TOKEN', () => {
     }
     expect(await countRejections(node)).toBe(before + 2 * methods.length);
     const linesMax = 1 + Math.floor((performance.now() - beganMs) / rejectionLogIntervalMs);
-    // Lines are written after the responses.
+    // Log lines are written after the responses are sent.
     const lines = await eventually(async () => {
       const found = (await readLog(node)).match(/"peer_refused"/g) ?? [];
       expect(found).not.toEqual([]);
@@ -111,7 +111,7 @@ describe('a cluster with PEER_TOKEN', () => {
     expect(members).toHaveLength(3);
   });
 
-  it('can change it with three rolling restarts, without a failed operation', {
+  it('rotates the token in three rolling restarts, with no failed operation', {
     timeout: 3 * testTimeoutMs,
   }, async () => {
     const users = useLocks({ addresses: cluster().addresses });
@@ -168,7 +168,7 @@ it('makes backups with the settings of a node, as in a pod, but not without them
   expect(await runCommand(args, env)).toMatchObject({ exitCode: 0 });
 });
 
-describe('clients of this cluster', () => {
+describe('clients of a cluster with PEER_TOKEN', () => {
   it("can't see the IDs of other sessions, but operators can", async () => {
     const clientWith = (token: string, address: string) => {
       const client = createLockClient({ addresses: [address], token });
@@ -232,7 +232,7 @@ describe('clients of this cluster', () => {
   });
 });
 
-it('limits the watches of a client', async () => {
+it('are limited in their number of watches', async () => {
   const { watch } = LockService.method;
   const client = new Client(cluster().addresses[0] ?? '', credentials.createInsecure());
   cleanUp(() => client.close());

@@ -159,7 +159,7 @@ it(
     const afterReset = await eventually(() => clientIn('west').acquire('kept'), patiently);
     expect(afterReset.token).toBeGreaterThan(held.token);
 
-    // The same from a backup.
+    // Repeat the recovery, this time from a backup.
     await lose('west');
     const restored = await command('east', ['restore', '--scope=global', '--file', backup]);
     expect(restored).toMatchObject({ exitCode: 0, stderr: expect.stringContaining('1 locks') });

@@ -80,7 +80,7 @@ describe('global locks', { timeout: 200_000 }, () => {
     expect(page).toMatchObject({ locks: [{ key: lock.key }] });
   });
 
-  it('can be seen with the commands of the documentation, like regional ones', async () => {
+  it('can be inspected with the documented commands, like regional locks', async () => {
     const [address = ''] = getCluster('east').addresses;
     const folder = temporaryFolder();
     const run = (document: string, part: string) => {
@@ -105,7 +105,7 @@ describe('global locks', { timeout: 200_000 }, () => {
     folder.remove();
   });
 
-  it('can be taken as in the documentation', async () => {
+  it('can be acquired as the documentation shows', async () => {
     const complete = (example = '') => `
       import { createLockClient } from '@windlass/lock-client';
       const invoice = 42;
@@ -115,7 +115,7 @@ describe('global locks', { timeout: 200_000 }, () => {
     expect(await runTypescript('docs/regions.md', complete)).toMatch(/^42 [1-9]\d*\n$/);
   });
 
-  it('survive the loss of a region, even that of the leader', async () => {
+  it('survive the loss of any region, including the one with the leader', async () => {
     const client = clientIn('east');
     const before = await client.acquire('kept');
     await Promise.all(getCluster('west').nodes.map((node) => node.kill()));

@@ -38,7 +38,7 @@ function createFakeCluster(
   return { kube: kube as unknown as Parameters<typeof createClusterReader>[0], read };
 }
 
-it('reads only changed resources again, and forgets deleted ones', async () => {
+it('rereads only changed resources, and forgets deleted ones', async () => {
   const objects = new Map(['a', 'b', 'c'].map((name) => [name, postgres(name, 1)]));
   const { kube, read } = createFakeCluster(objects);
   const readCluster = createClusterReader(kube);
@@ -63,7 +63,7 @@ it('reads only changed resources again, and forgets deleted ones', async () => {
   expect(read).toEqual(['b']);
 });
 
-it('knows the request behind each change, even if it finishes while the cluster is read', async () => {
+it('finds the request behind each change, even if it finishes during the read', async () => {
   const { signal } = new AbortController();
   const request = (phase: string) => ({
     metadata: { name: 'autoscaler-1' },

@@ -73,7 +73,7 @@ it.each([
   },
 );
 
-it('continues after a database that it fails to repair, and counts it', async () => {
+it('continues after a failed repair, and counts the affected database', async () => {
   const found = await reconcileWithout(() => false, 'kubedb');
   expect(found).toEqual({ fixed: ['cloudnative-pg'], unseen: 1 });
 });

@@ -47,11 +47,11 @@ it('records the latest successful backup of each resource, from one list for all
   expect(await writtenFor(pages)).toEqual([['1', ['kubedb'], last]]);
 });
 
-it('records that there are none if KubeStash is not installed', async () => {
+it('records that there are no backups if KubeStash is not installed', async () => {
   expect(await writtenFor([404])).toEqual([['1', ['kubedb'], []]]);
 });
 
-it('records nothing without permission, without a whole list, or without the operator', async () => {
+it('records nothing if the permission or operator is missing, or the list is partial', async () => {
   expect(await writtenFor([403])).toEqual([]);
   expect(await writtenFor([[snapshot('shop', 'Succeeded', 1)], 503])).toEqual([]);
   expect(await writtenFor([[]], false)).toEqual([]);

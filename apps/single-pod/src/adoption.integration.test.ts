@@ -222,7 +222,7 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     expect((await deployment()).spec).toEqual(scaled.spec);
   }
 
-  it('comes from Helm, and returns to it', async () => {
+  it('can be adopted from Helm, and handed back', async () => {
     const selector = 'app.kubernetes.io/instance=web';
     await shell('helm -n $ns install web $chart --set image=shop:1,replicas=1');
     const pods = await podUids(selector, 1);
@@ -306,7 +306,7 @@ describe('an adopted Deployment', { timeout: 240_000 }, () => {
     expect(await deployment('spy')).toEqual(original);
   });
 
-  it('can be one that Windlass has created and unadopted', async () => {
+  it('can be a Deployment that Windlass created and later unadopted', async () => {
     await rollOut('PUT', 'blog', { image: 'blog:1' });
     const selector = 'app.kubernetes.io/name=blog';
     const pods = await podUids(selector, 1);

@@ -18,7 +18,7 @@ import { type Pod, startPod } from './testing/pod.ts';
 type Json = any;
 
 const longWait = { deadlineMs: 90_000 };
-/** So that a new worker soon takes over from a killed one. */
+/** Short, so that a new worker soon takes over from a killed one. */
 const quickTakeover = {
   WORKER_CLAIM_LEASE_MS: '2s',
   WORKER_STANDING_STILL_MS: '500ms',
@@ -96,7 +96,7 @@ async function edit(name: string, command: string): Promise<void> {
 }
 
 describe('a PUT', { timeout: 240_000 }, () => {
-  it('undoes changes with kubectl in the fields of the body, and keeps other fields', async () => {
+  it('undoes kubectl changes to the fields in its body, and keeps other fields', async () => {
     const env = [{ name: 'MODE', value: 'fast' }];
     const body = { ...web, env, minReadySeconds: 0, resources: { limits: { cpu: '0.5' } } };
     expect((await call('PUT', 'edited?dryRun=server', body)).body).toMatchObject({

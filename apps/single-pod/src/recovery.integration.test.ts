@@ -136,7 +136,7 @@ async function dump(): Promise<void> {
   await sql.query(`BEGIN ISOLATION LEVEL REPEATABLE READ; CREATE SCHEMA dump; ${copies} COMMIT`);
 }
 
-/** As if the next change of these had already been accepted at the time of the dump. */
+/** Simulates changes that were accepted, but not yet applied, at the time of the dump. */
 async function addWaitingChangesToDump(): Promise<void> {
   const names = `identifier IN ('queued', 'replaced', 'deleted')`;
   const next = `SELECT o.id FROM database_operations o JOIN databases d ON d.id = o.database_id
@@ -215,12 +215,12 @@ describe.concurrent('after a restore', { timeout: 120_000 }, () => {
     expect(await fetchImage('web')).toBe(old.image);
   });
 
-  it("doesn't apply a waiting change over a later one", async () => {
+  it("doesn't apply a pending change over a later one", async () => {
     await requestBecomes('queued', { operation: 'ADOPT', status: 'SUCCESS' });
     expect(await fetchImage('queued')).toBe('nginx:3');
   });
 
-  it("doesn't create a deleted deployment again", async () => {
+  it("doesn't recreate a deleted deployment", async () => {
     await requestBecomes('deleted', { status: 'FAILURE', error: { code: 'object-missing' } });
     expect(await live('deleted')).toBeNull();
   });
@@ -267,7 +267,7 @@ describe.concurrent('after a restore', { timeout: 120_000 }, () => {
     );
   });
 
-  it("doesn't run a waiting operation over a later one", async () => {
+  it("doesn't run a pending operation over a later one", async () => {
     await databaseBecomes('waiting', { spec: { memory: '3Gi' } });
     const statuses = (await settledOperations('waiting')).map(({ status }) => status);
     expect(statuses).toEqual(['done', 'superseded', 'done']);
@@ -278,7 +278,7 @@ describe.concurrent('after a restore', { timeout: 120_000 }, () => {
     expect(resource.metadata.deletionTimestamp).toBeUndefined();
   });
 
-  it('lists a later database, and creates no empty one with its name', async () => {
+  it('reports a database created after the dump, and rejects a new one with its name', async () => {
     await becomesUnknown('newer');
     expect(await call('PUT', 'databases/newer', { engine: 'postgres' })).toMatchObject({
       code: 'conflict',

@@ -97,7 +97,7 @@ function count(pod: Pod, event: string): number {
 }
 
 describe('two single pods', { timeout: 240_000 }, () => {
-  it('have the health and the log lines of the setup guide', async () => {
+  it('match the health and the log lines in the setup guide', async () => {
     for (const pod of pods) {
       const response = await fetch(`${await pod.url()}/health`);
       expect(response.status).toBe(200);
@@ -172,7 +172,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
       const { body: orders } = await call('GET', '/databases/orders');
       const script = example
         .replace(/^api=.*$/m, '')
-        // Its exit code is 1 if anything else has a problem.
+        // `windlass status` exits with 1 if anything else has a problem.
         .replace(/^windlass status$/m, '$& || [ $? = 1 ]')
         .replaceAll('http://localhost:8000', url)
         .replaceAll('localhost:8000', url)
@@ -197,7 +197,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
     }, longWait);
   });
 
-  it("follow the labels and annotations of teams' namespaces within 10 s", async () => {
+  it('pick up changes to the labels and annotations of team namespaces within 10 s', async () => {
     const prefix = cluster.namespace;
     const [changed, lost] = [`${prefix}-a`, `${prefix}-b`];
     const write = { fieldManager: 'test' };

@@ -52,7 +52,7 @@ describe('the announcer', () => {
     expect(published).toEqual(['web@4', 'web@5']);
   });
 
-  it('forgets a Deployment without further changes', async () => {
+  it('forgets a Deployment that has no further changes', async () => {
     const { published, announcer } = setUp();
     announcer.announce(change('web', '1'));
     await vi.advanceTimersByTimeAsync(10 * coalesceMs);

@@ -27,7 +27,7 @@ const leadMs = 40;
 /** Messages in flight to NATS, which acknowledges thousands per second. */
 const inFlightMax = 64;
 
-/** For NATS outages. Unpublished names stay in memory, one entry per Deployment. */
+/** Retry delays for NATS outages. Unpublished names stay in memory, one entry per Deployment. */
 const publishBackoff = { initialMs: 100, maxMs: 5_000 };
 
 /** If names are still waiting at shutdown, the next watcher finds them in its first list. */

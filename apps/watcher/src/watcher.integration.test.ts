@@ -79,7 +79,7 @@ describe('the watcher', () => {
     await expect(fetchWake('foreign')).rejects.toThrow('no message found');
   });
 
-  it('can run several times: each version causes only one message', async () => {
+  it('can run as several replicas: each version causes only one message', async () => {
     watcher();
     watcher();
     await deploy('twice', {}, 0);

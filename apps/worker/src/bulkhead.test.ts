@@ -41,7 +41,7 @@ it('limits a namespace only while its attempts are slow', async () => {
   expect(await wakeAll('a/1', 'a/2', 'a/3')).toEqual(['started', 'started', 'started']);
   pass(slowAfterMs);
   expect(await wakeAll('a/4', 'b/1')).toEqual(['retry', 'started']);
-  // A sweep finds it. It must not become a dead letter.
+  // The message is acked so that it doesn't become a dead letter. A sweep finds the object.
   expect(await wake('a/4', 49)).toBe('ack');
   await finish();
   expect(await wakeAll('a/4', 'a/5', 'a/6')).toEqual(['started', 'started', 'retry']);

@@ -15,7 +15,7 @@ const rememberMs = 300_000;
 const postponeBackoff = { initialMs: 500, maxMs: 5_000 };
 /** Deliveries of a message are limited. After this many, a sweep wakes the object again. */
 const postponementsMax = 40;
-/** Not a valid name of a namespace. */
+/** Not a valid namespace name, so it can't collide with one. */
 const retries = '(retries)';
 
 type BulkheadOptions = {

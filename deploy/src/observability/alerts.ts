@@ -3,7 +3,7 @@
  * README there. Read next: rules.ts, and ../testing/incidents.ts, which tests when each one fires.
  */
 
-/** The four jobs of Windlass, and what they have in common. */
+/** The four systems of Windlass, and what they have in common. */
 export const areas = ['deployments', 'databases', 'locks', 'streams', 'windlass'] as const;
 export type Area = (typeof areas)[number];
 
@@ -14,7 +14,7 @@ export type Alert = {
   readonly expr: string;
   readonly for: string;
   readonly keepFiringFor?: string;
-  /** One sentence, as a template of Prometheus. */
+  /** One sentence, as a Prometheus template. */
   readonly summary: string;
   /** A file of docs/runbooks, without `.md`. */
   readonly runbook: string;
@@ -166,7 +166,7 @@ const locks: readonly Alert[] = [
   {
     name: 'WindlassLockRegionLost',
     severity: 'warning',
-    // Of two regions, none may ever be lost.
+    // Needs three or more regions, because two regions can never tolerate a failure.
     expr: `min ${mayBeLost} == 0 and count ${mayBeLost} >= 3`,
     for: '1m',
     summary: 'A lock manager region is down. One more failure would make GLOBAL locks unavailable.',
@@ -253,7 +253,7 @@ const streams: readonly Alert[] = [
   {
     name: 'WindlassStreamLeasesLost',
     severity: 'warning',
-    // Here and in the next two, a single event counts for 5 minutes, so it never fires the alert.
+    // In this alert and the next two, one event counts for 5 minutes: too short to fire.
     expr: `${moves('lost')} > 0`,
     for: '10m',
     summary: 'Workers keep losing their leases.',

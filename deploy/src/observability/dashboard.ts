@@ -32,7 +32,7 @@ function createVariable(name: string) {
     type: 'query',
     datasource,
     query: `label_values(windlass_build_info, ${name})`,
-    // Whenever the time range changes.
+    // Refreshes whenever the time range changes.
     refresh: 2,
     multi: true,
     includeAll: true,

@@ -35,7 +35,7 @@ it('no rule or graph selects by app', () => {
 it('each alert fires in an incident, and stays inactive in a similar one', () => {
   const fired = incidents.flatMap(({ fires }) => Object.keys(fires));
   const avoided = incidents.flatMap(({ nearly = [] }) => nearly);
-  // It has a test of its own, without any metrics.
+  // WindlassNotScraped has its own test, without any metrics.
   const names = all.map(({ name }) => name).filter((name) => name !== 'WindlassNotScraped');
   expect(new Set(fired)).toEqual(new Set(names));
   expect(new Set(avoided)).toEqual(new Set(names));

@@ -81,7 +81,7 @@ const databases: readonly Graph[] = [
   {
     title: 'Reconcile duration',
     unit: 's',
-    // By default, there is one in five minutes.
+    // By default, the reconciler runs every five minutes.
     lines: {
       mean: `sum(rate(${chosen('windlass_reconcile_seconds_sum')}[15m])) / sum(rate(${chosen('windlass_reconcile_seconds_count')}[15m]))`,
     },

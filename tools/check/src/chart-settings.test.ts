@@ -26,7 +26,7 @@ describe('chartValues', () => {
     ]);
   });
 
-  it("of the lock manager: uses the names of its file, without the chart's own settings", () => {
+  it('uses the names in the lock manager settings file, without chart-owned settings', () => {
     const lockmgr = defineSettings('lockmgr-node', 'Shows settings.', {
       name: setting.string({ ...about, env: 'NODE_NAME', default: 'lockmgr-0' }),
       port: setting.integer({ ...about, env: 'GRPC_PORT', default: 1 }),
@@ -42,7 +42,7 @@ describe('chartValues', () => {
     ]);
   });
 
-  it('shows them in a table, with the defaults of the chart', () => {
+  it('renders the settings as a table, with the defaults of the chart', () => {
     const rows = chartTable(definition).trimEnd().split('\n');
     expect(rows).toHaveLength(2 + 7);
     expect(rows).toContain('| `http.host` | text | `0.0.0.0` | What it does. |');

@@ -4,7 +4,7 @@ import { checkExamples } from './examples.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 
-it('finds examples that no longer fit the packages, on their lines in the document', () => {
+it('reports examples that no longer compile, with their lines in the document', () => {
   const text = [
     '# Results',
     '```ts',

@@ -21,7 +21,7 @@ describe('install', () => {
     expect(findings(null)).toEqual(['libs/base/package.json']);
   });
 
-  it('may run the install scripts of all packages that have one', () => {
+  it('allows the install script of every package that has one', () => {
     const read = (name: string) =>
       JSON.parse(readFileSync(join(import.meta.dirname, '../../..', name), 'utf8'));
     const packages: Record<string, { hasInstallScript?: true }> =

@@ -15,12 +15,12 @@ export function isRecord(value: Json | undefined): value is { readonly [name: st
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** The text itself, or an empty one for other values. */
+/** Returns a string unchanged, and '' for any other value. */
 export function asString(value: Json | undefined): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** The texts of a list. Empty for other values. */
+/** Returns the strings of an array. Empty for other values. */
 export function asStrings(value: Json | undefined): readonly string[] {
   return Array.isArray(value) ? value.map(asString) : [];
 }

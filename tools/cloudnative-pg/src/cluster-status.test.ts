@@ -16,8 +16,8 @@ function next(status: NonNullable<Cluster['status']>, startedWith: Record<string
   return { ...Object.fromEntries(fields), restarts: change.restarts };
 }
 
-describe('what instance managers write into the status', () => {
-  it('is the new primary, once it runs', () => {
+describe('the cluster status from instance managers', () => {
+  it('names the new primary once it is running', () => {
     const status = { targetPrimary: 'orders-2', currentPrimary: 'orders-1', timelineID: 1 };
     expect(next(status, { 'orders-1': parameters })).toBeNull();
     expect(next(status, { 'orders-2': parameters })).toMatchObject({
@@ -30,7 +30,7 @@ describe('what instance managers write into the status', () => {
     });
   });
 
-  it('is that a restart is needed, and that the primary has restarted', () => {
+  it('reports that a restart is needed, and that the primary has restarted', () => {
     const primary = { targetPrimary: 'orders-1', currentPrimary: 'orders-1' };
     const healthy = { ...primary, phase: Phase.Healthy };
     expect(next(healthy, { 'orders-1': parameters })).toBeNull();

@@ -20,7 +20,7 @@ import { provideVolumes } from './volumes.ts';
 
 export type CloudNativePgOptions = {
   readonly kube: KubeClient;
-  /** For a cluster administrator. The operator uses it. */
+  /** Kubeconfig of a cluster administrator. The operator uses it. */
   readonly kubeconfigPath: string;
   readonly log: Log;
   /** For logs, certificates and databases. Only one process at a time can use it. */

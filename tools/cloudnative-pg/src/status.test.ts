@@ -42,7 +42,7 @@ describe('the status of an instance', () => {
     expect(seen).toMatchObject({ isWalReceiverActive: false });
   });
 
-  it('requests a restart only if PostgreSQL needs one', () => {
+  it('requests a restart only if PostgreSQL requires it', () => {
     expect(buildInstanceStatus(cluster, primary)).toMatchObject({ pendingRestart: false });
     expect(buildInstanceStatus(cluster, { ...primary, startedWith: {} })).toMatchObject({
       pendingRestart: true,

@@ -10,7 +10,7 @@ import { eventually, freePorts, isFree, succeed } from '@windlass/testkit';
 export const commandDeadlineMs = 360_000;
 /** The first pod of an image includes its download. */
 export const podTimeout = '--timeout=5m';
-/** Before kubectl is started again, if its pod has gone. */
+/** Delay before kubectl is restarted after its pod has gone. */
 const reconnectMs = 500;
 
 /** Returns the standard output. @throws with the output, if the exit code isn't 0 */

@@ -37,7 +37,7 @@ it('creates databases as soon as the operator is installed', async () => {
 describe('one replica', { concurrent: true }, () => {
   const inOrder = { concurrent: false };
 
-  it('serves a deployment that names it in env', inOrder, async () => {
+  it('serves a deployment that references it in env', inOrder, async () => {
     const keys = {
       PGHOST: 'host',
       PGUSER: 'username',
@@ -128,12 +128,12 @@ describe('two replicas', { concurrent: true }, () => {
   });
 
   // After an increase, the replica restarts first. After a decrease, the primary does.
-  it.each(['150', '50'])('sets max_connections to %s on both', inOrder, async (value) => {
+  it.each(['150', '50'])('sets max_connections to %s on both replicas', inOrder, async (value) => {
     await db('reconfigure', 'pair', `--config=max_connections=${value}`);
     expect(await onEachServer('pair', 'SHOW max_connections')).toEqual([value, value]);
   });
 
-  it('resizes both', inOrder, async () => {
+  it('resizes both replicas', inOrder, async () => {
     const [newest] = (await onEachServer('pair', startTime)).toSorted().slice(-1);
     await db('resize', 'pair', '--memory=300Mi');
     expect(await onEachServer('pair', `${startTime} > '${newest}'`)).toEqual(['t', 't']);
@@ -146,7 +146,7 @@ describe('two replicas', { concurrent: true }, () => {
     expect(await onEachServer('pair', 'SELECT pg_is_in_recovery()')).toEqual(['f']);
   });
 
-  it('deletes it only together with its data', inOrder, async () => {
+  it('deletes the database only together with its data', inOrder, async () => {
     await expect(db('delete', 'pair', '--yes')).rejects.toThrow('removes the volumes');
     const [name] = await list('pair', 'pods', '.metadata.labels.cnpg\\.io/cluster');
     await db('delete', 'pair', '--delete-data', '--yes');

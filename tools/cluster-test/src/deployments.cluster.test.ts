@@ -87,13 +87,13 @@ function fetchPage(): Promise<string> {
 const remove = (name: string) => windlass.succeed('delete', name, '--yes', '--no-wait');
 
 describe.concurrent('a deployment', () => {
-  it("is listed by status long before its deadline if it doesn't get ready", async () => {
+  it('is listed by status long before its deadline if it never becomes ready', async () => {
     const output = await deploy('unready', { ...nginx, readinessProbe: missingPage }, 4, '5s');
     expect(output).toContain('Timed out after');
     await expectProblem('unready', /NotReady.*statuscode: 404/);
   });
 
-  it('stays degraded between late crashes, keeps their logs, and is no rollback target', async () => {
+  it('stays degraded between late crashes, keeps logs, and is not a rollback target', async () => {
     await deploy('late', idle, 0);
     // `apply` may have finished before the first crash.
     await windlass.apply({ deployment: 'late', ...shell('echo up; sleep 8; echo fatal; exit 1') });
@@ -216,7 +216,7 @@ describe.concurrent('a deployment', () => {
     await remove(name);
   });
 
-  it('has no log while no node has room for it', async () => {
+  it('has no logs while no node has room for it', async () => {
     await deploy('huge', { ...idle, resources: { requests: { memory: '60Ti' } } }, 4, '5s');
     await poll(async () => expect(await print('why', 'huge')).toContain('Insufficient memory'));
     expect(await print('logs', 'huge')).toContain("hasn't started");

@@ -51,7 +51,7 @@ function findUnknown(names: string): Promise<string> {
   }, longWait);
 }
 
-it('keeps what the cluster has after a restore, and reports it', async () => {
+it('keeps the cluster state after a restore, and reports it', async () => {
   await applyAsAlice(old);
   await runbook('pg_dump');
   await applyAsAlice(web);

@@ -149,7 +149,7 @@ describe('ensureParts', () => {
     expect(readdirSync(dirname(infraDir('kwok', env)))).toEqual([]);
   });
 
-  it('names the process that it waits for, and stops waiting when it is interrupted', async () => {
+  it('names the process it is waiting for, and stops waiting when interrupted', async () => {
     mkdirSync(dirname(infraDir('kwok', env)), { recursive: true });
     takeLock(`${infraDir('kwok', env)}.lock`, ownIdentity());
     const signal = AbortSignal.abort();
@@ -182,7 +182,7 @@ describe('ensureParts, for programs from conda-forge', () => {
     fakeProgram('micromamba', `echo "$*" >> ${folder}/mamba-calls; ${fill}; ${script}`);
   }
 
-  it('installs them once, from no other channel, and needs no Go', async () => {
+  it('installs the programs once, only from conda-forge, and without Go', async () => {
     fakeMicromamba();
     await Promise.all([
       ensureParts(['helm'], { output, env }),
@@ -194,13 +194,13 @@ describe('ensureParts, for programs from conda-forge', () => {
     expect(locateServers(env).path('helm')).toBe(join(getPrefix(), 'bin/helm'));
   });
 
-  it('compiles them without micromamba, and explains how to get a faster start', async () => {
+  it('compiles the programs without micromamba, and suggests a faster start', async () => {
     workingGo();
     await ensureParts(['helm'], { output, env });
     expect(written.join('')).toMatch(/^For a faster start, put micromamba.*Compiled helm/s);
   });
 
-  it("compiles them if micromamba fails, and doesn't try again until the log is deleted", async () => {
+  it('compiles if micromamba fails, and does not retry until the log is deleted', async () => {
     workingGo();
     fakeMicromamba('echo no network >&2; exit 1');
     await ensureParts(['helm'], { output, env });

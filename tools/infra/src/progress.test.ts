@@ -21,7 +21,7 @@ describe('createProgress', () => {
     expect(written).toEqual([`${blank}compiled 1`, `${blank}${'x'.repeat(78)}`, blank]);
   });
 
-  it('writes a line now and then to a log', () => {
+  it('writes an occasional line to a log', () => {
     const { written, progress, pass } = record(false);
     for (let second = 0; second < 50; second += 1) {
       progress.show(`compiled ${second}`);

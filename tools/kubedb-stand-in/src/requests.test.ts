@@ -34,7 +34,7 @@ it('changes the field that the request names', () => {
   ]);
 });
 
-it('adds parameters to the old ones, so reconfiguring removes those first', () => {
+it('merges new parameters with old ones, so reconfiguring removes the old first', () => {
   const inline = { 'user.conf': "work_mem = '1GB'\n" };
   const database = { metadata: {}, spec: { configuration: { inline } } };
   const applyConfig = { 'user.conf': "max_connections = '200'\n" };

@@ -16,7 +16,7 @@ describe('parseOptions', () => {
     expect(parseOptions([], 'default')).toEqual(expected);
   });
 
-  it('understands the command that it prints', () => {
+  it('parses the command that it prints', () => {
     const outages = { outageSecondsMin: 60, outageSecondsMax: 180 };
     const options = { stack: 'b', seed: 7, minutes: 0.5, rate: 2.5, settleMinutes: 1, ...outages };
     const argv = formatCommand(options).split(' -- ')[1]?.split(' ') ?? [];

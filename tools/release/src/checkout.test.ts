@@ -13,7 +13,7 @@ it("finds the commit, and the version's part of the changelog", async () => {
   });
 });
 
-it.each(['.gitignore', 'new.ts'])('rejects a checkout with a change of %s', async (file) => {
+it.each(['.gitignore', 'new.ts'])('rejects a checkout in which %s has changed', async (file) => {
   const { root, git, write } = testCheckout();
   git('config', 'status.showUntrackedFiles', 'no');
   write(file, 'changed');

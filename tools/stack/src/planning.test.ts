@@ -76,7 +76,7 @@ describe('listPortRequests', () => {
 });
 
 describe('several workers and watchers', () => {
-  it('have a port each, near the first one', () => {
+  it('each get a port near that of the first copy', () => {
     const requests = listPortRequests(
       settings({ SPLIT: '1', WORKERS: '3', WATCHERS: '2', WORKER_PORT: '9000', LOCKMGRS: '1' }),
     );
@@ -105,7 +105,7 @@ describe('several workers and watchers', () => {
     expect(new Set(names.map((name) => plan.value.ports[name])).size).toBe(names.length);
   });
 
-  it('share one process by default, which can run twice', async () => {
+  it('share one process by default, which can have two copies', async () => {
     const plan = await makePlan(settings({ REPLICAS: '2', LOCKMGRS: '1' }), {}, null);
     if (!plan.ok) throw new Error(JSON.stringify(plan.error));
     expect(appComponentNames(plan.value)).toEqual(['app', 'app-2', 'lockmgr']);
@@ -143,7 +143,7 @@ describe('the lock managers', () => {
     expect(new Set(ports).size).toBe(6);
   });
 
-  it('keep the ports from their data, or the start fails', async () => {
+  it('reuse the ports stored in their data, or fail to start', async () => {
     const requests = listPortRequests(settings({}), cluster);
     expect(requests.filter(({ isFixed }) => isFixed)).toMatchObject(
       Object.entries(cluster).map(([name, preferred]) => ({ name, preferred, explicit: true })),
@@ -169,7 +169,7 @@ describe('the lock managers', () => {
     expect(lockClusterProblem(settings({ LOCKMGR_PORT: '9090' }), five)).toMatch(/port 9190/);
   });
 
-  it('run in several regions if REGIONS is set, and keep them', async () => {
+  it('run in several regions if REGIONS is set, and keep those regions', async () => {
     const plan = await makePlan(settings({ REGIONS: '3' }), {}, null);
     if (!plan.ok) throw new Error(JSON.stringify(plan.error));
     const { ports } = plan.value;
@@ -193,7 +193,7 @@ describe('the lock managers', () => {
     expect(lockClusterProblem(settings({ REGIONS: '1' }), saved)).toMatch(/with REGIONS=3/);
   });
 
-  it("don't run if the user's are used", async () => {
+  it('do not run if the user provides lock managers', async () => {
     const env = { LOCKMGR_ADDRESS: 'locks.example:9090,locks.example:9091', LOCKMGRS: '5' };
     const plan = await makePlan(settings(env), {}, null, cluster);
     if (!plan.ok) throw new Error(JSON.stringify(plan.error));

@@ -1,5 +1,5 @@
 /**
- * The streams in the tour: while records arrive, the lease limit follows the numbers of
+ * The streams part of the tour: while records arrive, the lease limit follows the numbers of
  * shards and workers, and each record is stored in JetStream once. At the end, there are 30 shards
  * and 3 workers again, as in a new stack.
  */

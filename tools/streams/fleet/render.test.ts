@@ -45,7 +45,7 @@ describe('the metadata', () => {
     workers: [worker('kds-consumer-1'), worker('kds-consumer-0')],
   };
 
-  it('is a list of rows with the names of the table, the coordinator first', () => {
+  it('is a list of rows with the attribute names of the table, coordinator first', () => {
     const rows = metadataRows(metadata);
     expect(rows.map((row) => row.worker_id)).toEqual([
       'coordinator',

@@ -35,7 +35,7 @@ describe('the scenarios', () => {
     expect(maxLeasesPerWorker(scenario.shards, scenario.workers)).toBe(scenario.expected);
   });
 
-  it('start from the numbers of a new stack, whatever an earlier test has left', () => {
+  it('start from the counts of a new stack, whatever an earlier test left behind', () => {
     const settings = settingsWith({ KINESIS_IS_STAND_IN: 'true' });
     expect(computeTarget(settings, { workers: 5 })).toEqual({ shards: 30, workers: 5 });
     expect(computeTarget(settings, { shards: 300 })).toEqual({ shards: 300, workers: 3 });

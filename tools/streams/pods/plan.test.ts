@@ -45,7 +45,7 @@ describe('planProcesses', () => {
     ]);
   });
 
-  it('restarts the process of a pod that came back when the earlier one has exited', () => {
+  it('starts the process of a recreated pod only after the old process has exited', () => {
     const pods = [pod('c-0', 'new')];
     const former = { pod: 'c-0', uid: 'old' };
     const running = view({ pods, processes: [{ ...former, isStopping: false }] });

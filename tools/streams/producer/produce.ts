@@ -198,7 +198,7 @@ export class RateGate {
   take(requested: number, nowMs: number, unit = 1): number {
     if (this.#ratePerSecond === null) return requested;
     const earned = (Math.max(0, nowMs - this.#atMs) * this.#ratePerSecond) / 1_000;
-    // After a stall of more than a second, the rest isn't made up for, so there is no burst.
+    // After a stall of more than a second, don't catch up, to avoid a burst.
     this.#level = Math.min(Math.max(unit, this.#ratePerSecond), this.#level + earned);
     this.#atMs = nowMs;
     const whole = Math.min(unit, requested);

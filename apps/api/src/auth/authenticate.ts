@@ -24,7 +24,7 @@ export function createAccess(settings: ApiSettings, nowMs: () => number): Access
     case 'header': {
       const options = {
         proxies: settings.trustedProxies,
-        // It can be rotated.
+        // A getter, because the secret can be rotated.
         get sharedSecret() {
           return settings.proxySharedSecret;
         },

@@ -13,7 +13,7 @@ it.each([
   expect(getTokenGroups(claim, {})).toEqual({ groups, groupsOmitted: false });
 });
 
-it("notices Entra ID's overage", () => {
+it('detects a group overage claim from Entra ID', () => {
   expect(getTokenGroups(undefined, { _claim_names: { groups: 'src1' } }).groupsOmitted).toBe(true);
   expect(getTokenGroups(undefined, { hasgroups: true }).groupsOmitted).toBe(true);
   expect(getTokenGroups(undefined, { _claim_names: { address: 'src1' } }).groupsOmitted).toBe(
@@ -21,7 +21,7 @@ it("notices Entra ID's overage", () => {
   );
 });
 
-it('leaves out what exceeds the limits, and reports that', () => {
+it('drops groups that exceed the limits, and reports the truncation', () => {
   const many = Array.from({ length: groupsMax + 1 }, (_, index) => `group-${index}`);
   expect(getTokenGroups(many, {})).toEqual({ groups: many.slice(0, -1), groupsOmitted: true });
   const long = 'x'.repeat(groupLengthMax + 1);

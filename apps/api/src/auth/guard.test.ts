@@ -62,7 +62,7 @@ it('rejects a web page with DNS rebinding, even from the address of a trusted pr
   expect(await call({})).toMatchObject({ status: 200, userId: 'alice' });
 });
 
-it('makes viewers by name or role, but only for read requests', async () => {
+it('grants the viewer role by name or role, but only for read requests', async () => {
   const { call } = guarded({ ...behindProxy, VIEWER_USERS: 'vera', VIEWER_ROLE: 'on-call' });
   const callers = [{ 'x-user-id': 'vera' }, { 'x-user-roles': 'dev, on-call' }, {}];
   const rolesFor = (method: 'GET' | 'POST') =>
@@ -93,7 +93,7 @@ it('without a trusted proxy, rejects other hosts, and clients of a proxy on this
   }
 });
 
-it('takes the client address from a trusted proxy, but no other text', async () => {
+it('takes the client address from a trusted proxy, but only if it is a valid address', async () => {
   const { call } = guarded(behindProxy);
   for (const [forwarded, remoteAddress] of [
     ['192.0.2.1', '192.0.2.1'],
@@ -111,7 +111,7 @@ it('takes the client address from a trusted proxy, but no other text', async () 
   expect(direct.remoteAddress).toBe('10.0.0.1');
 });
 
-it('takes groups only from the header in the settings, and only for an hour', async () => {
+it('takes groups only from the configured header, and trusts them for an hour', async () => {
   const headers = { 'x-user-groups': Buffer.from('shop, Büro,').toString('latin1') };
   expect(await guarded({}).call(headers)).toMatchObject({ groups: [], expiresAtMs: null });
   const { call } = guarded({ GROUPS_HEADER: 'X-User-Groups' });
@@ -142,7 +142,7 @@ it('logs failed logins with address, claimed user and reason', async () => {
   ]);
 });
 
-it('logs the user in a rejected token, but not the token, and no text that forges lines', async () => {
+it('logs the user of a rejected token, but not the token, and prevents log injection', async () => {
   const { call, lines } = guarded({
     AUTH_MODE: 'jwt',
     JWT_ISSUER: 'https://id.example.com',

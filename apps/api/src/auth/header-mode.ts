@@ -21,7 +21,7 @@ type HeaderModeOptions = TrustRules &
   RoleSettings & {
     /** Hosts that trusted addresses may call; see allowed-hosts.ts. */
     readonly allowedHosts: readonly string[];
-    /** The header with the user's groups. Null: none, because a proxy may pass on a client's. */
+    /** The header with the user's groups. Null if unset: a proxy might forward a forged one. */
     readonly groupsHeader: string | null;
     readonly nowMs: () => number;
   };
@@ -86,7 +86,7 @@ export function createAnyNameCheck(
   };
 }
 
-/** The user ID in the request, which isn't checked yet. Empty if there is none. */
+/** The unverified user ID in the request. Empty if there is none. */
 export function claimedUser(request: FastifyRequest): string {
   return getHeader(request, 'x-user-id') ?? '';
 }

@@ -110,7 +110,7 @@ export function createJwtMode(options: JwtModeOptions): Authenticate {
   }
 }
 
-/** The user ID in the request's token, which isn't checked. Empty if there is none. */
+/** The unverified user ID in the request's token. Empty if there is none. */
 export function claimedTokenUser({ headers }: FastifyRequest, userClaim: string): string {
   try {
     const userId = getClaim(decodeJwt(bearerToken(headers.authorization) ?? ''), userClaim);

@@ -3,7 +3,7 @@ import { WindlassError } from '@windlass/errors';
 import type { FastifyRequest } from 'fastify';
 import type { Caller, CallerRole } from '../http/caller.ts';
 
-/** config.ts describes them. */
+/** These settings are documented in config.ts. */
 export type RoleSettings = {
   readonly adminUsers: readonly string[];
   readonly adminRole: string | null;

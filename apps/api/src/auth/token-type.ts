@@ -10,7 +10,7 @@ const accessHeaderType = /^(?:application\/)?(?:at\+)?jwt$/i;
 /** The claim `typ`, which Keycloak sets in all its tokens. */
 const userClaimType = /^(?:Bearer|DPoP|ID)$/i;
 
-/** Why this is not an access token. Null if it can be one. */
+/** Returns why this is not an access token, or null if it may be one. */
 export function tokenTypeProblem(
   { typ: headerType = 'JWT' }: Pick<JWTHeaderParameters, 'typ'>,
   payload: JWTPayload,

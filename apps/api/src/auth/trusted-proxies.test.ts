@@ -21,7 +21,7 @@ describe('peers', () => {
     const sharedSecret = 'correct horse battery';
     const classifyPeer = createPeerClassifier({ ...noProxies, sharedSecret });
     expect(classifyPeer('203.0.113.9', sharedSecret)).toBe('secret');
-    // With a rule, a local process is no longer trusted.
+    // Once a secret is configured, local processes are no longer trusted.
     for (const shown of ['correct horse batterz', '', undefined]) {
       expect({ shown, trust: classifyPeer('127.0.0.1', shown) }).toEqual({ shown, trust: 'none' });
     }

@@ -69,7 +69,7 @@ function toTarget(pod: Pod, container: string, previousRequested: boolean): LogT
   };
 }
 
-/** The lowest is read first. */
+/** Lower values are read first. */
 function rankPod(pod: Pod, previous: boolean): number {
   // A pod that is being deleted or was evicted isn't ready either, but another one replaces it.
   if (pod.metadata.deletionTimestamp !== undefined || pod.status?.reason !== undefined) return 5;

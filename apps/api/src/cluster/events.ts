@@ -5,16 +5,16 @@ import { isReady } from './pods.ts';
 import type { ClusterEvent } from './schemas.ts';
 
 /**
- * Pods whose events are read. Kubernetes has no index for events, so each object costs it a full
+ * Maximum pods to read events for. Kubernetes doesn't index events, so each object costs a full
  * scan. Pods of one replica set usually have the same problem, so a few are enough.
  */
 const podsMax = 10;
-/** Per user. One request can cause 18 requests to Kubernetes, and all users share its sockets. */
+/** Per-user limit. One request can cause 18 requests to Kubernetes, over shared sockets. */
 export const eventsRateLimit = { max: 10, timeWindow: 1_000 } as const;
 /** Events per object. Kubernetes combines repeated events into one. */
 const eventsPerObjectMax = 100;
 
-/** Events of these objects and of some pods, pods that aren't ready first. Sorted newest first. */
+/** Events of these objects and a few pods, preferring unready pods. Newest first. */
 export async function listEventsWithPods(
   kube: KubeClient,
   namespace: string,

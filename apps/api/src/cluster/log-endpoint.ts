@@ -68,7 +68,7 @@ export const logResponses = {
 type LogSource = Pick<Follow, 'isVisible'> & {
   readonly kube: KubeClient;
   readonly namespace: string;
-  /** Those that the caller may read, newest first. Other names return 404. */
+  /** The pods that the caller may read, newest first. Other names return 404. */
   readonly pods: readonly Pod[];
   readonly mainContainer?: string;
 };
@@ -111,7 +111,7 @@ export async function sendLogs(
     .send(body);
 }
 
-/** Unlike `request.signal`, this also notices a client that has already left. */
+/** Unlike `request.signal`, this also detects a client that has already disconnected. */
 function whenClosed({ raw }: FastifyReply): AbortSignal {
   if (raw.destroyed) return AbortSignal.abort();
   const closed = new AbortController();

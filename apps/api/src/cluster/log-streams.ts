@@ -18,7 +18,7 @@ import { followLog, type LogRead, logFailure } from './logs.ts';
 
 /** Each stream has up to 10 connections to the cluster. */
 export const logStreamLimits = { max: 100, perUserMax: 5 } as const;
-/** So that a forgotten terminal doesn't hold its slot, and long reads are audited again. */
+/** Keeps a forgotten terminal from holding its slot, and gets long reads audited again. */
 export const followMaxMs = 3_600_000;
 /** How long a caller who has lost access still gets lines. Each check is one query. */
 export const accessCheckMs = 5_000;
@@ -37,7 +37,7 @@ export type Follow = {
   readonly read: LogRead;
   /** Whether the deployment or database still exists in this scope. */
   readonly isVisible: (scope: Scope) => Promise<boolean>;
-  /** Aborts when the client leaves. */
+  /** Aborts when the client disconnects. */
   readonly signal: AbortSignal;
 };
 
@@ -100,9 +100,9 @@ function tooManyStreamsError(whose: 'user' | 'process'): WindlassError {
 
 type Output = {
   readonly stream: PassThrough;
-  /** Aborts after `end`, and when the client leaves. */
+  /** Aborts after `end`, or when the client disconnects. */
   readonly ended: AbortSignal;
-  /** Resolves when the client can take more. Does nothing after the end. */
+  /** Resolves when the client is ready for more data. Does nothing once the stream has ended. */
   readonly send: (frames: string) => Promise<void>;
   readonly end: (reason: EndReason) => void;
 };
@@ -142,7 +142,7 @@ function scheduleEnd(output: Output, caller: Caller, options: LogStreamOptions):
     () => output.end(tokenMs < followMaxMs ? 'token-expired' : 'time-limit'),
     Math.max(0, Math.min(tokenMs, followMaxMs)),
   );
-  // A client that doesn't read gets none, so the server's idle timeout closes its connection.
+  // Skip the heartbeat if the client isn't reading, so that the idle timeout disconnects it.
   const heartbeat = setInterval(() => {
     if (stream.writable && !stream.writableNeedDrain) stream.write(heartbeatFrame);
   }, options.heartbeatMs);

@@ -49,7 +49,7 @@ it('shows the init container that a pod waits for', () => {
   });
 });
 
-it('reads its log by default, and that of other init containers by name', () => {
+it('reads the pending init container by default, and other init containers by name', () => {
   expect(chooseLogs([pod], {})).toMatchObject([{ pod: 'web-1', container: 'migrate' }]);
   expect(chooseLogs([pod], { container: 'done' })).toMatchObject([{ container: 'done' }]);
   expect(chooseLogs([pod], { container: 'other' })).toEqual([]);
@@ -87,7 +87,7 @@ describe('the choice of pods', () => {
     expect(chooseLogs([...pods, ...pods], { allPods: true })).toHaveLength(10);
   });
 
-  it('takes a sidecar if only that has crashed', () => {
+  it('chooses a sidecar if it is the only container that crashed', () => {
     const containerStatuses = [waiting('proxy', 'CrashLoopBackOff', 4)];
     const crashed = { ...createPod('web-1', false), status: { containerStatuses } };
     expect(chooseLogs([crashed], {})).toMatchObject([{ container: 'proxy' }]);
@@ -200,7 +200,7 @@ describe('a followed log', () => {
   const parseEndReason = (text: string) =>
     /event: end\ndata: \{"reason":"(.+?)".*\n\n$/.exec(text)?.[1];
 
-  it('has whole lines, and continues if other pods fail', async () => {
+  it('sends whole lines, and continues if other pods fail', async () => {
     const text = await readText(await setUp().open(['lost', 'broken', 'unwatched', 'short']));
     const lines = text.split('\n').filter((line) => line.startsWith('data: short '));
     const long = 'x'.repeat(lineLengthMax);
@@ -259,7 +259,7 @@ describe('a followed log', () => {
     for await (const _ of stream) if (state.piecesRead > before + 20) break;
   });
 
-  it('takes a slot, which is released if it fails or the client leaves', async () => {
+  it('takes a slot, and releases it on failure or when the client disconnects', async () => {
     const { open, state } = setUp();
     await expect(open(['lost', 'lost'])).rejects.toMatchObject({ detail: unavailable('lost') });
     await vi.advanceTimersByTimeAsync(0);

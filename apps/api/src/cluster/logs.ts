@@ -17,14 +17,14 @@ const kubeletError =
 export type LogRead = {
   readonly kube: KubeClient;
   readonly namespace: string;
-  /** At least one. */
+  /** Never empty. */
   readonly targets: readonly LogTarget[];
   readonly options: Pick<LogOptions, 'tailLines' | 'sinceSeconds' | 'timestamps'>;
   /** Whether each line is prefixed with the pod name. */
   readonly prefixWithPod: boolean;
 };
 
-/** One pod after the other. Only fails if no log can be read. */
+/** Reads the pods one at a time. Fails only if no log can be read. */
 export async function readLogs(read: LogRead): Promise<string> {
   const logs = await Promise.all(
     read.targets.map(async (target) => {

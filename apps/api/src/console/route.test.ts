@@ -71,7 +71,7 @@ it('explains how to build the console if it is missing', async () => {
   expect([statusCode, body]).toEqual([503, expect.stringContaining('npm run build')]);
 });
 
-it('lets the page connect to the provider, and to no other host', async () => {
+it('lets the page connect to the identity provider, but to no other host', async () => {
   const provider = { issuer: 'https://id.example.com/realms/a', clientId: 'a', scope: 'openid' };
   const response = await (await serve({ provider })).inject('/console/settings.json');
   expect(response.json().signIn).toEqual({ kind: 'provider', ...provider });

@@ -59,7 +59,7 @@ export async function serveConsole(
           : { kind: 'provider', ...provider };
       return reply.header('cache-control', 'no-store').send({ signIn, regions });
     });
-    // Their names contain a hash of their content.
+    // Asset names contain a content hash.
     files.get<{ Params: { '*': string } }>('/console/assets/*', hidden, (request, reply) => {
       const name = request.params['*'];
       if (!/^[\w-][\w.-]*$/.test(name)) return reply.callNotFound();

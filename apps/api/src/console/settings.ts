@@ -74,7 +74,7 @@ export function consoleSignInProblems(given: SignInSettings): readonly SettingPr
   if (given.authMode !== 'jwt') {
     return [{ env: 'CONSOLE_CLIENT_ID', message: 'needs AUTH_MODE=jwt' }];
   }
-  // Another rule reports that.
+  // Another rule reports a missing issuer.
   if (given.jwtIssuer === null) return [];
   const url = URL.parse(given.jwtIssuer);
   if (url?.protocol === 'https:' || (url?.protocol === 'http:' && isLoopback(url.hostname))) {

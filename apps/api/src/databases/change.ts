@@ -66,7 +66,7 @@ export async function retryOperation(
 type OperationRequest = {
   /** Name or ID of the database. */
   readonly target: string;
-  /** Its hash identifies a retry. */
+  /** The hash of the body identifies a retry. */
   readonly body: unknown;
   readonly operation: PlannedOperation;
   /** The available versions. Null if they aren't needed, or the cluster is unreachable. */

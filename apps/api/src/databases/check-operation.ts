@@ -21,7 +21,7 @@ import type { StartOperationBody } from './schemas/operation.ts';
 
 type StartedType = StartOperationBody['type'];
 
-/** The fields that each type changes. It needs at least one of them. */
+/** The fields that each type of operation changes. At least one is required. */
 const fieldsByType: Readonly<Record<StartedType, readonly (keyof SpecChange)[]>> = {
   scale: ['replicas'],
   resize: ['cpu', 'memory'],

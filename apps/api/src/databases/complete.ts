@@ -16,7 +16,7 @@ import { toError } from './errors.ts';
 import { requireOperation } from './find.ts';
 
 export type ChangeResult = {
-  /** False for a retry, and for a PUT without a difference. */
+  /** False for a retry, and for a PUT that changes nothing. */
   readonly isAccepted: boolean;
   readonly database: DatabaseRecord;
   readonly operations: readonly DatabaseOperation[];

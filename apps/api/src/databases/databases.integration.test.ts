@@ -240,7 +240,7 @@ describe('an operation', () => {
     expect(rejected).toMatchObject({ status: 400, body: { errors: [{ field: 'config.port' }] } });
   });
 
-  it('can be cancelled before it starts, but only by its user', async () => {
+  it('can be cancelled before it starts, but only by its owner', async () => {
     const { body } = await create('hugo', { name: 'maybe' });
     const cancel = (user: string) =>
       api.call(user, 'POST', `/api/v1/operations/${body.operation.id}/cancel`);

@@ -77,7 +77,7 @@ it('50 identical concurrent PUTs create one database, and accept each operation 
   expect(items.map(({ type }: { type: string }) => type).reverse()).toEqual(['create', ...inOrder]);
 });
 
-it('runs its operations after the open ones, even if those have IDs from a clock that is ahead', async () => {
+it('runs its operations after the open ones, even if their IDs are from a fast clock', async () => {
   const { put, end } = createDatabaseClient('ordered');
   const [{ id }] = (await put()).body.operations;
   const ahead = `f${id.slice(1)}`;
@@ -86,7 +86,7 @@ it('runs its operations after the open ones, even if those have IDs from a clock
   for (const type of ['create', ...inOrder]) expect(await end()).toBe(type);
 });
 
-it('writes nothing without a difference, in a dry run, or if one part is rejected', async () => {
+it('writes nothing for a no-op, a dry run, or if any part is rejected', async () => {
   const { put, end } = createDatabaseClient('whole');
   const dryRun = (body: object) => put(body, {}, '?dryRun=server');
   expect((await dryRun({})).body.operations).toEqual([{ type: 'create', change: {} }]);
@@ -131,7 +131,7 @@ it('changes settings, and audits each change and each rejection', async () => {
   });
 });
 
-it('checks If-Match and If-None-Match, and whose name it is', async () => {
+it('checks If-Match and If-None-Match, and who owns the name', async () => {
   const { put, get } = createDatabaseClient('tagged');
   const statusWith = async (headers: object, body = {}) => (await put(body, headers)).status;
   expect(await statusWith({ 'if-match': '*' })).toBe(412);
@@ -164,7 +164,7 @@ it('returns the original operations for a late retry, and undoes nothing', async
   expect(await retry()).toMatchObject({ status: 409, body: { code: 'conflict' } });
 });
 
-it('undoes nothing with a late retry of a PUT that found no difference', async () => {
+it('undoes nothing on a late retry of a no-op PUT', async () => {
   const { put, end, remove } = createDatabaseClient('unchanged');
   const retry = () => put({ replicas: 3 }, { 'x-request-id': 'same' });
   await put({ replicas: 3 });
@@ -195,7 +195,7 @@ it('rejects a late retry of a POST after the deletion too', async () => {
   expect(await post()).toMatchObject({ status: 409, body: { code: 'conflict' } });
 });
 
-it('waits for all open operations, also without a difference', async () => {
+it('waits for all open operations, even if the PUT changes nothing', async () => {
   const { put, end } = createDatabaseClient('awaited');
   await put();
   await put({ replicas: 3 });

@@ -138,7 +138,7 @@ function toPlanError(rejection: PutRejection): WindlassError {
     case 'no-operator':
       return new WindlassError(
         'conflict',
-        'The database has no operator yet. Change backupSchedule when it has been created.',
+        'The database has no operator yet. Change backupSchedule after the database is created.',
       );
     default:
       return rejection satisfies never;

@@ -62,7 +62,7 @@ it("in a shared namespace, an admin's adoption doesn't go to a user who holds th
   expect((await adopt('root', 'bait/adopt')).body).toMatchObject({ userId: 'root' });
 });
 
-it('names the request that holds the name of a Deployment, and the remedy', async () => {
+it('names the request that holds a Deployment name, and explains how to free it', async () => {
   await deploy('bill');
   const { id } = (await put('eve', 'bill')).body;
   await finishOldestRevision(api, 'bill', { kind: 'failure' });
@@ -123,7 +123,7 @@ it.each([
   },
 );
 
-it('members adopt in the namespace of their team, and others learn nothing about it', async () => {
+it('members can adopt in the namespace of their team, and others learn nothing', async () => {
   await deploy('web');
   const inShared = await adopt('ada', 'web/adopt');
   await api.setTeams([{ namespace: api.namespace, team: 'shop', users: ['ada', 'bob'] }]);
@@ -160,7 +160,7 @@ it('members adopt in the namespace of their team, and others learn nothing about
   expect((await patch({ 'example.com/role': 'admin' })).status).toBe(422);
 });
 
-it('only admins adopt pods that can run on reserved nodes', async () => {
+it('only admins can adopt pods that can run on reserved nodes', async () => {
   await deploy('agent', { tolerations: [{ operator: 'Exists' }] });
   await api.setTeams([{ namespace: api.namespace, team: 'shop', users: ['ada'] }]);
   expect((await adopt('ada', 'agent/adopt')).status).toBe(422);
@@ -209,7 +209,7 @@ it.each([
   });
 });
 
-it('rejects a change of the labels that the selector uses, but a PUT can leave them out', async () => {
+it('rejects changes to selector labels, but lets a PUT omit them', async () => {
   const matchExpressions = [{ key: 'example.com/canary', operator: 'DoesNotExist' }];
   await deploy('picky', {}, { selector: { matchLabels: { app: 'picky' }, matchExpressions } });
   const { id } = (await adopt('root', 'picky/adopt')).body;
@@ -224,7 +224,7 @@ it('rejects a change of the labels that the selector uses, but a PUT can leave t
   expect((await patch({ app: 'picky', tier: 'front' })).status).toBe(202);
 });
 
-it('a failed rollback only mentions the adoption if that can be the reason', async () => {
+it('a failed rollback mentions the adoption only if it may be the cause', async () => {
   await deploy('taken-over');
   await adopt('root', 'taken-over/adopt');
   await put('root', 'home-made');

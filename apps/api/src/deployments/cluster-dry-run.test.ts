@@ -37,7 +37,7 @@ it('retries if the object changes meanwhile, for example during a rollout', asyn
   expect(attempts).toBe(3);
 });
 
-it('limits the dry runs of one user that wait for the cluster', async () => {
+it('limits the number of pending dry runs per user', async () => {
   const webhook = Promise.withResolvers<void>();
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
   const kube = {

@@ -124,7 +124,7 @@ describe('?dryRun=server', () => {
     expect(live.spec?.replicas).toBe(1);
   });
 
-  it('of a change to another kind of probe and strategy, also right after the creation', async () => {
+  it('of a change: can switch the probe and strategy type, even right after creation', async () => {
     const request = await running('kinds', {
       livenessProbe: { httpGet: { path: '/', port: 80 } },
     });
@@ -260,8 +260,8 @@ describe('?dryRun=server', () => {
   });
 });
 
-describe('what the cluster shows of a deployment', () => {
-  it('pods, with readiness and node', async () => {
+describe('the cluster endpoints of a deployment', () => {
+  it('list its pods, with readiness and node', async () => {
     const request = await running('shown', { replicas: 2 });
     const path = `${deploymentsPath}/shown/pods`;
     const response = await eventually(
@@ -283,7 +283,7 @@ describe('what the cluster shows of a deployment', () => {
     expect(request.identifier).toBe('shown');
   });
 
-  it('the revision of each pod, while old and new pods run', async () => {
+  it('show the revision of each pod while old and new pods are running', async () => {
     await running('mixed');
     const change = (revision: string, spec: object) =>
       api
@@ -311,7 +311,7 @@ describe('what the cluster shows of a deployment', () => {
     await shows([2, 2, 3]);
   });
 
-  it('events of the deployment, its replica sets and its pods, and of nothing else', async () => {
+  it('list only the events of the deployment, its replica sets and its pods', async () => {
     await running('eventful');
     await running('other');
     // Waits until the other deployment has events, which must not be in the list below.
@@ -337,7 +337,7 @@ describe('what the cluster shows of a deployment', () => {
     for (const event of items) expect(event.object.name).toMatch(/^eventful/);
   });
 
-  it('logs of its own pods only, and each read is audited', async () => {
+  it('return the logs of its own pods only, and audit each read', async () => {
     await running('logging');
     const path = `${deploymentsPath}/logging/logs`;
     const own = await eventually(
@@ -366,7 +366,7 @@ describe('what the cluster shows of a deployment', () => {
     expect(reads[0].target).toBe('logging');
   });
 
-  it('followed logs, until the client disconnects or the deployment is deleted', async () => {
+  it('follow logs until the client disconnects or the deployment is deleted', async () => {
     await running('followed', { replicas: 2 });
     await eventually(
       async () => {
@@ -413,8 +413,8 @@ async function runningDatabase(user: string, name: string, more: object = {}): P
   return made.body.database.resourceName;
 }
 
-describe('what the cluster shows of a database', () => {
-  it('its own pods, and their logs', async () => {
+describe('the cluster endpoints of a database', () => {
+  it('return its own pods and their logs', async () => {
     const resourceName = await runningDatabase('alice', 'stock');
     for (const instance of [resourceName, 'another']) {
       const labels = { 'app.kubernetes.io/instance': instance };
@@ -442,7 +442,7 @@ describe('what the cluster shows of a database', () => {
 });
 
 describe('without a cluster', () => {
-  it('requests that need one return 503, and all others work', async () => {
+  it('requests that need the cluster return 503, and all others work', async () => {
     const own = await startTestApi();
     const body = { identifier: 'alone', image: 'nginx:1.27' };
     const made = await own.call('alice', 'POST', create, { body });

@@ -13,9 +13,9 @@ import { waitForRollout } from './wait-for-rollout.ts';
 
 type RequestResult = {
   readonly record: RequestRecord;
-  /** Whether a revision was added. False for reads, retries, and a PUT without a difference. */
+  /** Whether a revision was added. False for reads, retries, and a PUT that changes nothing. */
   readonly isAccepted: boolean;
-  /** Only after a wait. */
+  /** Only set after a wait. */
   readonly waited?: Waited;
 };
 

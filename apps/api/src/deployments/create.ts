@@ -33,7 +33,7 @@ export async function createDeployment(
 }
 
 /**
- * A retry gets its request even if the body would now be rejected, for example because its database
+ * A retry returns its request even if the body would now be rejected, such as when its database
  * was deleted. The store never accepts a second request with the same key.
  */
 async function isKeyUsed(

@@ -24,7 +24,7 @@ export type DeploymentDeps = {
   readonly onCommitted: (identifier: string) => void;
   readonly admission: Admission;
   /**
-   * For the checks of an adoption that `admission` doesn't cover: its namespace and its pod spec.
+   * Used for the adoption checks that `admission` doesn't cover: namespace and pod spec.
    */
   readonly policy: Pick<SafetyPolicy, 'podSecurity' | 'ownNamespace'>;
   /**

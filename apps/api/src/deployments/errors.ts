@@ -86,7 +86,7 @@ export function quotaExceeded(quota: keyof Quota, limit: number): WindlassError 
   });
 }
 
-/** It doesn't say that Windlass manages the Deployment, because the holder's request may have failed. */
+/** The message doesn't claim that Windlass manages it: the holder's request may have failed. */
 export function objectTaken({ identifier, request, isInScope }: ObjectHolder): WindlassError {
   if (!isInScope) {
     const detail =

@@ -370,7 +370,7 @@ async function finishWhenAccepted(identifier: string): Promise<void> {
   await finishOldestRevision(api, identifier);
 }
 
-describe('a deployment from before a stricter policy', () => {
+describe('a deployment created before the policy became stricter', () => {
   const usesSecret = { env: [{ name: 'K', secretKeyRef: { name: 'keys', key: 'k' } }] };
   let former: TestApi;
   beforeAll(async () => {
@@ -389,13 +389,13 @@ describe('a deployment from before a stricter policy', () => {
     return response.body;
   }
 
-  it('keeps what it has, and can be changed', async () => {
+  it('keeps its existing settings, and can still be changed', async () => {
     const { id } = await createdBefore(usesSecret);
     const body = { image: 'nginx:1.28', env: [...usesSecret.env, { name: 'A', value: '1' }] };
     expect((await api.call('alice', 'PATCH', `${requests}/${id}`, { body })).status).toBe(202);
   });
 
-  it('can be rolled back with a Secret that an operator has set with kubectl, but not after its removal', async () => {
+  it('can be rolled back with a Secret set by kubectl, but not after its removal', async () => {
     const request = await running('alice');
     const path = `${deployments}/${request.identifier}`;
     const env = [{ name: 'CA', valueFrom: { secretKeyRef: { name: 'corp-ca', key: 'ca' } } }];

@@ -39,7 +39,7 @@ describe('the admission', () => {
     ]);
   });
 
-  it('lists broken rules and violations together, as not valid', () => {
+  it('reports broken rules and policy violations together, as a validation error', () => {
     const rejected = admit(
       {
         ...spec,

@@ -66,7 +66,7 @@ describe('PUT /deployments/:id', () => {
     expect((await put('usual', body)).body).toMatchObject({ spec: { ...body, resources } });
   });
 
-  it('changes nothing even if the queue is full', async () => {
+  it('accepts a no-op even if the queue is full', async () => {
     for (const replicas of [0, 1, 2]) await put('full', { ...web, replicas });
     expect(summarize(await put('full', web))).toBe('200 UPDATE 3');
     expect(summarize(await put('full', newer))).toBe('409 queue-full');
@@ -100,7 +100,7 @@ describe('PUT /deployments/:id', () => {
     expect((await applied('operated', newer)).spec).toMatchObject(newer);
   });
 
-  it('is rejected during a deletion, and creates again after it', async () => {
+  it('is rejected during a deletion, and recreates the deployment afterwards', async () => {
     const first = await applied('reborn');
     await api.call('alice', 'DELETE', `${deployments}/reborn`);
     expect(summarize(await put('reborn', web))).toBe('409 deletion-in-progress');
@@ -250,7 +250,7 @@ describe('PUT /deployments/:id', () => {
   it.each([
     ['no request ID', () => ({})],
     ['a few request IDs', (index: number) => ({ 'x-request-id': `shared-${index % 5}` })],
-  ])('makes one revision of 50 concurrent creations, with %s', async (_what, buildHeaders) => {
+  ])('creates one revision for 50 concurrent creations, with %s', async (_what, buildHeaders) => {
     const name = `raced-${Object.keys(buildHeaders(0)).length}`;
     const responses = await Promise.all(
       Array.from({ length: 50 }, (_, index) => put(name, web, buildHeaders(index))),
@@ -259,7 +259,7 @@ describe('PUT /deployments/:id', () => {
     expect(responses.map(summarize).toSorted()).toEqual([...repeated, '202 CREATE 1']);
   });
 
-  it('makes one revision of 50 concurrent updates', async () => {
+  it('creates one revision for 50 concurrent updates', async () => {
     await applied('raced-update', web);
     const responses = await Promise.all(
       Array.from({ length: 50 }, () => put('raced-update', newer)),
@@ -268,7 +268,7 @@ describe('PUT /deployments/:id', () => {
     expect(responses.map(summarize).toSorted()).toEqual([...repeated, '202 UPDATE 2']);
   });
 
-  it('applies both of two different concurrent creations', async () => {
+  it('applies both creations if two different ones are concurrent', async () => {
     const responses = await Promise.all([put('rivals', web), put('rivals', newer)]);
     expect(responses.map(summarize).toSorted()).toEqual(['202 CREATE 1', '202 UPDATE 2']);
   });
@@ -354,7 +354,7 @@ describe('a wait for a revision', () => {
     expect(await deleted.wait()).toMatchObject({ outcome: 'superseded' });
   });
 
-  it('notices a different replica count, unless the PUT changed nothing', async () => {
+  it('detects a different replica count, unless the PUT changed nothing', async () => {
     const body = { ...env('old'), replicas: 3 };
     const { request } = await changed('then-scaled', body);
     await showDeployment(api, request, { replicas: 1 });
@@ -373,7 +373,7 @@ describe('a wait for a revision', () => {
     expect((await get(2)).body.waited).toMatchObject({ outcome: 'healthy' });
   });
 
-  it('reports its failure, even if a later revision is healthy', async () => {
+  it('reports the failure of that revision, even if a later one is healthy', async () => {
     const send = (query = '') => put(`failed${query}`, newer, { 'x-request-id': 'f' }, 'waiter');
     const { body } = await put('failed', web, {}, 'waiter');
     await finishOldestRevision(api, 'failed');

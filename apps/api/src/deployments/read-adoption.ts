@@ -36,7 +36,7 @@ export type Adoption = {
   readonly isMarked: boolean;
   /** Only for a takeover: the user and the request that its annotations name. */
   readonly former: Ownership | null;
-  /** Another tool may still manage it. */
+  /** Set if another tool may still manage the Deployment. */
   readonly warning: string | null;
 };
 

@@ -71,7 +71,7 @@ describe('POST /requests/create', () => {
     );
   });
 
-  it('returns the same request for the same ID and payload, in any order of members', async () => {
+  it('returns the same request for the same ID and payload, in any key order', async () => {
     const identifier = name('web');
     const first = await api.call('alice', 'POST', create, {
       body: { identifier, image: 'nginx:1.27', labels: { a: '1', b: '2' } },

@@ -137,7 +137,7 @@ describe('a variable that names a database', () => {
     const gone = vi.spyOn(api.databases, 'getDatabase').mockResolvedValue(null);
     onTestFinished(() => gone.mockRestore());
     expect(await send()).toEqual([200, 200, 200]);
-    // The ID of a request doesn't count as a used key.
+    // A request's server-generated ID doesn't count as a used idempotency key.
     const body = { identifier: 'unfilled', image, env };
     const headers = { 'x-request-id': made.body.id };
     expect(

@@ -95,7 +95,7 @@ describe('a wait', () => {
     });
   });
 
-  it('reports if another change has replaced the one that it waits for', async () => {
+  it('reports when another change supersedes the awaited one', async () => {
     const getRequest = async (): Promise<RequestRecord> => ({
       ...accepted,
       revision: 2,
@@ -105,7 +105,7 @@ describe('a wait', () => {
     expect(finished.waited).toMatchObject({ outcome: 'superseded' });
   });
 
-  it("doesn't report a health that was last read before an outage of the cluster", async () => {
+  it("doesn't report stale health from before a cluster outage", async () => {
     const current = { requestId: accepted.id, revision: 1, generation: 1, observedGeneration: 1 };
     const readings = [
       { ...current, health: 'Healthy', unreadSince: new Date(0) },

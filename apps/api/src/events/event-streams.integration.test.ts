@@ -39,7 +39,7 @@ function listIdentifiers(client: SseClient): readonly string[] {
 }
 
 describe('event streams', () => {
-  it("have all changes of the caller's resources, and none of other users", async () => {
+  it("include all changes to the caller's resources, but not those of other users", async () => {
     const user = name('follower');
     const client = await follow(user);
     expect(client.status).toBe(200);
@@ -110,7 +110,7 @@ describe('event streams', () => {
     }
   });
 
-  it('resume from the ready event of a stream that saw nothing', async () => {
+  it('resume from the ready event of a stream that received no other events', async () => {
     const user = name('resumer');
     const first = await follow(user);
     await eventually(() => first.events.length === 1);
@@ -123,7 +123,7 @@ describe('event streams', () => {
     again.close();
   });
 
-  it('lose and repeat no event when they are cut and resumed during concurrent writes', async () => {
+  it('neither lose nor repeat events when resumed during concurrent writes', async () => {
     const user = name('resumer');
     const identifiers: string[] = [];
     const seen: SseEvent[] = [];

@@ -60,7 +60,7 @@ describe('event streams', () => {
     expect(quick.destroyed).toBe(false);
   });
 
-  it('end with the token that opened them', async () => {
+  it('end when the token that opened them expires', async () => {
     const stream = await streams.open({ ...alice, expiresAtMs: Date.now() + 50 }, {}, null);
     const ended = Promise.withResolvers<void>();
     stream.on('end', ended.resolve).resume();

@@ -23,9 +23,9 @@ import { activityFrame, gapFrame, heartbeatFrame, readyFrame } from './frames.ts
 
 /** Records per read while catching up. */
 const recordsPerPageMax = 200;
-/** Missed events sent to one stream. Then it ends, and the client resumes from there. */
+/** Maximum missed events per stream. The stream then ends, and the client resumes from there. */
 const resumeEventsMax = 10_000;
-/** New events held back while catching up. With more, the stream ends, and the client resumes. */
+/** Maximum events buffered while catching up. Beyond it, the stream ends; the client resumes. */
 const pendingEventsMax = 10_000;
 /** If this many bytes are unsent, the client is too slow. About 2,000 events. */
 export const streamBufferBytesMax = 1_048_576;

@@ -25,7 +25,7 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** Name of this route in the audit trail. Without it, rejections aren't recorded. */
     action?: string;
-    /** The role viewer gives no access to this route. */
+    /** The viewer role grants no access to this route. */
     showsCredentials?: boolean;
     /** Serves admins and viewers during an outage of PostgreSQL, with the last known teams. */
     worksWithoutPostgres?: boolean;

@@ -19,7 +19,7 @@ type ListQuery = {
   readonly [filter: string]: unknown;
 };
 
-/** The filters for a store, which knows namespaces, but no teams. */
+/** Converts the filters for a store, which knows about namespaces but not teams. */
 type Filters<Query> = Omit<Query, 'limit' | 'cursor' | 'namespace' | 'team'> & {
   readonly namespaces?: readonly string[];
 };
@@ -128,7 +128,7 @@ export function healthFilterSchema<const Value extends string>(values: readonly 
   });
 }
 
-/** The value of a label in Kubernetes. */
+/** A team name is a Kubernetes label value. */
 export const teamFilterSchema = Type.String({
   description: 'Only resources in the namespaces of this team.',
   minLength: 1,

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { parseIdempotencyKey } from './parse-command.ts';
 
 describe('the idempotency key', () => {
-  it('is one of the headers, or both if they are equal', () => {
+  it('comes from either header, or from both if they are equal', () => {
     expect(parseIdempotencyKey({})).toBeNull();
     expect(parseIdempotencyKey({ 'x-request-id': 'a' })).toBe('a');
     expect(parseIdempotencyKey({ 'idempotency-key': 'b' })).toBe('b');

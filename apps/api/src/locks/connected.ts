@@ -33,10 +33,10 @@ import { createSharedCalls } from './shared-calls.ts';
 
 /** A node waits for up to 3 s for an election. */
 const callDeadlineMs = 4_000;
-/** Pages of locks with a queue that the overview searches in each scope, and their size. */
+/** How many pages of contended locks the overview searches per scope, and the page size. */
 const contendedPagesMax = 10;
 const contendedPageSize = 1_000;
-/** After this time, the overview uses the last result of that search, up to this age. */
+/** If the search takes longer, the overview uses its last result, up to the maximum age. */
 const contendedWaitMs = 400;
 const contendedAgeMsMax = 10_000;
 const scopes = ['REGIONAL', 'GLOBAL'] as const;
@@ -73,7 +73,7 @@ export function connectLocks(deps: LockConnectionDeps): LockDeps {
   };
 }
 
-/** Adds the longest contended lock to the line of the overview. */
+/** Adds the longest contended lock to the overview's summary line. */
 function createReporter(connection: Connection): () => Promise<PartReport> {
   const searches = createSharedCalls<void>(systemClock.monotonicMs);
   let last: { readonly text: string | null; readonly atMs: number } | null = null;
@@ -90,7 +90,7 @@ function createReporter(connection: Connection): () => Promise<PartReport> {
       Promise.race([searching, pause(contendedWaitMs)]),
     ]);
     const isRecent = last !== null && systemClock.nowMs() - last.atMs < contendedAgeMsMax;
-    // Without a recent result, it is better to be late than to leave the lock out.
+    // Without a recent result, respond late rather than omit the lock.
     if (!isRecent && report.problems.length === 0) await searching;
     return last?.text ? { ...report, summary: `${report.summary}; ${last.text}` } : report;
   };

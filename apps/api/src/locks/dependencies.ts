@@ -22,7 +22,7 @@ export type LockDeps = {
   readonly isConnected: boolean;
   /** Uses the last known state if the nodes are slow. Rejects if none of them responds. */
   readonly report: () => Promise<PartReport>;
-  /** One for each scope in which this key is held. */
+  /** Returns one diagnosis for each scope in which this key is held. */
   readonly diagnose: (key: string) => Promise<readonly Diagnosis[]>;
   readonly list: (query: LocksQuery) => Promise<LockList>;
   readonly cluster: (scope: ScopeName) => Promise<LockCluster>;

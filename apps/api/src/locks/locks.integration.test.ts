@@ -1,4 +1,4 @@
-/** Against real nodes: three in the region `east`, and one in `west`. */
+/** Tests against real nodes: three in the region `east`, and one in `west`. */
 import { readFileSync } from 'node:fs';
 import { nodeClients } from '@windlass/lock-client/testing';
 import { LockScope } from '@windlass/proto/lock/v1';
@@ -146,7 +146,7 @@ it('releases nothing without the exact token of a current hold', async () => {
   );
 });
 
-it('keeps GLOBAL locks apart, and shows the regions', async () => {
+it('keeps GLOBAL locks separate, and shows the regions', async () => {
   const token = await (await acquire('migrator', 'schema', LockScope.GLOBAL)).granted;
   await shown('?scope=GLOBAL', { items: [{ key: 'schema', holders: [{ token }] }] });
   await shown('?prefix=schema', { items: [] });
@@ -173,7 +173,7 @@ it('names the setting that is missing or wrong, and is ready without a lock mana
   await eventually(async () => (await lonely.call(null, 'GET', '/ready')).status === 200);
 });
 
-it('reports which nodes are up while the configured one hangs, and without a leader', async () => {
+it('reports which nodes are up, even if the seed node hangs or there is no leader', async () => {
   const [first, configured] = regions.clusters.east.nodes;
   await shown('/cluster', {
     summary: '3 of 3 nodes are up. The cluster can tolerate 1 failure.',

@@ -29,7 +29,7 @@ it('reports the last known state of the cluster while the nodes are slow', async
 });
 
 describe('a shared call', () => {
-  it('runs at most once at a time and once in 2 s, even if it fails', async () => {
+  it('never overlaps, and runs at most once every 2 s, even if it fails', async () => {
     let nowMs = 0;
     const calls = createSharedCalls<never>(() => nowMs);
     const load = vi.fn<() => Promise<never>>(() => Promise.reject(new Error('down')));
@@ -44,7 +44,7 @@ describe('a shared call', () => {
     expect(load).toHaveBeenCalledTimes(2);
   });
 
-  it('is rejected if 50 different ones are cached', async () => {
+  it('is rejected if 50 different calls are cached', async () => {
     const calls = createSharedCalls<null>(() => 0);
     const get = (question: number) => calls.get(String(question), () => Promise.resolve(null));
     await Promise.all(Array.from({ length: 50 }, (_, question) => get(question)));

@@ -3,7 +3,7 @@ import { WindlassError } from '@windlass/errors';
 
 /** The same call is made at most once in this time. */
 const sharedMs = 2_000;
-/** Different keys in this time. For each page, the leader reads all its keys. */
+/** Maximum distinct keys within `sharedMs`. For each page, the leader reads all its keys. */
 const keysMax = 50;
 
 type Call<Value> = {

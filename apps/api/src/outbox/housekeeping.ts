@@ -8,7 +8,7 @@ import type { Log, Metrics } from '@windlass/telemetry';
 
 /** Short, so that an alert on the lag fires within seconds. */
 const measureMs = 5_000;
-/** Old rows only cost space, so this can be rare. */
+/** Old rows only waste space, so the cleanup can run infrequently. */
 const pruneMs = 60_000;
 const backoffPolicy = { initialMs: 1_000, maxMs: 30_000 };
 

@@ -29,11 +29,11 @@ const streamsDeadlineMs = 10_000;
 type Messaging = {
   /** Call after each commit: there are new rows in the outbox and the feed. */
   readonly onCommitted: (identifier: string) => void;
-  /** For readiness: rejects with the reason if NATS doesn't work. */
+  /** Readiness check: rejects with the reason if NATS is unavailable. */
   readonly check: () => Promise<void>;
   /** For the overview: like `check`, but also reads the state of each stream. */
   readonly inspect: () => Promise<Replication>;
-  /** Resolves when NATS is first reached, and has the streams. */
+  /** Resolves once NATS is reachable and the streams exist. */
   readonly usableBus: Promise<Bus>;
   readonly stop: () => Promise<void>;
 };

@@ -70,7 +70,7 @@ describe('the relay', () => {
     await nats.drop();
   });
 
-  it('publishes the rows behind those that it cannot publish, and retries these', async () => {
+  it('publishes the rows behind failing ones, and retries the failing rows', async () => {
     const nats = await testNats();
     const api = await startTestApi({ nats });
     const log = createLog({ app: 'test', level: 'error', format: 'text' });

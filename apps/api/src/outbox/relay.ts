@@ -29,7 +29,7 @@ const publishDeadlineMs = 3_000;
 const pollMs = 1_000;
 /** An invalid row fails again with each retry. */
 const invalidRowLogMs = 60_000;
-/** During a NATS outage, and for rows that have failed. */
+/** The retry delay during a NATS outage, and for rows that have failed. */
 const backoffPolicy: BackoffPolicy = { initialMs: 50, maxMs: 2_000 };
 
 export type OutboxRelay = {

@@ -107,7 +107,7 @@ it.each(['owner', 'member', 'viewer', 'root'])(
   },
 );
 
-it('a user outside the team sees none of them, not even in the counts', async () => {
+it('a user outside the team sees none of its problems, not even in the counts', async () => {
   const overview = await fetchOverview('stranger');
   expect(overview).toMatchObject({ problemCount: 0, problems: [], changes: { items: [] } });
   expect(overview.parts).toMatchObject([
@@ -123,7 +123,7 @@ it('a user outside the team sees none of them, not even in the counts', async ()
   });
 });
 
-it('explains the other names of the overview too', async () => {
+it('explains other names from the overview too, such as the reconciler', async () => {
   const { body } = await api.call('owner', 'GET', '/api/v1/why/reconciler');
   expect(body.items).toMatchObject([{ state: 'no-leader' }]);
 });
@@ -195,7 +195,7 @@ it('reports the changes that no worker claims, but not those that wait for a ret
     return problems.find(({ state }) => state === 'not-applied')?.summary;
   };
   const ago = "now() - interval '90 s'";
-  // The operation is the retry of the last test.
+  // This operation is the retry from the previous test.
   expect(
     await summaryAfter(`
       UPDATE revisions SET created_at = ${ago}, ended_at = ended_at - interval '1 h';

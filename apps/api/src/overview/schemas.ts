@@ -12,7 +12,7 @@ import {
 type DeepReadonly<Value> = { readonly [Key in keyof Value]: DeepReadonly<Value[Key]> };
 type IfSame<Left, Right> = [Left, Right] extends [Right, Left] ? unknown : never;
 
-/** Returns the schema. It only compiles if the schema describes this type of a pure package. */
+/** Returns the schema unchanged. Compiles only if the schema matches the type `Model`. */
 export function schemaFor<Model>() {
   return <Schema extends TSchema>(
     schema: Schema & IfSame<DeepReadonly<Static<Schema>>, DeepReadonly<Model>>,

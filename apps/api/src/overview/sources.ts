@@ -66,9 +66,9 @@ export type OverviewReader = {
 };
 
 const changesAgeMs = 3_600_000;
-/** Per job. More than are shown, because `chooseChanges` skips some. */
+/** Changes read per system. More than are shown, because `chooseChanges` skips some. */
 const changesReadMax = 60;
-/** For /why. It includes the time for the pods. */
+/** The deadline for /why, including the time to read the pods. */
 const diagnoseDeadlineMs = 2_000;
 const everything: Scope = { userId: null };
 

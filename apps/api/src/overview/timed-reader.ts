@@ -6,7 +6,7 @@ import { withDeadline } from '@windlass/lifecycle';
 import type { Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 
-/** For a page that polls. A caller that sends a single request can wait longer. */
+/** The default suits a page that polls. A caller with a single request can wait longer. */
 export const waitMsDefault = 500;
 /** A part that hasn't responded for this long isn't just slow. */
 const outageAfterMs = 5_000;
@@ -30,7 +30,7 @@ export function createTimedReader<Value>(
   const start = (scope: Scope) => ({
     value: Promise.resolve(scope).then(async () => {
       const value = await read(scope);
-      // Even if it is too late for its caller: a part that responds is slow, not down.
+      // Reset even if the result is too late for its caller: a part that responds isn't down.
       failing = null;
       return value;
     }),

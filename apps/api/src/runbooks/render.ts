@@ -12,10 +12,10 @@ export function renderPage(file: string, markdown: string): string {
         const html = this.parser.parseInline(tokens);
         return `<h${depth} id="${toAnchor(html)}">${html}</h${depth}>\n`;
       },
-      // Pictures aren't served.
+      // Images aren't served.
       image: () => '',
       link({ href, tokens }) {
-        // False: as usual.
+        // Returning false selects the default renderer.
         if (/^(?:[a-z]+:|#)/.test(href)) return false;
         return renderLink(file, href, this.parser.parseInline(tokens));
       },
@@ -35,7 +35,7 @@ function renderLink(file: string, href: string, html: string): string {
   return `<a href="${anchor === undefined ? url : `${url}#${anchor}`}">${html}</a>`;
 }
 
-/** The same as on GitHub, so that a link to a section works in both places. */
+/** Matches GitHub's anchors, so that a link to a section works in both places. */
 function toAnchor(heading: string): string {
   const text = withoutTags(heading).toLowerCase();
   return text.replaceAll(/&#?\w+;|[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-');

@@ -38,7 +38,7 @@ it('serves every page and section that a runbook links to', async () => {
   expect(broken).toEqual([]);
 });
 
-it('leaves out pictures', () => {
+it('omits images', () => {
   expect(renderPage('console.md', '![x](images/a.png)')).not.toContain('<img');
 });
 

@@ -15,9 +15,9 @@ const bundledDir = join(import.meta.dirname, 'docs');
 const docsDir = existsSync(bundledDir) ? bundledDir : join(import.meta.dirname, '../../../../docs');
 
 export function serveRunbooks(server: FastifyInstance): void {
-  /** By URL. A request can only choose among these files. */
+  /** Maps URLs to files. No other file can be requested. */
   let files: ReadonlyMap<string, string> | null = null;
-  /** By file. Cached, because unauthenticated clients can request them. */
+  /** Rendered pages by file. Cached, because unauthenticated clients can request them. */
   const pages = new Map<string, string>();
 
   async function send(reply: FastifyReply, url: string): Promise<FastifyReply> {
@@ -50,7 +50,7 @@ async function findDocuments(): Promise<ReadonlyMap<string, string>> {
 }
 
 async function readPage(file: string): Promise<string> {
-  // On demand, because most processes never show a page.
+  // Loaded on demand, because most processes never show a page.
   const { renderPage } = await import('./render.ts');
   return renderPage(file, await readFile(join(docsDir, file), 'utf8'));
 }

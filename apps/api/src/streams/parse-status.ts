@@ -14,7 +14,7 @@ const textLengthMax = 300;
 
 /** Names of tables, streams and shards in AWS. */
 const awsNamePattern = /^[\w.-]{1,255}$/;
-/** They could move the cursor of the terminal that shows the response. */
+/** Control characters could move the cursor of the terminal that shows the response. */
 const controlCharacters = /\p{Cc}/gu;
 
 const phases = new Map<WorkerPhase, WorkerStatus['phase']>([

@@ -14,7 +14,7 @@ import { startTestApi } from '../testing/test-api.ts';
 /** A consumer starts in a second, and takes far longer on a busy machine. */
 const slowStart = { deadlineMs: 120_000 };
 
-it('shows viewers and admins what consumers read, why they cannot, and that they stopped', async () => {
+it('shows viewers and admins when consumers read, why they fail, and when they stop', async () => {
   const [nats, kinesis, dynamodb] = await Promise.all([
     testNats(),
     ownServer(startKinesis, {}),

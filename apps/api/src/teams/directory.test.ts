@@ -51,7 +51,7 @@ it("doesn't use the teams from before an outage", async () => {
   expect(await directory.getTeams(ada)).toMatchObject({ own: [] });
 });
 
-it('names PostgreSQL after five seconds if it hangs', async () => {
+it('blames PostgreSQL if a read hangs for five seconds', async () => {
   const { table, directory } = start(['ada']);
   const { promise, resolve } = Promise.withResolvers<void>();
   table.responded = promise;

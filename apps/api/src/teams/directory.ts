@@ -13,7 +13,7 @@ import {
 } from './membership.ts';
 
 export type TeamDirectory = {
-  /** Only a promise if the teams must be read first. It rejects during an outage of PostgreSQL. */
+  /** Returns a promise only if the teams must be read first. Rejects if PostgreSQL is down. */
   readonly getTeams: (identity: Identity) => CallerTeams | Promise<CallerTeams>;
   /** May be stale. Not for access decisions. */
   readonly getLastKnownTeams: (identity: Identity) => CallerTeams;

@@ -12,7 +12,7 @@ const teams = of([
   { namespace: 'shop-test', team: 'shop', groups: ['shop-developers', 'shop-operators'] },
 ]);
 
-it('lets in the users and groups that a namespace names', () => {
+it('admits the users and groups that a namespace lists', () => {
   expect(teams.getOwnNamespaces({ userId: 'bob', groups: ['shop-developers'] })).toEqual([
     'shop-test',
   ]);
@@ -23,7 +23,7 @@ it('lets in the users and groups that a namespace names', () => {
   ]);
 });
 
-it("opens nothing by a team's name, and doesn't mix up users and groups", () => {
+it("grants no access by team name, and doesn't mix up users and groups", () => {
   expect(teams.getOwnNamespaces({ userId: 'eve', groups: [] })).toEqual(['imitation']);
   expect(teams.getOwnNamespaces({ userId: 'shop-operators', groups: ['shop', 'ada'] })).toEqual([]);
   expect(teams.listNamespaces('shop')).toEqual(['imitation', 'shop-prod', 'shop-test']);
@@ -37,14 +37,14 @@ it('keeps a namespace closed after it has lost its label, until the allow-list n
   expect(of([{ namespace: 'shop', team: 'shop' }], ['shop']).all).toEqual(['shop']);
 });
 
-it('gives no team a namespace of Kubernetes or Windlass', () => {
+it('never assigns a Kubernetes or Windlass namespace to a team', () => {
   const rows = ['kube-system', 'windlass'].map((namespace) => {
     return { namespace, team: 'shop', users: ['ada'] };
   });
   expect(of(rows).getOwnNamespaces({ userId: 'ada', groups: [] })).toEqual([]);
 });
 
-it('gives a caller a snapshot, and the latest one on request', () => {
+it('gives a caller a snapshot of the teams, and the latest teams on request', () => {
   let latest = teams;
   const snapshot = getCallerTeams({ userId: 'ada', groups: [] }, () => latest);
   expect(snapshot.latest()).toBe(snapshot);

@@ -56,7 +56,7 @@ it.each([
   ['bob', 'shop', 422],
   ['root', 'shop', 202],
   ['bob', 'sandbox', 202],
-  // It has lost its label.
+  // This namespace has lost its team label.
   ['ada', 'sold', 422],
   ['root', 'sold', 202],
 ])('responds to a creation by %s in %s with %i', async (user, namespace, status) => {
@@ -74,7 +74,7 @@ it("lists the caller's namespaces in a rejection", async () => {
   expect(errors[0].message).toMatch(/allowed namespaces \(shop, default, .*\), not other/);
 });
 
-it("allows all Secrets and accounts only in a team's namespace, also in a change", async () => {
+it("allows any Secret or service account only in a team's namespace, even in updates", async () => {
   for (const [namespace, status] of [
     ['shop', 202],
     ['default', 422],
@@ -88,7 +88,7 @@ it("allows all Secrets and accounts only in a team's namespace, also in a change
   }
 });
 
-it('hands workers what it has accepted before the label was lost', async () => {
+it('still processes changes that were accepted before the label was removed', async () => {
   await api.setTeams([shop, blog, { namespace: 'closing', team: 'shop', users: ['ada'] }]);
   const put = async (path: string, body: object) =>
     (await api.call('ada', 'PUT', `/api/v1/${path}`, { body: { ...body, namespace: 'closing' } }))
@@ -144,7 +144,7 @@ describe('a revoked permission', () => {
     expect((await call('DELETE', `deployments/${name}`)).status).toBe(202);
   });
 
-  it('leaves a deployment its address, but gives it no other path on that host', async () => {
+  it('lets a deployment keep its address, but rejects other paths on that host', async () => {
     const { id } = (await call('PUT', 'deployments/kept', site('kept'))).body;
     await finishOldestRevision(api, 'kept');
     await showDeployment(api, { id });
@@ -155,7 +155,7 @@ describe('a revoked permission', () => {
     expect(updated.status).toBe(202);
   });
 
-  it("doesn't come back from the spec after it was removed from the pods", async () => {
+  it("isn't restored from the spec once the pods no longer use it", async () => {
     await api.setTeams([shop, blog, { namespace: 'default', team: 'all', users: ['ada'] }]);
     const body = { image: 'nginx:1.27', serviceAccountName: 'deployer' };
     const { id } = (await call('PUT', 'deployments/account', body)).body;
@@ -167,7 +167,7 @@ describe('a revoked permission', () => {
     expect(put).toMatchObject(rejection);
     const rollback = await call('POST', 'deployments/account/rollback', { revision: 1 });
     expect(rollback).toMatchObject(rejection);
-    // This change leaves the account of the pods as it is.
+    // This change doesn't touch the service account of the pods.
     const patched = await call('PATCH', `deployments/requests/${id}`, { image: 'nginx:1.28' });
     expect(patched.status).toBe(202);
   });
@@ -213,7 +213,7 @@ describe('a revoked permission', () => {
     expect((await call('POST', 'deployments/taken/unadopt')).status).toBe(202);
   });
 
-  it('pods count for the quota until a change that removes them has succeeded', async () => {
+  it('pods count towards the quota until the change that removes them has succeeded', async () => {
     const scale = (replicas: number) => call('POST', 'deployments/big/scale', { replicas }, 'bob');
     const used = async () => (await api.requests.countUsage('bob')).replicas;
     const before = await used();

@@ -1,4 +1,4 @@
-/** Odd values and mutations for the fuzz test, all drawn from a seeded stream. */
+/** Unusual values and mutations for the fuzz test, all drawn from a seeded random stream. */
 import type { Random } from '@windlass/base';
 
 const oddTexts = [

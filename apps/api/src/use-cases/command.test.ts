@@ -13,7 +13,7 @@ const payloadHash = (action: string, body: object) =>
   toWriteContext(command, action, body).payloadHash;
 
 describe('the payload hash', () => {
-  it('does not depend on the order of members', () => {
+  it('does not depend on the order of object keys', () => {
     const left = { identifier: 'web', image: 'nginx:1.27', labels: { a: '1', b: '2' } };
     const right = { labels: { b: '2', a: '1' }, image: 'nginx:1.27', identifier: 'web' };
     expect(payloadHash('CREATE', left)).toBe(payloadHash('CREATE', right));

@@ -70,7 +70,7 @@ async function setImage(
   if (isSame && !(await needsRepair(session, request))) return { request, changed: false };
   const response = await patchImage(session, request, body).catch((error: unknown) => {
     if (!isProblem(error, 'not-found')) throw error;
-    // Viewers get this error. It names the ID of the request, which they don't know.
+    // Viewers get this error too. The API's message names a request ID that they don't know.
     throw new Failure(error.code, `Deployment "${name}" not found, or you have read-only access.`);
   });
   return toChange(response);

@@ -57,7 +57,7 @@ export async function logs(session: Session, text: string, options: LogsOptions)
     if (event.kind === 'ready') reportPods(event);
     else if (event.kind === 'warning') out.note(`${event.pod}: ${event.message}`);
     else if (event.kind === 'line') {
-      // One line per line in both formats: JSON is also YAML.
+      // Each log line becomes one output line in both formats, because JSON is valid YAML.
       const start = out.format === 'yaml' ? '--- ' : '';
       const line = out.isData ? escapeControls(JSON.stringify({ line: event.text })) : event.text;
       io.stdout(`${start}${line}\n`);

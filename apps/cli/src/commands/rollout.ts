@@ -43,7 +43,7 @@ export async function finish(
   const accepted = changed ? `accepted as revision ${revision}` : `unchanged: revision ${revision}`;
   if (!options.wait) return view(request, accepted);
   const owner = { kind: 'deployment', name } as const;
-  // The result of these doesn't depend on the pods.
+  // The result of these operations doesn't depend on the pods.
   const until =
     ['PAUSE', 'ADOPT', 'UNADOPT'].includes(operation) && changed ? 'applied' : 'rollout';
   const last = await waitWithProgress(

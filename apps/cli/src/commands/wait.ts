@@ -43,7 +43,7 @@ export async function waitWithProgress<Result>(
     for (let last = ''; ; ) {
       await pause(PROGRESS_INTERVAL_MS, done.signal);
       if (done.signal.aborted) return;
-      // `end` reports the errors that matter.
+      // `waitForResult` reports the errors that matter.
       const text = await progress(done.signal).catch((error: unknown) =>
         error instanceof ApiUnreachable ? 'The API is unreachable. Retrying…' : '',
       );

@@ -31,7 +31,7 @@ export type LockRunConfig = {
   readonly env: Environment;
 };
 
-/** SIGTERM comes 5 s before the session expires. The rest must be enough for a failover. */
+/** SIGTERM is sent 5 s before the session expires. The remaining time must cover a failover. */
 const ttlMsMin = 10_000;
 
 /** The error lists all problems. */

@@ -119,8 +119,8 @@ describe.concurrent('the command is killed without a SIGTERM', () => {
 describe.concurrent('like flock', () => {
   const run = `${windlass} lock run`;
 
-  it('passes on the descriptors that it has inherited, and no pipe of its own', async () => {
-    // Higher ones may come from whatever has started the tests.
+  it('passes on inherited file descriptors, but none of its own pipes', async () => {
+    // Higher descriptors may come from the process that started the tests.
     const pipes = 'find /proc/$$/fd/ ! -name "???*" -lname "pipe:*" -printf "%f "';
     const command = `cat <&7; echo out >&3; ${pipes}`;
     const script = `echo in | ${run} fds -- sh -c '${command}' 3>&1 7<&0 </dev/null`;
@@ -220,7 +220,7 @@ describe.concurrent('lock run', () => {
     expect([code, stderr]).toEqual([3, expect.stringMatching(/global/i)]);
   });
 
-  it('reports a wrong address, although it would wait for the lock without a limit', async () => {
+  it('reports a wrong address even if it would wait for the lock indefinitely', async () => {
     const address = `127.0.0.1:${(await freePorts(1))[0]}`;
     const { code, stderr } = await start(['nowhere', '--', 'true'], [address]).exited;
     expect([code, stderr]).toEqual([4, expect.stringContaining(address)]);

@@ -61,7 +61,7 @@ async function runWithLock(
   const read = readConfig(options);
   if (!read.ok) throw new Failure('usage', read.error.join('; '));
   const config = read.value;
-  // The other commands may be talking to a real region.
+  // Print a notice, because the other commands may be talking to a real region.
   if (config.isLocal)
     printNotice('LOCKS_ADDRESS is not set. Using the lock manager of the local stack');
   // If a signal killed this process while it waits, its session could still get the lock.
@@ -123,7 +123,7 @@ async function acquire(
   try {
     return await client.acquire(key, { waitMs, signal });
   } catch (error) {
-    // With a cause, the lock manager didn't respond.
+    // If the error has a cause, the lock manager didn't respond.
     const isHeld = error instanceof LockError && error.code === 'WaitTimeout' && !error.cause;
     throw isHeld ? new LockError('Held', `timed out waiting for ${key}`) : error;
   }
@@ -132,7 +132,7 @@ async function acquire(
 async function describeHolder(client: LockClient, key: string): Promise<string> {
   const { holders, holderCount } = (await client.get(key)).lock;
   const [first] = holders;
-  // It was released a moment ago.
+  // The lock was released a moment ago.
   if (first === undefined) return 'another client';
   const name = first.clientName || 'an unnamed client';
   const others = holderCount > 1 ? `, and by ${holderCount - 1} more` : '';

@@ -15,7 +15,7 @@ const passedSignals = [...terminatingSignals, 'SIGWINCH', 'SIGCONT'] as const;
 /** What the command gets from the process that has started windlass. */
 type Inherited = {
   readonly env: NodeJS.ProcessEnv;
-  /** Above stderr. They keep their numbers. */
+  /** Descriptors above stderr. They keep their numbers. */
   readonly descriptors: readonly number[];
   /** Signals that aren't forwarded. */
   readonly ignored: readonly string[];
@@ -34,10 +34,10 @@ const giveUpMs = 10_000;
 const termBeforeExpiryMs = 5_000;
 /** The same for SIGKILL. Timers can be late, and a large process takes a moment to exit. */
 const killBeforeExpiryMs = 1_000;
-/** Time between the two, also for processes that the command leaves behind. */
+/** Time between SIGTERM and SIGKILL. Also applies to processes the command leaves behind. */
 const graceMs = termBeforeExpiryMs - killBeforeExpiryMs;
 
-/** As in a shell. */
+/** The same exit codes as in a shell. */
 export function toSignalExitCode(signal: NodeJS.Signals): number {
   return 128 + constants.signals[signal];
 }

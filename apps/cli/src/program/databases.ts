@@ -24,7 +24,7 @@ const fields = {
 type Type = Schemas['StartOperation']['type'];
 type Operation = readonly [help: string, example?: string, ...takes: (keyof typeof fields)[]];
 
-/** A record, so that a new operation of the API doesn't compile until it is here. */
+/** A Record, so that a new API operation is a compile error until it is added here. */
 const operations: Readonly<Record<Type, Operation>> = {
   scale: ['Add or remove replicas', '--replicas 3', 'replicas'],
   resize: ['Change CPU or memory', '--cpu 2 --memory 4Gi', 'cpu', 'memory'],

@@ -2,7 +2,7 @@
 import { InvalidArgumentError } from 'commander';
 
 type Kind = {
-  /** In brackets if it is optional. */
+  /** The argument as the help shows it: in brackets if it is optional. */
   readonly takes: string;
   readonly filters?: readonly string[];
   readonly help: string;

@@ -24,7 +24,7 @@ function sections(command: Command, title: string): string[] {
     help += text;
   };
   command.configureOutput({ writeOut, getOutHelpWidth: () => 100 }).outputHelp();
-  // They are the same everywhere.
+  // The common options are the same for every command, so list them only once.
   const text = command.parent === null ? help : help.replace(/Common options:\n(?: .*\n)+\n?/, '');
   return [
     `## ${title}\n\n\`\`\`text\n${text.trim()}\n\`\`\`\n`,

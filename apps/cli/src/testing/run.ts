@@ -14,7 +14,7 @@ export async function runWindlass(
   const result = { code: 0, stdout: '', stderr: '' };
   result.code = await runProgram(line.split(' '), {
     version: 'test',
-    // Never the config file of whoever runs the tests.
+    // Never read the config file of whoever runs the tests.
     env: { XDG_CONFIG_HOME: import.meta.dirname, ...env },
     stdout: (text) => {
       result.stdout += text;

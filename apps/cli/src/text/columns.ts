@@ -1,4 +1,4 @@
-/** The tables of `windlass get`. The longest text of each is its last column. */
+/** The tables of `windlass get`. In each table, the longest text goes in the last column. */
 import type { Schemas } from '@windlass/api-client';
 import { formatAge } from '@windlass/base';
 import { getTitle } from './diagnosis.ts';

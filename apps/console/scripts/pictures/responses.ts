@@ -5,8 +5,8 @@ import * as app from './deployments.ts';
 import * as rest from './locks-and-streams.ts';
 
 /**
- * By path after /api/v1. A change has its method first, unless it is a dry run.
- * A string is a log, and an object with a number as `status` an error.
+ * Keyed by the path after /api/v1. For changes other than dry runs, the method comes first.
+ * A string is a log. An object with a numeric `status` is an error.
  */
 export type Responses = Readonly<Record<string, object | string>>;
 

@@ -11,7 +11,7 @@ export type Column<Item> = {
   readonly cell: (item: Item) => ReactNode;
   /** Fixed, so that new data moves no column. Columns without a width share the rest. */
   readonly widthRem?: number;
-  /** `name` and `state` are the first line, and `line` is one of its own. Default: the second. */
+  /** On a phone: `name` and `state` share line 1, `line` gets its own. Default: line 2. */
   readonly phone?: 'name' | 'state' | 'line' | 'hidden';
 };
 

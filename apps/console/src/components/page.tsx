@@ -15,7 +15,7 @@ export function Page(props: {
   readonly title: string;
   /** Default: the title. */
   readonly heading?: string | undefined;
-  /** Follows the heading. */
+  /** Shown after the heading. */
   readonly state?: ReactNode;
   readonly actions?: ReactNode;
   readonly children: ReactNode;

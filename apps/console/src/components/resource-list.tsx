@@ -16,7 +16,7 @@ type Query<Health> = Position & { readonly health: Health[] } & {
   readonly [Name in 'search' | 'namespace' | 'team' | 'user']?: string;
 };
 
-/** The first rows may all be healthy, and a healthy database may lack backups. */
+/** Needed because the first rows may all be healthy, and a healthy database may lack backups. */
 function Summary({ kind }: { readonly kind: Kind }) {
   const { data } = useOverview();
   const part = data?.parts.find(({ name }) => name === `${kind}s`);

@@ -18,7 +18,7 @@ function TimeElement({ at, children }: { readonly at: string; readonly children:
 export function Time(props: {
   readonly at: string;
   readonly seconds?: boolean;
-  /** With the date even today, so that a column of several days lines up. */
+  /** Always includes the date, so that a column that spans several days lines up. */
   readonly dated?: boolean;
 }) {
   const { at, seconds, dated } = props;
@@ -60,7 +60,7 @@ export function Address({ text }: { readonly text: string }) {
   );
 }
 
-/** A digest is shortened, as in Docker. The tooltip has all of it. */
+/** Shortens a digest as Docker does. The tooltip shows the full text. */
 export function Image({ name }: { readonly name: string }) {
   return (
     <code title={name}>
@@ -88,7 +88,7 @@ export function RunbookLink(props: { readonly path: string; readonly children: R
   );
 }
 
-/** The text beside it says the same, so screen readers skip it. */
+/** Hidden from screen readers, because the text beside it says the same. */
 export function Bar({ share }: { readonly share: number }) {
   return <Progress aria-hidden value={Math.min(1, share) * 100} size={4} my={8} />;
 }

@@ -10,7 +10,7 @@ import { mayChange } from './permissions.ts';
 import { keepOrder, toRows } from './steady-rows.ts';
 import { getPagePath, getStepTarget } from './steps.ts';
 
-test('held rows keep their order, get new data, and new rows follow', () => {
+test('frozen rows keep their order and get new data, and new rows are appended', () => {
   const row = (key: string, item: number, isGone = false) => ({ key, item, isGone });
   expect(keepOrder([row('a', 1), row('b', 1)], [row('c', 2), row('b', 2)])).toEqual([
     row('a', 1, true),
@@ -38,7 +38,7 @@ test.each([
   expect(mayChange({ role: 'viewer', userId: 'ada', teams: ['shop'] }, owner)).toBe(expected);
 });
 
-test('a step leads to the page of its kind', () => {
+test('a next step links to the page for its kind of resource', () => {
   const orders = { kind: 'database', name: 'orders' } as const;
   expect(getStepTarget(orders, { action: 'logs', label: '', previous: true })).toEqual({
     kind: 'page',
@@ -50,11 +50,11 @@ test('a step leads to the page of its kind', () => {
   });
 });
 
-test('a problem of locks leads to their scope', () => {
+test('a lock problem links to the locks of its scope', () => {
   expect(getPagePath({ kind: 'locks', name: 'eu', scope: 'GLOBAL' })).toBe('/locks?scope=GLOBAL');
 });
 
-test('unknown actions and foreign addresses are skipped', () => {
+test('unknown actions and external URLs are skipped', () => {
   const web = { kind: 'deployment', name: 'web' } as const;
   const newer: Schemas['NextStep'] = JSON.parse('{"action": "evict", "label": "evict"}');
   expect(getStepTarget(web, newer)).toBeNull();
@@ -76,7 +76,7 @@ test("a proxy's 404 is an outage, and its page isn't shown", () => {
   expect(describeError(error)).toBe('The API is unreachable (HTTP 404).');
 });
 
-test('only times of other days have a date', () => {
+test('a time includes the date unless it is today', () => {
   const time = new Date(2026, 11, 26, 3, 7);
   expect(formatClock(time, time)).toBe('03:07');
   expect(formatClock(time, null)).toBe('2026-12-26 03:07');

@@ -42,7 +42,7 @@ export function isFull({ pages }: Range): boolean {
   return pages === PAGES_MAX;
 }
 
-/** One page more. After a full range, a new one begins. */
+/** Adds one page. If the range is full, starts a new range. */
 export function rangeAfter(range: Range, nextCursor: string): Range {
   return isFull(range)
     ? { cursors: [...range.cursors, nextCursor], pages: 1 }

@@ -5,7 +5,7 @@ type Me = Pick<Schemas['Me'], 'role' | 'userId' | 'teams'>;
 type Owner = { readonly userId?: string | null; readonly team?: string | null };
 
 export function mayChange(me: Me, owner: Owner): boolean {
-  // Users only see what they may change.
+  // Except for viewers, users can only see what they may change.
   if (me.role !== 'viewer') return true;
   return owner.team ? me.teams.includes(owner.team) : owner.userId === me.userId;
 }

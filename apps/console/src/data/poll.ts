@@ -28,7 +28,7 @@ export type QueryResult<Data> = { readonly data: Data | undefined; readonly erro
 export type PagedList<Item> = QueryResult<readonly Item[]> & {
   /** Null at the end of the list. */
   readonly showMore: (() => void) | null;
-  /** More rows would replace these. */
+  /** True if loading more rows would replace the current ones. */
   readonly isFull: boolean;
   /** Null while the start of the list is shown. */
   readonly showEarlier: (() => void) | null;

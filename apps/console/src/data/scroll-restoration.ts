@@ -10,7 +10,7 @@ const POSITIONS_MAX = 50;
 /** True from Back or Forward until the position is restored, or the user navigates away. */
 let isReturning = false;
 addEventListener('popstate', () => (isReturning = true));
-// wouter sends these.
+// wouter dispatches these events.
 for (const type of ['pushState', 'replaceState']) {
   addEventListener(type, () => (isReturning = false));
 }
@@ -51,7 +51,7 @@ export function useReturnToRow<Parent extends HTMLElement>(
     row?.querySelector('a')?.focus({ preventScroll: true });
     row?.scrollIntoView({ block: 'center' });
   }, []);
-  // Before the link changes the URL.
+  // Runs before the link changes the URL.
   const onClickCapture = ({ target, currentTarget }: MouseEvent) => {
     const link = target instanceof Element ? target.closest('a') : null;
     const index = [...currentTarget.children].findIndex((row) => row.contains(link));

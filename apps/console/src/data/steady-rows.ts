@@ -1,4 +1,4 @@
-/** New data never moves a row while the pointer or the keyboard is in the list. */
+/** New data never moves a row while the pointer or the keyboard focus is in the list. */
 import { type FocusEvent, useLayoutEffect, useRef, useState } from 'react';
 
 type Row<Item> = { readonly key: string; readonly item: Item; readonly isGone: boolean };

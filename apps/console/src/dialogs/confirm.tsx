@@ -18,7 +18,7 @@ export function Frame(props: {
   readonly children: ReactNode;
 }) {
   return (
-    // The second half of a double click lands outside. The host returns the focus.
+    // The second click of a double click lands outside the dialog. host.tsx restores the focus.
     <Modal.Root
       opened
       size="40rem"

@@ -39,9 +39,9 @@ const forms: Readonly<Record<DialogProps<'database'>['action'], Form>> = {
   grow: { verb: 'Grow', fields: ['storage'], note: 'Volumes cannot be shrunk later.' },
 };
 
-/** `2` is wrong for a volume, but may be the start of `20Gi`. */
+/** Delays validation: `2` is invalid for a volume, but may be the start of `20Gi`. */
 const TYPING_PAUSE_MS = 500;
-/** The open operations are the newest. By default, a database has far fewer. */
+/** Enough to include all open operations: they are the newest, and by default far fewer. */
 const OPERATIONS_MAX = 100;
 
 async function readView(api: ApiClient, name: string, signal: AbortSignal | null = null) {

@@ -56,7 +56,7 @@ export function DeadLetterDialog({ action, id }: DialogProps<'dead-letter'>) {
   );
 }
 
-/** Only those that the user has seen are replayed, even if more have arrived since. */
+/** Replays only the dead letters that the user has seen, even if more have arrived since. */
 export function DeadLettersDialog({ letters }: DialogProps<'dead-letters'>) {
   const { api } = useSession();
   const replay = async () => {

@@ -71,7 +71,7 @@ export function DeploymentDialog(change: Change) {
   const desired = { ...change, replicas: Number(settled) };
   const isComplete = action !== 'scale' || (typed === settled && /^\d+$/.test(settled));
   const etag = seen.data?.etag;
-  // After the version was read: if anything changes in between, If-Match fails.
+  // Runs after the version was read, so that If-Match fails if anything changes in between.
   const dryRun = useOnce(['dry-run', desired, etag, isComplete], async (signal) => {
     if (etag === undefined || !isComplete) return null;
     const result = await send(api, desired, { query: { dryRun: 'server' } }, signal);

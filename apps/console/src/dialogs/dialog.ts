@@ -18,7 +18,7 @@ export type Dialog =
     }
   | {
       readonly kind: 'operation';
-      /** Of the database. */
+      /** The name of the database. */
       readonly name: string;
       readonly action: 'retry' | 'cancel';
       readonly id: string;

@@ -1,4 +1,4 @@
-/** The first page: the problems, a summary of each job, and the recent changes. */
+/** The start page: the problems, a summary of each system, and the recent changes. */
 import { Title } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';

@@ -7,7 +7,7 @@ export type RolloutLine = {
   readonly name: string;
   readonly isCurrent: boolean;
   readonly text: string;
-  /** Of the bar, from 0 to 1. */
+  /** The fraction of the bar, from 0 to 1. */
   readonly share: number;
 };
 

@@ -6,9 +6,9 @@ import type { ConsoleSettings } from './settings.ts';
 import { onSignOutInOtherTab, signOutOtherTabs } from './sign-out.ts';
 import { SignedIn } from './signed-in.tsx';
 
-/** The name is no secret. It is stored, so that links also work in a new tab. */
+/** The name isn't secret. It is stored so that links also work in a new tab. */
 const storageKey = 'windlass.user';
-/** As in the API. Browsers can't even send some other characters in a header. */
+/** The same rule as in the API. Browsers can't even send some other characters in a header. */
 const userIdPattern = /^[A-Za-z0-9][A-Za-z0-9._@:|+/=-]{0,253}$/;
 
 type ByNameProps = Pick<ConsoleSettings, 'regions'> & { readonly children: ReactNode };

@@ -37,7 +37,7 @@ export function ByProvider({ provider, regions, children }: ByProviderProps) {
       });
   }, [provider]);
 
-  // After an error, only a click leads to the provider again. So there is no redirect loop.
+  // After an error, going back to the provider takes a click. This prevents a redirect loop.
   const again = <Button onClick={() => location.reload()}>Sign in again</Button>;
   switch (state.kind) {
     case 'waiting':

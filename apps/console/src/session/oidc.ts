@@ -49,7 +49,7 @@ export async function logIn(provider: Provider): Promise<Login | null> {
       return toTokens(await oauth.processRefreshTokenResponse(server, client, response));
     },
     logInAgain: async () => {
-      // Not while the user decides on a change. And only if the provider responds: otherwise, the
+      // Don't redirect while a dialog is open. Nor if the provider is down, because then the
       // browser's error page would replace the last data.
       if (document.querySelector('[role=dialog]') !== null) return;
       await visitProvider(await discover(provider), provider);
@@ -113,7 +113,7 @@ async function visitProvider(server: oauth.AuthorizationServer, provider: Provid
   });
 }
 
-/** Replaces this page in the history. Otherwise, the back button would lead forward again. */
+/** Replaces this page in the history. Otherwise, Back would redirect to the provider again. */
 function visit(endpoint: string, parameters: Readonly<Record<string, string>>): void {
   const url = new URL(endpoint);
   for (const [name, value] of Object.entries(parameters)) url.searchParams.set(name, value);

@@ -15,7 +15,7 @@ const meIntervalMs = 30_000;
 const callDeadlineMs = 8_000;
 
 type SignedInProps = Pick<ConsoleSettings, 'regions'> & {
-  /** Only the first value counts. */
+  /** Only the initial value is used. */
   readonly credentials: Pick<ApiClientOptions, 'userId' | 'token'>;
   readonly signOut: (() => void) | null;
   readonly children: ReactNode;

@@ -26,7 +26,7 @@ it('renews before the token expires, once for all calls, and keeps the refresh t
   expect(refresh.mock.calls).toEqual([['r'], ['r']]);
 });
 
-it('uses the old token while the provider fails, and logs in again at its end', async () => {
+it('uses the old token while the provider is down, and logs in again when it expires', async () => {
   const { tokenAt, refresh, logInAgain } = createKeeper();
   refresh.mockRejectedValue(new Error('down'));
   expect(await tokenAt(89)).toBe('old');

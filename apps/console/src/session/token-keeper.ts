@@ -15,7 +15,7 @@ type Renewal = {
   readonly logInAgain: () => Promise<void>;
 };
 
-/** Shares of a token's lifetime. Between the two, a failed refresh is retried. */
+/** Fractions of a token's lifetime. Between the two, a failed refresh is retried. */
 const refreshShare = 0.6;
 const logInShare = 0.9;
 /** Otherwise, tokens that expire immediately would cause a redirect loop. */

@@ -6,7 +6,7 @@ import { waitOptions } from './stack.ts';
 
 export const phone = { width: 360, height: 740 };
 export const desktop = { width: 1_440, height: 900 };
-/** More than any page has controls. */
+/** More than the number of controls on any page. */
 const tabsMax = 150;
 
 /** A new browser profile. @param user null: not signed in */
@@ -71,7 +71,7 @@ export async function byKeyboard(target: Locator): Promise<void> {
   throw new Error(`the keyboard doesn't reach ${String(target)}`);
 }
 
-/** What axe finds, and whether the page is wider than the screen. The colour scheme stays. */
+/** Returns axe violations and horizontal overflow. Leaves the colour scheme set. */
 export async function defectsIn(page: Page, colorScheme: 'light' | 'dark'): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in window))) await page.evaluate(axe.source);
   await page.emulateMedia({ colorScheme });

@@ -13,7 +13,7 @@ it('retries a read until it gets a response, because a change is reported only o
   expect(reads).toBe(3);
 });
 
-it('reads once more after changes during a read, so that results stay in order', async () => {
+it('reads again after a change during a read, so that results stay in order', async () => {
   let value = 1;
   const seen: number[] = [];
   const first = Promise.withResolvers<void>();

@@ -33,7 +33,7 @@ it("the replicas are unknown without permission, so that a new pod doesn't overr
   expect(replicas.fallback).toBe(7);
 });
 
-/** Replicas with the fallback 7, from an API server that gives this response to all requests. */
+/** Tracks replicas (fallback: 7) against an API server that always gives this response. */
 async function watchWithResponse(
   firstStatus: number | null,
   firstBody: object = {},

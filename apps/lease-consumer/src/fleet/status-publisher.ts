@@ -34,7 +34,7 @@ export function publishStatus(
     const nowMs = systemClock.monotonicMs();
     const status = { ...tracker.status(consumer?.survey ?? null, nowMs), ...sender, ...last };
     const isSent = publishCore(bus, { subject, ...encodeMessage(WorkerStatusSchema, status) });
-    // Half a check early, so that a timer's jitter doesn't delay it by a whole check.
+    // Publish half an interval early, so that timer jitter can't delay it by a whole interval.
     dueMs = isSent ? nowMs + statusMs - checkMs / 2 : nowMs;
   }
 

@@ -24,7 +24,7 @@ it('the lag of a stuck shard grows, and is compared with that of 5 minutes ago',
   });
 });
 
-it('keeps the last 20 moves, and a lease that ends with a shutdown is not lost', () => {
+it('keeps the last 20 moves, and does not count a shutdown as a lost lease', () => {
   const tracker = new StatusTracker('self', 10_000);
   const lost = { kind: 'lease-lost', shardId, reason: 'late' } as const;
   for (let count = 0; count < 30; count += 1) tracker.observe(taken, 0);

@@ -53,7 +53,7 @@ export class StatusTracker {
   retentionMs = 0;
   /** How full the JetStream stream is, from 0 to 1. */
   outputRatio = 0;
-  /** A change since the last `status` should be published immediately. */
+  /** True if a change since the last `status` should be published immediately. */
   hasUpdate = false;
 
   readonly #worker: string;

@@ -7,20 +7,20 @@ const gibibyte = 1_073_741_824;
 const now = { bytes: 2_160_000, messages: 2_000, lastSequence: 2_000, bytesMax: gibibyte };
 
 describe('the forecast of the output’s space', () => {
-  it('expects the default to be full within a week at 1.8 KB/s without a durable consumer', () => {
+  it('predicts that 1.8 KB/s fills the default in a week without a durable consumer', () => {
     const space = { ...now, durableConsumers: 0 };
     const forecast = computeForecast({ lastSequence: 1_900 }, space, 60_000, weekMs);
     expect(forecast).toMatchObject({ bytesPerSecond: 1_800, isTooSmall: true });
     expect((forecast?.lastsMs ?? 0) / weekMs).toBeCloseTo(0.986, 2);
   });
 
-  it('accepts this with a durable consumer, because it frees space', () => {
+  it('reports no problem with a durable consumer, which frees space', () => {
     const space = { ...now, durableConsumers: 1 };
     const forecast = computeForecast({ lastSequence: 1_900 }, space, 60_000, weekMs);
     expect(forecast).toMatchObject({ isTooSmall: false });
   });
 
-  it('needs records', () => {
+  it('makes no forecast until records have arrived', () => {
     const space = { ...now, durableConsumers: 0 };
     expect(computeForecast({ lastSequence: 2_000 }, space, 60_000, weekMs)).toBeNull();
   });

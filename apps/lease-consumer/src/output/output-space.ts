@@ -14,7 +14,7 @@ import { computeForecast, computeUsedRatio } from './output-forecast.ts';
 const pollMs = 5_000;
 /** Below this, records stay after they were read, so that they can be read again. */
 const purgeRatio = 0.5;
-/** Above this, an error is logged. Everything that can be deleted is deleted by then. */
+/** Above this, an error is logged. By then, everything deletable has been deleted. */
 const alarmRatio = 0.8;
 /** The rate of records is measured over this time. */
 const rateMs = 60_000;

@@ -11,7 +11,7 @@ function named(code: string): string {
   return code.replaceAll(/(?<=[a-z])[A-Z]/g, (letter) => `_${letter}`).toUpperCase();
 }
 
-it('docs/locks.md has each code with its status, in their order', () => {
+it('docs/locks.md lists every code with its status, in order', () => {
   const [, table = ''] = document.split('<!-- lock codes -->');
   const [rows = ''] = table.split('<!-- /lock codes -->');
   const shown = [...rows.matchAll(/^\| `(\w+)` +\| `(\w+)` +\| \S/gm)].map(([, code, name]) => [

@@ -144,7 +144,7 @@ it("doesn't create a cluster in which one node counts as two", async () => {
   expect(probes).toBe(4);
 });
 
-it('joins again if one of its earlier requests has replaced it', async () => {
+it('joins again if one of its earlier Join requests has replaced its ID', async () => {
   const isListed = [false, true, false, true];
   let joins = 0;
   let starts = 0;

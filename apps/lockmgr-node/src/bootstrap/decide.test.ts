@@ -42,7 +42,7 @@ describe('an empty node', () => {
     );
   });
 
-  it('joins at the leader, if a node knows it', () => {
+  it('joins through the leader, if another node knows it', () => {
     const others = [
       node('b', { clusterId: 5 }),
       node('c', { clusterId: 5, leaderAddress: 'd:9090' }),
@@ -54,7 +54,7 @@ describe('an empty node', () => {
     });
   });
 
-  it('starts in a cluster that was created with it', () => {
+  it('starts as a member if the cluster was created with its ID', () => {
     const others = [node('b', {}), node('c', { clusterId: 5, listsUs: true })];
     expect(nextBootstrapStep('a', others)).toEqual({ kind: 'start-empty', clusterId: 5 });
   });

@@ -11,7 +11,7 @@ async function encodeInitialState(floor: number): Promise<string> {
 }
 
 describe('the initial state', () => {
-  it('is the same on every node, byte by byte', async () => {
+  it('is byte-for-byte identical on every node', async () => {
     expect(await encodeInitialState(4_096)).toBe(await encodeInitialState(4_096));
     expect(await encodeInitialState(4_096)).not.toBe(await encodeInitialState(4_097));
   });
@@ -24,7 +24,7 @@ describe('the initial state', () => {
     expect(computeTokenFloor(Date.UTC(2090, 0, 1))).toBeLessThan(2 ** 53);
   });
 
-  it('starts with a higher index than all earlier clusters, so that watches get a gap', () => {
+  it('starts at a higher index than all earlier clusters, so that watches report a gap', () => {
     const indexAt = (nowMs: number) => {
       const { description, hardState, machine } = createInitialState(
         configuration,

@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(() => folder.remove());
 
-it('writes complete files, even if two backups write to the same file', async () => {
+it('writes a complete file, even if two backups use the same path', async () => {
   const file = join(folder.path, 'backup');
   await writeAtomically(file, async (append) => {
     await append(Buffer.from('slow, '));

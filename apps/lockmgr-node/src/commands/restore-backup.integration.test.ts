@@ -110,7 +110,7 @@ it.each([
   expect(replica.machine.counts().lastToken).toBe(floor);
 });
 
-it('continues with a higher index, so that watches get a gap', async () => {
+it('continues with a higher log index, so that watches report a gap', async () => {
   const file = await writeBackup(oldMachine(50));
   const first = await restoreBackup(createDeps(file));
   const index = first.ok ? first.value.index : 0;

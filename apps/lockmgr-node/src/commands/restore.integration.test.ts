@@ -194,7 +194,7 @@ it('makes backups over TLS with only a CA file, and over an HTTP proxy', async (
   expect(await runCommand(args, { ...env, ...deadProxy })).toMatchObject({ exitCode: 0 });
 });
 
-it('starts with one node, and grows to three that survive the loss of the first', async () => {
+it('restores to one node, then grows to three and survives the loss of the first', async () => {
   const [port, ...more] = await freePorts(4);
   const old = [port ?? 0];
   const file = join(folder.path, 'backup');

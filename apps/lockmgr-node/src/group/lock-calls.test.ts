@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { groupWithoutReplica, newMember } from '../testing/new-member.ts';
 import { LockCalls } from './lock-calls.ts';
 
-it('also notifies calls that arrive after the start of the shutdown', () => {
+it('also notifies calls that arrive after shutdown has begun', () => {
   const calls = new LockCalls(groupWithoutReplica);
   const notified: LockCode[] = [];
   calls.onInterrupt(({ code }) => notified.push(code));
@@ -14,7 +14,7 @@ it('also notifies calls that arrive after the start of the shutdown', () => {
   expect(notified).toEqual([LockCode.Unavailable, LockCode.Unavailable]);
 });
 
-it('polls for a leader once for all calls that wait for one', async () => {
+it('shares one poll among all calls that wait for a leader', async () => {
   const { group } = await newMember();
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   onTestFinished(() => void vi.useRealTimers());

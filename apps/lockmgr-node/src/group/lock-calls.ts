@@ -44,7 +44,7 @@ export class LockCalls {
   /** Waiting calls, which are notified when this node shuts down. */
   readonly #waiting = new Set<(failure: LockFailure) => void>();
   #isShuttingDown = false;
-  /** The search for a leader, for all calls that wait for one. */
+  /** The current poll for a leader, shared by all waiting calls. */
   #search: Promise<void> | null = null;
 
   constructor(group: CalledGroup) {

@@ -6,7 +6,7 @@ function storedAfter(...addresses: readonly string[]): string {
   return addresses.reduce<string | undefined>(getStoredAddress, undefined) ?? '';
 }
 
-it("the log follows a node's settings once they have changed, even if they change back", () => {
+it('the log tracks the configured address after a change, even if it is reverted', () => {
   expect(followsSettings(storedAfter('a:1', 'a:2'))).toBe(true);
   expect(followsSettings(storedAfter('a:1', 'a:2', 'a:2'))).toBe(true);
   expect(followsSettings(storedAfter('a:1', 'a:2', 'a:1'))).toBe(true);

@@ -50,7 +50,7 @@ type GroupOptions = {
 };
 
 export class RaftGroup {
-  /** With the group's own settings, such as its folder and timeouts. */
+  /** The node's settings, with the group's own folder and timeouts. */
   readonly deps: LockmgrDeps;
   readonly scope: LockScope;
   readonly self: Member;

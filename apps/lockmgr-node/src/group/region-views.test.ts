@@ -26,7 +26,7 @@ const losable = (...names: readonly string[]) =>
   computeViews(...names).flatMap(({ id, mayBeLost }) => (mayBeLost ? [id] : []));
 
 describe('computeRegionViews', () => {
-  it('can lose any one of three regions, but none of two', () => {
+  it('tolerates the loss of any one of three regions, but not one of two', () => {
     expect(losable('east/0', 'east/1', 'east/2', 'west/0', 'south/0')).toEqual([
       'east',
       'south',
@@ -43,7 +43,7 @@ describe('computeRegionViews', () => {
     expect(lost).toMatchObject([{ id: 'west' }]);
   });
 
-  it("can't lose another region while one is offline, or has no majority", () => {
+  it('tolerates no further loss while a region is offline or has no majority', () => {
     expect(losable('east/0', 'west/0?', 'south/0')).toEqual(['west']);
     expect(losable('east/0', 'east/1?', 'east/2?', 'west/0', 'south/0')).toEqual(['east']);
     expect(losable('east/0', 'east/1', 'east/2?', 'west/0', 'south/0')).toHaveLength(3);

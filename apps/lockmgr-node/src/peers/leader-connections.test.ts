@@ -5,7 +5,7 @@ import { required } from '@windlass/base';
 import { expect, it, onTestFinished } from 'vitest';
 import { LeaderConnections, notConnected, waitForConnection } from './leader-connections.ts';
 
-it('reports soon that a node accepts connections, but never responds', async () => {
+it('quickly reports a node that accepts connections but never responds', async () => {
   const frozen = createServer();
   await new Promise<void>((resolve) => frozen.listen(0, '127.0.0.1', resolve));
   const { port } = required(frozen.address(), 'the address') as { readonly port: number };
@@ -16,7 +16,7 @@ it('reports soon that a node accepts connections, but never responds', async () 
   frozen.close();
 }, 10_000);
 
-it('ends calls that wait for a lost address, and opens a new connection the next time', async () => {
+it('fails calls that wait on a dead address, and reconnects for the next call', async () => {
   // A server without any gRPC methods.
   const node = createHttpServer();
   node.on('stream', (stream) => stream.respond({ ':status': 404 }, { endStream: true }));

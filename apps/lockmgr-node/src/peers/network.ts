@@ -29,7 +29,7 @@ export type PeerNetwork = {
   readonly peerCalls: PeerCalls;
   /** Connections for the calls of clients that this node forwards. */
   readonly connections: LeaderConnections;
-  /** For the connections that carry Raft messages. */
+  /** Options for the connections that carry Raft messages. */
   readonly linkOptions: Pick<PeerLinkOptions, 'channelOptions' | 'credentials'>;
   readonly close: () => void;
 };

@@ -53,7 +53,7 @@ describe('a token', () => {
     }
   });
 
-  it('and a certificate are required if both are set', () => {
+  it('is required in addition to a certificate if both are configured', () => {
     const { guard } = createGuard({
       peerTokens: () => [older],
       peerNames: ['node'],

@@ -43,7 +43,7 @@ it('accepts all data that can be in flight, and drops more than that', async () 
   server.close();
 });
 
-it("tries another connection if one isn't established, because the network may work again", async () => {
+it('opens a new connection if one stalls, because the network may have recovered', async () => {
   const { link, server } = await startUnresponsivePeer();
   const [first] = await once(server, 'connection');
   const [second] = await once(server, 'connection');
@@ -52,7 +52,7 @@ it("tries another connection if one isn't established, because the network may w
   server.close();
 });
 
-it('follows a name with a new address, like that of a replaced pod', async () => {
+it('reconnects when a name resolves to a new address, as after a pod is replaced', async () => {
   const { link: first, port, server } = await startUnresponsivePeer();
   first.close();
   const name = movingName('replaced.test', '127.0.0.2');

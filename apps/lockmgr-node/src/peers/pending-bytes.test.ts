@@ -2,7 +2,7 @@ import { seededRandom } from '@windlass/base';
 import { expect, it } from 'vitest';
 import { PendingBytes } from './pending-bytes.ts';
 
-it("counts the bytes that were written to the stream and aren't sent yet", () => {
+it('counts the bytes that were written to the stream but not yet sent', () => {
   const random = seededRandom('pending bytes');
   const pending = new PendingBytes();
   let waiting: number[] = [];

@@ -11,7 +11,7 @@ export type CallHeaders = Readonly<Record<string, string>>;
 export type Route = {
   /** host:port to connect to. */
   readonly target: string;
-  /** Identify the caller, and the node that the call is for. */
+  /** Headers that identify the caller and the target node. */
   readonly headers: CallHeaders;
 };
 

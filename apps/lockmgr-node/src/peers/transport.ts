@@ -23,7 +23,7 @@ import type { PeerNetwork } from './network.ts';
 import { openPeerLink, type PeerLink } from './peer-link.ts';
 import { sendSnapshot } from './snapshot-transfer.ts';
 
-/** A frame with this size is full. Even with one more message, it stays below the 4 MiB of gRPC. */
+/** A frame of this size is full. One more message still keeps it below gRPC's 4 MiB limit. */
 const frameBytesMax = 1024 * 1024;
 
 /**
@@ -49,7 +49,7 @@ export class RaftTransport {
   readonly #deps: TransportDeps;
   /** The streams that this node has opened. */
   readonly #outbound = new Map<NodeId, PeerLink>();
-  /** Sends on the streams that other nodes have opened. */
+  /** Senders for the streams that other nodes have opened. */
   readonly #inbound = new Map<NodeId, PeerLink['send']>();
 
   constructor(deps: TransportDeps) {

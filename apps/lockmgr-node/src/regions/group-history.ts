@@ -8,7 +8,7 @@ import { replaceFile, unlessMissing } from '../base/files.ts';
 import { parsePeers } from '../base/settings.ts';
 
 export type GroupHistory = {
-  /** IDs of this node's groups, in order. The last one is its group now; 0 if it has none. */
+  /** IDs of this node's groups, oldest first. The last is its current group, or 0 for none. */
   readonly groups: readonly number[];
   /** All regions that were ever in REGION_PEERS, as id=host:port with their latest addresses. */
   readonly peers: readonly string[];

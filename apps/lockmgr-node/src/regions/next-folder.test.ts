@@ -22,7 +22,7 @@ it('replaces the folder at the next start', async () => {
   expect(await useNext(data)).toBe(false);
 });
 
-it("keeps the old state if the new one can't be made, for example from a damaged backup", async () => {
+it('keeps the old state if preparing the new one fails, as with a damaged backup', async () => {
   const data = await dataFolder();
   const damaged = fail('the backup is damaged');
   expect(await prepareNext(data, () => Promise.resolve(damaged))).toEqual(damaged);
@@ -31,7 +31,7 @@ it("keeps the old state if the new one can't be made, for example from a damaged
   expect(await readdir(regionsFolder(data))).toEqual(['old']);
 });
 
-it('deletes what a killed command has left', async () => {
+it('deletes the leftovers of a killed command', async () => {
   const data = await dataFolder();
   await mkdir(join(data, 'regions.next-a1b2c3', 'log'), { recursive: true });
   expect(await useNext(data)).toBe(false);

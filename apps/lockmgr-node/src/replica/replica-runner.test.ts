@@ -8,7 +8,7 @@ it.each([0, 3])(
   'runs another turn when the replica requests it, after %i ms',
   async (nextTurnMs) => {
     const { replica, runner } = await newMember();
-    // No ticks, which would cause turns, too.
+    // Disable ticks, which would also cause turns.
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
     onTestFinished(() => void vi.useRealTimers());
     const turns: number[] = [];

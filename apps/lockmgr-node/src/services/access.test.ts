@@ -38,7 +38,7 @@ function bearer(token: string): Metadata {
 }
 
 describe('an operator', () => {
-  it('is any loopback caller, if no authentication is configured', () => {
+  it('is any loopback caller if no authentication is configured', () => {
     const rules = createRules(none, unguarded);
     expect(rules.requireOperator(new Metadata(), local)).toContain('127.0.0.1');
     const sidecar = { ...local, address: '127.0.0.6:5000' };
@@ -50,7 +50,7 @@ describe('an operator', () => {
     expect(() => guarded.requireOperator(new Metadata(), local)).toThrow('PEER_TOKEN');
   });
 
-  it('has the token, from any address', () => {
+  it('is any caller with the admin token, from any address', () => {
     const rules = createRules({ ...none, adminToken: 'correct-horse-battery' }, unguarded);
     expect(rules.requireOperator(bearer('correct-horse-battery'), remote)).toBe('admin token');
     for (const wrong of ['', 'correct-horse-batterz', 'correct-horse-battery-']) {
@@ -63,7 +63,7 @@ describe('an operator', () => {
     ]);
   });
 
-  it('has a certificate with a name from the settings', () => {
+  it('is any caller whose certificate has a configured name', () => {
     const rules = createRules({ ...none, adminNames: ['ops'] }, unguarded);
     expect(rules.requireOperator(new Metadata(), named('ops'))).toBe('ops');
     expect(() => rules.requireOperator(new Metadata(), named('app'))).toThrow('ADMIN');
@@ -77,7 +77,7 @@ describe('an operator whose call was forwarded by a node', () => {
     return metadata;
   };
 
-  it('has the name that the node sends, in any alphabet', () => {
+  it('is identified by the name that the node sends, even if it is not ASCII', () => {
     const rules = createRules({ ...none, adminNames: ['ops'] }, nodesOnly);
     expect(rules.findOperator(claim('Jörg'), remote)).toBe('Jörg');
   });

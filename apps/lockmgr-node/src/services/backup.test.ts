@@ -6,7 +6,7 @@ import { sendSnapshotChunks, splitIntoChunks } from './backup.ts';
 
 afterEach(() => void vi.useRealTimers());
 
-it("ends for a slow reader after the node's own snapshot has waited for a minute", async () => {
+it('aborts a slow backup after it has delayed a snapshot for a minute', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
   const configuration = { voters: [], outgoing: [], learners: [], members: [] };
   const description = { index: 1, term: 1, configuration };
@@ -36,7 +36,7 @@ it("ends for a slow reader after the node's own snapshot has waited for a minute
   expect(saved).toHaveBeenCalledOnce();
 });
 
-it('sends a snapshot in order, in chunks of 1 MiB at most', () => {
+it('sends a snapshot in order, in chunks of at most 1 MiB', () => {
   const mebibyte = 1024 * 1024;
   const large = Buffer.alloc(2 * mebibyte + 5, 'abc');
   const input = [Buffer.from('first'), large, Buffer.from('end')];

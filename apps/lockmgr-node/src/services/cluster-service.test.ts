@@ -11,7 +11,7 @@ import { createMemberCalls } from './cluster-service.ts';
 import type { Forwarding } from './forwarding.ts';
 import { createInternalContext } from './stream-context.ts';
 
-it('leaves it to the leader to report an unknown member', async () => {
+it('lets the leader decide whether a member is unknown', async () => {
   const { group, runner, replica } = await newMember();
   const unary: Forwarding['unary'] = (_method, handle) => handle;
   const peers = { isGuarded: false, isNode: () => false, require: () => undefined };

@@ -46,7 +46,7 @@ import type { RequestChecks } from './request-checks.ts';
 /** A new node is already running, and responds immediately. */
 const probeDeadlineMs = 2_000;
 
-/** The leader can be on another continent. The rest of the status doesn't wait longer for it. */
+/** Timeout for the leader's status. The leader may be on another continent. */
 const leaderStatusDeadlineMs = 1_000;
 
 /** Names of regions have up to 63 characters, those of nodes up to 253. */

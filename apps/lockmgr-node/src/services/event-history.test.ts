@@ -49,7 +49,7 @@ describe('the history of events', () => {
     expect(kept.events.at(-1)?.index).toBe(1_000);
   });
 
-  it('is limited, and reports a gap for deleted events', () => {
+  it('drops the oldest events when full, and reports a gap for them', () => {
     const history = new EventHistory(0);
     fill(history, 1, 25_000);
     const { events, gap } = history.after(0);

@@ -25,7 +25,7 @@ import { groupWithoutReplica } from '../testing/new-member.ts';
 import { createAccessRules } from './access.ts';
 import { createForwarding } from './forwarding.ts';
 
-/** The forwarding of a follower. */
+/** The call forwarding of a follower node. */
 function forwardingTo(leaderAddress: string) {
   class CallsOfFollower extends LockCalls {
     override leaderAddress(): Promise<string> {

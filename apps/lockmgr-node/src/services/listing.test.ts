@@ -37,7 +37,7 @@ async function leaderWithLocks() {
   return { keys, machine, list: createListing(new CallsOfLeader(group), new TokenAges(() => 0)) };
 }
 
-it('continues after a page that got shorter because of a released lock', async () => {
+it('continues to the next page when released locks shorten a page', async () => {
   const { keys, list, machine } = await leaderWithLocks();
   const listed = list(request, context);
   // The first slice is read at the end of the first turn. Then half of the page is released.
@@ -52,7 +52,7 @@ it('continues after a page that got shorter because of a released lock', async (
   expect(page.nextPageToken).not.toBe('');
 });
 
-it('fills a page with the locks that have a queue, however many others there are', async () => {
+it('fills a page with locks that have waiters, however many have none', async () => {
   const { list, machine } = await leaderWithLocks();
   const opening = { kind: 'open-session', sessionId: 10, ttlMs: 1_000, clientName: '' } as const;
   machine.apply({ index: machine.appliedIndex + 1, term: 1 }, [opening]);
@@ -69,7 +69,7 @@ it('fills a page with the locks that have a queue, however many others there are
   });
 });
 
-it('reads the pages of many callers one after the other', async () => {
+it('reads pages for concurrent callers one at a time', async () => {
   const { list, machine } = await leaderWithLocks();
   const scans = vi.spyOn(machine, 'scan');
   const cancelled = { ...context, signal: AbortSignal.abort(new Error('cancelled')) };

@@ -153,7 +153,7 @@ describe('a node that shuts down', () => {
 });
 
 describe('an election with unary calls', () => {
-  it('can be won again by its leader with another value, and is resigned in one call', async () => {
+  it('lets the leader campaign again with a new value, and resign in one call', async () => {
     const node = connect((await cluster.leader()).address);
     const open = () => withRetries(() => node.openSession({ ttlMs }, soon));
     const [{ sessionId }, { sessionId: other }] = [await open(), await open()];

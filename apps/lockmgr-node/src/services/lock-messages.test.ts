@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { toGrant, toLockMessage } from './lock-messages.ts';
 import { TokenAges } from './token-ages.ts';
 
-it('a grant has the mode in which the lock is held, which can be stronger than requested', () => {
+it('a grant reports the mode actually held, which can be stronger than requested', () => {
   const machine = new LockMachine();
   const opened = { kind: 'open-session', sessionId: 1, ttlMs: 1_000, clientName: '' } as const;
   machine.apply({ index: 1, term: 1 }, [opened]);

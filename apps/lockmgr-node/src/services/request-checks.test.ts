@@ -36,7 +36,7 @@ describe('a frame', () => {
     expect(checks.frame(broken)).toContain(message);
   });
 
-  it('loses only its invalid operations, each with an error result', () => {
+  it('has only its invalid operations removed, each with an error result', () => {
     const long = acquire({ sequence: 2, key: 'k'.repeat(1_025) });
     const global = acquire({ sequence: 3, key: 'k', scope: LockScope.Global });
     const fine = acquire({ sequence: 1, key: 'k' });

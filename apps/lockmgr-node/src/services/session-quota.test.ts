@@ -42,7 +42,7 @@ it('gives each address a tenth of the sessions, including those that are being o
   another();
 });
 
-it('counts the sessions of earlier leaders when they are used', () => {
+it('counts sessions opened by earlier leaders once they are used', () => {
   const { machine, notify, quota } = createLeaderQuota();
   quota.open('10.0.0.1')(1);
   notify({ kind: 'leadership-lost', term: 1 });

@@ -1,8 +1,8 @@
 /**
  * Limits the sessions of each client address.
  *
- * The leader counts, because it opens all sessions, and the other nodes forward the addresses of
- * their clients. A new leader starts from zero. It counts older sessions when they are used again.
+ * The leader does the counting, because it opens all sessions, and other nodes forward the
+ * client addresses. A new leader starts from zero, and counts older sessions on their next use.
  */
 import type { LockReplica, ReplicaNotice } from '@windlass/lock-replica';
 import { AddressQuota } from './address-quota.ts';

@@ -43,6 +43,6 @@ it("disconnects a client that doesn't read, before its messages fill the memory"
     runner.deliver({ ...nothing, frames: [{ stream: 1, frame }], nextTurnMs: null });
   }
   expect(errors).toMatchObject([{ code: status.RESOURCE_EXHAUSTED }]);
-  // The status is sent after everything that is already in the stream.
+  // gRPC sends the status only after all messages that are already in the stream.
   expect(call.writableLength).toBe(1);
 });

@@ -18,7 +18,7 @@ function agesAfter(samples: readonly (readonly [number, number])[]) {
   };
 }
 
-it('puts a grant between the samples around its token, even after an idle period', () => {
+it('dates a grant between the samples around its token, even after an idle period', () => {
   const getAge = agesAfter([
     [0, 10],
     [1, 20],
@@ -36,7 +36,7 @@ it('puts a grant between the samples around its token, even after an idle period
   ]);
 });
 
-it('only knows the minimum for a grant before its start, or more than 30 days ago', () => {
+it('gives only a minimum age for grants before startup, or older than 30 days', () => {
   expect(agesAfter([])(10)).toEqual([0, null]);
   const days = Array.from({ length: 41 }, (_, day) => [day * dayMinutes, 10 + day] as const);
   expect(agesAfter(days.slice(0, 3))(10)).toEqual([2 * dayMinutes, null]);

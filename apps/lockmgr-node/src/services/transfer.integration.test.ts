@@ -6,7 +6,7 @@ import { ErrorInfoSchema } from '@windlass/proto/google/rpc';
 import { eventually, startLockmgr } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 
-it('fails in a cluster of one, and the error says why', async () => {
+it('a leadership transfer fails in a single-node cluster, with the reason', async () => {
   await using cluster = await startLockmgr({ nodes: 1 });
   const { close, operators } = nodeClients((await cluster.leader()).address);
   const rejected = await eventually(async () => {

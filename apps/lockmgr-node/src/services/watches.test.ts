@@ -200,7 +200,7 @@ describe('without a leader', () => {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] }));
   afterEach(() => void vi.useRealTimers());
 
-  it('sends its watchers to another node after waiting longer than an election takes', () => {
+  it('redirects watchers to another node once an election should have finished', () => {
     receiveHeartbeat();
     const watching = createStream(create(WatchRequestSchema));
     watches().watch(watching);

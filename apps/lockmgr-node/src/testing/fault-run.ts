@@ -44,7 +44,7 @@ const calmMs = { min: 200, max: 1_000 };
 /** Time for the last responses after the faults are over. */
 const drainMs = 500;
 
-/** A shorter history proves nothing. On an idle machine, it is 20 times as long at the end. */
+/** A shorter history proves nothing. A run on an idle machine produces 20 times as much. */
 const knownMin = 100;
 const knownDeadlineMs = 75_000;
 
@@ -75,7 +75,7 @@ export async function runUnderFaults(options: FaultRunOptions): Promise<FaultRun
   };
   const injected = inject();
   try {
-    // Users only stop when the signal aborts. One that stops earlier has failed.
+    // Simulated users run until the signal aborts, so one that stops earlier has failed.
     await Promise.race([injected, working]);
   } finally {
     done.abort();

@@ -1,4 +1,4 @@
-/** Calls any method with any bytes. Without types, because these would prevent invalid messages. */
+/** Calls any method with any bytes. Untyped, because types would rule out invalid messages. */
 import type { DescMethod } from '@bufbuild/protobuf';
 import { type Client, Metadata, type ServiceError, status } from '@grpc/grpc-js';
 import { asBuffer, getMethodPath } from '@windlass/grpc';

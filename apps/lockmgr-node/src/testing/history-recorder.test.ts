@@ -10,11 +10,11 @@ function recordDeadline(lock: { readonly remainingMs: number }): number {
   return recorder.history().deadlines[0]?.at ?? Number.NaN;
 }
 
-it('has no deadline in the future if the lock has no time left', () => {
+it('records no future deadline if the lock has no time left', () => {
   expect(recordDeadline({ remainingMs: 0 })).toBe(0);
 });
 
-it('has no later deadline if this process was paused in between', () => {
+it('does not extend the deadline if this process was paused in between', () => {
   const endMs = performance.now() + 5_000;
   const at = recordDeadline({
     get remainingMs() {

@@ -141,7 +141,7 @@ async function check(
   return { ...required<DatabaseUpdate>(result, 'a result'), writes };
 }
 
-it('deletes the late resource of a deleted database, but not after it was created again', async () => {
+it('deletes a late resource of a deleted database, unless the database was recreated', async () => {
   const deleted = databaseWith({ status: 'deleted' });
   const { writes } = await check(deleted, null, { postgreses: [ready] });
   expect(writes).toEqual(['delete postgreses']);
@@ -152,7 +152,7 @@ it('deletes the late resource of a deleted database, but not after it was create
   expect(kept.writes).toEqual(['add /spec/deletionPolicy', 'delete postgreses']);
 });
 
-it("creates no database whose backups the operator can't make", async () => {
+it("doesn't create a database with backups if the operator can't make them", async () => {
   const operator = 'cloudnative-pg';
   const database = databaseWith({ operator, spec: { ...spec, backupSchedule: '0 3 * * *' } });
   const created = await check(database, buildOperation(database, 'create'), {});
@@ -279,7 +279,7 @@ it.each([
   },
 );
 
-it('keeps showing why its creation failed, and leaves nothing behind when it is deleted', async () => {
+it('keeps showing why a creation failed, and leaves nothing behind after a deletion', async () => {
   const health = {
     health: 'missing',
     healthReason: 'NotCreated',
@@ -294,7 +294,7 @@ it('keeps showing why its creation failed, and leaves nothing behind when it is 
   expect(await check(database, deletion, {})).toMatchObject({ status: 'deleted' });
 });
 
-it("isn't recreated with volumes that Kubernetes is about to delete", async () => {
+it("doesn't recreate a database with volumes that Kubernetes is about to delete", async () => {
   const database = databaseWith({ operator: 'cloudnative-pg' });
   const operation = buildOperation(database, 'recreate');
   const owner = { apiVersion: 'postgresql.cnpg.io/v1', kind: 'Cluster', name: 'orders', uid: '0' };
@@ -307,7 +307,7 @@ it("isn't recreated with volumes that Kubernetes is about to delete", async () =
   expect(writes).toEqual(['create clusters']);
 });
 
-it('withdraws a cancelled request, even if the request could not be made any more', async () => {
+it('withdraws a cancelled request, even if that request is no longer valid', async () => {
   const database = databaseWith({});
   const change = { version: '17.4' };
   const update = buildOperation(database, 'update', { change, step: 'pending', isCancelled: true });

@@ -1,4 +1,4 @@
-/** Gives the configuration files that the drivers generate to the real servers. */
+/** Tests the configuration files that the drivers generate against real database servers. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { required } from '@windlass/base';

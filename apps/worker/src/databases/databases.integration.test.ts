@@ -199,7 +199,7 @@ describe('a backup', { timeout: 120_000 }, () => {
     });
   });
 
-  it("that doesn't exist fails the database that needs it", async () => {
+  it("that doesn't exist causes the restore to fail", async () => {
     const restoredFrom = { namespace: fixture.namespace, repository: 'none', name: 'none' };
     const database = await databases.create('hollow', { restoredFrom });
     expect(await databases.finished(await databases.lastOperation(database))).toMatchObject({
@@ -232,7 +232,7 @@ describe('an operation that', { timeout: 120_000 }, () => {
     expect(operation).toMatchObject({ status, reason: expect.stringContaining(reason) });
   });
 
-  it('is running when its database is halted directly resumes the database, and continues', async () => {
+  it('is interrupted by a manual halt resumes the database and continues', async () => {
     const database = await databases.healthy('interrupted');
     await annotate(database, 'stuck');
     const operation = await databases.start('interrupted', 'restart');
@@ -250,7 +250,7 @@ describe('an operation that', { timeout: 120_000 }, () => {
     expect(await databases.finished(operation)).toMatchObject({ status: 'done' });
   });
 
-  it('hangs times out, and then still blocks all operations except a deletion', async () => {
+  it('hangs times out, but keeps blocking all operations except a deletion', async () => {
     const database = await databases.healthy('stuck');
     await annotate(database, 'stuck');
     // The operator must begin before the first deadline, even on a busy machine.
@@ -266,7 +266,7 @@ describe('an operation that', { timeout: 120_000 }, () => {
       isSettled: false,
     });
     const deletion = await databases.start('stuck', 'delete');
-    // Its deadline only starts to run now.
+    // Its deadline only starts counting now.
     expect(await databases.finished(waiting)).toMatchObject({
       status: 'deadline',
       startedAt: expect.any(Date),

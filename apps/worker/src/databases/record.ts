@@ -29,7 +29,7 @@ import { isPastDeadline, type OperationContext } from './observe.ts';
 const recheckMsMin = 1_000;
 const recheckMsMax = 30_000;
 
-/** After a failed check. Short, so that work resumes soon after an outage. */
+/** Delay after a failed check. Short, so that work resumes soon after an outage. */
 const failureBackoff: BackoffPolicy = { initialMs: 500, maxMs: 10_000 };
 
 /** The health reason after a failed creation. Its message stays until the user retries. */

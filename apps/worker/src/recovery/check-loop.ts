@@ -69,7 +69,7 @@ async function listMarked(deps: CheckDeps, signal: AbortSignal) {
     const identifier = annotations[annotationNames.identifier] ?? name;
     return { kind: 'deployment', namespace, name, identifier, installation, request } as const;
   });
-  // Nothing shows which installation a database belongs to.
+  // A database's resource doesn't record which installation it belongs to.
   return others.length > 0 ? marked : [...marked, ...(await listDatabases(deps, signal))];
 }
 

@@ -17,7 +17,7 @@ describe('changes with kubectl are kept', () => {
   const fetchImage = async (name: string) =>
     (await fixture.find(name))?.spec?.template?.spec?.containers[0]?.image;
 
-  it('an undo, even after the next restart', async () => {
+  it('a restart keeps the result of kubectl rollout undo', async () => {
     const { namespace } = fixture;
     const identifier = 'undone';
     await fixture.finished(await fixture.create(identifier, { image: 'nginx:good' }));
@@ -45,7 +45,7 @@ describe('changes with kubectl are kept', () => {
     expect(await fetchImage(identifier)).toBe('nginx:good');
   });
 
-  it('a rollback restores them with the settings from the API', async () => {
+  it('a rollback restores both kubectl changes and API settings', async () => {
     const { namespace, kube } = fixture;
     const identifier = 'restored';
     await fixture.finished(await fixture.create(identifier, { image: 'nginx:1.27' }));
@@ -104,7 +104,7 @@ describe('changes with kubectl are kept', () => {
     expect((await fixture.find(identifier))?.spec?.template).toEqual(good);
   });
 
-  it('a rollback restores them even if the watcher had no time to report them', async () => {
+  it('a rollback restores kubectl changes that the watcher has not reported yet', async () => {
     const { namespace, kube } = fixture;
     const identifier = 'hasty';
     await fixture.finished(await fixture.create(identifier, { image: 'nginx:good' }));

@@ -38,7 +38,7 @@ describe('a revision', () => {
     });
   });
 
-  it("changes it, and removes fields that the new spec doesn't have", async () => {
+  it("updates the Deployment, and removes fields that the new spec doesn't have", async () => {
     await fixture.finished(
       await fixture.create('env', {
         env: [
@@ -59,7 +59,7 @@ describe('a revision', () => {
     expect(container?.['env']).toEqual([{ name: 'B', value: '3' }]);
   });
 
-  it('deletes it, and frees its identifier', async () => {
+  it('deletes the Deployment, and frees its identifier', async () => {
     await fixture.finished(await fixture.create('gone'));
     const deleted = await fixture.change('gone', 'DELETE');
     expect(await fixture.finished(deleted)).toMatchObject({ status: 'SUCCESS', type: 'DELETE' });
@@ -181,7 +181,7 @@ describe('a revision', () => {
     expect(live?.spec?.template?.spec?.containers[0]?.image).toBe('nginx:1.27');
   });
 
-  it('is only deleted when it is gone from the cluster, and reports what blocks it', async () => {
+  it('finishes a deletion only once the object is gone, and reports what blocks it', async () => {
     const { kube, namespace } = fixture;
     await fixture.finished(await fixture.create('held'));
     const hold = (finalizers: readonly string[] | null) =>
@@ -322,7 +322,7 @@ it('rejects the Secret that encrypts the backups, whatever the API allows', asyn
   expect(await fixture.find('curious-2')).toBeNull();
 });
 
-it('rejects a change that mounts the volume of a failed one, because others may have one with this name', async () => {
+it('rejects a change that mounts a volume added by a failed change', async () => {
   const request = await fixture.create('dangling');
   await fixture.finished(request);
   const update = buildClaim(fixture, request.id, 'dangling', request.revision + 1, 'nginx:1.27');
@@ -388,7 +388,7 @@ describe('an older revision never overwrites a newer one (invariant 3)', () => {
 });
 
 describe('after PostgreSQL has lost its latest changes, in a failover or a restore', () => {
-  it.each([1, 5])('a change of the outdated spec fails: %i revisions lost', async (lost) => {
+  it.each([1, 5])('a change based on the outdated spec fails (%i revisions lost)', async (lost) => {
     const name = `restored-${lost}`;
     const { id, revision } = await fixture.finished(await fixture.create(name));
     const metadata = { annotations: { 'windlass.dev/revision': String(revision + lost) } };

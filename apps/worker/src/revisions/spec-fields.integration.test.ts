@@ -136,7 +136,7 @@ it('writes nothing if an unmanaged Ingress has the same name', async () => {
   expect(await findIngress(name)).toEqual(theirs);
 });
 
-it('gives no Ingress a host that the team has lost since the change was accepted', async () => {
+it('rejects an Ingress host that the team has lost since the change was accepted', async () => {
   await fixture.finished(
     await fixture.create('moved', { service, ingress: { host: 'a.example.com' } }),
   );

@@ -194,7 +194,7 @@ async function recordAssessed(
   deps.recorded.note(observed.namespace, objectName(target), observed.resourceVersion);
 }
 
-/** The resource version of a list without the object dates the absence, for the row. */
+/** Records the absence with the resource version of a list that doesn't contain the object. */
 async function syncAbsent(deps: SyncDeps, target: DeploymentName): Promise<void> {
   const { namespace, identifier } = target;
   const list = await deps.kube.list(deployments, {

@@ -31,7 +31,7 @@ const recentProgressMs = 5_000;
 
 /** Kubernetes keeps 10 by default. */
 const replicaSetsMax = 200;
-/** More than the maximum for a deployment. */
+/** More than the maximum number of pods of a deployment. */
 const podsMax = 5_000;
 const templateHash = 'pod-template-hash';
 

@@ -11,7 +11,7 @@ describe('recorded versions', () => {
     expect(recorded.covers('other', 'web', '1')).toBe(false);
   });
 
-  it('keep the newest version, in any order of notes', () => {
+  it('keep the newest version, whatever the order in which versions are noted', () => {
     const recorded = createRecordedVersions();
     recorded.note('default', 'web', '1000');
     recorded.note('default', 'web', '999');

@@ -28,7 +28,7 @@ afterAll(async () => {
 });
 
 describe('the state of the cluster', { timeout }, () => {
-  it('reaches the row: a rollout becomes Healthy', async () => {
+  it('is copied to the row: a rollout becomes Healthy', async () => {
     await fixture.finished(await fixture.create('healthy', { replicas: 2 }));
     const row = await rowWhen('healthy', ({ health }) => health === 'Healthy');
     expect(row).toMatchObject({ readyReplicas: 2, updatedReplicas: 2, availableReplicas: 2 });

@@ -1,4 +1,4 @@
-/** With a real PostgreSQL. The single pod's test also uses a real API server. */
+/** Uses a real PostgreSQL. The single pod's test also uses a real API server. */
 import { KubeError, type KubeObject } from '@windlass/kube';
 import { createTeamStore, type TeamStore } from '@windlass/postgres';
 import { openTestDatabase, quietLog, type TestDatabase } from '@windlass/postgres/testing';

@@ -25,7 +25,7 @@ export function findRejectedEntries({ annotations }: ObjectMeta): readonly strin
   );
 }
 
-/** PostgreSQL can't store some of these. One such item would stop the updates of all teams. */
+/** PostgreSQL can't store some of these characters. One bad item would block all team updates. */
 const unprintable = /[\p{Cc}\p{Cs}]/u;
 
 function parseItems(annotation = ''): readonly string[] {

@@ -27,7 +27,7 @@ import { databaseColumns } from './records.ts';
 export type OperationQueue = {
   readonly database: DatabaseRecord;
   readonly unsettled: readonly DatabaseOperation[];
-  /** The same, without those whose cancellation will take effect. */
+  /** Like `unsettled`, but without the operations whose cancellation will take effect. */
   readonly open: readonly DatabaseOperation[];
   /** The database after its unsettled operations. The next operation is checked against this. */
   readonly projected: DatabaseRecord;

@@ -86,11 +86,11 @@ export type DatabaseOperation = Omit<Operation, 'canRetry'> & {
 
 export type DatabaseWithOperations = {
   readonly database: DatabaseRecord;
-  /** Those that are open or recent, newest first. */
+  /** Its open and recent operations, newest first. */
   readonly operations: readonly DatabaseOperation[];
 };
 
-/** Which reconciler leads. */
+/** The current leader among the reconcilers. */
 export type Leader = {
   readonly term: string;
   /** Null if there is no leader. */
@@ -205,7 +205,7 @@ export type DatabaseFilter = {
   readonly engine?: Engine;
   /** `unknown` also finds databases that were not read for too long. */
   readonly health?: readonly DatabaseHealth[];
-  /** A part of the name. */
+  /** Matches a substring of the name. */
   readonly search?: string;
   readonly namespaces?: readonly string[];
   readonly user?: string;
@@ -291,19 +291,19 @@ export type DatabaseStore = {
     filter: OperationFilter,
     page: PageInput,
   ) => Promise<Page<DatabaseOperation>>;
-  /** Those that aren't deleted. */
+  /** Counts the databases that aren't deleted. */
   readonly countDatabases: (scope: Scope) => Promise<number>;
-  /** All that may have a problem: by their health, their recent operations, or a backup schedule. */
+  /** Databases that may have a problem, judging by health, recent operations or backups. */
   readonly listCandidates: (
     scope: Scope,
     recentMs: number,
   ) => Promise<readonly DatabaseWithOperations[]>;
-  /** For databases that the caller has found in the scope. */
+  /** Only call this for databases that the caller has found in its scope. */
   readonly withOperations: (
     databases: readonly DatabaseRecord[],
     recentMs: number,
   ) => Promise<readonly DatabaseWithOperations[]>;
-  /** Of all databases in the scope, newest first. */
+  /** The recent operations of all databases in the scope, newest first. */
   readonly listRecentOperations: (
     scope: Scope,
     recentMs: number,

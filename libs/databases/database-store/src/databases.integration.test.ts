@@ -108,7 +108,7 @@ async function required(name: string): Promise<DatabaseRecord> {
 }
 
 describe('a lease', () => {
-  it('is held by one worker, and a former holder writes nothing', async () => {
+  it('is held by one worker, and a former holder cannot write', async () => {
     const database = await create('leased');
     const late = await lease(database, 1);
     await sleep(10);
@@ -169,8 +169,8 @@ describe('a retry', () => {
   });
 });
 
-describe('the times of the health and of the backup schedule', () => {
-  it('change only with those values, or when backups become possible', async () => {
+describe('the timestamps of the health and the backup schedule', () => {
+  it('change only when those values change, or when backups become possible', async () => {
     expect((await create('unscheduled')).backupScheduleSince).toBeNull();
     const daily: DatabaseSpec = { ...spec, backupSchedule: '@daily' };
     const database = await create('timed');
@@ -290,7 +290,7 @@ describe('the deadline of an operation', () => {
     await sleep(10);
     const overdueBefore = await databases.countOverdue();
     await age(late.id);
-    // Also before a worker has noticed it.
+    // It counts as overdue even before a worker has noticed.
     expect(await databases.countOverdue()).toBe(overdueBefore + 1);
     const overdue = { kind: 'overdue', reason: 'late', recheckMs: 0 } as const;
     await databases.recordAndRelease(await lease(database), result(overdue));
@@ -401,7 +401,7 @@ describe('a term (invariant 2)', () => {
     expect(await fixing).toBeNull();
   });
 
-  it('is over when the leader resigns or an operator revokes it, so that another one can lead', async () => {
+  it('ends when the leader resigns or an operator revokes it, allowing a new leader', async () => {
     const term = await reconciler.begin('pod-e', leaseMs);
     expect((await reconciler.leader()).instanceId).toBe('pod-e');
     await reconciler.resign(term);

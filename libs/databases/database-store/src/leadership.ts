@@ -38,7 +38,7 @@ export type ReconcilerStore = {
     afterId: string | null,
     limit: number,
   ) => Promise<readonly ReconciledDatabase[]>;
-  /** Null if the term is over, or another operation was faster. */
+  /** Null if the term is over, or another operation was added first. */
   readonly startFix: (
     term: string,
     database: DatabaseRecord,
@@ -52,7 +52,7 @@ export type ReconcilerStore = {
     change: SpecChange,
     reason: string,
   ) => Promise<boolean>;
-  /** For all databases of these operators: those that aren't in `backups` have none. */
+  /** Covers all databases of these operators: any that aren't in `backups` have no backup. */
   readonly recordBackups: (
     term: string,
     operators: readonly Operator[],

@@ -132,7 +132,7 @@ export async function listOperations(
     orderBy: { id: 'desc' },
     take: page.limit + 1,
   });
-  // They have the same database, so all or none are in the scope.
+  // The operations belong to one database, so either all or none are in the scope.
   const visible = rows.filter(({ database }) => isInScope(scope, database));
   return toPage(visible, page, toOperationRecord, ({ id }) => id);
 }

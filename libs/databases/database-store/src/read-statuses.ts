@@ -1,4 +1,4 @@
-/** What the API reads to say what is wrong with databases. Nothing here writes. */
+/** The read-only queries that the API uses to diagnose databases. */
 import type { Postgres, Scope } from '@windlass/postgres';
 import { inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, DatabaseWithOperations } from './contract.ts';
@@ -12,7 +12,7 @@ import {
   unreadSince,
 } from './records.ts';
 
-/** Per database. Open operations are always read, even beyond this. */
+/** Maximum operations per database. Open operations are always read, even beyond this limit. */
 const operationsMax = 100;
 const recent = "now() - $4 * interval '1 millisecond'";
 

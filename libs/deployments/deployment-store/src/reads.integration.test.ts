@@ -99,7 +99,7 @@ const reads: Partial<Record<keyof Stores, (store: Stores, scope: Scope) => Promi
 };
 
 describe('scopes', () => {
-  it('are tested for every read that takes one', () => {
+  it('are tested for every read that takes a scope', () => {
     const writes = ['changeRequest', 'replayDeadLetter', 'dropDeadLetter'];
     const taking = Object.keys(reads).sort();
     expect(taking).toEqual([

@@ -45,7 +45,7 @@ describe('the HTTP proxy of the environment', () => {
     expect(received).toEqual([]);
   });
 
-  it('is used if requested', async () => {
+  it('is used if the client opts in', async () => {
     await catchGrpcError(validateWith({ httpProxy: true }));
     expect(received[0]).toContain(`CONNECT ${demo.address}`);
   });

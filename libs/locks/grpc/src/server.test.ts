@@ -62,7 +62,7 @@ async function nextFrame(session: ReturnType<typeof openSession>, frame: bigint)
 }
 
 describe('calls', () => {
-  it('transport requests, responses, the trace and the token', async () => {
+  it('carry the request, the response, the trace and the token', async () => {
     const response = await runWithTraceparent(traceparent, () =>
       client.calls.validate(
         { key: 'a' },
@@ -85,7 +85,7 @@ describe('calls', () => {
     expect(/grpc_requests_in_flight\{app="demo"\} 0/.test(await demo.metrics.text())).toBe(true);
   });
 
-  it('are counted for all kinds of methods and results, and none stays in flight', async () => {
+  it('are counted for every method type and result, and none stays in flight', async () => {
     const own = await startDemoServer();
     const ownClient = lockClient(own.address);
     const other = rawClient(own.address);
@@ -176,7 +176,7 @@ describe('errors', () => {
     other.close();
   });
 
-  it('from a streaming handler end the stream', async () => {
+  it('end the stream if a streaming handler throws them', async () => {
     const other = rawClient(demo.address);
     expect(await sendBytes(other, LockService.method.watch, [bugPrefix])).toMatchObject({
       code: codes.INTERNAL,
@@ -208,7 +208,7 @@ describe('malformed messages', () => {
     },
   );
 
-  it('end a stream that was valid before, and inform its handler', async () => {
+  it('end a previously valid stream, and notify its handler', async () => {
     const other = rawClient(demo.address);
     const before = demo.seen.cancelled.filter((name) => name === 'exchange').length;
     const messages = [new Uint8Array(0), new Uint8Array(0), truncated, new Uint8Array(0)];
@@ -283,7 +283,7 @@ describe('limits', () => {
     unreachable.close();
   });
 
-  it('prevent a start on an address that is in use', async () => {
+  it('prevent startup if the address is in use', async () => {
     const { port } = demo.server;
     await expect(startDemoServer({ port })).rejects.toThrow(`cannot listen on 127.0.0.1:${port}`);
   });

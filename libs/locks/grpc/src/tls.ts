@@ -29,7 +29,7 @@ export type ClientTlsFiles = {
   readonly privateKeyFile?: string;
 };
 
-/** Soon enough: Kubernetes takes a minute to update a mounted secret, days before it expires. */
+/** Frequent enough: Kubernetes updates a mounted secret within a minute, days before expiry. */
 const reloadIntervalMs = 10_000;
 
 /** The credentials, and a function that stops the checks. Throws if the files are invalid. */

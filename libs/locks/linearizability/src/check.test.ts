@@ -37,7 +37,7 @@ describe('checkLinearizability of a register', () => {
     expect(checkKind([write(1, [0, 1]), read(1, [2, 3])])).toBe('linearizable');
   });
 
-  it('lets overlapping operations take effect in either order, but only in one', () => {
+  it('lets overlapping operations take effect in either order, but not in both', () => {
     const writes = [write(1, [0, 10]), write(2, [0, 10])];
     expect(checkKind([...writes, read(1, [11, 12]), read(1, [13, 14])])).toBe('linearizable');
     expect(checkKind([...writes, read(2, [11, 12]), read(2, [13, 14])])).toBe('linearizable');
@@ -53,7 +53,7 @@ describe('checkLinearizability of a register', () => {
     expect(checkKind([write(1, [0, 5]), read(0, [6, 7])])).toBe('violation');
   });
 
-  it('allows an operation with unknown output to take effect late or never, but not before its call', () => {
+  it('lets an unknown outcome take effect late or never, but not before its call', () => {
     const unknown = write(9, [10, null]);
     expect(checkKind([unknown, read(0, [20, 21]), read(9, [900, 901])])).toBe('linearizable');
     expect(checkKind([unknown, read(0, [900, 901])])).toBe('linearizable');

@@ -10,7 +10,7 @@ import { assert, required } from '@windlass/base';
 import { type Configuration, ConfigurationSet, type Path, withNumber } from './configurations.ts';
 import type { CheckLimits, Choice, Model, Operation, Verdict, Violation } from './types.ts';
 
-/** A few seconds of work. */
+/** The default limit, which takes a few seconds to reach. */
 export const defaultCheckLimits: CheckLimits = { stepsMax: 5_000_000 };
 
 type Event = { readonly at: number; readonly isReturn: boolean; readonly operation: number };
@@ -51,9 +51,9 @@ class Search<State, Input, Output> {
   readonly #model: Model<State, Input, Output>;
   readonly #operations: readonly Operation<Input, Output>[];
   readonly #limits: CheckLimits;
-  /** Called but not returned yet, with a known output. In the order of the calls. */
+  /** Pending operations with a known output, in call order. */
   readonly #pending = new Set<number>();
-  /** Called, with an unknown output, and not used by every explanation. */
+  /** Called operations with an unknown output that some explanation hasn't used yet. */
   readonly #open = new Set<number>();
   #frontier: Configuration<State>[];
   /** The longest explanation at the newest return, for the error message. */

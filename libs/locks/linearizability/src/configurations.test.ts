@@ -6,7 +6,7 @@ const configuration = (used: readonly number[], early: readonly number[] = []) =
 };
 
 describe('a set of configurations', () => {
-  it('keeps those that used fewer open operations, in any order of adding', () => {
+  it('keeps configurations that used fewer open operations, in any insertion order', () => {
     const set = new ConfigurationSet<number>(String);
     expect(set.add(configuration([1, 3]))).toBe(true);
     expect(set.add(configuration([1, 2, 3]))).toBe(false);
@@ -15,7 +15,7 @@ describe('a set of configurations', () => {
     expect(set.values().map(({ used }) => used)).toEqual([[2], [3]]);
   });
 
-  it('compares only those with the same completed operations', () => {
+  it('compares only configurations with the same completed operations', () => {
     const set = new ConfigurationSet<number>(String);
     expect(set.add(configuration([], [1]))).toBe(true);
     expect(set.add(configuration([], [2]))).toBe(true);

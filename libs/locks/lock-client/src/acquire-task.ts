@@ -34,7 +34,7 @@ export class AcquireTask extends SessionOperation implements LocalWaiter {
   /** Called when the caller's signal aborts. */
   readonly #aborted: () => void;
   #isOver = false;
-  /** It was withdrawn while it waited locally, so it isn't counted as a user of its key. */
+  /** True if it was withdrawn while waiting locally, so it doesn't count as a user of its key. */
   hasLeftLocalQueue = false;
 
   constructor(

@@ -59,7 +59,7 @@ describe('a node that does not respond', () => {
     ['', ['a:1', 'b:1', 'c:1', 'a:1']],
     ['b:1', ['b:1', 'c:1', 'a:1', 'b:1']],
     ['leader:1', ['leader:1', 'a:1', 'b:1', 'c:1']],
-  ])('is tried again after all others (preferred: %j)', async (preferred, order) => {
+  ])('is retried after all other nodes (preferred: %j)', async (preferred, order) => {
     const world = new ScriptedWorld();
     const { called, calls } = nodes(world, preferred, 'none', connectionRefused);
     void watched(readLock(calls, 'k'));
@@ -115,7 +115,7 @@ describe('an observed election', () => {
     ).toEqual([5, 0, 6]);
   });
 
-  it('shows a leader again that the next node did not know yet', async () => {
+  it('reports a leader again if the next node did not know it yet', async () => {
     expect(await termsSeen([[5n], [0n, 5n]])).toEqual([5, 0, 5]);
   });
 });

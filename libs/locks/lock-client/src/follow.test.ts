@@ -58,6 +58,6 @@ it.each([
   ['that reports changes', 5_000, [message]],
   ['that was idle for an hour', 3_600_000, [message]],
   ['that only reports a missing leader, for minutes', 40_000, []],
-])('continues with the next node after one %s', async (_, ms, first) => {
+])('continues with the next node after a node %s', async (_, ms, first) => {
   expect(await listAttempts(ms, first)).toEqual(['a:1', 'b:1', 'c:1', 'a:1']);
 });

@@ -40,7 +40,7 @@ export class HeldLock {
   readonly #owner: HoldOwner;
   #controller: AbortController | null = null;
   #loss: LockError | null = null;
-  /** Why its user should stop, although the lock is still held. */
+  /** Why the holder should stop working, although the lock is still held. */
   #stopReason: LockError | null = null;
   #released: Promise<Released> | null = null;
 
@@ -83,7 +83,7 @@ export class HeldLock {
   }
 
   /**
-   * Releases the lock. Resolves when the lock manager has done it. Further calls have no effect.
+   * Releases the lock. Resolves once the lock manager confirms. Further calls have no effect.
    */
   release(): Promise<Released> {
     this.#released ??=

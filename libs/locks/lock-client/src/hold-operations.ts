@@ -37,7 +37,7 @@ export class ReleaseOperation extends SessionOperation {
     this.#done();
   }
 
-  /** The session is lost, and the lock with it. */
+  /** Called when the session is lost, and the lock with it. */
   override failed(): void {
     this.#resolve({ lost: true });
     this.#done();

@@ -43,7 +43,7 @@ describe('tasks of one client', () => {
     expect(nested.error()).toMatchObject({ code: 'WaitTimeout', message });
   });
 
-  it('can hold a lock again as re-entrant, with the same token', async () => {
+  it('can re-acquire a lock with reentrant, and get the same token', async () => {
     const { client, world } = await openClient();
     const acquiring = client.acquire('a');
     await world.turn();
@@ -87,7 +87,7 @@ describe('tasks of one client', () => {
     expect([writer.state(), late.state()]).toEqual(['pending', 'pending']);
   });
 
-  it('have one position in the queue of the lock manager if they can share the lock', async () => {
+  it('share one queue position at the lock manager if they can share the lock', async () => {
     const { client, world } = await openClient();
     const abort = new AbortController();
     const first = watched(client.acquire('a', { mode: 'shared', signal: abort.signal }));
@@ -116,7 +116,7 @@ describe('tasks of one client', () => {
     expect(others.map(({ state }) => state())).toEqual(['rejected', 'resolved', 'resolved']);
   });
 
-  it('can try to read at the same time', async () => {
+  it('can try to acquire a shared lock at the same time', async () => {
     const { client, world } = await openClient();
     void watched(client.acquire('a', { mode: 'shared' }));
     void watched(client.tryAcquire('a', { mode: 'shared' }));
@@ -148,7 +148,7 @@ describe('tasks of one client', () => {
     expect([second.state(), third.state()]).toEqual(['rejected', 'resolved']);
   });
 
-  it('are admitted once for each task that leaves: an aborted task leaves only once', async () => {
+  it('are admitted one per departing task, and an aborted task departs only once', async () => {
     const { client, world } = await openClient();
     const abort = new AbortController();
     const aborted = watched(client.acquire('a', { signal: abort.signal }));
@@ -211,7 +211,7 @@ describe('readers that always overlap', () => {
     world.stream.grant(4, 10, { holdCount: 2 });
     world.stream.renew();
     world.waiterCount = waiterCount;
-    /** Another reader comes. Returns whether it requests the lock now. */
+    /** Starts another reader. Returns whether it requests the lock immediately. */
     const joins = async () => {
       const before = world.stream.frames.length;
       void watched(client.acquire('a', shared));
@@ -269,7 +269,7 @@ describe('a fencing guard', () => {
   const writer = (token: number) => ({ token, lastExclusiveToken: token });
   const reader = (token: number, lastExclusiveToken: number) => ({ token, lastExclusiveToken });
 
-  it('rejects holders before the latest writer', () => {
+  it('rejects holders that are older than the latest writer', () => {
     const guard = createFencingGuard();
     expect(guard.check(writer(10))).toEqual({ ok: true });
     expect(guard.check(writer(12))).toEqual({ ok: true });

@@ -18,7 +18,7 @@ export type LocalWaiter = {
   readonly isReentrant: boolean;
   /** Doesn't wait at the lock manager. */
   readonly isTry: boolean;
-  /** Called when it is its turn. */
+  /** Called when the task is admitted. */
   readonly admitted: () => void;
 };
 
@@ -29,7 +29,7 @@ type KeyQueue = {
   isShared: boolean;
   /** Another client waits for the lock: new readers don't join the current ones. */
   isTurnOver: boolean;
-  /** These join the current users as soon as one of those holds the lock. */
+  /** Waiting tasks that join the current users as soon as one of them holds the lock. */
   readonly joining: Set<LocalWaiter>;
   readonly waiting: Set<LocalWaiter>;
 };

@@ -124,7 +124,7 @@ describe('one node', () => {
     expect(new Set(tokens).size).toBe(20);
   });
 
-  it('elects one leader after the other, and observers see the values and changes', async () => {
+  it('elects successive leaders, and observers see each value and change', async () => {
     const [first, second] = [createClient(cluster), createClient(cluster)];
     const seen: string[] = [];
     const stop = new AbortController();
@@ -230,7 +230,7 @@ describe('three nodes', () => {
     expect((await client.get('followers')).lock.holders).toMatchObject([{ token: lock.token }]);
   });
 
-  it('is served if it can only reach one follower, also by the next leader', async () => {
+  it('works through a single reachable follower, even after a leader change', async () => {
     const [reached, next] = (await cluster.roles()).followers;
     const transport = createTransport({});
     /** At all other addresses, the connection is refused. */
@@ -274,7 +274,7 @@ describe('three nodes', () => {
     });
     const leader = await cluster.leader();
     await leader.kill();
-    // Before the old leader is back.
+    // This happens before the old leader is back.
     const next = await client.acquire('kill/next');
     expect(held.signal.aborted).toBe(false);
     expect(await client.validate('kill/held', held.token)).toMatchObject({ valid: true });
@@ -325,7 +325,7 @@ describe('three nodes', () => {
     const leader = await cluster.leader();
     await leader.pause();
     try {
-      // While the leader is frozen.
+      // The leader is still frozen at this point.
       await using lock = await client.acquire('freeze/next');
       expect(lock.token).toBeGreaterThan(held.token);
       expect(held.signal.aborted).toBe(false);

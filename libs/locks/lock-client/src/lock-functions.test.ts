@@ -35,7 +35,7 @@ describe('a function that requests its own lock', () => {
     expect(ran.error()).toMatchObject({ code, message: expect.stringContaining(hint) });
   });
 
-  it('also fails inside the function of another lock', async () => {
+  it('also fails when nested in the callback of another lock', async () => {
     const inner = (client: LockClient) => client.elect('a');
     const { ran, world } = await running((client) => client.withLock('b', () => inner(client)));
     world.stream.grant(4, 11);
@@ -53,7 +53,7 @@ describe('a function that requests its own lock', () => {
     expect(tried).toEqual([null]);
   });
 
-  it('can read again, even if a writer waits', async () => {
+  it('can take the shared lock again, even if a writer is waiting', async () => {
     const next = Promise.withResolvers<void>();
     const read = async (client: LockClient) => {
       await next.promise;
@@ -78,7 +78,7 @@ describe('a function that requests its own lock', () => {
 });
 
 describe('closing a client', () => {
-  it('keeps the lock of a function until it has stopped, and releases others immediately', async () => {
+  it('holds a callback lock until the callback stops, and releases others at once', async () => {
     const stopped = Promise.withResolvers<void>();
     const signals: AbortSignal[] = [];
     const { client, ran, world } = await running(async (_, { signal }) => {
@@ -144,7 +144,7 @@ describe('closing a client', () => {
     expect(hasStarted).toBe(false);
   });
 
-  it('does not wait for the function that closes it', async () => {
+  it('does not wait for the callback that called close()', async () => {
     const { world } = await running((client) => client.close());
     expect(world.stream.lastFrame.operations).toMatchObject([{ kind: OperationKind.Close }]);
   });

@@ -39,7 +39,7 @@ export class LockSession {
   #tasksDueMs = Number.POSITIVE_INFINITY;
   #timer: { readonly dueMs: number; readonly stop: () => void } | null = null;
   #isScheduled = false;
-  /** No new acquires. */
+  /** True once new acquires are no longer accepted. */
   #isStopping = false;
 
   constructor(options: LockSessionOptions, transport: SessionTransport, runtime: Runtime) {

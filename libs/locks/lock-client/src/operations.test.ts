@@ -64,7 +64,7 @@ describe('frames', () => {
     expect(world.stream.lastFrame.acknowledgedSequence).toBe(6);
   });
 
-  it('skip a waiting acquire if very many others complete', async () => {
+  it('acknowledge past a waiting acquire once many later operations complete', async () => {
     const { client, world } = await openClient();
     const leading = watched(client.elect('leader'));
     await world.turn();
@@ -94,7 +94,7 @@ describe('frames', () => {
 });
 
 describe('a retry', () => {
-  it('sends everything without a result again, with its sequence and the remaining time', async () => {
+  it('resends unfinished operations with their sequence and remaining time', async () => {
     const { client, world } = await openClient();
     const granted = client.acquire('granted');
     const queued = watched(client.acquire('queued', { waitMs: 9_000 }));
@@ -152,7 +152,7 @@ describe('a retry', () => {
     expect(lock.token).toBe(10);
   });
 
-  it('follows after a pause if the node had no capacity, with the same sequence', async () => {
+  it('is sent after a delay, with the same sequence, if the node was at capacity', async () => {
     const { client, world } = await openClient();
     const acquiring = watched(client.acquire('a'));
     await world.turn();
@@ -171,7 +171,7 @@ describe('a retry', () => {
     expect(acquiring.state()).toBe('resolved');
   });
 
-  it('does not happen if a limit is really reached', async () => {
+  it('is not sent if a hard limit is reached', async () => {
     const { client, world } = await openClient();
     const acquiring = watched(client.acquire('a'));
     await world.turn();
@@ -189,7 +189,7 @@ describe('a retry', () => {
 });
 
 describe('a wait', () => {
-  it('reports the queue position for each node that takes over', async () => {
+  it('reports its queue position again after each failover', async () => {
     const { client, world } = await openClient();
     const positions: number[] = [];
     const onQueued = (at: number) => void positions.push(at);
@@ -328,7 +328,7 @@ describe('the end of a wait', () => {
 });
 
 describe('a hold', () => {
-  it('is lost when it is revoked, but others are not', async () => {
+  it('is lost when it is revoked, without affecting other holds', async () => {
     const { client, world } = await openClient();
     const acquiring = Promise.all([client.acquire('a'), client.acquire('b')]);
     await world.turn();
@@ -379,7 +379,7 @@ describe('a hold', () => {
     expect(locks.filter(({ signal }) => signal.aborted).map(({ key }) => key)).toEqual(['k7']);
   });
 
-  it('is checked if its grant may be an old result', async () => {
+  it('is verified if its grant may be a replayed result', async () => {
     const { client, world } = await openClient();
     const acquiring = client.acquire('a');
     await world.turn();
@@ -423,7 +423,7 @@ describe('a hold', () => {
     expect(ran.error()).toMatchObject({ message: 'inside' });
   });
 
-  it('can change the value of an election, and resign', async () => {
+  it('lets an election leader change its value and resign', async () => {
     const { client, world } = await openClient();
     const acquiring = client.elect('leader', { value: 'node-1' });
     await world.turn();

@@ -10,7 +10,7 @@ describe('a client', () => {
     },
   );
 
-  it('rejects times that are not whole numbers', () => {
+  it('rejects durations that are not integers', () => {
     for (const ttlMs of [Number.NaN, 2_500.5, Number.POSITIVE_INFINITY]) {
       expect(() => new ScriptedWorld().client({ ttlMs })).toThrow('ttlMs: must be a whole number');
     }

@@ -26,7 +26,7 @@ export class ReaderTurns {
     this.#deps = deps;
   }
 
-  /** A reader has joined others. */
+  /** Called when a reader joins other readers. */
   joined(key: string): void {
     if (!this.#timers.has(key)) this.#scheduleCheck(key, 0);
   }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createSuspendAwareClock } from './runtime.ts';
 
-it('counts the time while the machine was suspended, and never goes back', () => {
+it('counts time while the machine is suspended, and never goes backwards', () => {
   let [monotonicMs, wallMs] = [100, 1_000_000];
   const nowMs = createSuspendAwareClock({ monotonicMs: () => monotonicMs, nowMs: () => wallMs });
   const pass = (ms: number, wall: number) => {

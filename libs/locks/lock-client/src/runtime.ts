@@ -6,13 +6,13 @@ import type { StreamEnd } from './session/stream-end.ts';
 
 export type StreamListener = {
   readonly frame: (frame: SessionResponseFrame) => void;
-  /** Called once, as the last call. */
+  /** Called once, after all other callbacks. */
   readonly ended: (end: StreamEnd) => void;
 };
 
 export type SessionStream = {
   readonly send: (frame: SessionRequestFrame) => void;
-  /** The listener isn't called any more. */
+  /** After this, the listener is no longer called. */
   readonly cancel: () => void;
   /**
    * Like cancel(), for an unresponsive node: the next stream to its address gets a new connection.

@@ -49,7 +49,7 @@ describe('opening', () => {
     expect(acquiring.state()).toBe('resolved');
   });
 
-  it('makes waiting calls fail if the node rejects the session, and is tried again with the next call', async () => {
+  it('fails waiting calls if the node rejects it, and is retried on the next call', async () => {
     const world = new ScriptedWorld();
     const client = world.client();
     const acquiring = watched(client.acquire('a'));
@@ -172,7 +172,7 @@ describe('renewal', () => {
 });
 
 describe('the next node', () => {
-  it('is the one in a redirect, and continues the session immediately', async () => {
+  it('is the redirect target, where the session resumes immediately', async () => {
     const { lock, world } = await holding();
     world.stream.renew();
     world.stream.reply({ redirect: 'leader:9' });
@@ -209,7 +209,7 @@ describe('the next node', () => {
     expect(pauses.at(-1)).toBeGreaterThanOrEqual(250);
   });
 
-  it('is tried when this one times out, even if it still names that one as the leader', async () => {
+  it('is tried after a timeout, and a redirect to the frozen node is ignored', async () => {
     const { client, world } = await holding();
     const frozen = world.stream.address;
     void watched(client.acquire('more'));
@@ -230,7 +230,7 @@ describe('the next node', () => {
     expect(givenUp).toEqual([false, true, false]);
   });
 
-  it('is tried later each time while none opens a session, because they may be busy', async () => {
+  it('is tried with growing delays while no node opens a session, as under load', async () => {
     const world = new ScriptedWorld();
     const client = world.client({ addresses: ['a:1'] });
     void watched(client.acquire('a', { waitMs: 60_000 }));
@@ -245,7 +245,7 @@ describe('the next node', () => {
     }
   });
 
-  it('is tried when this one times out, even if the process is always late', async () => {
+  it('is tried after a timeout, even if timers in this process always fire late', async () => {
     const { client, world } = await holding();
     void watched(client.acquire('more'));
     await world.turn();
@@ -317,7 +317,7 @@ describe('a session that has expired', () => {
     expect(again.state()).toBe('resolved');
   });
 
-  it('does not continue an acquire whose signal aborts with one of its locks', async () => {
+  it('does not resume an acquire that is aborted by the signal of a lost lock', async () => {
     const { client, lock, world } = await holding();
     const waiting = watched(client.acquire('more', { signal: lock.signal }));
     await world.turn();
@@ -380,7 +380,7 @@ describe('a session that has expired', () => {
     }
   });
 
-  it('makes waiting acquires fail if the client is configured so', async () => {
+  it('fails waiting acquires if the client is configured to do so', async () => {
     const { client, world } = await holding({ retryAcquires: false });
     const waiting = watched(client.acquire('busy'));
     await world.turn();
@@ -433,7 +433,7 @@ describe('closing', () => {
     expect(world.timers.size).toBe(0);
   });
 
-  it('makes all acquires of a key fail if no session was ever opened', async () => {
+  it('fails all acquires of a key if no session was ever opened', async () => {
     const world = new ScriptedWorld();
     const client = world.client();
     const acquiring = [client.acquire('a'), client.acquire('a'), client.acquire('a')].map(watched);

@@ -65,7 +65,7 @@ const own = ({ certificate, key }: { readonly certificate: string; readonly key:
   key,
 });
 
-describe('under mutual TLS the client', () => {
+describe('a client with mutual TLS', () => {
   it('is accepted with a certificate of the authority, and can use all functions', async () => {
     const client = clientWith(app);
     const lock = await client.acquire('invoice-42');
@@ -75,7 +75,7 @@ describe('under mutual TLS the client', () => {
     expect(await lock.release()).toEqual({ lost: true });
   });
 
-  it('is accepted with the options of the documentation', async () => {
+  it('is accepted with the documented options', async () => {
     for (const [name, text] of Object.entries({
       'billing.crt': app.certificate,
       'billing.key': app.key,

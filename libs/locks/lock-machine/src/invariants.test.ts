@@ -57,7 +57,7 @@ describe('invariant 1: no two conflicting holders', () => {
 });
 
 describe('invariant 2: tokens strictly increase', () => {
-  it('across locks, floors, releases and two restores', () => {
+  it('holds across locks, floors, releases and two restores', () => {
     const random = seededRandom('tokens');
     const driver = new MachineDriver();
     driver.open(1, 2, 3);
@@ -119,7 +119,7 @@ describe('invariant 3: a grant applies only if its session is live in that same 
     expect(machine.checkInvariants()).toEqual([]);
   });
 
-  it('the check finds the deliberate bug that grants to it', () => {
+  it('detects the deliberate bug that grants to an expired session', () => {
     const machine = new LockMachine({ grantToExpired: true });
     grantAfterExpiry(machine);
     expect(machine.checkInvariants().join()).toContain('session 2, which has ended (invariant 3)');
@@ -161,7 +161,7 @@ describe('invariant 5: only the log decides whether an expiry is stale', () => {
 });
 
 describe('invariant 8: the order of the queue is the order of the log', () => {
-  it('also when waits and sessions end, and after a restore', () => {
+  it('holds when waits and sessions end, and after a restore', () => {
     const random = seededRandom('queue');
     const driver = new MachineDriver();
     const waiting = Array.from({ length: 40 }, (_, index) => index + 2);
@@ -169,7 +169,7 @@ describe('invariant 8: the order of the queue is the order of the log', () => {
     const first = driver.take(1, key);
     for (const session of waiting) driver.take(session, key, 1, 1_000);
     const gone = new Set(waiting.filter(() => random.chance(0.3)));
-    // These leave while the snapshot is written, so the snapshot writes them early.
+    // These waiters leave while the snapshot is being written, so it writes them early.
     const leaving = [...gone].reverse();
     const pieces = snapshotPieces(driver.machine, 30, () => leave(driver, leaving.pop()));
     const restoreMachine = new MachineDriver(restoreFrom(pieces));

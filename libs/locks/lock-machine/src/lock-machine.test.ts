@@ -111,7 +111,7 @@ describe('a damaged snapshot', () => {
     return read.ok ? null : read.error.kind;
   }
 
-  it('differs from a complete one, which is accepted and counted', () => {
+  it('is not reported for an intact snapshot, which is accepted and counted', () => {
     const inspection = new SnapshotInspection();
     for (const byte of whole) inspection.push(Uint8Array.of(byte));
     const { appliedIndex } = filled(12).machine;

@@ -30,7 +30,7 @@ describe('the machine and the naive model', () => {
     },
   );
 
-  it('were compared on all important cases', () => {
+  it('have been compared on all important cases', () => {
     expect(seen.get('restored with entries in between') ?? 0).toBeGreaterThan(120);
     expect(seen.get('granted from a queue') ?? 0).toBeGreaterThan(600);
     for (let code = 0; code <= 11; code += 1) {

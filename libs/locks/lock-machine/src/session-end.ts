@@ -1,4 +1,4 @@
-/** Ends sessions and waits, and force-releases locks. */
+/** Ends sessions, removes waiters from queues, and force-releases locks. */
 import { LockCode } from '@windlass/lock-wire';
 import { grantToWaiters } from './granting.ts';
 import { listLockHolds, listSessionHolds, listSessionWaiters } from './lists.ts';
@@ -8,7 +8,7 @@ import type { State } from './state.ts';
 import { findWaiter, plainResult } from './stored-results.ts';
 import { LockEventKind } from './types.ts';
 
-/** Ends a session, with all its holds and waits. */
+/** Ends a session: releases its locks, and removes it from all queues. */
 export function endSession(state: State, session: Session, expired: boolean, output: Output): void {
   const locks: Lock[] = [];
   for (const hold of listSessionHolds(session)) {

@@ -96,7 +96,7 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
     if (this.#state.capture === this) this.#state.capture = null;
   };
 
-  /** False: only the end is left. */
+  /** Returns false if only the end record is left. */
   #advance(): boolean {
     if (this.#phase === 'sessions' && !this.#advanceSessions()) this.#enter('locks');
     else if (this.#phase === 'locks' && !this.#advanceLocks()) this.#enter('end');
@@ -108,7 +108,7 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
     this.#part = 0;
   }
 
-  /** False: all sessions are written. */
+  /** Returns false once all sessions are written. */
   #advanceSessions(): boolean {
     const session = this.#sessions.pop();
     if (session !== undefined) {
@@ -125,7 +125,7 @@ export class SnapshotWriter implements MachineSnapshot, Capture {
     return this.#sessionsAside.moveTo(this.#output);
   }
 
-  /** False: all holds and waiters are written. */
+  /** Returns false once all holds and waiters are written. */
   #advanceLocks(): boolean {
     const hold = this.#holds.pop();
     if (hold !== undefined) {
@@ -198,7 +198,7 @@ class EarlyRecords {
     if (this.writer.length >= asideBytes) this.#pieces.push(this.writer.finish());
   }
 
-  /** Moves one piece. False: nothing is left. */
+  /** Moves one piece. Returns false if nothing is left. */
   moveTo(target: ByteWriter): boolean {
     const piece = this.#pieces.pop() ?? this.writer.finish();
     target.raw(piece);

@@ -84,7 +84,7 @@ export class State {
     this.sessions.delete(session.id);
   }
 
-  /** The session was active: it is no longer silent, and its acknowledged results are deleted. */
+  /** Records activity: the session is no longer silent, and acknowledged results are deleted. */
   touchSession(session: Session, acknowledged: number): void {
     this.#beforeSession(session);
     session.lastIndex = this.appliedIndex;

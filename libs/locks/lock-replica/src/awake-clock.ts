@@ -29,7 +29,7 @@ export class AwakeClock {
     return this.#awakeMs;
   }
 
-  /** @param nowMs of a monotonic clock */
+  /** @param nowMs the time of a monotonic clock */
   pass(nowMs: number): PassedTime {
     const passedMs = Math.max(nowMs - this.#lastMs, 0);
     this.#lastMs = nowMs;

@@ -52,7 +52,7 @@ describe('batched commands', () => {
     expect(Math.max(...sizes)).toBeLessThanOrEqual(1_000);
   });
 
-  it('continue in another entry after an operation that frees many locks', () => {
+  it('start a new entry after an operation that frees many locks', () => {
     const batcher = new Batcher(pace);
     for (const units of [1, 10_000, 1]) batcher.addOperation(operation(1), units);
     expect(propose(batcher, 0).map(({ summary }) => summary)).toEqual([2, 1]);
@@ -73,7 +73,7 @@ describe('batched commands', () => {
     expect(third?.summary).toEqual([3]);
   });
 
-  it('expire no more sessions until the last expiry was applied and the pause is over', () => {
+  it('expire no further sessions until the last expiry is applied and the pause ends', () => {
     const batcher = new Batcher(pace);
     batcher.addExpiry(expiry(1), 500);
     batcher.addExpiry(expiry(2), 500);
@@ -87,7 +87,7 @@ describe('batched commands', () => {
     expect(propose(batcher, 50).map(({ summary }) => summary)).toEqual([[2]]);
   });
 
-  it('wait until they are as many as in the last entry, but at most 3 ms', () => {
+  it('wait up to 3 ms to reach the size of the previous entry', () => {
     const batcher = new Batcher(pace);
     const add = (count: number) => {
       for (let each = 0; each < count; each += 1) batcher.addOperation(operation(1), 1);
@@ -103,7 +103,7 @@ describe('batched commands', () => {
     expect(batcher.delayMs(12)).toBeNull();
   });
 
-  it("don't wait if the last entry had only a few", () => {
+  it('do not wait if the previous entry was small', () => {
     const batcher = new Batcher(pace);
     for (let each = 0; each < 3; each += 1) batcher.addOperation(operation(1), 1);
     propose(batcher, 0);

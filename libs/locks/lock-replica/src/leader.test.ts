@@ -1,4 +1,4 @@
-/** What clients are notified of when their streams break at a bad moment. */
+/** What clients are told when their streams break at a bad moment. */
 import { defaultLimits, versionTable } from '@windlass/lock-machine';
 import { acquire, type Hold, LockCode, LockMode } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
@@ -57,7 +57,7 @@ describe('a client that checks its holds', () => {
     expect(leader.frames.at(-1)?.frame.renewedFrame).toBe(2);
   });
 
-  it('gets them from the next leader if the last one crashed', () => {
+  it('gets the revocations from the next leader if the previous one crashed', () => {
     const { cluster, held, holder, leader } = holding();
     cluster.call(leader, forceRelease);
     leader.isCut = true;
@@ -68,7 +68,7 @@ describe('a client that checks its holds', () => {
     expect(revocations(next, again)).toMatchObject([{ key: 'taken' }]);
   });
 
-  it('gets none from a replaced leader, which may not know its grants', () => {
+  it('gets no revocations from a deposed leader, which may not know its grants', () => {
     const { cluster, holder, leader } = holding();
     leader.isCut = true;
     leader.replica.frame(holder.stream, {
@@ -99,7 +99,7 @@ describe('a session whose stream ends before it is open', () => {
 });
 
 describe('a client that reaches a limit', () => {
-  it('learns which one, and the setting', () => {
+  it('is told which limit it is, and which setting controls it', () => {
     const limits = { ...defaultLimits, sessionsMax: 1, holdsPerSessionMax: 1 };
     const cluster = new TestCluster([1], 60_000, versionTable, limits);
     const leader = cluster.leader();
@@ -115,7 +115,7 @@ describe('a client that reaches a limit', () => {
 });
 
 describe('a session that is about to be opened', () => {
-  it('can send more before its welcome, even with slow disks', () => {
+  it('can send more frames before its welcome, even with slow disks', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     for (const node of cluster.nodes.values()) node.holdsWrites = node !== leader;

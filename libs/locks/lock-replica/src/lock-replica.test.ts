@@ -52,7 +52,7 @@ describe('a leader', () => {
     expect(handedOver?.token).toBeGreaterThan(token);
   });
 
-  it('responds to an operation that comes with the hello of its session', () => {
+  it('responds to an operation sent in the same frame as the session hello', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const stream = cluster.connect(leader);
@@ -93,7 +93,7 @@ describe('a leader', () => {
     expect(end?.leaderAddress).toBe(`node-${successor?.[0]}:9090`);
   });
 
-  it('lets clients wait at its successor until that is elected', () => {
+  it('lets clients wait at its successor until the successor is elected', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const [successor] = [...cluster.nodes.values()].filter((node) => node !== leader);

@@ -8,7 +8,7 @@ function addressesIn(members: readonly { readonly address: string }[]): readonly
 }
 
 describe('a member that reports a new address', () => {
-  it('is contacted there immediately, and by all other nodes once the leader has logged it', () => {
+  it('is contacted there at once, and by all nodes after the leader has logged it', () => {
     const cluster = new TestCluster(three);
     const { replica } = cluster.leader();
     const [moved = 0, other = 0] = three.filter((id) => id !== replica.raft.status().id);

@@ -6,7 +6,7 @@ import type { Configuration, ConfigurationChange, Member, NodeId } from '@windla
 
 export class MemberReports {
   readonly #versions = new Map<NodeId, number>();
-  /** Each one is valid until the log has a new address for the member. */
+  /** Reported addresses. Each is valid until the log has a new address for the member. */
   readonly #addresses = new Map<NodeId, string>();
 
   setVersion(id: NodeId, machineVersionMax: number): void {

@@ -45,7 +45,7 @@ describe('a learner', () => {
 });
 
 describe('a membership change', () => {
-  it('has to wait for the previous one', () => {
+  it('waits for the previous change to finish', () => {
     const cluster = new TestCluster([1, 2, 3]);
     const leader = cluster.leader();
     for (const node of cluster.nodes.values()) node.isCut = true;

@@ -14,7 +14,7 @@ import {
 } from '@windlass/raft';
 import type { CallResponse, MemberRequest } from './types.ts';
 
-/** A learner with so few missing entries has caught up. Under load, more are in flight. */
+/** A learner that lacks this few entries has caught up. Under load, more are in flight. */
 const caughtUpEntriesMax = 100;
 
 /** Returns the next changes, which must be made in one step, or an empty list. */

@@ -28,7 +28,7 @@ function streamIdle(cluster: TestCluster, node: TestNode, stream: number, count:
 }
 
 describe('the results of a session', () => {
-  it("are limited by the number of sessions, if its calls don't acknowledge them", () => {
+  it('are capped by the session count if its calls do not acknowledge them', () => {
     const cluster = new TestCluster([1], 60_000);
     const leader = cluster.leader();
     const { sessionId } = cluster.open(leader, 60_000);
@@ -45,7 +45,7 @@ describe('the results of a session', () => {
     });
   });
 
-  it('are also deleted if it only renews, by calls', () => {
+  it('are also deleted if the session only sends unary renewals', () => {
     const cluster = new TestCluster([1], 60_000);
     const leader = cluster.leader();
     const { sessionId, stream } = cluster.open(leader, 60_000);
@@ -55,7 +55,7 @@ describe('the results of a session', () => {
     expect(leader.replica.machine.getDiscardableSequence(sessionId, 100)).toBe(0);
   });
 
-  it('are also deleted if it only renews, by frames that acknowledge them', () => {
+  it('are also deleted if the session only sends renewal frames that acknowledge them', () => {
     const cluster = new TestCluster([1, 2, 3], 60_000);
     const leader = cluster.leader();
     const { sessionId, stream } = cluster.open(leader, 60_000);

@@ -26,7 +26,7 @@ describe('a unary call', () => {
     expect(waiting.response()).toMatchObject({ kind: 'result', result: { code: LockCode.Ok } });
   });
 
-  it('with a wrong member returns an error that names it', () => {
+  it('that names an invalid member returns an error with that name', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const member = { id: 2, name: 'node-2', address: 'node-2:9090' };
@@ -100,7 +100,7 @@ describe('a unary call', () => {
     expect(again.response()).toMatchObject({ kind: 'renewed' });
   });
 
-  it("that renews isn't confirmed after an expiry was proposed, even if an earlier silence was stale", () => {
+  it('that renews is not confirmed once expiry is proposed, even after stale silence', () => {
     const cluster = new TestCluster([1]);
     const leader = cluster.leader();
     const opened = cluster.call(leader, { kind: 'open', ttlMs: 1_000, clientName: '' }).response();
@@ -142,7 +142,7 @@ describe('a unary call', () => {
     expect(leader.replica.machine.session(sessionId)).toBeNull();
   });
 
-  it('can follow any number of others: the oldest results are deleted', () => {
+  it('can follow any number of earlier calls, because the oldest results are deleted', () => {
     const cluster = new TestCluster([1], 60_000);
     const leader = cluster.leader();
     const { sessionId } = cluster.open(leader, 60_000);
@@ -233,7 +233,7 @@ describe('a unary call', () => {
     expect(leader.replica.machine.counts().waiters).toBe(0);
   });
 
-  it('that is cancelled has a full grace period, even if that of its session ends earlier', () => {
+  it('that is cancelled gets a full grace period, even if the session grace ends first', () => {
     const cluster = new TestCluster([1], 60_000);
     const leader = cluster.leader();
     const holder = cluster.open(leader, 60_000);
@@ -250,7 +250,7 @@ describe('a unary call', () => {
     expect(leader.replica.machine.counts().waiters).toBe(0);
   });
 
-  it('that is on its way into the log stays when the other waits of its session end', () => {
+  it('that is not yet in the log survives when the other waits of its session end', () => {
     const cluster = new TestCluster([1], 60_000);
     const leader = cluster.leader();
     const holder = cluster.open(leader, 60_000);
@@ -268,7 +268,7 @@ describe('a unary call', () => {
     expect(leader.replica.machine.listWaits(sessionId)).toEqual([8]);
   });
 
-  it("doesn't keep other waits of its session alive that aren't retried at the next leader", () => {
+  it('does not keep alive other waits of its session that are not retried on failover', () => {
     const cluster = new TestCluster(three, 60_000);
     const first = cluster.leader();
     const holder = cluster.open(first, 60_000);

@@ -17,7 +17,7 @@ const graceMaxMs = 5_000;
 type GraceTimer = {
   readonly kind: 'grace';
   readonly sessionId: number;
-  /** Of a cancelled call. Null: the session has lost its stream. */
+  /** The sequence of a cancelled call. Null if the session has lost its stream. */
   readonly sequence: number | null;
   readonly endsMs: number;
 };

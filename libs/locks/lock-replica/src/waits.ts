@@ -57,7 +57,7 @@ export class Waits {
     }
   }
 
-  /** Leaves the waits of unary calls, because each of them has its own grace period. */
+  /** Skips the waits of unary calls, because each of them has its own grace period. */
   #removeStreamWaits(sessionId: number): void {
     const waits = this.#deps.machine.listWaits(sessionId);
     const orphans = waits.filter(

@@ -116,7 +116,7 @@ export function countVoters(nodes: readonly LockNode[]) {
   return { up: voters.filter(({ state }) => state !== 'lost').length, total: voters.length };
 }
 
-/** A node without regions responds for its own group, whose names have no region. */
+/** Without GLOBAL locks, a node returns its REGIONAL status, whose name has no `region/` prefix. */
 function isOff(scope: ScopeName, { name }: NodeStatus): boolean {
   return scope === 'GLOBAL' && !name.includes('/');
 }
@@ -202,7 +202,7 @@ function describeRegionQuorum(state: ClusterView['state'], status: NodeStatus): 
 
 function describeUnknownRegions(state: ClusterView['state'], total: number): string {
   if (state === 'stopped')
-    return 'This group has stopped, because another one would grant the same locks.';
+    return 'GLOBAL locks are stopped, because a second Raft group could grant the same locks.';
   if (state === 'working') return 'The leader has not reported which regions are up.';
   if (total === 0) return 'The regions have not formed a cluster yet.';
   return `There is no leader: ${getQuorumSize(total)} of ${total} regions must be able to reach each other.`;

@@ -40,7 +40,7 @@ export function updateHistory(
   return { readAtMs, since: new Map(since) };
 }
 
-/** `duration` is such as ` for 14 min`. It is empty if the API has only just seen the state. */
+/** `duration` looks like ` for 14 min`. It is empty if the API has only just seen the state. */
 function getStateAge({ readAtMs, since }: History, subject: NamedState) {
   const { atMs, isExact } = since.get(toHistoryKey(subject)) ?? { atMs: readAtMs, isExact: false };
   const ageMs = readAtMs - atMs;
@@ -105,7 +105,7 @@ export function reportLocks(regional: LockCluster, globalCluster: LockCluster | 
   const { lockCount: locks, waiterCount: waiters } = regional;
   const regions = globalCluster?.regions ?? [];
   const regionsAvailable = regions.filter(({ state }) => state === 'available').length;
-  const ownLine =
+  const regionalLine =
     regional.state === 'working'
       ? `${formatUp(up, total, 'node')}, ${describeQueue(waiters)}`
       : 'Unavailable';
@@ -118,8 +118,8 @@ export function reportLocks(regional: LockCluster, globalCluster: LockCluster | 
   return {
     summary:
       globalCluster === null || globalCluster.state === 'off'
-        ? ownLine
-        : `${ownLine}; GLOBAL: ${globalLine}`,
+        ? regionalLine
+        : `${regionalLine}; GLOBAL: ${globalLine}`,
     counts: {
       nodes: total,
       nodesAnswering: up,
@@ -162,7 +162,7 @@ function findPartialMembers(regional: LockCluster, globalCluster: LockCluster | 
         state: 'node-half-joined',
         since: null,
         title: 'Membership change is incomplete',
-        summary: `This lock node is a member for ${joined} locks, but not for ${missing} locks`,
+        summary: `This lock node is in the ${joined} Raft group, but not in the ${missing} one`,
         causes: ['An AddMember or RemoveMember call did not finish. Repeat it.'],
         next: [showNodes, runbook('lock-members')],
       },

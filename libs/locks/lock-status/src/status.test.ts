@@ -149,7 +149,7 @@ describe('a lock', () => {
     return { key: 'job', mode: 'exclusive', ...counts, holders, waiters: [], ...fields };
   };
 
-  it('is the longest contended one of both scopes, unless it is an election', () => {
+  it('is reported if it is the longest contended in either scope, elections aside', () => {
     const election = lock([{ ...holder(90), metadata: Uint8Array.of(1) }]);
     expect(
       describeLongestContended([

@@ -6,7 +6,7 @@ import { utf8Bytes } from './utf8.ts';
 
 /**
  * Returns null if the operation is valid. Otherwise, a message for LockCode.Invalid with the field
- * and its limit. Accepts everything that decodeSessionRequest returns, also unknown enum values.
+ * and its limit. Accepts everything that decodeSessionRequest returns, even unknown enum values.
  * Sequence 0 is valid here, although only unary calls may use it.
  */
 export function validateOperation(operation: Operation, bounds: OperationBounds): string | null {

@@ -25,7 +25,7 @@ describe('repeated fields, as in protobuf', () => {
     });
   });
 
-  it('an operation of one kind merges with itself', () => {
+  it('operations of the same kind are merged', () => {
     const twice = request(0x12, 10, 0x12, 3, 0x0a, 1, 97, 0x12, 2, 0x28, 7, 0x32, 0);
     expect(twice).toMatchObject({ ok: false });
     expect(request(0x12, 9, 0x12, 3, 0x0a, 1, 97, 0x12, 2, 0x28, 7)).toMatchObject({
@@ -33,7 +33,7 @@ describe('repeated fields, as in protobuf', () => {
     });
   });
 
-  it('a second kind of operation replaces the first, but keeps the sequence', () => {
+  it('an operation of another kind replaces the first, but keeps the sequence', () => {
     // Sequence 3; acquire b as a semaphore; release a with token 8.
     const bytes = [0x08, 3, 0x12, 5, 0x0a, 1, 98, 0x10, 3, 0x1a, 5, 0x0a, 1, 97, 0x10, 8];
     expect(request(0x12, bytes.length, ...bytes)).toMatchObject({
@@ -162,7 +162,7 @@ describe('invalid bytes', () => {
   });
 });
 
-describe('numbers of a newer version', () => {
+describe('enum values from a newer version', () => {
   it('accepts unknown modes and kinds, which validateOperation rejects', () => {
     expect(request(0x12, 4, 0x12, 2, 0x10, 9)).toMatchObject({
       value: { operations: [{ mode: 9 }] },
@@ -178,7 +178,7 @@ describe('numbers of a newer version', () => {
     });
   });
 
-  it('rejects them in the log, because all nodes must have the same state', () => {
+  it('rejects unknown values in the log, because all nodes must have the same state', () => {
     const unknown = 'a command is unknown to this version';
     expect(commands(0x0a, 0)).toEqual(decodeFailure(unknown, 2));
     expect(commands(0x0a, 3, 0x08, 1, 0x7a)).toMatchObject({ ok: false });

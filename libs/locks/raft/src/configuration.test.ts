@@ -7,7 +7,7 @@ const three = buildConfiguration([1, 2, 3], [4]);
 const five = { id: 5, name: 'five', address: 'five:1' };
 
 describe('changeConfiguration', () => {
-  it('is direct for one voter, joint for more', () => {
+  it('changes one voter directly, and several through a joint configuration', () => {
     expect(changed([{ kind: 'promote', id: 4 }])).toMatchObject({
       voters: [1, 2, 3, 4],
       outgoing: [],

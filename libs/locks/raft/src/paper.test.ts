@@ -93,7 +93,7 @@ describe('a leader that was late', () => {
 
   const seeds = Array.from({ length: 100 }, (_, seed) => seed);
 
-  it('may be late again by three times as much before an election starts', () => {
+  it('is given three times that delay before an election starts', () => {
     const inTime = seeds.map((seed) => waitAfter(2, seed));
     const late = seeds.map((seed) => waitAfter(2 + 3, seed));
     for (const [at, wait] of late.entries()) {
@@ -107,14 +107,14 @@ describe('a leader that was late', () => {
     expect(Math.max(...waits)).toBeLessThanOrEqual(2 * 10 + 2 * 10);
   });
 
-  it('has no additional time after it was on time for a while', () => {
+  it('loses the extra time after it has been on time for a while', () => {
     const waits = seeds.map((seed) => waitAfter(9, seed, 4_000));
     expect(Math.max(...waits)).toBeLessThanOrEqual(2 * 10);
   });
 });
 
 describe('failed elections', () => {
-  it('do not delay the next election after there was a leader', () => {
+  it('no longer delay elections once a leader has been elected', () => {
     const node = start({});
     for (let term = 1; term <= 5; term += 1) {
       node.step(newMessage(MessageKind.Vote, 2, 1, term));
@@ -173,7 +173,7 @@ describe('section 5.3', () => {
     expect(node.status().durable).toBe(2);
   });
 
-  it('existing entries stay, and so do the entries after them', () => {
+  it('matching entries are kept, and so are the entries after them', () => {
     const node = start({ term: 2, entries: [entry(1, 1), entry(2, 2), entry(3, 2)] });
     node.step(append(2, 0, 0, [entry(1, 1), entry(2, 2)]));
     expect(node.status().lastIndex).toBe(3);
@@ -266,7 +266,7 @@ describe('section 6, for a new leader', () => {
 });
 
 describe('section 7', () => {
-  it('a response with an index in the log ends the sending of a snapshot', () => {
+  it('a response with an index in the log ends the snapshot transfer', () => {
     const node = elected();
     node.step({ ...newMessage(MessageKind.AppendResponse, 2, 1, 1), index: 1 });
     settle(node);
@@ -381,7 +381,7 @@ describe('the caller', () => {
     expect(node.ready(2)).toMatchObject({ committed: [{ index: 4 }], reads: [{ index: 4 }] });
   });
 
-  it('may have lost entries up to the stored commit index', () => {
+  it('may restart with a stored commit index that is beyond its log', () => {
     expect(start({ term: 1, commit: 9, entries: [entry(1, 1)] }).status().commit).toBe(1);
   });
 });

@@ -31,7 +31,7 @@ describe('a joint configuration', () => {
   const joint = { voters: [1, 2, 4], outgoing: [1, 2, 3], learners: [5], members: [] };
   const values = (entries: Record<number, number>) => (id: number) => entries[id] ?? 0;
 
-  it('has the lower value of both halves', () => {
+  it('has the lower value of its two halves', () => {
     expect(quorumValue(joint, values({ 1: 9, 4: 9 }))).toBe(0);
     expect(quorumValue(joint, values({ 1: 9, 3: 9 }))).toBe(0);
     expect(quorumValue(joint, values({ 1: 9, 3: 5, 4: 7 }))).toBe(5);
@@ -45,7 +45,7 @@ describe('a joint configuration', () => {
     expect(voteOutcome(joint, values({ 1: 1, 4: 1, 2: -1, 3: -1 }))).toBe('lost');
   });
 
-  it('without voters has the value 0 and elects no leader', () => {
+  it('has the value 0 and elects no leader if it has no voters', () => {
     const empty = { voters: [], outgoing: [], learners: [], members: [] };
     expect(quorumValue(empty, () => 9)).toBe(0);
     expect(voteOutcome(empty, () => 0)).not.toBe('won');

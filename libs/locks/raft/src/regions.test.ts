@@ -68,7 +68,7 @@ function neighbours(before: Configuration): readonly Configuration[] {
 const layouts = Array.from({ length: nodesMax }, (_, index) => listLayouts(index + 1)).flat();
 
 describe('quorums of regions', () => {
-  it('overlap, also with the quorums of all configurations that differ by one voter', () => {
+  it('overlap with each other, and with those of configurations one voter apart', () => {
     for (const layout of layouts) {
       const before = regional(layout);
       const quorums = listQuorums(before);
@@ -99,7 +99,7 @@ describe('quorums of regions', () => {
     ['one of two regions', [3, 3], [1, 2, 3], 'pending'],
     ['one of two regions, with a witness', [3, 3, 1], [1, 2, 7], 'won'],
     ['most nodes, but of one region', [5, 1, 1], [1, 2, 3, 4, 5], 'pending'],
-  ])('elect, or not, when %s', (_what, layout, granted, outcome) => {
+  ])('decide the election correctly when %s', (_what, layout, granted, outcome) => {
     expect(voteOutcome(regional(layout), (id) => (granted.includes(id) ? 1 : 0))).toBe(outcome);
   });
 

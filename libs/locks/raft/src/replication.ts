@@ -114,7 +114,7 @@ function handleMatch(node: NodeState, peer: Progress, index: number): void {
       peer.inflight.freeUpTo(index);
       break;
     case 'snapshot':
-      // Also if the member caught up in another way: the log has the next entries again.
+      // This also applies if the member caught up another way: the log has its next entries.
       if (node.log.termAt(peer.match) !== unknownTerm) peer.becomeReplicate();
       break;
   }

@@ -73,7 +73,7 @@ describe('malformed bytes', () => {
     });
   });
 
-  it('entries with gaps, decreasing terms, or terms newer than the leader’s', () => {
+  it('are rejected if entries have gaps, decreasing terms, or terms above the leader', () => {
     const data = new Uint8Array(0);
     const entryAt = (index: number, term: number) => ({ index, term, kind: EntryKind.Empty, data });
     const base = { ...newMessage(MessageKind.Append, 1, 2, 5), index: 3, logTerm: 4 };
@@ -87,7 +87,7 @@ describe('malformed bytes', () => {
     expect(getDecodeError([entryAt(4, 6)])).toBe('an entry has an invalid term');
   });
 
-  it('inconsistent configurations', () => {
+  it('are rejected if a configuration is inconsistent', () => {
     const sound = buildConfiguration([1, 2], [3]);
     const broken = [
       { ...sound, voters: [2, 1] },

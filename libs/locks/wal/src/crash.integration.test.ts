@@ -6,7 +6,7 @@ import { crashEverywhere } from './testing/crash-everywhere.ts';
 it.each(['first', 'second', 'third'])(
   'has all confirmed data, and no incomplete batches, after a crash at any operation (%s)',
   async (seed) => {
-    const settings = { steps: 40, powerCuts: 3, writesOn: 0.3 };
+    const settings = { steps: 40, powerCuts: 3, writeAgainChance: 0.3 };
     const result = await crashEverywhere(seededRandom(seed), settings);
     expect(result.kinds).toEqual(
       new Set(['create', 'write', 'sync', 'rename', 'sync-folder', 'remove', 'note']),

@@ -8,12 +8,12 @@ import { identity } from './testing/sample-data.ts';
 import { opened, Workload } from './testing/workload.ts';
 
 it('has all confirmed data, and no incomplete batches, after a crash at any operation', async () => {
-  const settings = { steps: 14, powerCuts: 1, writesOn: 0.2 };
+  const settings = { steps: 14, powerCuts: 1, writeAgainChance: 0.2 };
   const result = await crashEverywhere(seededRandom('short'), settings);
   expect(result.openings).toBeGreaterThan(300);
 });
 
-it('opens the result of a workload, many times', async () => {
+it('reopens with the same data after each of 50 random workloads', async () => {
   for (let seed = 1; seed <= 50; seed += 1) {
     const disk = new MemoryDisk();
     const options = { segmentBytes: 4_096, lockWaitMs: 0, files: disk.files() };

@@ -95,7 +95,7 @@ describe('a confirmed record', () => {
     await wal.close();
   });
 
-  it('stops the node if it is damaged at the end of a segment, but not of the last one', async () => {
+  it('stops the node if it is damaged at the end of any segment except the last', async () => {
     const disk = await written(8);
     flip(disk, segment(1), 512 + 5 * recordBytes + 33);
     expect(await findDamage(disk)).toMatchObject({
@@ -204,7 +204,7 @@ describe('snapshots', () => {
     return disk;
   }
 
-  it('are replaced by an older one, with a warning, if the log continues it', async () => {
+  it('fall back to an older snapshot, with a warning, if the log continues from it', async () => {
     const disk = await withSnapshots(8);
     flip(disk, snapshot(14), 600);
     const { wal, start, warnings } = await opened(folder, options(disk));
@@ -218,7 +218,7 @@ describe('snapshots', () => {
     expect(disk.paths()).toContain(snapshot(8));
   });
 
-  it('are reported as damaged if the log does not continue the older one', async () => {
+  it('are reported as damaged if the log does not continue from the older snapshot', async () => {
     const disk = await withSnapshots(14);
     flip(disk, snapshot(14), 600);
     expect(await findDamage(disk)).toMatchObject({

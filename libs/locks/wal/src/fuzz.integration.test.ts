@@ -17,7 +17,7 @@ it.each(['first', 'second', 'third'])(
   },
 );
 
-it('does this for many seeds', { timeout: 3_600_000 }, async () => {
+it('survives fuzzing with many seeds', { timeout: 3_600_000 }, async () => {
   let damaged = 0;
   for (let seed = 1; seed <= seedsCount; seed += 1) {
     const fuzzing = fuzz(seededRandom(seed), { flips: 60, cuts: 20 });

@@ -6,10 +6,10 @@ export const segmentBytesDefault = 64 * 1024 * 1024;
 /** When a log is opened, each segment is read into memory as a whole. */
 export const segmentBytesMax = 256 * 1024 * 1024;
 
-/** One header, and some records. */
+/** Room for one header and a few records. */
 export const segmentBytesMin = 4_096;
 
-/** The next one, and one from compaction. More would only use disk space. */
+/** The next segment, plus one recycled by compaction. More would only waste disk space. */
 export const spareSegmentsMaxDefault = 2;
 
 /** Long enough to avoid two syncs per batch under load. Short, because of power failures. */

@@ -7,7 +7,7 @@ import { opened } from './testing/workload.ts';
 
 const folder = '/node';
 
-it('makes the data that it finds durable, because the node relies on it', async () => {
+it('syncs the data that it finds on opening, because the node relies on it', async () => {
   const disk = new MemoryDisk();
   const options = { segmentBytes: 4_096, lockWaitMs: 0, files: disk.files() };
   const first = await opened(folder, options);

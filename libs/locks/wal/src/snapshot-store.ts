@@ -170,7 +170,7 @@ export class SnapshotStore {
       await files.rename(temporary, `${folder}/${snapshot.name}`);
       await files.syncFolder(folder);
       if (snapshot.description.index <= this.newestIndex) {
-        // The same happened during the renaming.
+        // A snapshot from the leader was installed during the rename.
         await files.remove(`${folder}/${snapshot.name}`);
         return;
       }

@@ -239,7 +239,7 @@ describe('snapshots', () => {
     expect(readdirSync(folder).filter((name) => name.startsWith('snapshot'))).toEqual([]);
   });
 
-  it('from a leader replace the log and the state', async () => {
+  it('replace the log and the state if they come from a leader', async () => {
     const wal = await begin();
     await appendEach(wal, 1, 20);
     await wal.saveSnapshot(snapshotAt(3, 1), generateState({ index: 3, term: 1 }));
@@ -280,7 +280,7 @@ describe('snapshots', () => {
   });
 });
 
-it('can be opened only once at a time, even by the same process', async () => {
+it('a folder can be open only once at a time, even in the same process', async () => {
   await begin();
   expect(await openWal(folder, options)).toMatchObject({ ok: false, error: { kind: 'in-use' } });
   await reopen();

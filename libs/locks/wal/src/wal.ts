@@ -202,7 +202,7 @@ export class WriteAheadLog implements Wal {
     });
   }
 
-  /** Writes one record. If it doesn't fit into a segment, several, each durable before the next. */
+  /** Writes one record, or several if it exceeds a segment. Each is durable before the next. */
   async #writeRecords(content: RecordContent): Promise<void> {
     const roomBytes = this.#deps.segmentBytes - segmentHeaderBytes - recordHeaderBytes;
     const { entries } = content;

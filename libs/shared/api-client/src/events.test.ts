@@ -50,7 +50,7 @@ describe('events', () => {
     expect(seen).toEqual(['ready 1', 'ready 1', 'activity 2']);
   });
 
-  it('wait while the API is unavailable, and throw its error in the end', async () => {
+  it('wait while the API is unavailable, and eventually throw its error', async () => {
     await using api = await startLocalApi(problem(503, 'unavailable'), eventStream([ready('1')]));
     expect(await follow(api.baseUrl, 1)).toEqual(['ready 1']);
     await using gone = await startLocalApi(problem(503, 'unavailable'));
@@ -78,7 +78,7 @@ describe('events', () => {
     expect(seen).toEqual(['ready']);
   });
 
-  it('end even if fetch no longer follows the signal, as after a garbage collection', async () => {
+  it('end even if fetch ignores the signal, as it does after a garbage collection', async () => {
     await using api = await startLocalApi(eventStream([ready('1')]));
     const ignoresSignal = { signal: new AbortController().signal };
     const fetch = (request: Request) => systemDeps.fetch(new Request(request, ignoresSignal));

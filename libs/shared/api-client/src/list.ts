@@ -1,4 +1,4 @@
-/** Returns the items of lists one by one. Fetches the next page when it is needed. */
+/** Yields the items of a list one by one, and fetches each page on demand. */
 import { bodyOf, type CallPaths, type Calls, type FetchResult } from './calls.ts';
 
 type Page<Item> = { readonly items: readonly Item[]; readonly nextCursor: string | null };

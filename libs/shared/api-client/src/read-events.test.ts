@@ -21,7 +21,7 @@ it('keeps the last ID and the retry delay, and ignores comments and unknown fiel
   });
 });
 
-it('rejects an event without an end', async () => {
+it('rejects an oversized event that never ends', async () => {
   const half = `data: ${'x'.repeat(600_000)}`;
   await expect(read(half, half)).rejects.toThrow(RangeError);
   await expect(read(`${half}\n`, `${half}\n`)).rejects.toThrow(RangeError);

@@ -1,4 +1,4 @@
-/** A bug in the program. Don't catch it to continue. */
+/** Signals a bug in the program. Don't catch it and carry on. */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError';
 }

@@ -3,7 +3,7 @@ import { MinHeap } from './min-heap.ts';
 import { seededRandom } from './random.ts';
 
 describe('a heap', () => {
-  it('always returns the first item', () => {
+  it('always returns the smallest item first', () => {
     const random = seededRandom('heap');
     const heap = new MinHeap<number>((left, right) => left < right);
     const model: number[] = [];

@@ -39,7 +39,7 @@ export function keepOnlyColours(text: string): string {
 
 /**
  * Writes control characters as `\u009b`, except tabs and line breaks. In JSON, this changes no
- * value. `JSON.stringify` itself only escapes the first 32 characters.
+ * value. `JSON.stringify` itself only escapes the controls U+0000 to U+001F.
  */
 export function escapeControls(text: string): string {
   return text.replaceAll(

@@ -30,7 +30,7 @@ it('follows a rotated file, and keeps the last good value', () => {
     rmSync(folder, { recursive: true });
   });
   let version = 0;
-  /** As the kubelet does it. */
+  /** Rotates the file the way the kubelet does. */
   const rotate = (content: string | null) => {
     const target = join(folder, String(version++));
     mkdirSync(target);

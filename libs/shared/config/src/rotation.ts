@@ -1,6 +1,6 @@
 /**
  * Keeps the secrets that come from files up to date, in the settings object itself. So read a
- * secret from that object each time that you need it. A copy, also one made with `...`, goes stale.
+ * secret from that object each time you need it. A copy, even one made with `...`, goes stale.
  */
 import type { SecretFile } from './parse.ts';
 

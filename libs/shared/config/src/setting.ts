@@ -30,7 +30,7 @@ export type SettingValues<Map extends AnySettings> = {
 };
 
 type Common = { readonly env: string; readonly description: string };
-/** Without either of them, the setting is required. `optional`: null if unset. */
+/** Without `default` or `optional`, the setting is required. `optional`: null if unset. */
 type Presence<Value> = { readonly default?: Value; readonly optional?: boolean };
 type ValueType<Value, Options> = Options extends { readonly optional: true } ? Value | null : Value;
 

@@ -76,7 +76,7 @@ describe('a settings file', () => {
     expect(read('region.id: 1.10\nlockmgr.peers: [007, true]')).toMatchObject({ value });
   });
 
-  it('has all types: number, duration, boolean, list, and the file of a secret', () => {
+  it('supports all types: number, duration, boolean, list, and secret file', () => {
     const text = `
 shutdown.graceMs: 5s
 raft.heartbeatIntervalMs: 2e+01
@@ -137,7 +137,7 @@ config.file: other.yaml
     ]);
   });
 
-  it('is shown in problems with its values: limits, and rules between settings', () => {
+  it('is named in errors about its values: limits, and rules between settings', () => {
     expect(listProblems('raft.electionTimeoutMs: 5\nregion.id: far-too-long\n')).toEqual([
       'lock.yaml:1 raft.electionTimeoutMs must be a whole number of at least 50, not "5"',
       'lock.yaml:2 region.id must have 1 to 9 characters, not 12',
@@ -162,7 +162,7 @@ config.file: other.yaml
     expect(listProblems(text).join('\n')).toMatch(problem);
   });
 
-  it("that doesn't exist is a problem of CONFIG_FILE", () => {
+  it("that doesn't exist is reported as a problem with CONFIG_FILE", () => {
     expect(listProblems('', { CONFIG_FILE: 'other' })).toEqual(['CONFIG_FILE names no file']);
   });
 

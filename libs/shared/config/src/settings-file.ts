@@ -159,7 +159,7 @@ function toEnvValue(node: Node, { form }: Pick<Setting<unknown>, 'form'>): strin
     return items.every(isListItem) ? items.join(',') : null;
   }
   if (!isScalar(node)) return null;
-  // As it was written, because YAML reads 1.10 as the number 1.1.
+  // Use the source text, because YAML reads 1.10 as the number 1.1.
   if (form === 'text' || form === 'list') return node.source ?? null;
   const { value } = node;
   switch (typeof value) {

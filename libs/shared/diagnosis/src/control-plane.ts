@@ -14,7 +14,7 @@ type ControlPlaneFacts = {
   readonly outbox: { readonly oldestMs: number; readonly unsent: number };
   /** Revisions and operations that are due, but that no worker has claimed. */
   readonly stalled: readonly { readonly count: number; readonly oldestMs: number }[];
-  /** Of the reconcilers. */
+  /** The elected leader among the reconcilers. */
   readonly leader: { readonly instanceId: string | null; readonly leasedUntil: Date | null };
   readonly hasDatabases: boolean;
   readonly deadLetters: {

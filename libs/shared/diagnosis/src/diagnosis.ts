@@ -119,7 +119,7 @@ export function describeDeletedNamespace(namespace: string, since: Date, nowMs: 
     since,
     title: 'Namespace was deleted',
     summary: `The namespace ${namespace} was deleted ${formatSince(since, nowMs)} ago`,
-    next: [{ action: 'delete', label: 'Delete the record to free its name' }],
+    next: [{ action: 'delete', label: 'Delete it from Windlass to free its name' }],
   } as const;
 }
 
@@ -153,7 +153,7 @@ export function formatTotals(
   return `${formatNumber(total)} in total, ${counts.join(', ') || ifAllZero}`;
 }
 
-/** What one job, or the control plane, contributes to the overview. */
+/** What one system (such as locks), or the control plane, contributes to the overview. */
 export type PartReport = {
   /** One line, such as `30 shards on 3 workers, 1 behind`. */
   readonly summary: string;

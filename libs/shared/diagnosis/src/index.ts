@@ -1,4 +1,4 @@
-/** Diagnoses, and the overview of all jobs. Pure. Read next: diagnosis.ts, overview.ts. */
+/** Diagnoses, and the overview of all systems. Pure. Read next: diagnosis.ts, overview.ts. */
 export { diagnoseReplication, reportControlPlane } from './control-plane.ts';
 export * from './diagnosis.ts';
 export * from './overview.ts';

@@ -1,4 +1,4 @@
-/** Combines the reports of all jobs and of the control plane into the overview. */
+/** Combines the reports of all four systems and of the control plane into the overview. */
 import { formatAge, formatCount } from '@windlass/base';
 import { diagnoseOutage, diagnoseStaleCluster } from './control-plane.ts';
 import {
@@ -23,11 +23,11 @@ export type Change = {
 export type Reading<Value> = { readonly value: Value | null; readonly failure: ReadFailure | null };
 
 type Readings = {
-  /** Null: the job isn't connected. Parts that the caller may not see are omitted. */
+  /** Null: the system isn't connected. Parts that the caller may not see are omitted. */
   readonly parts: ReadonlyMap<PartName, Reading<PartReport> | null>;
   readonly changes: Reading<{ readonly items: readonly Change[]; readonly readAtMs: number }>;
   readonly pings: { readonly nats: ReadFailure | null; readonly kubernetes: ReadFailure | null };
-  /** About servers that are up. */
+  /** Warnings about servers that are up, such as NATS with too few replicas. */
   readonly warnings?: readonly Diagnosis[];
 };
 
@@ -90,10 +90,10 @@ function getSinceMs({ since }: Diagnosis): number {
 function getRank(diagnosis: Diagnosis): number {
   const { severity, kind, name, state, stillWorks } = diagnosis;
   const tiers = [
-    // Without these, the other problems may be out of date.
+    // Without these two servers, the other problems may be out of date.
     kind === 'windlass' && (name === 'PostgreSQL' || name === 'Kubernetes'),
     severity === 'critical' && isOutage(diagnosis),
-    // It may be the cause of the rest.
+    // A problem of Windlass itself may be the cause of the rest.
     kind === 'windlass',
     stillWorks === null && state !== namespaceDeletedState,
     state !== namespaceDeletedState,
@@ -110,7 +110,7 @@ function isOutage({ kind, name, stillWorks, isLosingData = false }: Diagnosis): 
 }
 
 const changesMax = 20;
-/** So that a busy pipeline doesn't hide the one change that caused a problem. */
+/** Keeps a busy pipeline from hiding the one change that caused a problem. */
 const changesPerResourceMax = 3;
 
 /** The changes to show, newest first. */

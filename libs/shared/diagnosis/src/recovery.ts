@@ -18,7 +18,7 @@ export function diagnoseRestore(
     state: 'restored',
     since: newest.at,
     title: 'PostgreSQL was restored, or lost changes in a failover',
-    summary: `The records were older than the cluster, so Windlass updated them ${formatSince(newest.at, nowMs)} ago`,
+    summary: `The stored state was out of date, so Windlass updated it from the cluster ${formatSince(newest.at, nowMs)} ago`,
     causes: [`Updated: ${listNames([...names].toSorted())}`],
   });
   return [problem];
@@ -56,7 +56,7 @@ function adviseTakeover(installation: string, ownInstallation: string | null): r
     return [`They are newer than the restored backup. To manage them again, ${command}.`];
   }
   return [
-    `They belong to another installation. Only if that installation is lost, ${command}.`,
+    `They belong to another installation. If that installation is permanently lost, ${command}.`,
     'If it is still running, add its ID to the setting OTHER_INSTALLATIONS',
   ];
 }

@@ -21,7 +21,7 @@ describe('the registry', () => {
     expect(ours.toSorted()).toEqual(['deadline', 'internal', 'unavailable']);
   });
 
-  it('marks an error as transient exactly if its exit code allows a retry', () => {
+  it('marks an error as transient if and only if its exit code allows a retry', () => {
     const tryAgain = entries.filter(([, { exitCode }]) => exitCode === 'TryAgain');
     expect(tryAgain).toEqual(entries.filter(([, { transient }]) => transient));
   });

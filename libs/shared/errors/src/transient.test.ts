@@ -39,7 +39,7 @@ describe('isTransient', () => {
     expect(isTransient(new Error('query failed', { cause: new TypeError('bug') }))).toBe(false);
   });
 
-  it('is true for several errors only if it is true for each', () => {
+  it('is true for an aggregate only if all its errors are transient', () => {
     const refused = withCode('ECONNREFUSED');
     expect(isTransient(new AggregateError([refused, withCode('ETIMEDOUT')]))).toBe(true);
     expect(isTransient(new AggregateError([refused, new TypeError('bug')]))).toBe(false);

@@ -76,7 +76,7 @@ describe('closeHttpServer', () => {
       });
   });
 
-  it('lets streams end themselves first', async () => {
+  it('lets streams close themselves first', async () => {
     const opened = Promise.withResolvers<void>();
     const demo = await startDemoServer({}, (server) => {
       const ends: (() => void)[] = [];

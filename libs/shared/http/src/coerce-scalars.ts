@@ -6,7 +6,7 @@ import type { ValidateFunction } from 'ajv';
 import { splitPointer } from './field-path.ts';
 import { readSourceTexts } from './json-body.ts';
 
-/** Set it to true in the schema of such a field. */
+/** Set this keyword to true in the schema of such a field. */
 export const coerceKeyword = 'x-coerce';
 
 /** Wraps a validator. A body is only parsed again if it has such a value. */

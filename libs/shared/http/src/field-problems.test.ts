@@ -127,7 +127,7 @@ describe('unions', () => {
   const ofStrategy = (value: unknown) =>
     problems({ type: 'object', properties: { strategy, other: { type: 'string' } } }, value);
 
-  it('of constants are a choice', () => {
+  it('of constants list the allowed values', () => {
     expect(problem({ anyOf: [{ const: 'A' }, { const: 'B' }] }, 'C')).toEqual({
       field: 'a',
       message: 'must be one of A, B',
@@ -135,7 +135,7 @@ describe('unions', () => {
     });
   });
 
-  it('of types name the types', () => {
+  it('of types list the allowed types', () => {
     expect(problem({ anyOf: [{ type: 'integer' }, { type: 'string' }] }, true)?.message).toBe(
       'must be an integer or a string',
     );

@@ -60,7 +60,7 @@ describe.each(['/ready', '/actuator/health/readiness'])('%s', (path) => {
 });
 
 describe('/ready with an optional dependency', () => {
-  it('is 200 while that is unavailable, but shows and logs it', async () => {
+  it('is 200 while the dependency is unavailable, but shows and logs its state', async () => {
     let isDown = true;
     demo.health.readiness('postgres', () => undefined);
     demo.health.optional('nats', () => {

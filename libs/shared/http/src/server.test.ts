@@ -297,7 +297,7 @@ describe('paths and methods', () => {
     ]);
   });
 
-  it('responds to OPTIONS with the allowed methods, and to HEAD like to GET without a body', async () => {
+  it('responds to OPTIONS with the allowed methods, and to HEAD without a body', async () => {
     const options = await call('OPTIONS', '/things/1');
     expect(options.status).toBe(204);
     expect(options.headers.get('allow')).toBe('DELETE, GET, HEAD, OPTIONS, PATCH');
@@ -318,7 +318,7 @@ describe('paths and methods', () => {
     expect([response.status, Object(response.body).code]).toEqual([status, code]);
   });
 
-  it('never repeats the query, because it may contain a secret', async () => {
+  it('never echoes the query, because it may contain a secret', async () => {
     const { body } = await call('GET', '/nothing?token=hunter2');
     expect(body).toMatchObject({ instance: '/nothing' });
     expect(JSON.stringify([body, demo.entries])).not.toContain('hunter2');

@@ -180,7 +180,7 @@ function readBodies(server: FastifyInstance): void {
   );
 }
 
-/** Puts the shell's prompt on a new line after curl. Streams are sent unchanged. */
+/** Appends a newline, so that the prompt starts on a new line after curl. Not for streams. */
 function endJsonWithNewline(server: FastifyInstance): void {
   server.addHook('onSend', (_request, reply, payload, done) => {
     const isJson = String(reply.getHeader('content-type')).includes('json');

@@ -61,7 +61,7 @@ function last(): Received {
 }
 
 describe('the HTTP requests', () => {
-  it('creates with POST, strictly and as the field manager', async () => {
+  it('creates with POST, with strict validation and our field manager', async () => {
     await client.create(deployments, web, { ...windlass, dryRun: true });
     expect(last()).toMatchObject({
       method: 'POST',
@@ -80,7 +80,7 @@ describe('the HTTP requests', () => {
     expect(last().query['force']).toBe('true');
   });
 
-  it('rejects an apply with a version but no uid, which would create a deleted object again', async () => {
+  it('rejects an apply with a version but no uid, which could recreate the object', async () => {
     const apply = (metadata: object) =>
       client.apply(deployments, { metadata: { ...web.metadata, ...metadata } }, windlass);
     expect(() => apply({ resourceVersion: '7' })).toThrow(/uid/);
@@ -89,7 +89,7 @@ describe('the HTTP requests', () => {
     expect(last().body).toMatchObject({ metadata: { uid: 'u', resourceVersion: '7' } });
   });
 
-  it('patches with RFC 6902, also the status', async () => {
+  it('patches with RFC 6902, including the status', async () => {
     const operations = [{ op: 'remove', path: '/metadata/labels/a' }] as const;
     await client.jsonPatch(deployments, key, operations, { ...windlass, subresource: 'status' });
     expect(last().path).toMatch(/\/deployments\/web\/status$/);
@@ -118,7 +118,7 @@ describe('the HTTP requests', () => {
     });
   });
 
-  it('lets no name lead to another path', async () => {
+  it('prevents path traversal through names', async () => {
     await client.delete(deployments, { namespace: 'a/../b', name: '../c?d' });
     expect(last().path).toBe('/apis/apps/v1/namespaces/a%2F..%2Fb/deployments/..%2Fc%3Fd');
     for (const name of ['', '.', '..']) {
@@ -173,7 +173,7 @@ describe('the HTTP requests', () => {
     expect(last().path).toBe('/api/v1/namespaces');
   });
 
-  it('follows no redirect', async () => {
+  it('does not follow redirects', async () => {
     response = { status: 302, headers: { location: '/login' }, body: {} };
     const error = await catchKubeError(client.create(deployments, web, windlass));
     expect(error.status).toBe(302);

@@ -88,7 +88,7 @@ describe('a kubeconfig', () => {
     });
   });
 
-  it('returns those of a named context', async () => {
+  it('returns the address and the token of a named context', async () => {
     const file = await writeConfig({ contexts: ['one', 'two'] });
     expect((await (await open(file, 'two')).access()).server).toBe('https://two.example:6443');
   });
@@ -168,14 +168,14 @@ describe('a pod', () => {
     expect(await readAuthorization(credentials)).toBe('Bearer second');
   });
 
-  it('without a service account has no way to log in: the API starts without it', async () => {
+  it('without a service account cannot log in, so the API starts without a cluster', async () => {
     enterPod('10.0.0.1', '443');
     await expect(open(null)).rejects.toThrow(KubeconfigError);
   });
 });
 
 describe('credentials that change', () => {
-  it('caches its result for 10 s, without a promise, and then reads the token file again', async () => {
+  it('are cached for 10 s without a promise, and then reread from the token file', async () => {
     const tokenFile = path.join(folder, 'token');
     await writeFile(tokenFile, 'first\n');
     const credentials = await open(await writeConfig({ user: { tokenFile } }));
@@ -188,7 +188,7 @@ describe('credentials that change', () => {
     expect(await readAuthorization(credentials)).toBe('Bearer second');
   });
 
-  it('reads it again immediately after a 401', async () => {
+  it('are reread immediately after a 401', async () => {
     const tokenFile = path.join(folder, 'token');
     await writeFile(tokenFile, 'first');
     const credentials = await open(await writeConfig({ user: { tokenFile } }));
@@ -197,7 +197,7 @@ describe('credentials that change', () => {
     expect(await readAuthorization(credentials)).toBe('Bearer second');
   });
 
-  it('keeps its context when the file switches to another one', async () => {
+  it('keep their context when the file switches to another one', async () => {
     const contexts = ['one', 'two'];
     const credentials = await open(await writeConfig({ contexts }));
     await writeConfig({ contexts, current: 'two', user: { token: 'new' } });
@@ -208,7 +208,7 @@ describe('credentials that change', () => {
     });
   });
 
-  it('calls a plugin once, and again after a 401, but at most every 5 s', async () => {
+  it('come from one plugin call, repeated after a 401 at most every 5 s', async () => {
     const counter = path.join(folder, 'count');
     const plugin = path.join(folder, 'plugin.mjs');
     await writeFile(counter, '0');
@@ -236,7 +236,7 @@ describe('credentials that change', () => {
     expect(await readAuthorization(credentials)).toBe('Bearer token-3');
   });
 
-  it('loads once for all waiting calls', async () => {
+  it('are loaded once for all waiting calls', async () => {
     const credentials = await open(await writeConfig());
     nowMs += 10_000;
     const [first, second] = [credentials.access(), credentials.access()];
@@ -245,7 +245,7 @@ describe('credentials that change', () => {
     await first;
   });
 
-  it('keeps its connections for a new token, and replaces them for a new certificate', async () => {
+  it('keep the connections for a new token, but not for a new certificate', async () => {
     const [oldCa, newCa] = tls.rootCertificates;
     const caFile = path.join(folder, 'ca.crt');
     await writeFile(caFile, required(oldCa, 'a root certificate'));
@@ -263,7 +263,7 @@ describe('credentials that change', () => {
     expect(pool).toHaveProperty('closed', true);
   });
 
-  it('recovers after a partly written file', async () => {
+  it('recover after a partly written file', async () => {
     const file = await writeConfig();
     const credentials = await open(file);
     await writeFile(file, '{"clusters": [');
@@ -274,7 +274,7 @@ describe('credentials that change', () => {
   });
 });
 
-it('reads a kubeconfig in UTF-16, as kubectl does', async () => {
+it('can be read from a kubeconfig in UTF-16, as in kubectl', async () => {
   const file = await writeConfig();
   await writeFile(file, `\ufeff${await readFile(file, 'utf8')}`, 'utf16le');
   expect(await readAuthorization(await open(file))).toBe('Bearer secret');

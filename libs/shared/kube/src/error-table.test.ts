@@ -224,7 +224,7 @@ describe('the error table', () => {
     expect(classifyKubeError(error)).toBe(kind);
   });
 
-  it('has a case for every row, and no two rows of one name', () => {
+  it('has a case for every row, and no duplicate row names', () => {
     const names = errorTable.map((row) => row.name);
     expect(new Set(cases.map(([name]) => name))).toEqual(new Set(names));
     expect(new Set(names).size).toBe(names.length);

@@ -89,7 +89,7 @@ describe('missing and incomplete responses', () => {
     expect(proxy.requests.length).toBe(1);
   });
 
-  it('repeats a GET once if its kept-alive connection was closed, and nothing else', async () => {
+  it('retries only a GET, and only once, if its keep-alive connection was closed', async () => {
     const resetNext = () => {
       proxy.fault = () => {
         proxy.fault = () => null;

@@ -116,7 +116,7 @@ describe('known objects', () => {
     expect(known.resumeVersion()).toBe('12');
   });
 
-  it('accepts a history that went back, with its deletions', () => {
+  it('accepts a rewound history, including its deletions', () => {
     const known = createKnownObjects();
     const { list, drain } = committing(known);
     list(1_000, watched('a', 900), watched('b', 950));

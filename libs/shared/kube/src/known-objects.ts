@@ -16,7 +16,7 @@ export type ObjectChange = {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** Of the object. For a deletion: of the deletion, or of the list without the object. */
+  /** The object's version. For a deletion: that of the deletion, or of the list without it. */
   readonly resourceVersion: string;
   /** Only the metadata. Null if a list no longer has the object. */
   readonly object: KubeObject | null;

@@ -132,7 +132,7 @@ describe('calls on a real API server', () => {
     expect(classifyKubeError(await catchKubeError(get))).toBe('not-found');
   });
 
-  it('deletes only what its preconditions name', async () => {
+  it('deletes an object only if the preconditions match', async () => {
     const key = { namespace, name: 'a' };
     const created = await client.create(configMaps, configMap(namespace, 'a'), windlass);
     for (const preconditions of [
@@ -239,7 +239,7 @@ describe('versions and owners', () => {
     expect(await client.delete(services, key)).toBeNull();
   });
 
-  it('never creates a deleted object again, and distinguishes a new object from the old one', async () => {
+  it('never recreates a deleted object, and tells a new object from the old one', async () => {
     const key = { namespace, name: 'web' };
     const old = await client.create(
       deployments,

@@ -246,7 +246,7 @@ describe('list and watch, through faults', () => {
     proxy.resetAll();
     await churn(direct, namespace, changes);
     await eventually(async () => expect(await restarts('failed')).toBeGreaterThan(4));
-    // Also if the history was compacted meanwhile.
+    // Recovery must also work if the history was compacted in the meantime.
     proxy.fault = (request) =>
       request.isWatch && request.url.searchParams.get('resourceVersion') === resumedAt
         ? { kind: 'respond', status: 410, body: status(410, 'Expired') }

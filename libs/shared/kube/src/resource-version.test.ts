@@ -14,7 +14,7 @@ describe('resource versions', () => {
     expect(Math.sign(compareResourceVersions(left, right))).toBe(sign);
   });
 
-  it('gives the newer one', () => {
+  it('returns the newer of two versions', () => {
     expect(newerResourceVersion('99', '100')).toBe('100');
     expect(newerResourceVersion('100', '99')).toBe('100');
   });

@@ -49,7 +49,7 @@ type Attempt = {
   readonly headers: Readonly<Record<string, string>>;
   readonly pool: Dispatcher;
   readonly signal: AbortSignal;
-  /** Of the response. 0 until its headers arrive. */
+  /** The response status. 0 until the headers arrive. */
   status: number;
 };
 

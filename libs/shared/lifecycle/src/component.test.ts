@@ -41,15 +41,15 @@ describe('startComponent', () => {
     health.liveness('api', () => undefined);
     const seen: string[] = [];
     let fail: Scope['fail'] = () => undefined;
-    let life = 0;
+    let starts = 0;
     startComponent({
       name: 'worker',
       scope,
       health,
       log,
       start: async (part, ownHealth) => {
-        life += 1;
-        const id = life;
+        starts += 1;
+        const id = starts;
         fail = part.fail;
         ownHealth.readiness('consumer', () => undefined);
         part.onStop('first', () => void seen.push(`first ${id}`));
@@ -68,27 +68,27 @@ describe('startComponent', () => {
     });
     expect((await health.ready()).components).toEqual({});
     await vi.advanceTimersByTimeAsync(1_000);
-    expect(life).toBe(2);
+    expect(starts).toBe(2);
     expect((await health.live()).ok).toBe(true);
     expect((await health.ready()).components).toEqual({ consumer: { ok: true } });
     await stop();
     expect(seen).toEqual(['second 1', 'first 1', 'second 2', 'first 2']);
-    expect(life).toBe(2);
+    expect(starts).toBe(2);
   });
 
   it('retries a failed start, after stopping what it had started', async () => {
     const { scope, stop } = processScope();
     const health = createHealth();
     const stopped: number[] = [];
-    let life = 0;
+    let starts = 0;
     startComponent({
       name: 'worker',
       scope,
       health,
       log,
       start: async (part) => {
-        life += 1;
-        const id = life;
+        starts += 1;
+        const id = starts;
         part.onStop('socket', () => void stopped.push(id));
         if (id < 3) throw new Error('no such stream');
       },
@@ -96,7 +96,7 @@ describe('startComponent', () => {
     await vi.advanceTimersByTimeAsync(0);
     expect((await health.live()).ok).toBe(false);
     await vi.advanceTimersByTimeAsync(5_000);
-    expect(life).toBe(3);
+    expect(starts).toBe(3);
     expect(stopped).toEqual([1, 2]);
     expect((await health.live()).ok).toBe(true);
     await stop();

@@ -8,7 +8,7 @@ describe('createHealth', () => {
     expect(await health.ready()).toEqual({ ok: true, components: {} });
   });
 
-  it('keeps liveness and readiness checks apart', async () => {
+  it('keeps liveness and readiness checks separate', async () => {
     const health = createHealth();
     const outage = new Error('connection refused');
     health.liveness('relay', () => undefined);
@@ -31,7 +31,7 @@ describe('createHealth', () => {
     expect(report).toMatchObject({ ok: false, components: { postgres: { ok: true } } });
   });
 
-  it('recovers when the check does, whether it throws or rejects', async () => {
+  it('recovers when the check recovers, whether it threw or rejected', async () => {
     const health = createHealth();
     let isDown = true;
     health.readiness('postgres', () => (isDown ? Promise.reject(new Error('down')) : null));

@@ -74,7 +74,7 @@ describe('superviseLoop', () => {
     expect(failures.every((entry) => entry['failures'] === 1)).toBe(true);
   });
 
-  it('ends with its signal: in a run, in a delay, and before the first run', async () => {
+  it('stops when its signal aborts: during a run or a delay, or before the first run', async () => {
     const inRun = supervise(
       (signal) =>
         new Promise((_, reject) => signal.addEventListener('abort', () => reject(signal.reason))),

@@ -1,4 +1,4 @@
-/** Dead letters: work that has failed, and isn't retried any more. */
+/** Dead letters: work that has failed and is no longer retried. */
 import { create } from '@bufbuild/protobuf';
 import { timestampFromMs } from '@bufbuild/protobuf/wkt';
 import { systemClock } from '@windlass/base';

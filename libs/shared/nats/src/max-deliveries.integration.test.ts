@@ -115,7 +115,7 @@ describe('watchMaxDeliveries', () => {
     expect(present).toEqual([1, 1]);
   });
 
-  it('ignores a message that was acknowledged in the end', async () => {
+  it('ignores a message that was eventually acknowledged', async () => {
     const { bus, prefix, stream, crash, watch, messages, manager } = await setUp();
     await publish(bus, wake(prefix, 'web'));
     await crash();

@@ -1,5 +1,5 @@
 /**
- * Handles messages that never got a verdict, because their process died each time. After the last
+ * Handles messages that were never acked, because their process died each time. After the last
  * delivery, the server sends an advisory, but the message stays in its work queue forever. This
  * reads the advisories, stores a dead letter, and removes the message.
  */
@@ -18,7 +18,7 @@ const consumerName = 'max-deliveries';
 /** Advisories are rare, and each one needs three round trips. */
 const concurrency = 2;
 
-/** Enough for three round trips and onDeadLetter. Otherwise, it is retried. */
+/** Enough for three round trips and onDeadLetter. After that, the advisory is redelivered. */
 const ackWaitMs = 30_000;
 
 /** Half a day with the longest back-off: the database for dead letters can be down that long. */

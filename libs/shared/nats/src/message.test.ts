@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { buildHeaders, decodeMessage, encodeMessage, readHeaders } from './message.ts';
 
 describe('messages', () => {
-  it('come back as they were sent', () => {
+  it('survive a round trip unchanged', () => {
     const sent = encodeMessage(RevisionWakeSchema, { identifier: 'web', revision: 3n });
     expect(sent.type).toBe('windlass.deployment.v1.RevisionWake');
     expect(decodeMessage(RevisionWakeSchema, sent)).toMatchObject({

@@ -39,7 +39,7 @@ describe('names', () => {
     expect(() => streamName(prefix, StreamKind.Sync)).toThrow('not a valid subject prefix');
   });
 
-  it('gives each application its own subjects and its own stream for what it reads', () => {
+  it('gives each application its own subjects and stream for its records', () => {
     expect(subjects.record('windlass', 'to-nats', 'orders.eu', 'shardId-000000000007')).toBe(
       'windlass.streams.records.to-nats.orders=eu.shardId-000000000007',
     );

@@ -43,7 +43,7 @@ describe('connectPostgres', () => {
     expect(opened).toEqual([true, true, true, true, true]);
   });
 
-  it('leaves a server that has become a standby', async () => {
+  it('disconnects from a server that has become a standby', async () => {
     const other = await connectForTest(db.url, 1);
     const run = (sql: string) =>
       other.prisma.$transaction((client) => client.$executeRawUnsafe(sql));

@@ -43,7 +43,7 @@ export type Postgres = {
 
 /** Shorter than the timeout of a health probe, so that the probe can report the reason. */
 const pingDeadlineMs = 2_000;
-/** If the server doesn't respond at all. Its own timeout is shorter, and has a better error. */
+/** Only for a server that never responds. Its own timeout is shorter, and has a better error. */
 const responseDeadlineMs = 12_000;
 /** Idle connections are closed after this time, for example after a burst. */
 const idleMs = 30_000;

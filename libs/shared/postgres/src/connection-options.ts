@@ -92,7 +92,7 @@ export async function readConnectionOptions(
     tls === null
       ? readPem(parameters.get(parameter), `${parameter} in DATABASE_URL`)
       : readPem(tls[field], setting);
-  // As for psql, this means the public CAs.
+  // As in psql, `sslrootcert=system` means the public CAs.
   parameters.delete('sslrootcert', 'system');
   const [ca, cert, key] = await Promise.all([
     read('caFile', 'DATABASE_TLS_CA_FILE', 'sslrootcert'),
@@ -100,7 +100,7 @@ export async function readConnectionOptions(
     read('keyFile', 'DATABASE_TLS_KEY_FILE', 'sslkey'),
   ]);
   for (const name of tlsParameters) parameters.delete(name);
-  // `pg` only sets the server name if the URL has one. An IP address is checked by this.
+  // `pg` only sets the server name if the URL has one, so IP addresses are checked here.
   const host = parameters.get('host') ?? target.hostname.replace(/^\[|\]$/g, '');
   const ssl = { ca, cert, key, host, rejectUnauthorized: true };
   return { connectionString: target.href, ...common, ssl };

@@ -24,7 +24,7 @@ const transientStates: ReadonlySet<string> = new Set([
   '58030', // I/O error of the server
 ]);
 
-/** At a login: the database doesn't accept connections. For a statement, it means a bug. */
+/** At login, this means that the database accepts no connections. In a statement, it's a bug. */
 const notAcceptingState = '55000';
 
 /** Messages of `pg` and its pool that have no code. */

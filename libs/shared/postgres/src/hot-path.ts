@@ -27,7 +27,7 @@ export function createHotPath(pool: Pool): HotPath {
   };
 }
 
-/** As in the generated models. */
+/** Parses columns to the same types as the generated models. */
 const modelTypes = new TypeOverrides();
 modelTypes.setTypeParser(types.builtins.INT8, BigInt);
 

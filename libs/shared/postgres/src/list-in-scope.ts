@@ -32,7 +32,7 @@ type Compared<Value> = Readonly<Record<string, Value | undefined>>;
 export type ScopedPage = {
   readonly equal?: Compared<unknown>;
   readonly anyOf?: Compared<readonly string[]>;
-  /** A part of the text, in any case. No character has a special meaning. */
+  /** Matches a case-insensitive substring. No character has a special meaning. */
   readonly contains?: Compared<string>;
   readonly atLeast?: Compared<unknown>;
   /** Only rows with this value. They are read from the index on (column, key), in any scope. */

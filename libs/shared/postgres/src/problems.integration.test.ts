@@ -63,7 +63,7 @@ it('names a missing privilege', async () => {
   }
 });
 
-it('names a read-only server, and leaves it once the address leads to a primary', async () => {
+it('reports a read-only server, and reconnects once the address leads to a primary', async () => {
   const setReadOnly = (value: boolean) =>
     sql(`ALTER ROLE ${name} SET default_transaction_read_only = ${value}`);
   await setReadOnly(true);

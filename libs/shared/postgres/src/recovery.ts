@@ -31,10 +31,10 @@ export type RecoveryStore = {
   /** Whether a row from this time may have come from a backup. */
   readonly predatesEpoch: (time: Date) => Promise<boolean>;
   /**
-   * Replaces the stored list with those of the objects that have no record.
+   * Replaces the stored list with the given objects that have no record.
    *
-   * @param objects a Deployment has the ID of its request
-   * @returns their number
+   * @param objects each Deployment includes the ID of its request
+   * @returns the number of objects without a record
    */
   readonly saveUnknown: (
     objects: readonly (MarkedObject & { readonly request?: string })[],

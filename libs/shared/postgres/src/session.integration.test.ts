@@ -89,7 +89,7 @@ UNION ALL SELECT locktype FROM pg_locks JOIN pg_database d ON d.oid = database
     await expect(migrate({ databaseUrl: url, log: quietLog })).rejects.toThrow(/pool_mode/);
   });
 
-  it('reports that it rejects options in the URL', async () => {
+  it('reports that PgBouncer rejects options in the URL', async () => {
     const url = `${await addPooler(await createDatabase(), 'session')}?options=-c%20geqo%3Doff`;
     await expect(migrate({ databaseUrl: url, log: quietLog })).rejects.toThrow(/ALTER ROLE/);
   });

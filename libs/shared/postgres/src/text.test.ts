@@ -28,7 +28,7 @@ describe('toSanitizedJson', () => {
     expect(toSanitizedJson({ text })).toBe(JSON.stringify({ text }));
   });
 
-  it.each(unstorable)('replaces what is wrong in %j', (text) => {
+  it.each(unstorable)('replaces the invalid characters in %j', (text) => {
     const { text: stored }: { readonly text: string } = JSON.parse(toSanitizedJson({ text }));
     expect(stored).toContain('\uFFFD');
     expect(toStrictJson(stored)).toBe(JSON.stringify(stored));

@@ -47,7 +47,7 @@ describe('secrets', () => {
     expect(sanitizeText(text)).toBe(expected),
   );
 
-  it('are taken out of the messages, causes and stacks of errors too', () => {
+  it('are also removed from the messages, causes and stacks of errors', () => {
     const cause = new Error('refused: postgres://u:hunter2@db/w');
     const error = Object.assign(new Error('nats://u:hunter2@n', { cause }), { code: 'X1' });
     const plain = toPlainFields({ error });

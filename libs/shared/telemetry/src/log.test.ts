@@ -34,7 +34,7 @@ describe('a JSON line', () => {
     });
   });
 
-  it('ends with the only line break in it, whatever is logged', () => {
+  it('has exactly one line break, at the end, whatever is logged', () => {
     const lines: string[] = [];
     logInto(lines).warn('odd_text', { text: 'a\nb\r\u2028', 'k\ney': 1 });
     expect(lines[0]).toMatch(/^[^\n]*\n$/);

@@ -50,7 +50,7 @@ describe('createMetrics', () => {
     expect(() => metrics.gauge('jobs_total', 'Jobs.', ['outcome'])).toThrow('another kind');
   });
 
-  it('keeps the metrics of two apps in one process apart', async () => {
+  it('keeps the metrics of two apps in one process separate', async () => {
     const first = createMetrics('first');
     first.counter('jobs_total', 'Jobs.').inc();
     expect(await createMetrics('second').text()).not.toContain('jobs_total');

@@ -6,7 +6,7 @@ import { findOnPath } from './servers/binaries.ts';
 /** The program in `CHROMIUM`, or else Chromium on the PATH. Null if there is none. */
 export function findChromium(): string | null {
   const { CHROMIUM: given = '' } = process.env;
-  // If it is wrong, the start fails, instead of the tests being skipped.
+  // A wrong path fails the start, instead of silently skipping the tests.
   if (given !== '') return given;
   // The headless shell has no browser UI, and needs a third less CPU time.
   const names = ['chromium-headless-shell', 'chromium', 'chromium-browser'];

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { run, succeed } from './command.ts';
 
-/** With an empty cache and a slow registry. */
+/** Enough for an install with an empty cache and a slow registry. */
 const installDeadlineMs = 900_000;
 
 export async function isCommit(repository: string, name: string): Promise<boolean> {

@@ -64,7 +64,7 @@ describe('the buffer', () => {
   });
 });
 
-describe.each(['lease', 'worker'] as const)('a batch that takes long (%s)', (renewal) => {
+describe.each(['lease', 'worker'] as const)('a slow batch (%s)', (renewal) => {
   /** 30 ms for each of 1,000 records. */
   function slowFleet(settings: Partial<ConsumerSettings>, checkpoints: boolean, shardCount = 1) {
     const seen: string[] = [];
@@ -91,7 +91,7 @@ describe.each(['lease', 'worker'] as const)('a batch that takes long (%s)', (ren
   it.each([
     ['reports checkpoints', {}, true],
     ['is limited in size', { batchRecordsMax: 10 }, false],
-  ])('is continued after a stop if it %s', async (_name, settings, checkpoints) => {
+  ])('is resumed after a stop if it %s', async (_name, settings, checkpoints) => {
     const { fleet, seen } = slowFleet(settings, checkpoints);
     const former = fleet.start('worker-0');
     await fleet.time.pass(3_000);
@@ -114,7 +114,7 @@ describe.each(['lease', 'worker'] as const)('a batch that takes long (%s)', (ren
     expect(seen).toHaveLength(2_000);
   });
 
-  it('is continued when the worker gets back a lease that it lost in an outage', async () => {
+  it('is resumed when the worker regains a lease that it lost in an outage', async () => {
     const { fleet, seen } = slowFleet({}, true);
     const { links } = fleet.start('worker-0');
     await fleet.time.pass(3_000);
@@ -127,7 +127,7 @@ describe.each(['lease', 'worker'] as const)('a batch that takes long (%s)', (ren
 });
 
 describe('a retry', () => {
-  it('gets the original records, without those that have a checkpoint', async () => {
+  it('gets the original records, except those already checkpointed', async () => {
     const calls: string[][] = [];
     const fleet = fleetWith({
       process: (records, context) => {

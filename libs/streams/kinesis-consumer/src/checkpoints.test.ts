@@ -11,7 +11,7 @@ import { decodeUtf8, FleetModel } from './testing/fleet.ts';
 const fileRecords = 10;
 
 describe.each(['lease', 'worker'] as const)('a processor that writes files (%s)', (renewal) => {
-  it('gets exactly those records again that were not in a file when its worker was killed', async () => {
+  it('gets only the unwritten records again after its worker is killed', async () => {
     const { files, fleet, put } = startFleet({ renewal });
     const former = fleet.start('worker-0');
     await fleet.time.pass(3_000);
@@ -63,7 +63,7 @@ describe.each(['lease', 'worker'] as const)('a processor that writes files (%s)'
   });
 });
 
-it('a checkpoint never goes back, nor beyond the records that were passed on', async () => {
+it('a checkpoint never moves backwards, or past the delivered records', async () => {
   const beyond = { sequenceNumber: '999999', subSequenceNumber: 0 };
   const reported: unknown[] = [];
   const processor: ShardProcessor = {

@@ -39,7 +39,7 @@ describe('a fleet', () => {
     expect(events.filter(({ kind }) => kind === 'lease-lost')).toEqual([]);
   });
 
-  it('keeps the agreed number of workers when one restarts that cannot read it', async () => {
+  it('keeps the agreed worker count if a restarted worker cannot read the replicas', async () => {
     const fleet = startFleet(30, 3);
     await fleet.time.until(() => isBalanced(fleet, 10), 5_000);
     fleet.isClusterAway = true;
@@ -57,7 +57,7 @@ describe('a fleet', () => {
     await fleet.time.until(() => isBalanced(fleet, 15), 2_000);
   });
 
-  it('uses the number of workers in the settings if a new application cannot read it', async () => {
+  it('uses the configured worker count if a new application cannot read the replicas', async () => {
     const fleet = new FleetModel(4, 3);
     fleet.isClusterAway = true;
     fleet.start('worker-0');
@@ -65,7 +65,7 @@ describe('a fleet', () => {
     expect(fleet.tables.coordinator).toMatchObject({ workerCount: 1 });
   });
 
-  it('uses a higher number in the settings if Kubernetes never responds', async () => {
+  it('uses a higher configured worker count if Kubernetes never responds', async () => {
     const fleet = new FleetModel(4, 1);
     fleet.isClusterAway = true;
     for (const workerCount of [2, 3]) {

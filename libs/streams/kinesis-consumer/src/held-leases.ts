@@ -57,7 +57,7 @@ export type Holding = {
   handover: Promise<void> | null;
   /** When the handover stops waiting for the processor: monotonic milliseconds. */
   drainUntilMs: number;
-  /** The handover has started its last writes. */
+  /** True once the handover has started its final writes. */
   isGiving: boolean;
 };
 
@@ -273,7 +273,7 @@ export class HeldLeases {
     return this.#deps.presence.mayGiveTo(worker, this.#deps.ports.time.monotonicMs());
   }
 
-  /** Other workers wait for this change of the table. */
+  /** Announces a change of the table that other workers are waiting for. */
   #announceChange(): void {
     this.#deps.ports.hints.send();
     this.#deps.rebalanceWake.now();

@@ -32,7 +32,7 @@ describe('an uneven load', () => {
     },
   );
 
-  it('whose hot shards change is balanced again, with at most one swap per minute', async () => {
+  it('is rebalanced when the hot shards change, with at most one swap per minute', async () => {
     const fleet = await balanced({});
     const load =
       (hot: readonly number[]): Load =>
@@ -47,7 +47,7 @@ describe('an uneven load', () => {
     expect(handOvers(fleet).length - before).toBeLessThanOrEqual(6);
   });
 
-  it('is not balanced if this is turned off', async () => {
+  it('is not balanced if load balancing is turned off', async () => {
     const fleet = await balanced({ swapHotShards: false });
     const hot = new Set(listHeldShards(fleet, 'worker-0').slice(0, 3));
     await feed(fleet, (shard) => (hot.has(shard) ? 600 : 20), 2 * minuteMs);
@@ -56,13 +56,13 @@ describe('an uneven load', () => {
 });
 
 describe('an even load', () => {
-  it('causes no moves, even with much noise', async () => {
+  it('causes no moves, even if it is very noisy', async () => {
     const fleet = await balanced({});
     await feed(fleet, (_shard, random) => random.integer(100, 300), 4 * minuteMs);
     expect(handOvers(fleet)).toEqual([]);
   });
 
-  it('with changing bursts moves each shard at most once in ten minutes', async () => {
+  it('moves each shard at most once in ten minutes under shifting bursts', async () => {
     const fleet = await balanced({});
     for (let burst = 0; burst < 4; burst += 1) {
       const hot = listHeldShards(fleet, `worker-${burst % 2}`).slice(0, 2);
@@ -94,7 +94,7 @@ describe('a worker that does not complete its half of a swap', () => {
 });
 
 describe('renewal by heartbeat', () => {
-  it('does not leave an old load in the rows', async () => {
+  it('does not leave stale load figures in the rows', async () => {
     const fleet = await balanced({ renewal: 'worker' });
     await feed(fleet, () => 100, minuteMs);
     const readThroughputs = () =>

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { FleetModel } from './testing/fleet.ts';
 
 const stretchMs = 20_000;
-/** It takes this many calls to read it. */
+/** Number of calls needed to read through the idle period. */
 const idleMs = 60 * stretchMs;
 
 describe('the next owner of a shard that was idle for a long time', () => {

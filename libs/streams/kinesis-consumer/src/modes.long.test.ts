@@ -40,7 +40,7 @@ describe('renewal by heartbeat', () => {
     expect(tookMs).toBeGreaterThan(7_000);
   });
 
-  it('ends for a disconnected worker before others can take its leases', async () => {
+  it('stops a disconnected worker before others can take its leases', async () => {
     const fleet = startFleet(6, 2, { renewal: 'worker' });
     await fleet.time.until(() => isBalanced(fleet, 3), 5_000);
     const cut = fleet.workers.get('worker-1');
@@ -86,7 +86,7 @@ describe('renewal by heartbeat', () => {
 });
 
 describe('memory', () => {
-  it('is limited with a backlog in many shards, even for the first reads', async () => {
+  it('stays bounded with a backlog in many shards, even during the first reads', async () => {
     const bufferBytesMax = 2 * 1024 * 1024;
     const fleet = new FleetModel(20, 1, { settings: { bufferBytesMax } });
     const text = 'x'.repeat(10_000);
@@ -155,7 +155,7 @@ describe('more shards than the maximum', () => {
     expect(unowned(fleet)).toBe(15);
   });
 
-  it('are those above 80 per worker with the default maximum', async () => {
+  it('are left unread above 80 per worker, with `strict` and the default maximum', async () => {
     const fleet = startFleet(170, 2, { policy: 'strict' });
     await fleet.time.pass(10_000);
     expect(isBalanced(fleet, 80)).toBe(true);

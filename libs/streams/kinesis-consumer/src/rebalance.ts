@@ -35,7 +35,7 @@ import type { ConsumerSettings } from './settings.ts';
 /** Minimum time between two rounds, however many hints arrive. */
 const pauseMsMin = 100;
 
-/** So that a dead worker is noticed soon after the failover time. */
+/** Short, so that a dead worker is noticed soon after the failover time. */
 const roundsPerFailoverMin = 4;
 
 /** Who reads which shard, according to the last scan of the lease table. */
@@ -66,7 +66,7 @@ type RebalancerDeps = {
 export class Rebalancer {
   readonly #deps: RebalancerDeps;
   readonly #loads = new LoadWatch();
-  /** Starts the next list of the shards early. */
+  /** Starts the next shard listing early. */
   readonly #listWake: Wake;
   /** When the last successful read of both tables was sent. */
   #readMs = 0;

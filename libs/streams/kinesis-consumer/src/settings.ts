@@ -11,7 +11,7 @@ export type ConsumerSettings = {
   readonly failoverMs: number;
   /** Time between two reads of both tables, if nothing triggers an earlier one. */
   readonly surveyMs: number;
-  /** Time between two lists of the stream's shards. */
+  /** Interval between two listings of the stream's shards. */
   readonly shardSyncMs: number;
   /** When a worker stops, how long a handover may take. After that, the lease is left to expire. */
   readonly handoverMs: number;
@@ -34,7 +34,7 @@ export type ConsumerSettings = {
   readonly bufferBytesMax: number;
   /** Maximum number of records per call of `process`. A batch should take less than `drainMs`. */
   readonly batchRecordsMax: number;
-  /** How often a record is attempted on its own before `park` gets it. */
+  /** How many times a record is attempted on its own before `park` gets it. */
   readonly attemptsMax: number;
 };
 

@@ -17,7 +17,7 @@ describe('a worker that stops', () => {
     }
   });
 
-  it('keeps none of the leases that it was just taking', async () => {
+  it('keeps none of the leases that it was in the middle of taking', async () => {
     for (let afterMs = 10; afterMs < 60; afterMs += 5) {
       const fleet = new FleetModel(40, 1);
       const worker = fleet.start('worker-0');
@@ -31,7 +31,7 @@ describe('a worker that stops', () => {
     }
   });
 
-  it('gives no leases to another one that has just started to stop', async () => {
+  it('gives no leases to another worker that has just begun to stop', async () => {
     const fleet = new FleetModel(12, 3);
     const [slow, quick] = [fleet.start('worker-0'), fleet.start('worker-1')];
     fleet.start('worker-2');

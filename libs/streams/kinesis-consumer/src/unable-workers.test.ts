@@ -18,7 +18,7 @@ describe.each(['stream', 'output'] as const)('a worker that cannot reach the %s'
     },
   );
 
-  it('keeps its shards if this only lasts for a moment', async () => {
+  it('keeps its shards if the outage is brief', async () => {
     const { fleet, workers } = await balanced('lease');
     workers[0].links[what].trouble.isCut = true;
     await fleet.time.pass(failoverMs - 3_000);

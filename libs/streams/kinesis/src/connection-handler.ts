@@ -44,7 +44,7 @@ export class KinesisHandler extends NodeHttpHandler {
   override async handle(...given: Parameters<Handle>): ReturnType<Handle> {
     const handled = await this.#send(...given);
     const ms = Date.parse(handled.response.headers['date'] ?? '');
-    // Not the maximum: after one response from a server with a wrong clock, it would stay wrong.
+    // Use the latest value, not the maximum, or one wrong server clock would skew it forever.
     if (!Number.isNaN(ms)) this.#serviceMs = ms;
     return handled;
   }

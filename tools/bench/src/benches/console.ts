@@ -31,7 +31,7 @@ export async function benchConsole(): Promise<void> {
 }
 
 async function load(browser: Browser, url: string) {
-  // As behind a proxy.
+  // Simulates a proxy in front of the API.
   await using context = await browser.newContext({ extraHTTPHeaders: { 'x-user-id': 'admin' } });
   const page = await context.newPage();
   const devTools = await context.newCDPSession(page);

@@ -82,7 +82,7 @@ export async function benchRollout(): Promise<void> {
   printResult({ name: 'rollout', ours: median('windlass'), peer: median('helm') });
 }
 
-/** As users get it. Returns the path of the command. */
+/** Packs the CLI as users get it. Returns the path of the command. */
 async function installCli(folder: string): Promise<string> {
   const files = await packPackages({ root: repository, version: '0.0.0', outDir: folder });
   const cli = files.filter((file) => file.includes('windlass-cli'));

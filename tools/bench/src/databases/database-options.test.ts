@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { databaseParts, parseDatabaseOptions } from './database-options.ts';
 
-describe('the options of databases', () => {
+describe('the options of the databases benchmark', () => {
   it('include all parts by default, with 1,000 and 10,000 databases', () => {
     expect(parseDatabaseOptions([])).toEqual({
       ok: true,

@@ -32,7 +32,7 @@ const comparisonsCount = 5;
 const pollMs = 250;
 const deadlineMs = 120_000;
 
-/** Of one comparison, or the total so far. */
+/** The cost of one comparison, or the total so far. */
 type Cost = {
   readonly seconds: number;
   readonly requests: number;

@@ -7,7 +7,7 @@ const sidecars = ['pg-coordinator', 'exporter', 'postgres-init-container'] as co
 const variablesPerContainer = 16;
 const mountsPerContainer = 6;
 
-/** @param containers of the resource that Windlass created, the engine's first */
+/** @param containers the containers of the resource that Windlass created, engine first */
 export function buildPodTemplate(containers: readonly object[]): object {
   return {
     spec: {

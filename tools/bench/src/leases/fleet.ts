@@ -60,7 +60,7 @@ export type BenchFleet = {
   readonly owners: () => Promise<Shares>;
   /** Waits for shares that meet the condition. Resolves with the wall clock time. */
   readonly until: (what: string, condition: (shares: Shares) => boolean) => Promise<number>;
-  /** The same, for the number of live workers in the metadata table. */
+  /** Waits for the number of live workers in the metadata table. */
   readonly untilLive: (workers: number) => Promise<number>;
   /** Waits until this many records are stored. @throws Error if not, or if one is stored twice */
   readonly expectStored: (records: number) => Promise<readonly ProducedRecord[]>;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { leaseParts, parseLeaseOptions } from './lease-options.ts';
 
-describe('the options of leases', () => {
+describe('the options of the leases benchmark', () => {
   it('include all parts by default, with 30 and 160 shards', () => {
     expect(parseLeaseOptions([])).toEqual({
       ok: true,
@@ -15,7 +15,7 @@ describe('the options of leases', () => {
     });
   });
 
-  it('select parts, in the defined order, and numbers', () => {
+  it('select parts in the defined order, and parse numbers', () => {
     const argv = ['--parts=term,drain', '--shards=8', '--rate=100', '--records=5000'];
     expect(parseLeaseOptions([...argv, '--seconds=6'])).toEqual({
       ok: true,

@@ -17,7 +17,7 @@ export type LeaseOptions = {
   readonly steadyMs: number;
 };
 
-/** With more, the stand-ins run out of memory. With less, there is nothing to share. */
+/** With more, the stand-ins run out of memory. With fewer, there is nothing to share. */
 const numberOptions = {
   shards: { default: '30,160', min: 3, max: 1_000 },
   rate: { default: '2000', min: 1, max: 20_000 },

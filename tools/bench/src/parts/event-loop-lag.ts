@@ -16,7 +16,7 @@ export type EventLoopLag = {
   readonly stop: () => Promise<void>;
 };
 
-/** @param urls of servers with /metrics */
+/** @param urls the URLs of servers with /metrics */
 export function watchEventLoopLag(urls: readonly string[]): EventLoopLag {
   let longest = urls.map(() => 0);
   const stopped = new AbortController();

@@ -12,7 +12,7 @@ import { formatLoadName, type LockLoad } from './lock-loads.ts';
 
 /**
  * With one client, the code runs only a hundred times per second, and V8 compiles it after half a
- * minute. Until then, a pair takes twice as long. Servers that run for days don't have this.
+ * minute. Until then, a pair takes twice as long. Long-running servers aren't affected.
  */
 const warmUpMs = 30_000;
 
@@ -39,7 +39,7 @@ const stderrShownMax = 1_000;
 export type LockFigures = {
   /** Pairs of lock and unlock. If all clients want the same lock, each pair is a handover. */
   readonly pairsPerSecond: number;
-  /** Of a pair. In mode shared, of a handover: from the unlock until the next client holds it. */
+  /** Latency of a pair. In shared mode, of a handover: from unlock to the next grant. */
   readonly p50Us: number;
   readonly p99Us: number;
   readonly p999Us: number;

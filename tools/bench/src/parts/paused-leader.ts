@@ -23,7 +23,7 @@ const requestsCount = 20;
 const arrivalMs = 50;
 const deadlineMs = 5_000;
 
-/** @param key of a lock that was never used before */
+/** @param key the key of a lock that was never used before */
 export async function queryPausedLeader(
   cluster: LockmgrCluster,
   key: string,

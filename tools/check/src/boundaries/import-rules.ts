@@ -16,7 +16,7 @@ export const Kind = {
 } as const;
 export type Kind = (typeof Kind)[keyof typeof Kind];
 
-/** The folders of `libs`: the four jobs, and what several of them need. */
+/** The folders of `libs`: the four systems, and the code that they share. */
 export const libraryFolders = ['deployments', 'databases', 'locks', 'streams', 'shared'];
 
 const libraries = [Kind.Base, Kind.Pure, Kind.Library, Kind.Proto] as const;

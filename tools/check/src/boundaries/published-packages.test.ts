@@ -18,7 +18,7 @@ it.each([
     '@windlass/kinesis-consumer',
     ['@aws-sdk/client-dynamodb', '@aws-sdk/client-kinesis', '@smithy/node-http-handler'],
   ],
-])('%s brings only the packages that its job needs', (name, needed) => {
+])('%s depends only on the packages that it needs', (name, needed) => {
   const published = projects.filter((project) => project.name === name);
   const ours = [name, ...published.flatMap((project) => [...reachableFrom(project, byName)])];
   const all = ours.flatMap((each) => [...(byName.get(each)?.dependencies.keys() ?? [])]);

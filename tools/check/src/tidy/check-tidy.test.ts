@@ -92,7 +92,7 @@ describe('tidy', () => {
     ]);
   });
 
-  it('finds a project that tests start, if Nx does not know about it', () => {
+  it('finds a project that tests start without Nx knowing about it', () => {
     const inputs = [{ projects: ['lockmgr-node'], input: 'production' }];
     const withNx = (nx: object) => ({
       'libs/base/package.json': JSON.stringify({ scripts: { integration: '' }, nx }),

@@ -2,7 +2,7 @@
 import type { Random } from '@windlass/base';
 import type { StackProcesses } from './stack-processes.ts';
 
-/** Reverts the fault. Called once, also if the nemesis is interrupted. */
+/** Reverts the fault. Called once, even if the nemesis is interrupted. */
 export type Undo = () => Promise<void>;
 
 export type FaultContext = {

@@ -26,7 +26,7 @@ describe('planSchedule', () => {
     expect(plan(42)).not.toEqual(plan(43));
   });
 
-  it('has every fault, as often as its weight says, before any is repeated', () => {
+  it('includes every fault, as often as its weight, before repeating any', () => {
     for (let seed = 0; seed < 20; seed += 1) {
       const names = (isOutage: boolean, count: number) =>
         plan(seed)
@@ -39,7 +39,7 @@ describe('planSchedule', () => {
     }
   });
 
-  it('has other faults during a long outage', () => {
+  it('schedules other faults during a long outage', () => {
     const long = faults.map((each) => {
       const holdMs = each.isOutage ? { min: 150_000, max: 180_000 } : { min: 0, max: 1_000 };
       return { ...each, holdMs };

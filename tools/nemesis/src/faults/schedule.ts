@@ -16,7 +16,7 @@ export type ScheduledFault = {
   readonly fault: Fault;
 };
 
-/** Between two starts: long enough for work to resume, short enough to hit recoveries. */
+/** Time between two faults: long enough for work to resume, short enough to hit recoveries. */
 const gapMs = { min: 3_000, max: 9_000 };
 /** Pause after an outage, before the next one starts. */
 const outagePauseMs = 8_000;

@@ -25,7 +25,7 @@ it('accepts the versions that the step claims', () => {
   expect(wrong([newFile], [oldFile])).toEqual([]);
 });
 
-it('finds a process of the other version, with a library of it, or without any code', () => {
+it('finds a process that loaded code of the other version, or no code at all', () => {
   expect(wrong([oldFile], [oldFile])).toEqual(['api']);
   expect(wrong([newFile], [oldFile, '/code/node_modules/pg/index.js'])).toEqual(['worker']);
   expect(wrong([], [oldFile])).toEqual(['api']);

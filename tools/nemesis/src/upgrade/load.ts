@@ -1,4 +1,4 @@
-/** The clients of all four jobs. */
+/** The clients of all four systems. */
 import { appendFileSync } from 'node:fs';
 import { seededRandom } from '@windlass/base';
 import { connectKube } from '@windlass/kube';

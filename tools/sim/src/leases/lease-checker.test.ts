@@ -34,7 +34,7 @@ describe('a lease that another worker takes while its owner relies on it', () =>
     expect(() => checker.check()).toThrow('successor took shardId-000000000000 from owner');
   });
 
-  it('is no violation if an earlier process gave it away, unaware of the later one', async () => {
+  it('is allowed if an earlier process gave it away, unaware of the later one', async () => {
     const checker = await checkerAfterGiving('owner 1', true);
     expect(() => checker.check()).not.toThrow();
   });

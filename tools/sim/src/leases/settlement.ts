@@ -18,7 +18,7 @@ const settleMsMax = 90_000;
 /** After KCL workers: ours balance the leases when the rows of KCL are unchanged for 90 s. */
 const kclGoneMs = 100_000;
 
-/** After that, no lease may move for this long. */
+/** Once the fleet has settled, no lease may move for this long. */
 const restMs = 15_000;
 
 export type SettlementDeps = {

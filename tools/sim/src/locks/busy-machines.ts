@@ -23,7 +23,7 @@ const longStallMaxMs = 250;
 const longStallShare = 0.05;
 const diskSlowFactor = 100;
 
-/** @param leaderships returns how many there were since the start of the run */
+/** @param leaderships returns the number of leaderships since the start of the run */
 export async function mustKeepLeader(
   { random: root, scheduler, trace }: World,
   cluster: LockCluster,

@@ -69,12 +69,12 @@ export class LockNode implements SimulatedNode {
   #id: NodeId;
   #versionMax: number;
   #disk: Disk<Image>;
-  /** Its disk shows that it belongs to the cluster. */
+  /** True if its disk shows that it belongs to the cluster. */
   #isMember: boolean;
   #isRetired = false;
   #replica: LockReplica | null = null;
   #starts = 0;
-  /** A turn is scheduled for the input since the last one. */
+  /** True if a turn is scheduled for the input since the last one. */
   #isTurnDue = false;
   #snapshotAt = 0;
   /** Images from a leader, by index. The machine continues to run while they are written. */
@@ -119,7 +119,7 @@ export class LockNode implements SimulatedNode {
     return (this.#replica?.configuration.members.length ?? 0) > 0;
   }
 
-  /** An operator has removed the node. It doesn't start again. */
+  /** True if an operator has removed the node. It doesn't start again. */
   get isRetired(): boolean {
     return this.#isRetired;
   }

@@ -19,11 +19,11 @@ export type SimulatedNode = {
   readonly disk: Disk<Image>;
   /** Newest version of the lock machine that it supports. */
   readonly versionMax: number;
-  /** Its disk shows that it belongs to the cluster. */
+  /** True if its disk shows that it belongs to the cluster. */
   readonly isMember: boolean;
   /** True if the node has the cluster's state, either from the start or from a leader. */
   readonly hasState: boolean;
-  /** An operator has removed the node. It doesn't start again. */
+  /** True if an operator has removed the node. It doesn't start again. */
   readonly isRetired: boolean;
   /** Null while the node is down or not yet a member. */
   readonly replica: LockReplica | null;

@@ -186,7 +186,7 @@ export class Operations {
     }
   }
 
-  /** This node. With several regions, sometimes all nodes of its region. */
+  /** Returns this node or, with several regions, sometimes all nodes of its region. */
   #pickVictims(node: SimulatedNode): readonly SimulatedNode[] {
     const region = parseRegion(node.name);
     if (region === '' || this.#random.chance(0.5)) return [node];

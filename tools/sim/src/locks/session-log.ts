@@ -47,7 +47,7 @@ export class SessionLog {
     this.#world = world;
   }
 
-  /** The mode in which the session waits for a lock. Of several, a non-exclusive one. */
+  /** The mode in which the session waits for a lock. Prefers a non-exclusive one. */
   requestedMode(session: number, key: string): LockMode | null {
     const modes = [...this.#calls.values()]
       .filter(({ isCompleted, operation }) => !isCompleted && operation.key === key)

@@ -17,7 +17,7 @@ import type { World } from '../world/world.ts';
 import { hashEntry, type RaftChecker } from './raft-checker.ts';
 
 const tickMs = 10;
-/** Often, so that lagging nodes need snapshots. */
+/** Small, so that snapshots are frequent and lagging nodes need them. */
 const snapshotEveryEntries = 60;
 const keptEntries = 20;
 const driftMax = 0.05;

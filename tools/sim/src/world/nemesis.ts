@@ -22,7 +22,7 @@ export const FaultKind = {
 } as const;
 export type FaultKind = (typeof FaultKind)[keyof typeof FaultKind];
 
-/** Stopping a stopped node or repairing a healthy one does nothing. */
+/** Stopping a node that is already stopped, or repairing a healthy node, has no effect. */
 type VictimNode = {
   readonly host: { readonly pause: () => void; readonly resume: () => void };
   readonly disk: { slowFactor: number; isFull: boolean };

@@ -137,7 +137,7 @@ async function startStack(
   what: 'everything' | 'infrastructure',
 ): Promise<void> {
   const last = readKnownState(folder.stateFile);
-  const { survivors } = await cleanUp(folder, 'but-terminals');
+  const { survivors } = await cleanUp(folder, 'background');
   if (survivors > 0)
     throw new CommandFailure('Some processes from an earlier run could not be stopped.');
   const operator = chooseOperator(settings, last);

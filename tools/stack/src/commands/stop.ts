@@ -35,12 +35,12 @@ export async function stop(folder: StackFolder): Promise<number> {
 }
 
 /**
- * Stops what a dead supervisor left behind, and reports it. With `but-terminals`, apps in terminals
+ * Stops what a dead supervisor left behind, and reports it. With `background`, foreground apps
  * keep running: their servers come back when the stack starts again.
  */
 export async function cleanUp(
   folder: StackFolder,
-  what: 'everything' | 'but-terminals',
+  what: 'everything' | 'background',
 ): Promise<{ readonly stopped: number; readonly survivors: number }> {
   const found = findLeftovers(folder, readKnownState(folder.stateFile));
   const leftovers = found.filter(({ inTerminal }) => what === 'everything' || !inTerminal);

@@ -67,7 +67,7 @@ describe('appEnvironment', () => {
     expect(appEnvironment({ base, connections: none, folder, port: null })).toMatchObject(base);
   });
 
-  it('prefers the variables of a single component to all others', () => {
+  it('lets component-specific variables override all others', () => {
     const base = { GRPC_PORT: '1', LOG_LEVEL: 'debug' };
     const overrides = { GRPC_PORT: '9090' };
     const env = appEnvironment({ base, connections: none, folder, port: 8080, overrides });

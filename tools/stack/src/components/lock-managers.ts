@@ -27,7 +27,7 @@ function groupByRegion(plan: Pick<StackPlan, 'ports' | 'split'>): string[][] {
   return regions;
 }
 
-/** Where clients reach the plan's own lock managers: those of the first region. */
+/** The client addresses of the plan's own lock managers: those of the first region. */
 export function lockManagerAddresses(plan: Pick<StackPlan, 'ports' | 'split'>): string[] {
   const [first = []] = groupByRegion(plan);
   return first.map((name) => `${loopbackHost}:${plan.ports[name]}`);

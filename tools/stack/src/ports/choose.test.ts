@@ -27,12 +27,12 @@ describe('choosePorts', () => {
     });
   });
 
-  it('chooses a port near one in use, and reports the original one', async () => {
+  it('chooses a nearby port if the preferred one is in use, and reports the original', async () => {
     const result = await choose([request('api', 8000)], [8000, 8010]);
     expect(result).toEqual({ ok: true, value: { api: { port: 8020, insteadOf: 8000 } } });
   });
 
-  it('lets the system choose if all near ports are in use', async () => {
+  it('lets the system choose if all nearby ports are in use', async () => {
     const busy = Array.from({ length: 11 }, (_, step) => 8000 + step * 10);
     const result = await choose([request('api', 8000)], busy, {}, [8000, 40_001]);
     expect(result).toEqual({ ok: true, value: { api: { port: 40_001, insteadOf: 8000 } } });
@@ -69,7 +69,7 @@ describe('choosePorts', () => {
     });
   });
 
-  it('prefers what the user set to what was used last time', async () => {
+  it('prefers a configured port to the port of the last start', async () => {
     const result = await choose([request('api', 9000, true)], [], { api: 8020 });
     expect(result).toEqual({ ok: true, value: { api: { port: 9000, insteadOf: null } } });
   });
@@ -94,7 +94,7 @@ describe('choosePorts', () => {
     ]);
   });
 
-  it("doesn't give a port that the user set to an earlier listener", async () => {
+  it('does not give a configured port to another listener that comes first', async () => {
     const result = await choose([request('api', 8081), request('worker', 8081, true)]);
     expect(result.ok && result.value['api']).toEqual({ port: 8091, insteadOf: 8081 });
   });

@@ -24,7 +24,7 @@ export const ComponentState = {
   Done: 'done',
   /** The user runs this app in a terminal. */
   Foreground: 'foreground',
-  /** Not requested. */
+  /** The app wasn't requested to run. */
   Off: 'off',
   Stopping: 'stopping',
   Stopped: 'stopped',

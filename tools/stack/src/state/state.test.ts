@@ -68,7 +68,7 @@ const state: StackState = {
 };
 
 describe('the ports of the lock managers', () => {
-  it('are stored apart from the state, which loses them in a start without lock managers', () => {
+  it('are stored outside the state file, which drops them if no lock managers run', () => {
     const stack = stackFolder('test', folder);
     mkdirSync(stack.path, { recursive: true });
     expect(readLockCluster(stack)).toBeNull();
@@ -96,7 +96,7 @@ describe('the ports of other stacks', () => {
     expect(readOtherStacksPorts(b, list)).toContain(state.plan.ports.postgres);
   });
 
-  it('are forgotten with their checkout', () => {
+  it('are forgotten when their checkout is deleted', () => {
     const [a, b] = [createStack('a'), createStack('b')];
     const list = join(folder, 'list');
     writeLockCluster(a, { lockmgr: 9090 });
@@ -108,7 +108,7 @@ describe('the ports of other stacks', () => {
 });
 
 describe('the state file', () => {
-  it('returns what was written, in one file', () => {
+  it('returns what was written, and uses a single file', () => {
     const path = join(folder, 'state.json');
     writeState(path, state);
     expect(readState(path)).toEqual(state);
@@ -151,7 +151,7 @@ describe('a hold', () => {
 });
 
 describe('the name of a stack', () => {
-  it('cannot lead out of its folder', () => {
+  it('cannot be used to escape its folder', () => {
     expect(stackFolder('b-2', '/x').path).toBe('/x/.windlass/b-2');
     for (const name of ['', '..', 'a/b', 'A', '-a', 'a'.repeat(32)]) {
       expect(() => stackFolder(name, '/x')).toThrow(RangeError);

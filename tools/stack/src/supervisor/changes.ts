@@ -1,6 +1,6 @@
 /** Lets tasks wait for a condition that depends on other tasks of the same process. */
 export type Changes = {
-  /** Something changed: checks all waiting conditions again. */
+  /** Call this after a change. Rechecks all waiting conditions. */
   readonly notify: () => void;
   /** Resolves once the condition holds. */
   readonly until: (condition: () => boolean) => Promise<void>;

@@ -16,15 +16,15 @@ afterEach(() => rmSync(holds, { recursive: true }));
 const apps = ['app', 'app-2', ...partNames, 'lockmgr'];
 
 /** What the supervisor may run, while these apps are running. */
-function allowed(split: boolean, ...living: readonly string[]): readonly string[] {
+function allowed(split: boolean, ...running: readonly string[]): readonly string[] {
   const statuses = apps.map((name) => ({
     name,
-    process: living.includes(name) ? ownIdentity() : null,
+    process: running.includes(name) ? ownIdentity() : null,
   }));
   return apps.filter((name) => findHold(name, { split }, { holds, stack: 'b' }, statuses) === null);
 }
 
-it('runs the single pod, or its other parts while some are in terminals', () => {
+it('runs the single pod, but separate processes while one of its apps runs in a terminal', () => {
   expect(allowed(false)).toEqual(['app', 'app-2', 'lockmgr']);
   writeHold(holds, 'worker', ownIdentity());
   expect(allowed(false)).toEqual(['api', 'watcher', 'reconciler', 'lockmgr']);
@@ -41,7 +41,7 @@ it('starts nothing before the processes that it replaces have exited', () => {
   expect(allowed(false, 'app-2')).toEqual(['lockmgr']);
 });
 
-it('only leaves out what is in terminals if the parts are separate anyway', () => {
+it('with SPLIT, skips only the apps that run in a terminal', () => {
   writeHold(holds, 'worker', ownIdentity());
   expect(allowed(true)).toEqual(['api', 'watcher', 'reconciler', 'lockmgr']);
 });

@@ -13,9 +13,9 @@ import { ComponentState, type ComponentStatus } from '../state/state-file.ts';
 import type { Hold } from './options.ts';
 
 /**
- * @param plan of this stack
- * @param folder of this stack
- * @param statuses of all components
+ * @param plan the plan of this stack
+ * @param folder the folder of this stack
+ * @param statuses the statuses of all components
  */
 export function findHold(
   name: string,
@@ -45,7 +45,7 @@ export function findHold(
     : null;
 }
 
-/** Returns a test for whether a component is in use. Either the single pod is, or its parts are. */
+/** Returns a predicate for components in use: either the single pod, or its parts. */
 export function usedApps(
   { split }: Pick<StackPlan, 'split'>,
   holds: string,
@@ -54,7 +54,7 @@ export function usedApps(
   return (name) => !isPodOrPart(name) || areSeparate !== (getComponentApp(name) === 'app');
 }
 
-/** Including copies, such as app-2 and worker-2. */
+/** Also matches copies, such as app-2 and worker-2. */
 function isPodOrPart(name: string): boolean {
   const app = getComponentApp(name);
   return app !== null && app !== 'lockmgr';

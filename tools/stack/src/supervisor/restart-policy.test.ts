@@ -18,12 +18,12 @@ describe('afterExit', () => {
     expect(history).toEqual({ failures: 6, startFailures: 6 });
   });
 
-  it('keeps counting failures after a short ready time, but resets failed starts', () => {
+  it('keeps the failure count after a brief ready period, but resets failed starts', () => {
     const next = afterExit({ failures: 2, startFailures: 2 }, 9_999, policy, latest);
     expect(next).toEqual({ history: { failures: 3, startFailures: 0 }, delayMs: 400 });
   });
 
-  it('forgets old failures once it was ready for long enough', () => {
+  it('forgets old failures once the component has been ready for long enough', () => {
     const next = afterExit({ failures: 5, startFailures: 0 }, 10_000, policy, latest);
     expect(next).toEqual({ history: { failures: 1, startFailures: 0 }, delayMs: 100 });
   });

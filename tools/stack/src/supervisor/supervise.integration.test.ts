@@ -98,7 +98,7 @@ describe('supervised processes', { timeout: 150_000 }, () => {
     expect(findMarked(folder.path)).toEqual([]);
   });
 
-  it('come back after SIGKILL, as another process', async () => {
+  it('are restarted as a new process after SIGKILL', async () => {
     const stack = start([program('app', stayingScript)]);
     const first = await stack.until(({ state }) => state === ComponentState.Running);
     process.kill(first.process?.pid ?? 0, 'SIGKILL');

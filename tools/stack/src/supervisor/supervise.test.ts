@@ -194,7 +194,7 @@ describe('supervise', () => {
     expect(migrations.events).toEqual(['launch']);
   });
 
-  it('shows the progress until it is done', async () => {
+  it('shows the progress of a one-off component until it is done', async () => {
     const build = fake('build', [], { runs: 'once' });
     build.setProblem('31 %');
     const stack = start([build.component]);
@@ -208,7 +208,7 @@ describe('supervise', () => {
     await stack.supervision.stop();
   });
 
-  it('runs it again if it failed', async () => {
+  it('reruns a one-off component if it failed', async () => {
     const migrations = fake('migrations', [], { runs: 'once' });
     const stack = start([migrations.component]);
     await stack.until(() => migrations.events.length === 1);
@@ -267,7 +267,7 @@ describe('supervise', () => {
     expect(app.events).toEqual(['launch', 'stop']);
   });
 
-  it('shows an external one as such', async () => {
+  it('marks an external component as external', async () => {
     const stack = start([fake('database', [], { external: true }).component]);
     await stack.state('database', External);
     await stack.supervision.stop();

@@ -146,7 +146,7 @@ async function show(step: Promise<string | null>): Promise<void> {
   if (line !== null) printSuccess(`${took}  ${line}`);
 }
 
-/** Cleans up after a failure, as far as the platform still works. */
+/** Cleans up after a failure, to the extent that the platform still works. */
 async function cleanUpAfterFailure(context: TourContext): Promise<void> {
   try {
     await deleteLeftovers({ ...context, stepDeadlineMs: 10_000 });

@@ -185,6 +185,6 @@ function presentHealth(record: DatabaseRecord) {
   const since = { healthSince: healthSince.toISOString() };
   if (unreadSince === null) return { healthStatus: health, healthReason, healthMessage, ...since };
   const unread = { healthStatus: DatabaseHealth.Unknown, ...notRead(unreadSince, health) };
-  // If it was unknown before, only the reason has changed.
+  // If the health was already unknown, only the reason has changed.
   return health === DatabaseHealth.Unknown ? { ...unread, ...since } : unread;
 }

@@ -9,7 +9,7 @@ const environmentMax = 256;
 const argumentsMax = 128;
 const capabilitiesMax = 64;
 export const volumesMax = 32;
-/** Longest variable, argument or annotation, in bytes. Many of these fit into an environment. */
+/** Maximum bytes of a variable, argument or annotation. An environment can hold many of these. */
 export const valueLengthMax = 32_768;
 export const pathLengthMax = 1_024;
 /** Kubernetes' own limit. */

@@ -134,7 +134,7 @@ export function presentHealth(
   const { healthReason, healthSince, unreadSince } = record;
   const health = getShownHealth(record);
   if (unreadSince !== null) return { health: ShownHealth.Unknown, ...notRead(unreadSince, health) };
-  // Rows of older workers have another message.
+  // Rows written by older workers have a different message.
   const healthMessage = health === ShownHealth.Stopped ? stoppedMessage : record.healthMessage;
   return { health, healthReason, healthMessage, healthSince: healthSince.toISOString() };
 }

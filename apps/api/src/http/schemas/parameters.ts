@@ -1,4 +1,4 @@
-/** Query parameters, headers and bodies that the endpoints of both jobs use. */
+/** Query parameters, headers and bodies shared by the deployment and database endpoints. */
 import { Type } from 'typebox';
 import { label, requestId } from './primitives.ts';
 

@@ -6,7 +6,7 @@ import type { Database, Operation } from './types.ts';
 const nowMs = Date.parse('2026-12-26T03:12:00Z');
 const ago = (minutes: number) => new Date(nowMs - minutes * 60_000);
 
-/** By default, one that has failed. */
+/** Builds an operation, by default a failed one. */
 const operation = (fields: Partial<Operation> = {}): Operation => ({
   id: '1',
   type: 'scale',

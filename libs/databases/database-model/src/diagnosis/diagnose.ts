@@ -61,7 +61,7 @@ const countedStates = [
   ['repairs-held-back', 'repairsHeldBack', 'with repeated drift'],
 ] as const;
 
-/** The line of the overview. */
+/** The summary line for databases in the overview. */
 export function summarizeDatabases(total: number, diagnoses: readonly Diagnosis[]) {
   const count = (state: string) => diagnoses.filter((each) => each.state === state).length;
   const byLabel = countedStates.map(([state, , label]) => [label, count(state)] as const);
@@ -146,7 +146,7 @@ function checkHealth({ database, operations, nowMs }: Context): Finding {
   return { ...finding, severity: isDown ? 'critical' : 'warning', next };
 }
 
-/** Without an operator, it has no objects in the cluster. */
+/** A database without an operator has no objects in the cluster, and so no events. */
 function suggestEvents({ operator }: Database): readonly NextStep[] {
   return operator === null ? [] : [showEvents];
 }

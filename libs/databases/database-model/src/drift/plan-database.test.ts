@@ -71,7 +71,7 @@ describe('planDatabase', () => {
     expect(plan).toMatchObject([{ field: 'version', action }]);
   });
 
-  it('adopts the change of the newest request, unless it was ours', () => {
+  it('adopts the change of the newest request, unless Windlass made that request', () => {
     const scaling = (replicas: number, isOurs: boolean): FinishedRequest => ({
       name: `autoscaler-${replicas}`,
       isOurs,

@@ -4,7 +4,7 @@ import { isRepairThrottled } from './throttle.ts';
 const lastFixAt = new Date('2026-12-20T12:00:00.000Z');
 const after = (seconds: number) => lastFixAt.getTime() + seconds * 1_000;
 
-it('waits twice as long before each repair', () => {
+it('doubles the delay before each repair', () => {
   expect(isRepairThrottled({ fixes: 0, lastFixAt: null }, after(0))).toBe(false);
   for (const [fixes, pause] of [
     [1, 30],

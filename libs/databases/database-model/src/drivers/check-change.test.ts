@@ -24,7 +24,7 @@ it.each<[Engine, Operator, SpecChange, readonly string[]]>([
   expect(problems.map(({ field }) => field)).toEqual(fields);
 });
 
-it('lets a database keep the parameters that it has', () => {
+it('lets a database keep its existing parameters', () => {
   const spec = { ...defaultSpec, config: { include: '/etc/extra.conf' } };
   const driver = getDriver('redis', 'kubedb');
   const change = (include: string) => ({ config: { include, maxclients: '50' } });

@@ -204,7 +204,7 @@ it('replaces the image that the operator chose by a version from a catalogue', (
   });
 });
 
-it('reads what it writes', () => {
+it('reads back the spec that it writes', () => {
   for (const version of ['17-postgresql-standard', image]) {
     const resource = driver.toResource(identity, { ...spec, version });
     const { spec: read, health } = driver.read(resource);

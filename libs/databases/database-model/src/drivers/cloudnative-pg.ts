@@ -271,7 +271,7 @@ function isWritten(input: ChangeInput, { resource, wasSubmitted, secret }: LiveS
       // The controller adds its own parameters, so only compare those of the spec.
       const found = field(resource.spec, 'postgresql', 'parameters');
       const desired = change.config ?? {};
-      // It also adds a removed one again, and its default may be the old value.
+      // The controller also re-adds a removed parameter, and its default may equal the old value.
       const removed = findMarker(input, resource) === null ? spec.config : {};
       return Object.keys({ ...removed, ...desired }).every((name) =>
         name in desired

@@ -11,7 +11,7 @@ export function formatMySqlLine(name: string, value: string): string {
   return `${name} = ${quote(value)}`;
 }
 
-/** Redis reads each word of these as a separate argument. All others take exactly one. */
+/** For these parameters, Redis reads each word as an argument. All others take exactly one. */
 const redisLists: ReadonlySet<string> = new Set([
   'bind',
   'client-output-buffer-limit',

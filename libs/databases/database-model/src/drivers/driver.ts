@@ -145,7 +145,7 @@ export type PatchOperation =
 export type LiveState = {
   readonly resource: ClusterObject;
   readonly pods: readonly ClusterObject[];
-  /** One for each pod, if `findLogs` names any. Empty if the kubelet doesn't return it. */
+  /** One log per pod, if `findLogs` names any. Empty if the kubelet doesn't return it. */
   readonly logs: readonly string[];
   readonly claims: readonly ClusterObject[];
   /** The operator's versions. Only read for an update. */

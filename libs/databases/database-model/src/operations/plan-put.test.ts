@@ -141,14 +141,14 @@ describe('a PUT of a database without a resource', () => {
     expect(planned({ replicas: 3 }, creating)).toEqual([['scale', { replicas: 3 }]]);
   });
 
-  it('recreates a missing one, which fails if its data is lost', () => {
+  it('recreates a missing database, which fails if its data is lost', () => {
     expect(planned({ replicas: 3 }, { isMissing: true })).toEqual([
       ['recreate', {}],
       ['scale', { replicas: 3 }],
     ]);
   });
 
-  it('starts a deleted one with its retained data, then expands and updates it', () => {
+  it('starts a deleted database with its retained data, then expands and updates it', () => {
     const requested = { replicas: 3, storage: '20Gi', version: '18' };
     expect(planned(requested, { ...deleted, ...having({ halted: true }) })).toEqual([
       ['recreate', { replicas: 3, halted: false }],
@@ -157,7 +157,7 @@ describe('a PUT of a database without a resource', () => {
     ]);
   });
 
-  it('repeats a failed creation with any other values', () => {
+  it('repeats a failed creation, and allows different values', () => {
     const requested = { storage: '1Gi', storageClass: 'fast', version: '16.4' };
     expect(planned(requested, notCreated)).toEqual([['create', { ...requested, halted: false }]]);
   });

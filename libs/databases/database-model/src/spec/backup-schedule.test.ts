@@ -22,7 +22,7 @@ describe('a backup schedule', () => {
     ['0 3 * * sun,Mon', '2026-12-27T03:00'],
     ['0 3 1 FEB-apr *', '2027-02-01T03:00'],
     ['0 3 29 2 *', '2028-02-29T03:00'],
-    // Either of the two days.
+    // Either the day of the month or the day of the week may match.
     ['0 3 25 * MON', '2026-12-25T03:00'],
     ['0 3 30 2 MON', '2027-02-01T03:00'],
     ['0 3 */2 * MON', '2026-12-23T03:00'],

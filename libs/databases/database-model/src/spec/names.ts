@@ -25,7 +25,7 @@ export function toResourceName(name: string, suffix: string): string {
   return `${name}-${suffix}`;
 }
 
-/** Characters of the operation's ID. Enough to distinguish the operations on one database. */
+/** How many characters of the operation's ID are used. Enough to be unique within a database. */
 const requestIdLength = 12;
 
 /** Name of an operation's request to the operator. It never changes, so a retry finds the existing request. */

@@ -1,6 +1,6 @@
 /** The valid forms of a database's sizes. The API's schema and the console's dialogs use them. */
 
-/** For all engines. A driver can allow fewer. */
+/** The limit for all engines. A driver can set a lower one. */
 export const replicasMax = 100;
 export const quantityLengthMax = 20;
 

@@ -15,11 +15,11 @@ import {
 } from '@windlass/diagnosis';
 import { getShownHealth, ShownHealth, stoppedMessage } from '../health/index.ts';
 import {
-  compareRevision,
   describeLastChange,
   findCause,
   formatRevision,
   listEditsSince,
+  showChanges,
 } from './find-cause.ts';
 import { findChangeProblem, getHealthSeverity, isNamespaceDeleted } from './problems.ts';
 import { getSteps, getTitle, isQuotaError } from './reasons.ts';
@@ -49,7 +49,7 @@ export function diagnoseDeployment(details: DeploymentDetails, nowMs: number): D
     : toDiagnosis(subject, health, [change]);
 }
 
-/** The line of the overview. */
+/** The summary line for deployments in the overview. */
 export function summarizeDeployments(byHealth: Readonly<Partial<Record<ShownHealth, number>>>) {
   const total = Object.values(byHealth).reduce((sum, count) => sum + count, 0);
   const counts = {
@@ -179,10 +179,10 @@ function explainPause(observed: Observed, context: Context, isProblem: boolean):
 /** A restart recreates the Deployment from the spec, but the spec of an adopted one is incomplete. */
 function adviseOnMissing({ request, adopted }: Context): Partial<Explanation> {
   const { identifier, namespace, type, error } = request;
-  // It accepts no other change, and the finding about its deletion has the next steps.
+  // During a deletion, no other change is accepted. The deletion's finding has the next steps.
   if (type === 'DELETE') return {};
   const ifIntended =
-    'If this was intended, or a restore of Windlass brought the record back, delete or unadopt it';
+    'If this was intended, or it only reappeared after a Windlass restore, delete or unadopt it';
   if (adopted === null) {
     // A relabelled Deployment blocks the name, and the error explains what to do.
     if (error?.code === 'foreign-object') return { causes: [ifIntended] };
@@ -249,11 +249,7 @@ function explainChange(context: Context): Finding | null {
     state: 'change-failed',
     title: 'The last change failed',
     summary: `Revision ${revision.revision} failed ${age} ago: ${reason}`,
-    next: [
-      compareRevision(revision),
-      ...replay,
-      ...(isQuotaError(reason) ? [runbook('quota')] : []),
-    ],
+    next: [showChanges(revision), ...replay, ...(isQuotaError(reason) ? [runbook('quota')] : [])],
   };
 }
 

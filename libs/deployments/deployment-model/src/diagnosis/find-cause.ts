@@ -46,7 +46,7 @@ export function findCause(
   const target = applied.slice(samePods.length).find(({ healthy }) => healthy);
   return target === undefined
     ? { causes: [cause, 'No earlier revision is known to be healthy'], next: [] }
-    : { causes: [cause], next: [compareRevision(first), ...suggestRollback(target, current)] };
+    : { causes: [cause], next: [showChanges(first), ...suggestRollback(target, current)] };
 }
 
 /** Kubernetes truncates the time of an edit to full seconds. */
@@ -60,7 +60,7 @@ function isPodField(field: string): boolean {
   return field.startsWith('spec.template.');
 }
 
-/** A rollback to a revision restores its whole spec. It must not undo a later scaling or address. */
+/** A rollback to a revision restores its whole spec. Keep later replicas, Service and Ingress. */
 function suggestRollback({ revision, spec }: Revision, current: Revision): NextStep[] {
   const [before, now] = [spec, current.spec].map(({ replicas, service = null, ingress = null }) =>
     canonicalJson({ replicas, service, ingress }),
@@ -72,7 +72,7 @@ function suggestRollback({ revision, spec }: Revision, current: Revision): NextS
   return current.operation === 'ROLLBACK' ? [] : [rollBackPods];
 }
 
-export function compareRevision({ revision }: Revision): NextStep {
+export function showChanges({ revision }: Revision): NextStep {
   return { action: 'compare', label: `View changes in revision ${revision}`, revision };
 }
 

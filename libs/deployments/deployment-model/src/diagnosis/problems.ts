@@ -35,7 +35,7 @@ export type DeploymentFacts = {
 
 type Severity = 'critical' | 'warning' | 'none';
 
-/** The reasons for Progressing that every rollout has. All others indicate a problem. */
+/** The Progressing reasons of a normal rollout. All others indicate a problem. */
 const normalProgressReasons: ReadonlySet<string> = new Set([
   'NotObserved',
   'Starting',

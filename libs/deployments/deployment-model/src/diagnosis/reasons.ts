@@ -5,7 +5,7 @@ import type { Observed } from './types.ts';
 
 const imageReasons = ['ErrImageNeverPull', 'ErrImagePull', 'ImagePullBackOff', 'InvalidImageName'];
 
-/** Each follows `Pods` or `New pods`. */
+/** Each phrase follows `Pods` or `New pods`. */
 const symptoms: Readonly<Record<string, string>> = {
   ...Object.fromEntries(imageReasons.map((reason) => [reason, 'cannot pull their image'])),
   CreateContainerConfigError: 'cannot start because their configuration is invalid or missing',
@@ -47,7 +47,7 @@ export function getSteps({ healthReason, healthMessage }: Observed): readonly Ne
   return [healthReason === 'NotReady' ? showLogs : showEvents, runbook(page)];
 }
 
-/** Kubernetes has no reason for this. Only the text of its quota admission plugin identifies it. */
+/** Kubernetes has no `reason` code for quota errors, so this matches the message. */
 export function isQuotaError(message: string): boolean {
   return /(?:exceeded|failed) quota/.test(message);
 }

@@ -39,9 +39,9 @@ export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter'> & {
   readonly revisions: readonly Revision[];
   /** Null if Windlass has created the Deployment. */
   readonly adopted: Adopted | null;
-  /** Of the container that the health is about. Null if it hasn't exited, or if that is unknown. */
+  /** The exit code of the failing container. Null if it hasn't exited, or if that is unknown. */
   readonly exitCode: number | null;
-  /** Null if they weren't read from the cluster. */
+  /** Null if the pods weren't read from the cluster. */
   readonly pods:
     | readonly {
         readonly ready: boolean;

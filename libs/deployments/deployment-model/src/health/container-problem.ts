@@ -3,12 +3,12 @@ import type { ContainerStateTerminated } from '@windlass/kube-types';
 import {
   type Container,
   findPeriodEnd,
-  findWatchEnd,
+  findRecheckEnd,
   getObservationMs,
   getProbeCycleMs,
   getRecoveryMs,
+  getReportedStartMs,
   getRunMs,
-  getSeenMs,
   getStartMs,
   longRunMs,
 } from './container.ts';
@@ -70,7 +70,11 @@ function findRunningContainerProblem(container: Container, nowMs: number): PodPr
   const { name, isInit, status, events } = container;
   const exit = status.lastState?.terminated;
   const startMs = getStartMs(container);
-  const recoveredAtMs = findPeriodEnd(getSeenMs(container), getRecoveryMs(container), nowMs);
+  const recoveredAtMs = findPeriodEnd(
+    getReportedStartMs(container),
+    getRecoveryMs(container),
+    nowMs,
+  );
   if (exit !== undefined && recoveredAtMs !== null) {
     return { ...toExitProblem(container, exit), runningSinceMs: startMs, untilMs: recoveredAtMs };
   }
@@ -97,12 +101,12 @@ function findReadyContainerProblem(container: Container, nowMs: number): PodProb
     const message = `container ${name} is being stopped because its liveness probe failed${detail}`;
     return { reason: liveness.reason, message, stuck: false };
   }
-  if (failure !== null && findWatchEnd(container, nowMs) !== null) {
+  if (failure !== null && findRecheckEnd(container, nowMs) !== null) {
     const untilMs = seenAtMs(failure) + getProbeCycleMs(container);
     const message = `container ${name}: ${failure.message}`;
     if (nowMs < untilMs) return { ...starting, message, untilMs };
   }
-  const untilMs = findPeriodEnd(getSeenMs(container), getObservationMs(container), nowMs);
+  const untilMs = findPeriodEnd(getReportedStartMs(container), getObservationMs(container), nowMs);
   if (untilMs === null) return null;
   const message = `container ${name} has no readiness probe, so Windlass waits a few seconds to verify that it stays up`;
   return { ...starting, message, untilMs };

@@ -18,7 +18,7 @@ export type Container = {
   readonly events: readonly KubeEvent[];
 };
 
-/** After a run of this length, an exit counts as the first one. The kubelet also forgets earlier exits then. */
+/** After a run this long, earlier exits no longer count. The kubelet resets its back-off too. */
 export const longRunMs = 600_000;
 
 /**
@@ -33,7 +33,7 @@ const reportDelayMsMax = 30_000;
 /** Enough for the first liveness probe with default settings. A rollout doesn't wait for a later one. */
 const firstProbeMsMax = 15_000;
 
-/** For each restart, because the runs of a program that keeps crashing differ in length. */
+/** Added to the recovery time per restart, because the time between crashes varies. */
 const restartMarginMs = 10_000;
 
 /** A single restart must not delay a rollout for long. */
@@ -67,7 +67,7 @@ export function getStartMs({ status }: Container): number {
 }
 
 /** When its start became visible. A busy kubelet reports the start late, and the exit too. */
-export function getSeenMs(container: Container): number {
+export function getReportedStartMs(container: Container): number {
   const startMs = getStartMs(container);
   return Math.min(Math.max(startMs, container.reportedAtMs), startMs + reportDelayMsMax);
 }
@@ -111,7 +111,7 @@ export function getProbeCycleMs({ spec: { livenessProbe } }: Container): number 
  * Without a readiness probe, a pod stays ready while its liveness probe restarts it, so the Deployment doesn't change.
  * Returns until when such a container needs rechecks; null if it needs none.
  */
-export function findWatchEnd(container: Container, nowMs: number): number | null {
+export function findRecheckEnd(container: Container, nowMs: number): number | null {
   const { readinessProbe, livenessProbe } = container.spec;
   const isUnobserved = livenessProbe !== undefined && readinessProbe === undefined;
   return isUnobserved ? findPeriodEnd(getStartMs(container), longRunMs, nowMs) : null;

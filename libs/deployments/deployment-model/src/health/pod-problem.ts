@@ -1,11 +1,11 @@
 import type { KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
-import { findWatchEnd, getContainers, longRunMs } from './container.ts';
+import { findRecheckEnd, getContainers, longRunMs } from './container.ts';
 import { findContainerProblem } from './container-problem.ts';
 import { findNewestWarning } from './events.ts';
 import { compareText } from './newest-pods.ts';
 import { getProblemRank, type PodProblem } from './problem.ts';
 
-/** In the events of a volume whose ConfigMap, Secret or key doesn't exist. */
+/** Matches the events of a volume whose ConfigMap, Secret or key doesn't exist. */
 const missingSource = /(?:configmap|secret) "[^"]*" not found|references non-existent/;
 
 /** The worst problem of a pod; null if there is none (yet). */
@@ -41,7 +41,7 @@ export function findUnstablePods(pods: readonly Pod[], nowMs: number): readonly 
 /** Until when healthy pods need rechecks. Undefined if they need none. */
 export function findRecheckMs(pods: readonly Pod[], nowMs: number): number | undefined {
   const containers = pods.flatMap((pod) => getContainers(pod, []));
-  const ends = containers.flatMap((each) => findWatchEnd(each, nowMs) ?? []);
+  const ends = containers.flatMap((each) => findRecheckEnd(each, nowMs) ?? []);
   return ends.length === 0 ? undefined : Math.max(...ends);
 }
 

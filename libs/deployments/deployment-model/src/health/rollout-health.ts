@@ -20,7 +20,7 @@
  * | Progressing, Degraded after the deadline | not all replicas are new and available yet | `UpdatingReplicas`, `TerminatingOldReplicas`, `WaitingForReplicas` |
  *
  * Pods of older replica sets are ignored. The deadline is the Deployment's `progressDeadlineSeconds`. Kubernetes only
- * applies it to rollouts. After a complete one, it counts from when too few pods are available.
+ * applies it to rollouts. After a rollout, Windlass counts it from when Available became False.
  */
 import { formatCount } from '@windlass/base';
 import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
@@ -200,7 +200,7 @@ function isAboutOlderReplicaSet(
   return about !== undefined && replicaSet !== null && about !== getName(replicaSet);
 }
 
-/** True if too few pods of a complete rollout have been available for longer than its deadline. */
+/** True if, after a complete rollout, Available has been False for longer than the deadline. */
 function isLongUnavailable(deployment: Deployment, newest: NewestPods, nowMs: number): boolean {
   const { current, updated } = getReplicaCounts(deployment);
   const progressing = condition(deployment, 'Progressing');

@@ -52,7 +52,7 @@ export type RolloutHealth = {
   readonly reason: string;
   /** Human-readable, at most 1,024 characters. */
   readonly message: string;
-  /** Of the container that the reason refers to, if it has exited. */
+  /** Exit code of the container that the reason refers to, if it has exited. */
   readonly exitCode?: number | undefined;
   /** When the result may change although the Deployment doesn't, on the wall clock. Always in the future. */
   readonly recheckAtMs?: number | undefined;

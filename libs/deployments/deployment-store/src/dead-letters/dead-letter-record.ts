@@ -32,7 +32,7 @@ export const deadLetterColumns = `
   payload, created_at AS "createdAt", replayed_revision AS "replayedRevision",
   dropped_at AS "droppedAt", ${canBeReplayed} AS "isReplayable", ${requestNamespace} AS namespace`;
 
-/** Those that are neither replayed nor dropped, newest first. */
+/** The dead letters that are neither replayed nor dropped, newest first. */
 export const waitingLetters: ScopedList = {
   table: lettersWithNamespace,
   lacksNamespaceIndex: true,

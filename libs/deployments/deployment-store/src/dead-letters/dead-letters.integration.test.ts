@@ -95,7 +95,7 @@ describe('dead letters', () => {
     expect(kinds.filter((kind) => kind === 'closed')).toHaveLength(9);
   });
 
-  it('of a deletion stay a deletion', async () => {
+  it('of a deletion are replayed as a deletion', async () => {
     await accept(db.store, 'replay-delete');
     await finish(db.store, 'replay-delete');
     await change(db.store, changing('replay-delete', { operation: 'DELETE' }));
@@ -118,7 +118,7 @@ describe('dead letters', () => {
     expect(request?.deadLettered).toBe(true);
   });
 
-  it('leave an ordinary failure when they are dropped', async () => {
+  it('become an ordinary failure when they are dropped', async () => {
     const { request, letter } = await dead('dropped');
     expect(await db.store.dropDeadLetter({ userId: 'bob' }, letter.id, alice)).toBe(false);
     expect(await db.store.dropDeadLetter(mine, letter.id, alice)).toBe(true);

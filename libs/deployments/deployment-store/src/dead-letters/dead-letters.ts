@@ -1,4 +1,4 @@
-/** Revisions and messages that failed for the last time. Users can replay or drop them. */
+/** Revisions and messages that are no longer retried. Users can replay or drop them. */
 import type { Actor, Page, PageInput, Scope } from '@windlass/postgres';
 
 export type DeadLetterStore = {
@@ -13,7 +13,7 @@ export type DeadLetterStore = {
   /** IDs of open dead letters. Those that can't be replayed come last, because they stay open. */
   readonly listForReplay: (scope: Scope, limit: number) => Promise<readonly string[]>;
   readonly dropDeadLetter: (scope: Scope, id: string, actor: Actor) => Promise<boolean>;
-  /** Those of all users that are neither replayed nor dropped. */
+  /** Counts the dead letters of all users that are neither replayed nor dropped. */
   readonly countOpen: () => Promise<number>;
 };
 
@@ -29,7 +29,7 @@ export type DeadLetterInput = {
 
 export type DeadLetterFilter = {
   readonly replayable?: boolean;
-  /** A part of the reason. */
+  /** Matches a substring of the reason. */
   readonly reason?: string;
 };
 

@@ -74,7 +74,7 @@ export type ObservedDeployment = Omit<
   readonly running: RunningFields & Partial<RolloutFields>;
   /** Hash of the whole pod spec. */
   readonly podHash: string;
-  /** Of the container that the health refers to, if it has exited. */
+  /** Exit code of the container that the health refers to, if it has exited. */
   readonly exitCode?: number | undefined;
   /** If false, the deployment is read again soon, because pods change without their Deployment. */
   readonly isSettled: boolean;

@@ -56,7 +56,7 @@ describe('recordObserved', () => {
     expect(record).toEqual({ ...shown, ...read, ...changed, userId: 'alice' });
   });
 
-  it('keeps the time of the health until the health changes, or the name is used again', async () => {
+  it('keeps the health timestamp until the health changes or the name is reused', async () => {
     await created('lasting');
     const isRenewedBy = async (version: number, fields: Partial<DeploymentRecord>) => {
       await db.rows(`UPDATE deployments SET health_since = 'epoch' WHERE identifier = 'lasting'`);

@@ -12,13 +12,13 @@
  * Rows with the same pods share their state.
  */
 
-/** Per request. A rollback can restore these. */
+/** Maximum working specs kept per request. A rollback can restore any of them. */
 export const workingSpecsMax = 50;
 
 /** After a run of this length, the kubelet also forgets a container's crashes. */
 const provenAfterMinutes = 10;
 
-/** A spec that only differs in these has the same pods, so it isn't another version. */
+/** Specs that differ only in these fields have the same pods, so they are the same version. */
 const besideVersion = `'{replicas,restartedAt,paused}'::text[]`;
 
 /** A healthy deployment has no readings, so `state` only shows this after its next change. */

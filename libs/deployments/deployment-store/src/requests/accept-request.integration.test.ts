@@ -205,7 +205,7 @@ describe('acceptRequest', () => {
     expect(await db.store.getRequest({ userId: 'alice' }, 'request-bad')).toBeNull();
   });
 
-  it('stores text with backslashes and pairs of surrogates as it is', async () => {
+  it('stores text with backslashes and surrogate pairs unchanged', async () => {
     const env = [{ name: 'A', value: 'C:\\u0000 \\ud800 😀' }];
     const request = await accept(db.store, 'text', { spec: { image: 'a', replicas: 1, env } });
     expect((await db.store.getRequest(everything, request.id))?.spec.env).toEqual(env);

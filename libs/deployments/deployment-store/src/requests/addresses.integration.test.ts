@@ -82,7 +82,7 @@ it('keeps an address as long as the cluster has it, or may get it', async () => 
   expect(await free()).toEqual([true, true]);
 });
 
-it('after a failed creation has lost its address, it can be deleted, but not repeated', async () => {
+it('lets a failed creation that lost its address be deleted, but not repeated', async () => {
   await accept(db.store, 'failed', at('lost'));
   await finish(db.store, 'failed', 'failure');
   await accept(db.store, 'successor', at('lost'));

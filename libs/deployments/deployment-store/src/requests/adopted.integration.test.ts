@@ -28,7 +28,7 @@ const adopting = (name: string) => ({
   },
 });
 
-it('gives an object to one identifier, also with several APIs, until it is released', async () => {
+it('gives an object to one identifier until it is released, even with several APIs', async () => {
   const stores = Array.from({ length: 5 }, () => allStores(db.postgres));
   const outcomes = await Promise.all(
     stores.map((store, index) => store.acceptRequest(accepting(`raced-${index}`, adopting('web')))),

@@ -97,7 +97,7 @@ describe('changeRequest', () => {
     expect(await changeRequest(ofCreate)).toEqual({ kind: 'payload-mismatch' });
   });
 
-  it('makes one revision of twenty clients with one key, over two processes', async () => {
+  it('creates one revision for twenty clients with the same key, in two processes', async () => {
     await accept(db.store, 'raced-key');
     const stores = [db.store, await db.another()];
     const outcomes = await Promise.all(
@@ -110,7 +110,7 @@ describe('changeRequest', () => {
     expect(kinds.filter((kind) => kind === 'replayed')).toHaveLength(19);
   });
 
-  it('gives a key to only one of two requests that are changed with it concurrently', async () => {
+  it('gives a key to only one request if two requests use it concurrently', async () => {
     await Promise.all([accept(db.store, 'two-a'), accept(db.store, 'two-b')]);
     const outcomes = await Promise.all([
       changeRequest(scaling('two-a', 2, { key: 'two' })),
@@ -119,7 +119,7 @@ describe('changeRequest', () => {
     expect(outcomes.map(({ kind }) => kind).sort()).toEqual(['accepted', 'payload-mismatch']);
   });
 
-  it('numbers concurrent changes without gaps, each planned on the one before', async () => {
+  it('numbers concurrent changes without gaps, and bases each on the previous one', async () => {
     await accept(db.store, 'counter', { spec: { image: 'a', replicas: 0 } });
     const stores = [db.store, await db.another()];
     await Promise.all(
@@ -161,7 +161,7 @@ describe('changeRequest', () => {
     expect(await db.rows(`SELECT 1 FROM idempotency_keys WHERE key = 'plan'`)).toEqual([]);
   });
 
-  it('hides requests that the scope does not own', async () => {
+  it('hides requests outside the scope', async () => {
     const created = await accept(db.store, 'hidden');
     const his = { scope: { userId: 'bob' }, actor: bob };
     for (const target of [{ identifier: 'hidden' }, { request: created.id }]) {

@@ -112,7 +112,7 @@ WITH before AS MATERIALIZED (
 SELECT id FROM changed`;
 
 /**
- * These keep their operation when they are repeated, because the worker decides by the operation.
+ * These operations keep their type when repeated, because the worker dispatches on it.
  */
 const repeatedAsItself: readonly Operation[] = [
   Operation.Delete,

@@ -119,7 +119,7 @@ export type RevisionRecord = {
 };
 
 export type ListedRevision = RevisionRecord & {
-  /** Of the last revision before it that hasn't failed. Null if there is none. */
+  /** The spec of the last earlier revision that hasn't failed. Null if there is none. */
   readonly previousSpec: DeploymentSpec | null;
 };
 
@@ -204,7 +204,7 @@ export type AcceptInput = {
   readonly identifier: string;
   readonly namespace: string;
   readonly spec: DeploymentSpec;
-  /** Makes it an adoption. */
+  /** If set, the request is an adoption. */
   readonly adopted?: Adopted;
   /** For a takeover: who gets the deployment instead of the actor. Needs a new `requestId`, and no quota. */
   readonly ownerId?: string;
@@ -232,7 +232,7 @@ export type ObjectHolder = {
   readonly identifier: string;
   /** The ID of the request. */
   readonly request: string;
-  /** If false, the caller must learn neither of them. */
+  /** If false, the caller must learn neither the identifier nor the request ID. */
   readonly isInScope: boolean;
 };
 
@@ -243,7 +243,7 @@ type DeletedSince = { readonly kind: 'deleted-since'; readonly oldRequest: strin
 export type AddressTaken = {
   readonly kind: 'address-taken';
   readonly address: string;
-  /** Of the other deployment. Null if it isn't in the scope. */
+  /** The other deployment's identifier. Null if it isn't in the scope. */
   readonly identifier: string | null;
 };
 
@@ -306,7 +306,7 @@ export type DeploymentFilter = {
   readonly namespaces?: readonly string[];
   /** `Unknown` finds deployments that were not read for too long. The other values don't. */
   readonly health?: readonly ShownHealth[];
-  /** A part of the identifier. */
+  /** Matches a substring of the identifier. */
   readonly search?: string;
   readonly user?: string;
 };

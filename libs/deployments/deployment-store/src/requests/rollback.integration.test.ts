@@ -46,7 +46,7 @@ const working = (
   });
 
 describe('a rollback', () => {
-  it('restores a named revision, or the newest that worked and ran something else', async () => {
+  it('restores a named revision, or the newest working one with different pods', async () => {
     const works = (revision: number, image: string) =>
       db.store.recordObserved(working('rollback', 100 + revision, { revision, image }));
     await accept(db.store, 'rollback', { spec: { image: 'one', replicas: 1 } });
@@ -191,7 +191,7 @@ describe('a version in a crash loop', () => {
     };
   }
 
-  it('has not worked if it began soon after the rollout, even if its pods are ready in between', async () => {
+  it('has not worked if it crashed soon after the rollout, even if ready in between', async () => {
     const web = await started('crashes-soon');
     await web.update({ image: 'bad' });
     await web.update({ replicas: 2 });
@@ -221,7 +221,7 @@ describe('a version in a crash loop', () => {
     expect(await web.history()).toEqual([true, false, true, false]);
   });
 
-  it('has worked if it ran well for long before, also after a further change', async () => {
+  it('has worked if it was stable for a long time before, even after another change', async () => {
     const web = await started('crashes-late');
     await web.update({ image: 'fine' });
     await web.anHourPasses();
@@ -232,7 +232,7 @@ describe('a version in a crash loop', () => {
     expect(await web.rollBack()).toBe('fine');
   });
 
-  it('has worked if it ran well for long afterwards', async () => {
+  it('has worked if it was stable for a long time afterwards', async () => {
     const web = await started('recovers');
     await web.update({ image: 'fine' });
     await web.see(crashLoop);

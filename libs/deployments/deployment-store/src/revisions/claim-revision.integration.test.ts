@@ -346,7 +346,7 @@ describe('finishRevision', () => {
 });
 
 describe('findStalled', () => {
-  it('finds the oldest open revisions that are not touched, longest first', async () => {
+  it('finds the oldest open revisions without recent activity, longest stalled first', async () => {
     const names = ['still-1', 'still-2', 'still-held', 'still-resting', 'still-new', 'still-done'];
     for (const each of names) await accept(db.store, each);
     await claim(db.store, 'still-held');
@@ -369,7 +369,7 @@ describe('findStalled', () => {
 });
 
 describe('reopenRevision', () => {
-  it('repeats the deletion, or loses the name to a user who takes it at the same time', async () => {
+  it('repeats the deletion, or loses the name to a user who takes it concurrently', async () => {
     const another = await db.another();
     for (let round = 0; round < 10; round += 1) {
       const identifier = `fought-${round}`;

@@ -6,7 +6,7 @@ import type { DeploymentRecord, ListedRevision, RequestRecord } from '../request
 
 export type StatusStore = {
   readonly countDeployments: (scope: Scope) => Promise<DeploymentCounts>;
-  /** All that may have a problem, with the few fields that the model needs to decide. */
+  /** Deployments that may have a problem, with the few fields that the model needs to decide. */
   readonly listCandidates: (scope: Scope) => Promise<readonly DeploymentFacts[]>;
   /** Omits identifiers that are free, or outside the scope. */
   readonly readStatuses: (
@@ -40,11 +40,11 @@ export type DeploymentStatus = {
   readonly deadLetter: string | null;
   /** Null if Windlass has created the Deployment. */
   readonly adopted: Adopted | null;
-  /** Of the container that the health refers to. Null if it hasn't exited, or that is unknown. */
+  /** Exit code of the container that the health refers to. Null if it hasn't exited, or unknown. */
   readonly exitCode: number | null;
 };
 
-/** Of the dead letters that are neither replayed, dropped nor obsolete. */
+/** Counts of the dead letters that are neither replayed, dropped nor obsolete. */
 export type DeadLetterCounts = {
   readonly open: number;
   readonly oldestAt: Date | null;

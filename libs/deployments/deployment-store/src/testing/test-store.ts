@@ -85,7 +85,7 @@ export async function openTestStore(): Promise<TestStore> {
   };
 }
 
-/** Users whose row doesn't match their identifiers. */
+/** Users whose recorded usage doesn't match their identifiers. */
 const usageDifferences = `
 SELECT u.id, u.deployments, u.replicas, count(x.identifier) AS held, sum(x.replicas) AS held_replicas
   FROM users u

@@ -75,7 +75,7 @@ describe('valid lock histories', () => {
     expect(explain(steps, [{ session: 1, at: 40 }])).toBeNull();
   });
 
-  it('accepts that an acquire with unknown output held the lock and expired, or had no effect', () => {
+  it('accepts an unknown acquire that either held the lock until expiry or did nothing', () => {
     const steps: Step[] = [
       [takes(1), null, [0, null]],
       [takes(2), { kind: 'held' }, [10, 11]],
@@ -132,12 +132,12 @@ describe('invalid lock histories', () => {
     expect(explain(steps)).not.toBeNull();
   });
 
-  it('finds a rejected release of the holder', () => {
+  it('finds a release by the holder that was rejected', () => {
     expect(explain([held, [gives(1, 5), { kind: 'not-held' }, [2, 3]]])).not.toBeNull();
     expect(explain([held, [gives(1, 4), { kind: 'not-held' }, [2, 3]]])).toBeNull();
   });
 
-  it('finds stale reads: of the holders, and of a token', () => {
+  it('finds stale reads of the holders and of a token', () => {
     const seen: LockOutput = {
       kind: 'holders',
       holders: [{ session: 1, token: 5, holdCount: 1 }],

@@ -16,7 +16,7 @@ const kinds: Readonly<Record<string, readonly HoldMode[]>> = {
   'shared locks': [HoldMode.Shared, HoldMode.Shared, HoldMode.Exclusive],
 };
 
-describe('the check of a lock', () => {
+describe('the lock history checker', () => {
   it.each(Object.entries(kinds))('agrees with a naive check on tiny histories: %s', (_, modes) => {
     const verdicts = { linearizable: 0, violation: 0 };
     const wrong: string[] = [];

@@ -123,7 +123,7 @@ class Maker {
     return { kind: 'acquire', session, sequence: client.sequence, mode, permits, limit };
   }
 
-  /** Null: it must wait. */
+  /** Returns null if the operation must wait. */
   #effect(input: LockRecord['input']): LockOutput | null {
     switch (input.kind) {
       case 'acquire': {

@@ -7,7 +7,7 @@ import { HoldMode } from './types.ts';
 
 export type Remover = {
   readonly operation: number;
-  /** It also ends other holds. */
+  /** True if the operation also ends other holds. */
   readonly removesMore: boolean;
 };
 

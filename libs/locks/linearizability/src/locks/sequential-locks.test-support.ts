@@ -119,7 +119,7 @@ class Maker {
     }
   }
 
-  /** Null: it continues to wait. */
+  /** Returns null if the operation keeps waiting. */
   #grant(holds: Hold[], { session, mode, permits, sequence }: Acquire): LockOutput | null {
     const own = holds.find((hold) => hold.session === session);
     if (own?.mode === HoldMode.Shared && mode === HoldMode.Exclusive) {

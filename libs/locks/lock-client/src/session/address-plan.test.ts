@@ -19,7 +19,7 @@ it('skips a node that has just failed, until it may be back', () => {
   expect(plan.take(timeoutSuspicionMs).address).toBe('a');
 });
 
-it('returns one after the other if all have failed', () => {
+it('rotates through the nodes if all of them have failed', () => {
   const plan = createPlan(['a', 'b']);
   for (const address of ['a', 'b', 'a', 'b']) {
     expect(plan.take(0).address).toBe(address);
@@ -27,7 +27,7 @@ it('returns one after the other if all have failed', () => {
   }
 });
 
-it('knows why no node serves the session', () => {
+it('reports why no node serves the session', () => {
   const plan = createPlan(['a', 'b']);
   const reasons = () => plan.reasons.map(({ address, error }) => `${address}: ${error.message}`);
   plan.take(0);
@@ -41,7 +41,7 @@ it('knows why no node serves the session', () => {
   expect(reasons()).toEqual([]);
 });
 
-describe('if there is no connection to the leader, the node that names it', () => {
+describe('if the leader is unreachable, the node that redirected to it', () => {
   const direct = (address: string) => ({ address, isForwarded: false });
   const through = (address: string) => ({ address, isForwarded: true });
 
@@ -72,7 +72,7 @@ describe('if there is no connection to the leader, the node that names it', () =
     expect(plan.take(1_000)).toEqual(direct('next'));
   });
 
-  it('forwards it immediately after a timeout, because a session may end soon', () => {
+  it('forwards the session right after a timeout, because it may expire soon', () => {
     const plan = createPlan(['a']);
     plan.take(0);
     plan.redirected('leader', 0);
@@ -83,7 +83,7 @@ describe('if there is no connection to the leader, the node that names it', () =
     expect(plan.take(800)).toEqual(through('a'));
   });
 
-  it("may be unable to forward it, so the leader isn't given up", () => {
+  it('may fail to forward the session, so the leader is still retried', () => {
     const plan = cutOff();
     plan.take(brokenSuspicionMs);
     plan.failed(broken, brokenSuspicionMs);
@@ -99,10 +99,10 @@ describe('if there is no connection to the leader, the node that names it', () =
     expect(plan.take(brokenSuspicionMs)).toEqual(direct('leader'));
   });
 
-  it("forwards it if the leader's address leads to this node, as through a tunnel", () => {
+  it('forwards the session if the leader address leads back to it, as in a tunnel', () => {
     const plan = createPlan(['a']);
     plan.take(0);
-    // Again if the first attempt fails, for example during an election.
+    // It is asked again if the first attempt fails, for example during an election.
     for (const nowMs of [0, 1_000]) {
       plan.redirected('a', nowMs);
       expect(plan.take(nowMs)).toEqual(through('a'));

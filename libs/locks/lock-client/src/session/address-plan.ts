@@ -50,7 +50,7 @@ export class AddressPlan {
   /** Blocked attempts since a node last served the session. */
   #blocked = 0;
   /**
-   * The last failure of each node since one has served the session, by address, the newest at the
+   * Each node's last failure since the session was last served, by address, with the newest at the
    * end. Contains only known addresses and one leader.
    */
   readonly #failed = new Map<string, Failure>();

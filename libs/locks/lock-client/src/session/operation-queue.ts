@@ -35,7 +35,7 @@ export class OperationQueue {
     return this.#pending.get(sequence);
   }
 
-  /** The operation has its final result, or isn't needed any more. */
+  /** Call this when the operation has its final result, or is no longer needed. */
   remove(operation: SessionOperation): void {
     this.#pending.delete(operation.sequence);
   }
@@ -52,14 +52,14 @@ export class OperationQueue {
     this.#outgoing = bySequence([...rejected, ...this.#outgoing]);
   }
 
-  /** There is a new stream. Everything without a result is sent again. */
+  /** Call this for a new stream. All operations without a result are resent. */
   restart(): void {
     this.#rejected = [];
     this.#outgoing = [...this.#pending.values()];
     for (const operation of this.#outgoing) operation.stage = Stage.Unsent;
   }
 
-  /** There is a new session. Removes and returns all operations in order. Counts from 1 again. */
+  /** For a new session: removes and returns all operations in order. Sequences restart at 1. */
   takeAll(): readonly SessionOperation[] {
     const all = [...this.#pending.values()];
     this.#pending.clear();

@@ -39,7 +39,7 @@ export class SessionDeadline {
     this.#forget();
   }
 
-  /** There is a new session, about which nothing is known yet. */
+  /** Call this for a new session, about which nothing is known yet. */
   reset(): void {
     this.#forget();
     this.#renewedMs = Number.NEGATIVE_INFINITY;

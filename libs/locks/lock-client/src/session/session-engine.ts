@@ -65,7 +65,7 @@ export class SessionEngine {
   readonly #queue = new OperationQueue();
   readonly #deadline = new SessionDeadline();
   #phase: Phase = Phase.Idle;
-  /** 0: there is none. */
+  /** ID of the session, or 0 if there is none. */
   #sessionId = 0;
   /** The last session, if the nodes may still keep it. Otherwise 0. */
   #abandonedSessionId = 0;
@@ -121,7 +121,7 @@ export class SessionEngine {
   /** The caller no longer waits. If the lock has been granted in the meantime, it is released. */
   abandon(acquire: SessionOperation): void {
     if (acquire.isAbandoned) return;
-    // Also if it isn't in the queue: #lose() may be about to move it to the next session.
+    // Even if it isn't in the queue: #lose() may be about to move it to the next session.
     acquire.isAbandoned = true;
     if (this.#queue.find(acquire.sequence) !== acquire) return;
     if (acquire.wasSent) this.#queue.submit(new CancelOperation(acquire.sequence));
@@ -217,7 +217,7 @@ export class SessionEngine {
     if (this.#phase === Phase.Pausing && nowMs >= this.#resumeAtMs) this.#proceed(nowMs);
     if (nowMs >= this.#timeoutAtMs()) {
       this.#timeouts += 1;
-      // The first time, the node may be busy with many new connections. Don't add one.
+      // On a first timeout, keep the connection: the node may just be busy with many new ones.
       if (this.#timeouts > 1) this.#port.giveUpConnection();
       const error = new LockError('Unavailable', 'timed out');
       this.#pause(this.#plan.failed(error, nowMs, true), nowMs);

@@ -13,7 +13,7 @@ export type SessionPort = {
   readonly send: (frame: SessionRequestFrame) => void;
   /** Closes the stream without reporting its end. */
   readonly disconnect: () => void;
-  /** The same, and also closes the connection, which may be dead. */
+  /** Closes the stream and its connection, which may be dead. */
   readonly giveUpConnection: () => void;
   /** The locks that the client believes it holds. */
   readonly held: () => Iterable<Hold>;

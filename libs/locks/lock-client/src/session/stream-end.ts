@@ -53,7 +53,7 @@ export function streamEndToLockError({ cause, code, message }: StreamEnd): LockE
 }
 
 /**
- * Limits of the node that are only reached for a moment. The operation wasn't processed. Nodes must
+ * Transient limits of the node. The operation wasn't processed. Nodes must
  * keep these prefixes in their messages.
  */
 const transientLimits = ['inflightOperationsMax', 'unacknowledgedPerSessionMax'];

@@ -194,7 +194,7 @@ class PlainSession implements LockSession {
     }
   }
 
-  /** An operation was rejected. This is only right if the session may be over. */
+  /** Handles a rejected operation, which is only valid if the session may have ended. */
   #rejected({
     code,
     message,

@@ -116,7 +116,7 @@ export class ScriptedWorld {
         return {
           send: (frame: SessionRequestFrame) => {
             assert(!stream.isCancelled, 'frames are only sent on open streams');
-            // Only what can be encoded and decoded arrives.
+            // Round-trips through the codec, so only what can be encoded arrives.
             const decoded = decodeSessionRequest(encodeSessionRequest(frame));
             assert(decoded.ok, 'the frame can be read');
             stream.frames.push(decoded.value);

@@ -345,7 +345,7 @@ export class NaiveModel {
     return granted(hold, sequence);
   }
 
-  /** Of locks in use. */
+  /** The last exclusive token of each lock in use. */
   readonly #lastExclusive = new Map<string, number>();
 
   #advance(key: string): void {

@@ -16,7 +16,7 @@ type CrashSettings = {
   /** Number of different power failures per operation. */
   readonly powerCuts: number;
   /** How often the opened log is written and opened again, 0 to 1. */
-  readonly writesOn: number;
+  readonly writeAgainChance: number;
 };
 
 export async function crashEverywhere(
@@ -43,7 +43,7 @@ export async function crashEverywhere(
       const chance = random.child(`crash ${position} ${openings}`);
       const context = `${kind} after operation ${position} (${operation.kind})`;
       const left = replayed.crashed(kind, chance);
-      await openCrashed(left, expectation, context, chance.chance(settings.writesOn));
+      await openCrashed(left, expectation, context, chance.chance(settings.writeAgainChance));
       openings += 1;
     }
   }
@@ -55,7 +55,7 @@ async function openCrashed(
   disk: MemoryDisk,
   expectation: Expectation | null,
   context: string,
-  writesOn: boolean,
+  writesAgain: boolean,
 ): Promise<void> {
   const options = { ...walOptions, files: disk.files() };
   const result = await openWal(folder, options);
@@ -72,7 +72,7 @@ async function openCrashed(
   const models = [expectation.acknowledged, ...expectation.inProgress];
   const found = await expectOneOf(result.value, models, context);
   expect(start.snapshot?.index ?? 0).toBeGreaterThanOrEqual(expectation.snapshotIndexMin);
-  if (!writesOn) {
+  if (!writesAgain) {
     await wal.close();
     return;
   }

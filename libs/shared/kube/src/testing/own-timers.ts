@@ -29,7 +29,7 @@ export function followOwnTimers(): OwnTimers {
   };
 }
 
-/** The line that set the timer, if it is one of these. */
+/** The line that set the timer, if it is in the tracked code. */
 function findOwnCaller(stack: string): string | null {
   const caller = stack.split('\n')[2] ?? '';
   const own =

@@ -89,7 +89,7 @@ describe('the first connection', () => {
     expect(performance.now() - startedMs).toBeLessThan(25_000);
   });
 
-  it('uses the server of a list that responds', async () => {
+  it('uses whichever server in a list responds', async () => {
     const [port = 0] = await freePorts(1);
     const { url } = await testPrefix();
     const bus = await openBus(`nats://127.0.0.1:${port},${url}`);

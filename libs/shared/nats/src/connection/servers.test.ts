@@ -21,7 +21,7 @@ function certificate(subjectaltname: string): PeerCertificate {
 }
 
 describe('parseNatsUrls', () => {
-  it('reads one or several, with the default port', () => {
+  it('reads one or several URLs, with the default port', () => {
     expect(parseNatsUrls('nats://nats')).toEqual({
       ok: true,
       value: { addresses: ['nats:4222'], credentials: null, requiresTls: false },

@@ -36,7 +36,7 @@ function gate() {
 }
 
 describe('concurrency', () => {
-  it('starts as many handlers again while the first ones are slow', async () => {
+  it('runs twice as many handlers while the first ones are slow', async () => {
     const { bus, prefix } = await setUp();
     await publishMany(bus, wakes(prefix, 0, 8));
     const { wait, open } = gate();
@@ -98,7 +98,7 @@ describe('concurrency', () => {
     expect(handled).toEqual([filterSubject]);
   });
 
-  it('shares the messages among processes, each once', async () => {
+  it('distributes messages among processes, delivering each once', async () => {
     const { url, bus, prefix, waiting } = await setUp();
     const other = await openBus(url);
     const handled: string[] = [];

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { StreamKind, streamName } from '../names.ts';
 import { consumeRevisions, getManager, ownStack, publishMany, wake } from '../testing/harness.ts';
 
-it('stops without waiting for the server during an outage, which then delivers unfinished messages again', async () => {
+it('stops promptly during an outage, and unfinished messages are redelivered later', async () => {
   const { server, bus, prefix } = await ownStack();
   await publishMany(bus, [wake(prefix, 'web'), wake(prefix, 'api')]);
   const busy = Promise.withResolvers<void>();

@@ -209,7 +209,7 @@ describe('messages that can not be read', () => {
     expect(letters.map(({ attempts }) => attempts)).toEqual([1, 1, 1, 1]);
   });
 
-  it('do not include those of a newer sender, whose new fields are ignored', async () => {
+  it('do not include messages from a newer sender, whose new fields are ignored', async () => {
     const { bus, prefix, isEmpty } = await setUp();
     const { payload, type } = encodeMessage(RevisionWakeSchema, { identifier: 'web' });
     // Field 99, a string, and field 100, a varint.

@@ -13,7 +13,7 @@ import {
 } from './atomic.ts';
 
 describe('publishAtomic', () => {
-  it('stores a batch as a whole, after the message that it names', async () => {
+  it('stores a batch atomically, after the expected last message', async () => {
     const { bus, stream, subject } = await atomicStream();
     expect(await fetchLastOnSubject(bus, stream, subject)).toEqual({ ok: true, value: null });
     const first = await publishAtomic(bus, { subject, lastSequence: 0, messages: messages(0, 3) });
@@ -34,7 +34,7 @@ describe('publishAtomic', () => {
     expect((await streamState(bus, stream)).messages).toBe(3);
   });
 
-  it('starts a purged subject again, after its writer has checked it', async () => {
+  it('writes to a purged subject again once the writer has checked it', async () => {
     const { bus, stream, subject } = await atomicStream();
     await publishAtomic(bus, { subject, lastSequence: 0, messages: messages(0, 3) });
     const manager = await bus.connection.jetstreamManager();

@@ -77,7 +77,7 @@ describe('publish', () => {
     expect(performance.now() - startedMs).toBeLessThan(9_000);
   });
 
-  it('creates a stream again that has disappeared', async () => {
+  it('recreates a stream that has disappeared', async () => {
     const { bus, prefix, stream } = await testStack();
     await bus.internal.link.clients!.manager.streams.delete(stream);
     expect(await publish(bus, wake(prefix, 'web'))).toMatchObject({ ok: true });

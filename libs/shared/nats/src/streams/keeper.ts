@@ -57,7 +57,7 @@ export class StreamKeeper {
   }
 
   /**
-   * Creates all streams again that this process has ensured before. Call it if a stream is missing.
+   * Recreates all streams that this process has ensured before. Call it if a stream is missing.
    * Concurrent calls share one run. Failures are only logged, because the caller retries its own
    * work.
    */

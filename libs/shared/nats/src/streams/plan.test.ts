@@ -115,7 +115,7 @@ describe('workerStreams', () => {
     expect(bytes / 1_024 / 1_024).toBe(192);
   });
 
-  it('keeps dead letters for 14 days, and holds the largest message in one', () => {
+  it('keeps dead letters for 14 days, with room for the largest message', () => {
     const streams = workerStreams('windlass', 3);
     const letters = streams.find(({ name }) => name === 'WINDLASS_DEAD_LETTERS');
     expect(letters).toMatchObject({ retention: 'limits', maxAgeMs: 14 * 86_400_000, replicas: 3 });

@@ -18,12 +18,12 @@ export type AuditRecord = {
   /** The action and the kind of its target, such as `request.create` or `database.delete`. */
   readonly action: string;
   readonly target: string;
-  /** Of the target. Null for denials and old entries, which only their user sees. */
+  /** The target's namespace. Null for denials and old entries, which only their user sees. */
   readonly namespace: string | null;
   readonly revision: number | null;
   readonly outcome: string;
   readonly remoteAddress: string | null;
-  /** What is recorded nowhere else, such as the reason for a force-release. */
+  /** Details that are recorded nowhere else, such as the reason for a force-release. */
   readonly detail: string | null;
 };
 

@@ -40,7 +40,7 @@ describe('findDestructive', () => {
 });
 
 describe('our migrations', () => {
-  it('are marked if they are destructive, and only then', async () => {
+  it('are marked if and only if they are destructive', async () => {
     const directory = fileURLToPath(new URL('../../prisma/migrations', import.meta.url));
     const migrations = await readMigrations(directory);
     expect(migrations.length).toBeGreaterThan(0);

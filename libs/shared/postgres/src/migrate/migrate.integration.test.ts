@@ -223,7 +223,7 @@ const runForExitCode = async (args: readonly string[], env: Readonly<Record<stri
 };
 
 describe('the command', { timeout }, () => {
-  it('shows by its exit code what to do next', async () => {
+  it('indicates the next step with its exit code', async () => {
     const path = await directory({
       '20260101000000_first': '-- destructive: a test\nTRUNCATE nothing;\n',
     });

@@ -5,9 +5,9 @@ export type BrokerResponses = {
   readonly postgres: { readonly url: string };
   /** The name of the migrated database. Tests get clones of it. */
   readonly template: { readonly url: string; readonly template: string };
-  /** The same on Debian's PostgreSQL 15. */
+  /** The migrated database on Debian's PostgreSQL 15. */
   readonly debian: { readonly url: string; readonly template: string };
-  /** In front of Debian's server, in transaction mode. */
+  /** PgBouncer in front of Debian's server, in transaction mode. */
   readonly pgbouncer: { readonly url: string };
   readonly nats: { readonly url: string };
   readonly kubernetes: { readonly kubeconfigPath: string };

@@ -10,9 +10,9 @@ import {
 import { requestFromBroker } from './broker-client.ts';
 
 export type TestKubernetes = {
-  /** For a cluster administrator. */
+  /** Kubeconfig of a cluster administrator. */
   readonly kubeconfigPath: string;
-  /** Ready for pods. */
+  /** A namespace that is ready for pods. */
   readonly namespace: string;
   /** Starts to delete the namespace. The cluster deletes its contents later. */
   readonly drop: () => Promise<void>;

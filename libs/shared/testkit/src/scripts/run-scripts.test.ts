@@ -59,7 +59,7 @@ describe('shouldUpdate', () => {
     expect(() => shouldUpdate({ UPDATE: '1', CI: 'true' })).toThrow(/CI must not/);
   });
 
-  it('needs scripts', async () => {
+  it('runScripts fails if the folder is missing', async () => {
     await expect(runScripts('/nowhere', calculator)).rejects.toThrow(/ENOENT/);
   });
 });

@@ -58,7 +58,7 @@ describe('a keeper', { timeout }, () => {
     expect(await isFree(server.port)).toBe(true);
   });
 
-  it('kills a server that is paused, too', async () => {
+  it('also kills a paused server', async () => {
     const { owner, server } = await startOwner();
     const tree = processTree(server.pid);
     expect(tree.length).toBeGreaterThan(3);

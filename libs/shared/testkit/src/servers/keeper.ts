@@ -105,7 +105,7 @@ function forkKeeper(): Keeper {
   const child = fork(fileURLToPath(new URL('keeper-process.ts', import.meta.url)), {
     detached: true,
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-    // Not the owner's: servers must not get a test runner's flags and settings, or secrets.
+    // Don't inherit from the owner: servers must not get test runner flags, settings or secrets.
     execArgv: ['--disable-sigusr1'],
     env: plainEnv(),
   });

@@ -35,7 +35,7 @@ describe('the lock', () => {
     expect(readdirSync(folder)).toEqual(['supervisor.lock']);
   });
 
-  it('is free if a crash of the machine has left an empty file', () => {
+  it('is free if a machine crash left an empty file', () => {
     writeFileSync(lock(), '');
     expect(liveHolder(lock())).toBeNull();
     expect(takeLock(lock(), own)).toBeNull();

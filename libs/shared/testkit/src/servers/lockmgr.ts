@@ -81,7 +81,7 @@ export type LockmgrCluster = {
   readonly nodes: readonly LockmgrNode[];
   /** The current leader. Rejects if there is none within 45 s. */
   readonly leader: () => Promise<LockmgrNode>;
-  /** The same with the other nodes, for a cluster of three or more. */
+  /** The current leader together with the other nodes, for a cluster of three or more. */
   readonly roles: () => Promise<LockmgrRoles>;
   /**
    * Starts an additional node. It knows the other nodes, but isn't a member: it waits until an

@@ -41,7 +41,7 @@ describe('a process identity', () => {
     expect([0, -1, 1, 1.5, Number.NaN].map(identify)).toEqual([null, null, null, null, null]);
   });
 
-  it('ends with the process', async () => {
+  it('no longer matches once the process has exited', async () => {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
     await once(child, 'spawn');
     const identity = identify(child.pid ?? 0);
@@ -52,7 +52,7 @@ describe('a process identity', () => {
     expect(await stopProcess(identity, { graceMs: 0 })).toBe('not-running');
   });
 
-  it('is killed when it ignores the signal', async () => {
+  it('is used to kill a process that ignores SIGTERM', async () => {
     const script =
       "process.on('SIGTERM', () => {}); setInterval(() => {}, 1000); console.log('up')";
     const child = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'ignore'] });

@@ -27,7 +27,7 @@ export type LeaseConsumerOptions = {
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Its `name` is the worker's. */
+/** The process. Its `name` is the name of the worker. */
 export type LeaseConsumer = ServerProcess & {
   /** The whole log, as JSON lines. */
   readonly output: () => string;
@@ -91,7 +91,7 @@ export async function startLeaseConsumer({
         process: server,
         logOffset: 0,
         deadlineMs: startDeadlineMs,
-        // Rejects before it listens.
+        // The request is rejected until the process listens.
         check: () => isReady().catch(() => false),
       }),
     metric: async (name, labels = {}) => sumMetric(await metrics(), `windlass_${name}`, labels),

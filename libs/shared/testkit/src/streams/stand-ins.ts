@@ -10,7 +10,7 @@ export type StreamServers = {
   readonly natsUrl: string;
 };
 
-/** The same as environment variables, with the address of NATS. */
+/** The same settings as environment variables, plus the address of NATS. */
 export function standInEnv({ dynamodbUrl, kinesisUrl, natsUrl }: StreamServers) {
   return {
     AWS_ENDPOINT_URL_KINESIS: kinesisUrl,

@@ -40,7 +40,7 @@ describe('streamMessages', () => {
     expect(await read(2, { fromSequence: 2_400 })).toEqual(['2400', '2401']);
   });
 
-  it('ends with its signal, even if it was aborted before the start', async () => {
+  it('stops when its signal aborts, even if that was before the start', async () => {
     expect(await read(Number.POSITIVE_INFINITY, { signal: AbortSignal.abort() })).toEqual([]);
     const stop = new AbortController();
     let last = '';

@@ -64,21 +64,21 @@ describe('the tables of an application', () => {
   });
 
   it.each([
-    ['when KCL created its table, if that has leases', ['shardId-000000000000'], leasesSince],
-    ['now, if the table has none', [], null],
-  ])('are in use since %s', async (_, leaseKeys, createdAt) => {
+    ['when the lease table was created, if it has leases', ['shardId-000000000000'], leasesSince],
+    ['the current time, if the lease table is empty', [], null],
+  ])('record their first use as %s', async (_, leaseKeys, createdAt) => {
     const { result, written } = claimed(null, ok(summary), leaseKeys);
     await result;
     expect(written).toMatchObject([{ createdAt }]);
   });
 
   it.each([
-    ['the same one', { stream: arn, streamCreatedAt }],
+    ['the same stream', { stream: arn, streamCreatedAt }],
     [
-      'one with the same name, without the permission to read the ARN',
+      'a stream with the same name, recorded without its ARN',
       { stream: 'orders', streamCreatedAt: null },
     ],
-  ])('are for %s', async (_, theirs) => {
+  ])('are accepted if they are for %s', async (_, theirs) => {
     expect(await claimed(theirs).result).toEqual(ok(null));
   });
 
@@ -96,7 +96,7 @@ describe('the tables of an application', () => {
     expect(response).toEqual(ok(expect.stringContaining(problem)));
   });
 
-  it('are compared only by the name without the permission to describe the stream, and this is reported', async () => {
+  it('are matched by stream name if DescribeStreamSummary is denied, and the denial is reported', async () => {
     const theirs = { stream: arn.replace('orders', 'bills'), streamCreatedAt };
     const { result, reported } = claimed(theirs, denied);
     expect(await result).toEqual(ok(expect.stringContaining('not for orders')));

@@ -120,7 +120,7 @@ describe('a worker’s row', () => {
     expect([...rows.keys()]).toEqual([]);
   });
 
-  it('of another process with the same name is not deleted', async () => {
+  it('is not deleted if it belongs to another process with the same name', async () => {
     const { fleet, rows } = await saveAndChange({ instanceId: 'second' });
     expect(await fleet.removeWorker(row)).toEqual({ ok: true, value: null });
     expect([...rows.keys()]).toEqual(['consumer-3']);

@@ -44,7 +44,7 @@ afterAll(async () => {
 });
 
 describe('if KCL has never used the tables', () => {
-  it('only the scan is read, plus a check for older tables once a minute', async () => {
+  it('only scans the lease table, and checks for older tables once a minute', async () => {
     const { readRows, passes, reads } = await opened({ isOlder: false });
     expect(await readRows()).toEqual({
       workers: [],
@@ -84,7 +84,7 @@ describe('KCL rows in the lease table, as since 3.5', () => {
     expect(tables.marksEntityType()).toBe(true);
   });
 
-  it('of a dead worker are deleted if they are unchanged', async () => {
+  it('are deleted if they belong to a dead worker and are unchanged', async () => {
     const { readRows, tables } = await opened({
       isOlder: false,
       leases: 'kcl351-3workers-lease.json',

@@ -20,7 +20,7 @@ export type Retrieval =
   | {
       /** Uses GetRecords. */
       readonly mode: 'polling';
-      /** Per shard. Kinesis allows 5, for all applications together. */
+      /** Reads per second and shard. Kinesis allows 5, shared by all applications. */
       readonly readsPerSecondMax?: number;
       /** Time between two reads of a shard without new records, while reads are quick. */
       readonly idleReadMs?: number;

@@ -18,7 +18,7 @@ import { FleetView } from './fleet-view.ts';
 import { parentsFirst, ShardSync } from './shard-sync.ts';
 
 describe('a view of the fleet', () => {
-  it('decides about expiry by the time of the read, not by the current time', () => {
+  it('judges expiry by the time of the read, not by the current time', () => {
     const view = new FleetView({ self: 'me', failoverMs: 10_000, renewal: 'worker' });
     const owned = buildLease('shardId-000000000000', { owner: 'other' });
     view.sawLeases([owned], 1_000);
@@ -59,7 +59,7 @@ describe('a view of the fleet', () => {
 });
 
 describe('a coordinator', () => {
-  it('lets only the first worker write again if two see different counts', async () => {
+  it('lets only the first worker rewrite the row if two see different counts', async () => {
     const time = new VirtualTime();
     let row: Coordination | null = null;
     const writers: string[] = [];
@@ -118,7 +118,7 @@ describe('a deleted coordinator row', () => {
 });
 
 describe('a new coordinator row', () => {
-  it('has the time of Kinesis, because the clock of a worker may be ahead', async () => {
+  it('uses the time from Kinesis, because the local clock may be ahead', async () => {
     const { time } = new VirtualTime().process();
     const table = new FleetModel(1, 1).tables.fleetTable(createLink());
     const coordinate: FleetTable['coordinate'] = (_before, after) => Promise.resolve(ok(after));

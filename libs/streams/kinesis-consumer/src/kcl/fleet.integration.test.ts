@@ -96,7 +96,7 @@ describe('our workers next to KCL 3.x', () => {
     expect(tookMs).toBeGreaterThan(5_000);
   });
 
-  it('share the leases of a dead KCL worker equally, whatever the others have', async () => {
+  it('share the leases of a dead KCL worker equally, whatever the others hold', async () => {
     const { fleet, kcl } = await startKclFleet(12, 2, ['kcl-a', 'kcl-b']);
     for (const name of ['worker-0', 'worker-1']) fleet.start(name);
     await fleet.time.until(() => isBalanced(fleet, 3), 120_000);
@@ -118,7 +118,7 @@ describe('our workers next to KCL 3.x', () => {
     await fleet.time.until(() => ours.consumer.holdings.length === 3, 120_000);
   });
 
-  it('leave a new KCL worker the leases that its leader assigns, and its metrics', async () => {
+  it('do not touch the metrics or the assigned leases of a new KCL worker', async () => {
     const { fleet } = await startKclFleet(12, 1, ['kcl-a']);
     const ours = fleet.start('worker-0');
     await fleet.time.until(() => ours.consumer.holdings.length === 6, 120_000);
@@ -228,7 +228,7 @@ describe('our workers next to KCL 3.x', () => {
 });
 
 describe('our workers next to KCL 2.x', () => {
-  it('let it steal its share, and take all leases back when it is gone', async () => {
+  it('let KCL steal its share, and take all leases back when KCL is gone', async () => {
     const fleet = startFleet(12, 2);
     await fleet.time.pass(5_000);
     const kcl = fleet.startKcl('old', '2.x');
@@ -260,7 +260,7 @@ describe('our workers next to KCL 2.x', () => {
 });
 
 describe('renewal by heartbeat', () => {
-  it('changes to separate renewals as soon as there is a KCL worker, and reports it', async () => {
+  it('switches to per-lease renewals when a KCL worker appears, and reports it', async () => {
     const fleet = startFleet(4, 1, { renewal: 'worker' });
     const old = fleet.startKcl('kcl-a', '3.x');
     await fleet.time.pass(30_000);

@@ -42,7 +42,7 @@ describe('worker metrics', () => {
     expect(scan(2_000, { workers: [row('new', 1), row('old', 8)] })).toEqual(['new', 'old']);
   });
 
-  it('may be missing twice before their worker counts as dead', () => {
+  it('may miss two updates before their worker counts as dead', () => {
     const { scan } = presence();
     scan(0, {});
     scan(1_000, { workers: [row('kcl', 1)] });
@@ -50,7 +50,7 @@ describe('worker metrics', () => {
     expect(scan(91_000, { workers: [row('kcl', 1)] })).toEqual([]);
   });
 
-  it('of our own workers do not count as KCL, even after these have left', () => {
+  it('of our own workers do not count as KCL, even after those workers have left', () => {
     const { scan, seen } = presence();
     scan(0, {});
     expect(scan(1_000, { workers: [row('ours-1', 1)] })).toEqual([]);
@@ -64,7 +64,7 @@ describe('worker metrics', () => {
     expect(seen.workers).toEqual([]);
   });
 
-  it('count at the next scan, even after a long time', () => {
+  it('that have changed count as alive, even if the scans are far apart', () => {
     const { scan } = presence();
     scan(0, {});
     scan(1_000, { workers: [row('kcl', 1)] });
@@ -117,7 +117,7 @@ describe('leases', () => {
 });
 
 describe('a leader', () => {
-  it('is the leader while its lock is renewed, and counts as alive', () => {
+  it('leads, and counts as alive, as long as its lock is renewed', () => {
     const { scan, seen } = presence();
     scan(0, { lock: lock('kcl', 'a') });
     expect(seen.isLed).toBe(false);

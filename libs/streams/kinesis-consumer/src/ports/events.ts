@@ -5,7 +5,7 @@ export type ConsumerEvent =
   | {
       readonly kind: 'lease-taken';
       readonly shardId: string;
-      /** Its owner in the table before; null: none. After a handover, that is this worker. */
+      /** The previous owner in the table, or null. After a handover, that is this worker. */
       readonly from: string | null;
       readonly reason: string;
     }
@@ -39,7 +39,7 @@ export type ConsumerEvent =
       /** KCL workers in the same table. If there are none, our workers balance the leases. */
       readonly kind: 'kcl-workers-changed';
       readonly workers: readonly string[];
-      /** One of them assigns leases. */
+      /** True if one of the KCL workers assigns leases. */
       readonly isLed: boolean;
       /** `renewal: 'worker'` doesn't work with KCL: each lease is renewed separately for now. */
       readonly isRenewalUnfit: boolean;

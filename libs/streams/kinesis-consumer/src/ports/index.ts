@@ -53,7 +53,7 @@ export type Hints = {
 /** Checks whether this worker's tables belong to its stream. */
 export type Claim = () => Promise<
   Result<
-    /** null: they do, and always will. Otherwise the reason: some shards would stay unread. */
+    /** Null if they do, which never changes. Otherwise, why shards would stay unread. */
     string | null,
     Unavailable
   >

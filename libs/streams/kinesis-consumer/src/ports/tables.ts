@@ -43,7 +43,7 @@ export type LeaseTable = {
   readonly insert: (lease: NewLease) => Promise<LeaseWrite>;
   /** Adds 1 to the counter. Rejected while a handover is requested. */
   readonly renew: (lease: Lease, stats: ShardStats) => Promise<LeaseWrite>;
-  /** The same while a handover is requested: the old owner keeps the lease until it has drained. */
+  /** Renews while a handover is requested: the old owner keeps the lease until it has drained. */
   readonly renewDuringHandover: (lease: Lease) => Promise<LeaseWrite>;
   /** Also renews the lease: counter + 1. */
   readonly checkpoint: (

@@ -72,7 +72,7 @@ describe('a held lease', () => {
     expect(row().checkpoint).toEqual(at(9));
   });
 
-  it('is lost if others had it during a pause, even if they gave it back', async () => {
+  it('is lost if another worker held it during a pause, even if it was given back', async () => {
     const { held, link, passed, process, row, tables, time } = await holding();
     link.trouble.isCut = true;
     const written = held.checkpoint(at(7), noStats);

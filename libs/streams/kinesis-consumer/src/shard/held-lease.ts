@@ -40,7 +40,7 @@ type Write = {
   readonly checkpoint: Checkpoint | null;
   /** Whether the row shows that the write succeeded, although its response was lost. */
   readonly isDone: (current: Lease) => boolean;
-  /** Not possible after a leader has requested a handover. */
+  /** True if this write isn't possible once a leader has requested a handover. */
   readonly yieldsToLeader: boolean;
   /** After this write, all waiting writes are cancelled. */
   readonly isLast: boolean;

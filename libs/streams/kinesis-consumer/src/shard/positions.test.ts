@@ -12,7 +12,7 @@ const beginnings = {
 describe('the position where reading continues', () => {
   const readUntil = { checkpoint: toPosition('42'), ms: hourMs };
 
-  it('is a minute before the time until which there were no records', () => {
+  it('is one minute before the end of the known idle period', () => {
     const position = computeStartPosition({ checkpoint: toPosition('42'), readUntil }, beginnings);
     expect(position).toEqual({ kind: 'at-timestamp', timestampMs: hourMs - 60_000 });
   });
@@ -35,7 +35,7 @@ describe('the position where reading continues', () => {
 describe('a time in the future', () => {
   const [ms, serviceMs] = [3 * hourMs, 2 * hourMs];
 
-  it('is ignored as the time until which a shard was idle', () => {
+  it('is ignored as the end of an idle period', () => {
     const readUntil = { checkpoint: toPosition('42'), ms };
     const position = computeStartPosition({ checkpoint: toPosition('42'), readUntil }, beginnings);
     expect(position).toEqual({ kind: 'at-sequence', sequenceNumber: '42' });
@@ -48,7 +48,7 @@ describe('a time in the future', () => {
   });
 });
 
-describe('the time until which a shard was idle', () => {
+describe('the end of the idle period of a shard', () => {
   it.each([
     ['a record has just arrived', toPosition('42'), hourMs, hourMs - 59_000],
     ['Kinesis has not returned a time', toPosition('42'), null, 0],

@@ -74,7 +74,7 @@ export function computeStartPosition(
  * recently: then its sequence number is the better position, because an earlier time would return
  * records again.
  *
- * @param lastArrivalMs of the latest record that this owner has read; 0 if there was none
+ * @param lastArrivalMs arrival time of the last record that this owner read; 0 if none
  */
 export function computeReadUntil(
   checkpoint: Checkpoint,

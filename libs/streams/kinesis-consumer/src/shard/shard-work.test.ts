@@ -14,7 +14,7 @@ import { ShardWork, type ShardWorkDeps } from './shard-work.ts';
 const shardId = 'shardId-000000000000';
 
 describe('records that take long to unpack', () => {
-  it('let other work run in between, and are complete', async () => {
+  it('yield to other work, and are all delivered', async () => {
     const { handed, time, turns } = workOn();
     await time.pass(1_000);
     expect(handed).toEqual(Array.from({ length: partsCount }, (_, index) => index));
@@ -29,7 +29,7 @@ describe('records that take long to unpack', () => {
   });
 });
 
-describe('a processor that computes without waiting', () => {
+describe('a CPU-bound processor', () => {
   it('lets other work run between its batches', async () => {
     let [nowMs, turns] = [0, 0];
     const sleep = async () => void (turns += 1);

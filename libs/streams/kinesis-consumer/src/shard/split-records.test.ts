@@ -98,14 +98,14 @@ describe('records', () => {
     expect(dropped).toEqual([2]);
   });
 
-  it('of another shard are counted only once if reading continues within an aggregate', () => {
+  it('from another shard are counted once, even if reading resumes mid-aggregate', () => {
     const range = { startingHashKey: '0', endingHashKey: `${middle - 1n}` };
     const records = [aggregated('8', [1n, middle, 2n, middle + 1n])];
     const { dropped } = split(records, { sequenceNumber: '8', subSequenceNumber: 2 }, range);
     expect(dropped).toEqual([1]);
   });
 
-  it('next to a damaged aggregate are kept, and so are its bytes', () => {
+  it('around a damaged aggregate are kept, and the aggregate is passed on as it is', () => {
     const broken = aggregated('8', [1n, 2n]);
     const data = Buffer.from(broken.data);
     data[data.length - 1] = (data.at(-1) ?? 0) ^ 1;

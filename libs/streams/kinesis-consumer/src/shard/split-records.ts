@@ -54,7 +54,7 @@ export function* splitRecords(
   }
 }
 
-/** Old rows don't have the range. Then no record is outside. */
+/** Old rows have no hash range, so no record counts as outside it. */
 function getHashRange({ endingHashKey, startingHashKey }: Lease): ShardHashRange {
   return { start: BigInt(startingHashKey ?? 0), end: BigInt(endingHashKey ?? hashKeyMax) };
 }

@@ -31,7 +31,7 @@ export class StreamModel {
   firstReadBytes = 10 * 1024 * 1024;
   /** How much time without records one call covers at most. In Kinesis, it is minutes. */
   stretchMs = Number.POSITIVE_INFINITY;
-  /** Calls that returned no records, but weren't at the end of the shard yet. */
+  /** Number of calls that returned no records before the end of the shard. */
   emptyReads = 0;
   /** How old the lists of shards are. */
   listAgeMs = 0;

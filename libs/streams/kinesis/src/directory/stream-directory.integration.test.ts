@@ -36,7 +36,7 @@ it('creates a missing stream, and does not change an existing one', async () => 
   expect(must(await directory.whenActive(wait)).openShardCount).toBe(3);
 });
 
-it('starts again when the token of a page has expired', async () => {
+it('restarts the listing when a page token has expired', async () => {
   const { streamName } = await harness.createStream(10);
   const directory = streamDirectory(harness.proxied, { streamName, pageSize: 4 });
   let expired = 0;
@@ -49,7 +49,7 @@ it('starts again when the token of a page has expired', async () => {
   expect(expired).toBe(1);
 });
 
-it('retries while it is throttled, and reports this at the deadline', async () => {
+it('retries while it is throttled, and reports the throttling at the deadline', async () => {
   const { streamName } = await harness.createStream(1);
   const directory = streamDirectory(harness.proxied, { streamName });
   let rejections = 0;

@@ -164,7 +164,7 @@ describe('a subscription that ends too early', () => {
     expect(last?.body).toMatchObject({ StartingPosition: { Type: 'AFTER_SEQUENCE_NUMBER' } });
   });
 
-  it('is reported if it had no event, and the next one returns the records', async () => {
+  it('is reported if it had no event, and the next subscription returns the records', async () => {
     const { directory, shardId } = await filledShard(3);
     harness().proxy.setRule(inTurn(streamFault(0, 'end'), streamFault(0, 'cut')));
     const reader = openReader(directory, shardId);
@@ -172,7 +172,7 @@ describe('a subscription that ends too early', () => {
     expect(await readTexts(reader, 3)).toEqual(texts(3));
   });
 
-  it('is reported if another reader has taken it over, and then taken back', async () => {
+  it('is reported if another reader took it over, and is then taken back', async () => {
     const { directory, shardId } = await filledShard(3);
     const taken = { frame: exceptionFrame('ResourceInUseException') };
     harness().proxy.setRule(inTurn(streamFault(1, taken)));
@@ -209,7 +209,7 @@ describe("a shard's end", () => {
     await eventually(() => expect(subscriptions()[0]?.isOver).toBe(true), longWait);
   });
 
-  it('is not assumed because an event has no next position', async () => {
+  it('is not inferred from an event without a next position', async () => {
     const { directory, shardId } = await filledShard(3);
     const nameless = { Records: [], MillisBehindLatest: 0 };
     harness().proxy.setRule(inTurn(streamFault(1, { frame: eventFrame(nameless) })));
@@ -238,7 +238,7 @@ describe("a shard's end", () => {
     ]);
   });
 
-  it('is not assumed because of events from before the shard was closed', async () => {
+  it('is not inferred from events that predate the closing of the shard', async () => {
     const { directory, shardId } = await filledShard(3);
     await split(directory, shardId);
     const empty = eventFrame({
@@ -311,7 +311,7 @@ describe('an abort', () => {
   });
 });
 
-describe('a reader that is slow', () => {
+describe('a slow reader', () => {
   /** Events of about 1 MB with one record each, numbered from 1. */
   function* events(count: number): Generator<Buffer> {
     for (let n = 1; n <= count; n += 1) {
@@ -326,7 +326,7 @@ describe('a reader that is slow', () => {
     }
   }
 
-  it('stops Kinesis when the buffers of the connection are full, and loses nothing', async () => {
+  it('applies backpressure when the connection buffers are full, and loses nothing', async () => {
     const { directory, shardId } = await filledShard(1);
     const eventsMax = 150;
     harness().proxy.setRule(inTurn(streamFault(1, { flood: events(eventsMax) })));

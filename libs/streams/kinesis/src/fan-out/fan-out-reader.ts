@@ -179,7 +179,7 @@ class FanOutReader implements ShardReader {
     this.#pacing.onCall(systemClock.monotonicMs());
     const { shardId } = this;
     const from = this.#position;
-    // Also if there is no response: records from this time on must be read.
+    // Even without a response, records from this time on must be read.
     this.#position = positionAfterRequest(from, serviceMs ?? systemClock.nowMs());
     const subscription = { consumerArn: arn.value, shardId, from };
     const opened = await subscribe(connection.client, subscription, signal);

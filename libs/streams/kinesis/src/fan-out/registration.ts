@@ -17,9 +17,9 @@ import type { KinesisConnection } from '../connection.ts';
 import type { StreamDirectory } from '../directory/types.ts';
 
 export type FanOutConsumer =
-  /** Registered under this name if it doesn't exist. 1 to 128 characters. */
+  /** The consumer's name, 1 to 128 characters. It is registered if it doesn't exist. */
   | { readonly kind: 'named'; readonly name: string }
-  /** Already registered. No calls are needed. */
+  /** A consumer that is already registered. No calls are needed. */
   | { readonly kind: 'given'; readonly arn: string };
 
 /** A consumer is CREATING for some seconds. After this time, the next read continues to wait. */

@@ -130,12 +130,12 @@ describe('pauses', () => {
     expect(drive(fading, 20_000, {}, 2_000)).toEqual([0, 2_000, 4_000, 6_000, 14_000]);
   });
 
-  it('are 0 while responses are full, even if the reader is not behind', () => {
+  it('are skipped while responses are full, even if the reader is not behind', () => {
     const full = (recordsLimit: number) => ({ ...empty, recordsCount: recordsLimit, recordsLimit });
     expect(drive(full, 1_000)).toEqual([0, 200, 400, 600, 800]);
   });
 
-  it('are 0 after an empty response if the reader is behind', () => {
+  it('are skipped after an empty response if the reader is behind', () => {
     const sparse = { ...empty, millisBehindLatest: 60_000 };
     expect(drive(() => sparse, 1_000)).toEqual([0, 200, 400, 600, 800]);
   });
@@ -170,7 +170,7 @@ describe('applications that read one shard', () => {
     return readers.map(({ reads, rejections }) => ({ reads, rejections }));
   }
 
-  it('are never throttled if all five are up to date, even if the shard is busy', () => {
+  it('are never throttled if five of them are up to date, even on a busy shard', () => {
     const busy = { ...empty, recordsCount: 100, recordsLimit: 1_000, bytes: 10_000 };
     const shares = share(
       Array.from({ length: 5 }, () => busy),
@@ -189,8 +189,8 @@ describe('applications that read one shard', () => {
   });
 });
 
-describe('the records of a call', () => {
-  it('are fewer if they are large, and never more than Kinesis allows', () => {
+describe('the record limit of a call', () => {
+  it('is lower for large records, and never exceeds what Kinesis allows', () => {
     const pacing = new ShardPacing(defaultPacing, 0);
     expect(pacing.recordsLimit()).toBe(2_048);
     const response = (bytesEach: number) => {

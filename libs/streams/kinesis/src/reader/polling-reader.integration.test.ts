@@ -274,7 +274,7 @@ describe('a position that Kinesis rejects', () => {
 });
 
 describe('an idle shard', () => {
-  it('is read up to a time by the clock of Kinesis, not of this machine', async () => {
+  it('reports its read position by the clock of Kinesis, not the local clock', async () => {
     const { directory, shardId } = await filledShard(1);
     const reader = pollingSource(harness.direct, directory).open({ shardId, from: trimHorizon });
     const records = await readAll(reader);
@@ -288,7 +288,7 @@ describe('an idle shard', () => {
 describe('a missing shard', () => {
   const missing = { kind: 'reject', status: 400, exception: 'ResourceNotFoundException' } as const;
 
-  it('has ended, without records, if the list of shards no longer has it', async () => {
+  it('counts as ended, without records, if it is no longer listed', async () => {
     const directory = await harness.createStream(1);
     const shardId = 'shardId-000000000099';
     const reader = pollingSource(harness.direct, directory).open({ shardId, from: trimHorizon });
@@ -296,7 +296,7 @@ describe('a missing shard', () => {
     expect(read).toMatchObject({ kind: 'records', records: [], isEnd: true });
   });
 
-  it('has not ended while the list of shards has it', async () => {
+  it('does not count as ended while it is still listed', async () => {
     const { directory, expected, shardId } = await filledShard(1);
     const reader = proxiedSource(directory).open({ shardId, from: trimHorizon });
     harness.proxy.setRule(once('GetShardIterator', missing));
@@ -307,7 +307,7 @@ describe('a missing shard', () => {
     expect(decodeTexts(await readAll(reader))).toEqual(expected);
   });
 
-  it('has not ended if the whole stream is gone', async () => {
+  it('does not count as ended if the whole stream is gone', async () => {
     const streamName = 'never-made';
     const directory = streamDirectory(harness.direct, { streamName });
     const source = pollingSource(harness.direct, directory);

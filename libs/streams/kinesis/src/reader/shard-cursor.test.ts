@@ -19,7 +19,7 @@ function cursorAt(from: ConstructorParameters<typeof ShardCursor>[0]): ShardCurs
 }
 
 describe('the position after an idle period', () => {
-  it('is that time, and not the last record, which may have expired', () => {
+  it('is the end of that period, not the last record, which may have expired', () => {
     const cursor = cursorAt({ kind: 'trim-horizon' });
     cursor.onRead({ ...empty, last, readUntilMs: null });
     cursor.onRead({ ...empty, readUntilMs: openedMs + 100 * minuteMs });
@@ -29,7 +29,7 @@ describe('the position after an idle period', () => {
     });
   });
 
-  it('is still the last record if that has just arrived', () => {
+  it('is still the last record if it has only just arrived', () => {
     const cursor = cursorAt({ kind: 'trim-horizon' });
     cursor.onRead({ ...empty, last, readUntilMs: null });
     cursor.onRead({ ...empty, readUntilMs: openedMs + 2 * minuteMs });
@@ -51,7 +51,7 @@ describe('an expired position that Kinesis accepts', () => {
   const dayMs = 86_400_000;
   const reads = 100;
 
-  /** @param behindMs of each read */
+  /** @param behindMs the lag that each read reports */
   function positionAfter(behindMs: (read: number) => number) {
     const cursor = cursorAt(from);
     for (let read = 0; read < reads && cursor.iterator !== null; read += 1) {
@@ -60,7 +60,7 @@ describe('an expired position that Kinesis accepts', () => {
     return { position: cursor.position, iterator: cursor.iterator };
   }
 
-  it('is given up if reads return nothing, and get no closer to the end', () => {
+  it('is abandoned if reads return nothing and get no closer to the end', () => {
     expect(positionAfter(() => dayMs)).toEqual({
       position: { kind: 'trim-horizon' },
       iterator: null,

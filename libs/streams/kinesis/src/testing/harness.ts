@@ -17,9 +17,9 @@ import { type FaultProxy, startFaultProxy } from './fault-proxy.ts';
 export type Harness = {
   readonly server: () => RunningKinesis;
   readonly proxy: FaultProxy;
-  /** Directly to the stand-in. */
+  /** Connects directly to the stand-in. */
   readonly direct: KinesisConnection;
-  /** Through the proxy. */
+  /** Connects through the proxy. */
   readonly proxied: KinesisConnection;
   readonly createStream: (shards: number) => Promise<StreamDirectory>;
   readonly drop: () => Promise<void>;

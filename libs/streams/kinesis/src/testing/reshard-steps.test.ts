@@ -9,7 +9,7 @@ describe('reshardSteps', () => {
     [30, 30, []],
     [1, 5, [2, 4, 5]],
     [5, 1, [3, 2, 1]],
-  ])('leads from %i to %i', (from, to, steps) => {
+  ])('returns the steps from %i to %i shards', (from, to, steps) => {
     expect(reshardSteps(from, to)).toEqual(steps);
   });
 

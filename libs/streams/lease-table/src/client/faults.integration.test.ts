@@ -47,7 +47,7 @@ async function setUp(options: Pick<DynamodbOptions, 'attemptDeadlineMs'> = {}) {
 }
 
 describe('a lost response', () => {
-  it('of a successful write causes no conflict', async () => {
+  it('causes no conflict if the write succeeded', async () => {
     const { table, lease, faults } = await setUp();
     faults.push(lost);
     const renewed = await done(table.renew(lease));
@@ -62,7 +62,7 @@ describe('a lost response', () => {
     expect(handed).toMatchObject({ kind: 'done', lease: { owner: 'next' } });
   });
 
-  it('of a completed handover, or of a deletion, causes no conflict', async () => {
+  it('causes no conflict after a completed handover or a deletion', async () => {
     const { direct, table, lease, faults } = await setUp();
     const during = await createKclLeader(table).requestHandover(lease, 'next');
     faults.push(lost);
@@ -73,7 +73,7 @@ describe('a lost response', () => {
     expect(await table.delete(finished)).toEqual({ kind: 'done' });
   });
 
-  it('of a write that lost a race is reported with the conflict', async () => {
+  it('is reported along with the conflict if the write lost a race', async () => {
     const { direct, table, lease, faults } = await setUp();
     const other = await direct.take(lease, 'other');
     faults.push(lost);
@@ -127,7 +127,7 @@ describe('throttling', () => {
     ]);
   });
 
-  it('returns a value after the configured number of attempts: the SDK adds none', async () => {
+  it('is returned as a value after the configured attempts, with no SDK retries', async () => {
     const { table, lease, proxy, faults } = await setUp();
     faults.push(...Array.from({ length: 50 }, () => throttled));
     const { tableName } = table;
@@ -158,7 +158,7 @@ describe('other failures', () => {
     });
   });
 
-  it('gives up a hanging request, and retries', async () => {
+  it('abandons a hanging request, and retries', async () => {
     // Not shorter: the next attempts have the same limit, and the machine may be busy.
     const { table, lease, faults, reports } = await setUp({ attemptDeadlineMs: 2_000 });
     faults.push(hang);

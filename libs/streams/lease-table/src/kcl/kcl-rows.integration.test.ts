@@ -121,7 +121,7 @@ describe('the leader lock', () => {
     expect(await rawRow(server.dynamodb(), at.tableName, 'Leader')).toBeNull();
   });
 
-  it('can be released with a request of KCL', async () => {
+  it('can be released by a recorded KCL request', async () => {
     const at = await createLocation();
     const { request } = kclRequest('DeleteItem', 'DeleteItem IF');
     const values = request['ExpressionAttributeValues'] as { ':rvn': { S: string } };
@@ -169,7 +169,7 @@ describe('worker metrics', () => {
     expect(await rawRow(server.dynamodb(), tableName, 'A')).toBeNull();
   });
 
-  it('go to the older table as in 3.4, without the code that allows KCL to move the tables', async () => {
+  it('go to the older table as in 3.4, without the flag that lets KCL migrate', async () => {
     const layout = await layoutNow(await olderTables());
     const nowMs = 1_795_190_792_000;
     await writeWorkerMetrics(server.dynamodb(), layout, { workerId: 'A', nowMs });

@@ -48,7 +48,7 @@ describe('decodeLease and encodeLease', () => {
     expect({ leaseKey: row.leaseKey, ...encodeLease(lease.value) }).toEqual(row);
   });
 
-  it('reads until when a shard was idle, and ignores invalid values', () => {
+  it('reads the end of the idle period of a shard, and ignores invalid values', () => {
     const row = { ...plain, readUntil: { S: '4968:3:1700000000000' } };
     const lease = decodeLease(row);
     const checkpoint = { sequenceNumber: '4968', subSequenceNumber: 3 };

@@ -110,7 +110,7 @@ async function setUp(row: DynamodbRow) {
   return { theirs, ours };
 }
 
-describe('our write has the same effect as that of KCL', () => {
+describe('our write has the same effect as the KCL write', () => {
   it.each(cases)('$kind', async ({ kind, row, ours: write }) => {
     const request = kclRequest('UpdateItem', kind).request as unknown as Update;
     const leaseKey = request.Key.leaseKey.S;

@@ -80,7 +80,7 @@ describe('take', () => {
     }
   });
 
-  it('works during a handover whose two owners are dead', async () => {
+  it('succeeds during a handover if both owners are dead', async () => {
     const { table, lease } = await setUp('A');
     const during = await createKclLeader(table).requestHandover(lease, 'B');
     const taken = await done(table.take(during, 'C'));
@@ -115,7 +115,7 @@ describe('checkpoint', () => {
 });
 
 describe('a handover that a leader starts, as in KCL', () => {
-  it('makes a renewal fail, lets the old owner continue by the counter, and ends with the next owner', async () => {
+  it('fails a renewal, lets the old owner renew by counter, then switches owners', async () => {
     const { table, lease } = await setUp('A');
     const during = await createKclLeader(table).requestHandover(lease, 'B');
     expect(during).toMatchObject({ owner: 'B', checkpointOwner: 'A', counter: lease.counter });

@@ -60,7 +60,7 @@ describe('the coordinator row', () => {
     for (const loser of losers) expect(loser).toMatchObject({ current: { shardCount: 60 } });
   });
 
-  it('keeps the time of its creation forever', async () => {
+  it('never changes its creation time', async () => {
     const created = coordinator(30, 3);
     await table.createCoordinator(created);
     const later = { ...coordinator(60, 3), createdAt: '2026-11-22T00:00:00.000Z' };
@@ -92,7 +92,7 @@ describe('the coordinator row', () => {
     expect(await table.scan()).toMatchObject({ coordinator: winners[0], problems: [] });
   });
 
-  it('keeps the start of the application that was written with its stream', async () => {
+  it('keeps the application start time that was recorded with the stream', async () => {
     const earlier = '2025-01-01T00:00:00.000Z';
     await table.claim({ stream: 'orders', streamCreatedAt: null, createdAt: earlier });
     const created = await table.createCoordinator(coordinator(30, 3));
@@ -132,7 +132,7 @@ describe('worker rows', () => {
     expect(await table.scan()).toMatchObject({ workers: [{ workerId: 'w0' }] });
   });
 
-  it('reveal to a process that another one has the same ID', async () => {
+  it('let a process detect that another process has the same ID', async () => {
     await table.saveWorker(worker('w0', { version: '0.1.0' }));
     const second = worker('w0', { instanceId: 'second' });
     expect(await table.saveWorker(second)).toEqual({ kind: 'done', worker: second });

@@ -57,7 +57,7 @@ describe('ensureTable', () => {
     expect(created).toHaveLength(1);
   });
 
-  it('creates a table again that is being deleted', async () => {
+  it('recreates a table that is being deleted', async () => {
     const schema = metadataTableSchema(newName());
     await ensureTable(dynamodb, schema);
     await dynamodb.client.send(new DeleteTableCommand({ TableName: schema.tableName }));
@@ -77,7 +77,7 @@ describe('ensureTable', () => {
     });
   });
 
-  it('uses a table while it is being changed', async () => {
+  it('accepts a table that is being updated', async () => {
     const schema = metadataTableSchema(newName());
     await ensureTable(dynamodb, schema);
     const ProvisionedThroughput = { ReadCapacityUnits: 5, WriteCapacityUnits: 5 };

@@ -45,8 +45,8 @@ const changes: readonly Change[] = [
   },
 ];
 
-describe.each(changes)('views of different age when $name', ({ before, after }) => {
-  it('lead to the same result, and no lease moves twice', () => {
+describe.each(changes)('workers with stale views when $name', ({ before, after }) => {
+  it('reach the same result, and no lease moves twice', () => {
     let settled = 0;
     for (let seed = 0; seed < roundsPerChange; seed += 1) {
       const random = seededRandom(seed);
@@ -131,7 +131,7 @@ function expire(lease: LeaseView): LeaseView {
 }
 
 describe('a new worker that one worker notices a second earlier', () => {
-  it('gets leases from that one, while the others move none among themselves', () => {
+  it('gets leases from that worker, while the others move none among themselves', () => {
     const workers = pods(3);
     const newcomer = worker('kds-3');
     const leases = ['kds-0', 'kds-1', 'kds-2'].flatMap((owner, index) =>

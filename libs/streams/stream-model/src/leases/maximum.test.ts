@@ -16,7 +16,7 @@ describe('maxLeasesPerWorker', () => {
     [0, 3, 0],
     [30, 0, 30],
     [300, 0, 80],
-  ])('is, for %i shards and %i workers, %i', (shards, workers, expected) => {
+  ])('for %i shards and %i workers is %i', (shards, workers, expected) => {
     expect(maxLeasesPerWorker(shards, workers)).toBe(expected);
   });
 
@@ -34,7 +34,7 @@ describe('recommendedReplicas', () => {
 });
 
 describe('the owner of a lease', () => {
-  it('is the old one until a handover ends', () => {
+  it('is the old owner until the handover completes', () => {
     expect(currentOwner({ owner: 'a', checkpointOwner: null })).toBe('a');
     expect(nextOwner({ owner: 'a', checkpointOwner: null })).toBeNull();
     expect(currentOwner({ owner: 'b', checkpointOwner: 'a' })).toBe('a');

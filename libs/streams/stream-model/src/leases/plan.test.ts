@@ -68,14 +68,14 @@ describe('leases without a reader', () => {
     expect(Object.fromEntries(plan.quotas)).toEqual({ 'kds-0': 15, 'kds-1': 15 });
   });
 
-  it("aren't moved while their owner may be alive, even if it is unknown", () => {
+  it('are not moved while their owner may be alive, even if that owner is unknown', () => {
     const leases = [...owned(10, 'kds-0'), ...owned(10, 'elsewhere', 10)];
     const plan = planLeases({ leases, workers: pods(1), replicas: 1 }, coverage);
     expect(plan.moves).toEqual([]);
     expect(plan.unassigned).toEqual([]);
   });
 
-  it('are taken immediately, even if an unknown owner has others', () => {
+  it('are taken immediately, even if an unknown owner holds other leases', () => {
     const leases = [...owned(10, 'kds-0'), ...owned(5, 'kds-1', 10), ...owned(5, null, 15)];
     const plan = planLeases({ leases, workers: pods(1), replicas: 2 }, coverage);
     expect(plan.moves).toHaveLength(5);
@@ -118,7 +118,7 @@ describe('scaling', () => {
   });
 });
 
-describe('a current handover', () => {
+describe('a handover in progress', () => {
   it("counts for the next owner, and the lease isn't moved again", () => {
     const handed = owned(5, 'kds-0').map((each) => ({ ...each, nextOwner: 'kds-1' }));
     const leases = [...handed, ...owned(5, 'kds-0', 5)];
@@ -154,7 +154,7 @@ describe('more shards than the maximum allows', () => {
     });
   });
 
-  it('strict: no worker exceeds it, and only the rest is unassigned', () => {
+  it('strict: no worker exceeds the maximum, and only the excess is unassigned', () => {
     const plan = planLeases(crowded, strict);
     expect(after(crowded, strict)).toEqual([80, 80, 80]);
     expect(plan.unassigned).toHaveLength(60);
@@ -222,7 +222,7 @@ describe('hot shards', () => {
     expect(planLeases({ ...unowned, leases: moving }, hot).moves).toEqual([]);
   });
 
-  it('never increase the difference, never move a lease twice, and stop at some point', () => {
+  it('never widen the load gap, never move a lease twice, and eventually settle', () => {
     for (let seed = 0; seed < 200; seed += 1) {
       const random = seededRandom(`hot/${seed}`);
       const workers = pods(random.integer(2, 5));

@@ -5,14 +5,14 @@ import { assert, type Random, seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import { aggregate } from './aggregate.ts';
 import { disaggregate, disaggregationBounds } from './disaggregate.ts';
-import { md5, referenceDisaggregate, type Taken } from './reference.test-support.ts';
+import { md5, referenceDisaggregate, type Unpacked } from './reference.test-support.ts';
 import type { UserRecord } from './types.ts';
 
 const seeds = 1_500;
 const hashKeyEnd = 2n ** 128n - 1n;
 
 describe('a damaged aggregate', () => {
-  it("is read like in the simple version, and doesn't affect its neighbours", () => {
+  it('is read as in the reference implementation, without affecting its neighbours', () => {
     const kinds = { plain: 0, aggregated: 0, dropped: 0 };
     for (let seed = 0; seed < seeds; seed += 1) {
       const random = seededRandom(seed);
@@ -81,7 +81,7 @@ describe('an aggregate of very many sub-records', () => {
     expect(hashesMost).toBeLessThanOrEqual(workMax / 20);
   });
 
-  it('can have tables with very many keys without creating them', () => {
+  it('handles huge key tables without allocating the keys', () => {
     const message = new Uint8Array(1_000_000);
     for (let at = 0; at < message.length; at += 2) message[at] = at % 4 === 0 ? 0x0a : 0x12;
     const result = seen(sealed(message), { start: 0n, end: hashKeyEnd });
@@ -130,7 +130,7 @@ function retainedBytes(): number {
   return heapUsed + arrayBuffers;
 }
 
-function seen(data: Uint8Array, range: { start: bigint; end: bigint }): Taken | null {
+function seen(data: Uint8Array, range: { start: bigint; end: bigint }): Unpacked | null {
   const parts = [...disaggregate(data, range, md5)];
   if (parts.some(({ kind }) => kind === 'plain')) return null;
   const records = parts.flatMap((part) => {

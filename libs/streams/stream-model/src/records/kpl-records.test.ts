@@ -108,11 +108,11 @@ describe("a record that isn't an aggregate", () => {
     ['an explicit key of 129 bits', one([record('a', 'x', String(2n ** 128n))]), 'malformed'],
     ['a megabyte of digits as a key', one([record('a', 'x', '1'.repeat(1_000_000))]), 'malformed'],
     ['a partition key that is too long', one([record('k'.repeat(1_025), 'x')]), 'malformed'],
-  ])('with %s is plain', (_, data, reason) => {
+  ])('is returned as a plain record with %s', (_, data, reason) => {
     expect(listParts(data)).toEqual([{ kind: 'plain', reason }]);
   });
 
-  it('is plain if it has too many sub-records', () => {
+  it('is returned as a plain record if it has too many sub-records', () => {
     const data = one([record('a'), record('b'), record('c')]);
     const within = (subRecordsMax: number) =>
       listParts(data, whole, { ...disaggregationBounds, subRecordsMax });
@@ -157,7 +157,7 @@ describe('after a reshard', () => {
 });
 
 describe('aggregate', () => {
-  it('fills each one up to the limit of data and partition key together', () => {
+  it('fills each aggregate up to the size limit for data plus partition key', () => {
     const random = seededRandom('fill');
     const records = Array.from({ length: 400 }, (_, index) =>
       record(`key ${random.integer(0, 30)}`, 'x'.repeat(random.integer(0, 300)), `${index}`),

@@ -8,7 +8,7 @@ export function md5(bytes: Uint8Array): Uint8Array {
   return createHash('md5').update(bytes).digest();
 }
 
-export type Taken = {
+export type Unpacked = {
   readonly records: readonly {
     readonly partitionKey: string;
     readonly explicitHashKey: string | null;
@@ -19,7 +19,11 @@ export type Taken = {
 };
 
 /** Null: a plain record. */
-export function referenceDisaggregate(data: Uint8Array, start: bigint, end: bigint): Taken | null {
+export function referenceDisaggregate(
+  data: Uint8Array,
+  start: bigint,
+  end: bigint,
+): Unpacked | null {
   const bytes = Buffer.from(data);
   if (bytes.subarray(0, 4).toString('hex') !== 'f3899ac2' || bytes.length <= 20) return null;
   const message = bytes.subarray(4, -16);
@@ -34,7 +38,7 @@ export function referenceDisaggregate(data: Uint8Array, start: bigint, end: bigi
 
 class Malformed extends Error {}
 
-function readMessage(message: Buffer, start: bigint, end: bigint): Taken {
+function readMessage(message: Buffer, start: bigint, end: bigint): Unpacked {
   const fields = readFields(message);
   const contents = (number: number) =>
     fields.flatMap((field) =>

@@ -37,7 +37,7 @@ describe('compareSequenceNumbers', () => {
     expect(compareSequenceNumbers('0', '000')).toBe(0);
   });
 
-  it("rejects texts that aren't numbers", () => {
+  it('rejects strings that are not numbers', () => {
     for (const text of ['', '-1', '1e3', 'LATEST', ' 1', '1'.repeat(130)]) {
       expect(isSequenceNumber(text)).toBe(false);
       expect(() => compareSequenceNumbers(text, '1')).toThrow('not a sequence number');
@@ -47,7 +47,7 @@ describe('compareSequenceNumbers', () => {
 });
 
 describe('compareCheckpoints', () => {
-  it('has the order of the Kinesis Client Library', () => {
+  it('orders checkpoints as the Kinesis Client Library does', () => {
     const ordered = [
       atTimestamp,
       trimHorizon,

@@ -11,7 +11,7 @@ function change(index: number, fields: Partial<Shard>): readonly Shard[] {
 }
 
 describe('coversHashRange', () => {
-  it('accepts open shards that have each hash key once, in any order, and ignores closed ones', () => {
+  it('accepts open shards that cover each key once in any order, ignoring closed ones', () => {
     expect(coversHashRange(four)).toEqual({ ok: true, value: null });
     expect(coversHashRange(four.toReversed()).ok).toBe(true);
     const stream = testStream(3);
@@ -20,7 +20,7 @@ describe('coversHashRange', () => {
     expect(coversHashRange(stream.list()).ok).toBe(true);
   });
 
-  it('explains the first hole', () => {
+  it('describes the first gap', () => {
     const quarter = (hashKeyMax + 1n) / 4n;
     const missing = coversHashRange(four.filter((_, index) => index !== 1));
     expect(missing).toEqual({

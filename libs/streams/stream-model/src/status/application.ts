@@ -33,11 +33,11 @@ export type Worker = Pick<WorkerStatus, 'error' | 'incarnation' | 'moveCount'> &
   readonly state: WorkerState;
   readonly lastSeenMs: number;
   readonly errorSinceMs: number;
-  /** If it is silent: those that no other worker has taken yet. */
+  /** The shards that it holds. If it is silent, only those that no other worker has taken yet. */
   readonly shards: readonly ShardStatus[];
   /** Number of shards in its last message. */
   readonly shardCount: number;
-  /** It is silent or has failed, and other workers have all its shards. */
+  /** True if the worker is silent or has failed, and other workers have all its shards. */
   readonly isReplaced: boolean;
 };
 
@@ -49,7 +49,7 @@ export type Application = {
   readonly name: string;
   readonly stream: string;
   readonly workers: readonly Worker[];
-  /** The newest one that can be trusted. Null: no worker has read the lease table. */
+  /** The newest reliable summary of the lease table. Null: no worker has read the table. */
   readonly fleet: (FleetStatus & { readonly lastSeenMs: number }) | null;
   /** The shards that no worker reads, and since when. */
   readonly unreadSinceMs: ReadonlyMap<string, number>;
@@ -127,7 +127,7 @@ export function expireWorkers(
   return workers.length === 0 ? null : applyTakeovers({ ...application, workers });
 }
 
-/** A measure of the memory that it needs. */
+/** Counts the workers and shards of an application, to limit the registry's memory. */
 export function countItems({ fleet, stalls, unreadSinceMs, workers }: Application): number {
   const fleetItems = stalls.size + unreadSinceMs.size + (fleet?.owners.length ?? 0);
   return workers.reduce((sum, { shards }) => sum + 1 + shards.length, fleetItems);

@@ -211,7 +211,7 @@ function checkOverflow({ application: { fleet } }: ApplicationView): StreamFindi
     state: 'overflow',
     sinceMs: fleet.lastSeenMs - 1_000 * fleet.overSeconds,
     title: 'Not enough workers',
-    summary: `The stream exceeds the capacity of the workers by ${formatCount(fleet.leasesOver, 'shard')}. Scale to ${formatCount(fleet.recommendedWorkers, 'worker')}.`,
+    summary: `The stream has ${formatCount(fleet.leasesOver, 'shard')} more than its workers can lease. Scale to ${formatCount(fleet.recommendedWorkers, 'worker')}.`,
     page: 'stream-overflow',
   };
 }

@@ -147,7 +147,7 @@ function diagnose(view: ApplicationView, formatTime: TimeFormat): Diagnosis {
     next: [show, runbook(page ?? 'stream-lag-grows')],
   }));
   if (worst !== undefined) {
-    return toDiagnosis({ ...subject, stillWorks: describeWorking(view) }, worst, others);
+    return toDiagnosis({ ...subject, stillWorks: describeHealthyShards(view) }, worst, others);
   }
   return toDiagnosis(subject, {
     ...describeActivity(view.application),
@@ -177,7 +177,7 @@ function describeReplacedWorkers({ application, nowMs }: ApplicationView): strin
     .map((worker) => `Worker ${worker.name} has been ${describeWorker(worker, 0, nowMs)}`);
 }
 
-function describeWorking({ application: { fleet }, shards }: ApplicationView): string | null {
+function describeHealthyShards({ application: { fleet }, shards }: ApplicationView): string | null {
   const { length } = shards.held.filter(
     (shard) =>
       shard.worker.state === 'running' && !isStuck(shard) && getLagLevel(shard) === 'seconds',

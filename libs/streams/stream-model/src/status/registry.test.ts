@@ -84,7 +84,7 @@ describe('a stream that was deleted', () => {
     expect(reportStreams(api.snapshot()).problems).toEqual([]);
   });
 
-  it('is forgotten when its workers read another one', () => {
+  it('is forgotten when its workers switch to another stream', () => {
     const api = pair();
     api.pass(12);
     api.send('a', { stream: 'orders-2' });
@@ -147,7 +147,7 @@ describe('workers', () => {
     expect(api.first().diagnosis.severity).toBe('none');
   });
 
-  it('if none can read the table, each knows only some of the unread shards', () => {
+  it('if no worker can read the table, each knows only some of the unread shards', () => {
     const api = pair();
     api.send('a', { error: 'no table', fleet: fleet({ unread: unread(0) }) });
     expect(api.first().unread).toEqual([]);
@@ -163,7 +163,7 @@ describe('workers', () => {
     expect(api.first()).toMatchObject({ diagnosis: { severity: 'none' }, otherWorkers: ['kcl'] });
   });
 
-  it('if all are unresponsive, that stays critical, and their lag grows', () => {
+  it('if all workers are unresponsive, the state stays critical and the lag grows', () => {
     const api = pair();
     api.pass(3_000);
     expect(api.render()).toBe(
@@ -299,7 +299,7 @@ describe('problems', () => {
     ],
     [
       { fleet: fleet({ ...over, overSeconds: 60 }) },
-      'warning: Not enough workers | The stream exceeds the capacity of the workers by 60 shards. Scale to 4 workers.',
+      'warning: Not enough workers | The stream has 60 shards more than its workers can lease. Scale to 4 workers.',
     ],
     [
       { fleet: fleet({ outputPercent: 81 }) },

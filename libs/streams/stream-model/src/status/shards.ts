@@ -70,7 +70,7 @@ export function isPersistentlyBehind({ lagBeforeSeconds, lagSeconds }: Shard): b
   return Math.min(lagSeconds, beforeSeconds) > lagSecondsMax;
 }
 
-/** Those that are more than a minute behind, the worst first. */
+/** The shards that are more than a minute behind, worst first. */
 export function listLaggingShards({ held }: Shards): readonly Shard[] {
   return held
     .filter(({ lagSeconds }) => lagSeconds > lagSecondsMax)

@@ -174,7 +174,7 @@ describe('the checks of the databases workload', () => {
     expect(databasesBrokenBy({ databases, cluster: [] })).toEqual(['wrongly-deleted']);
   });
 
-  it('find data that is lost, and data that is left', () => {
+  it('find lost data and leftover data', () => {
     const nothing: ReadonlySet<string> = new Set();
     const empty = { volumes: nothing, credentials: nothing };
     expect(databasesBrokenBy(empty)).toEqual(['data-lost']);
@@ -198,7 +198,7 @@ describe('the check for parallel operations', () => {
     return { check, rules: () => listRules(violations) };
   };
 
-  it('finds two operations or repairs at once, and reports them once', () => {
+  it('finds concurrent operations or repairs, and reports them once', () => {
     const { check, rules } = setUp();
     check.operations([{ database: name, running: 1, repairs: 1 }]);
     expect(rules()).toEqual([]);

@@ -97,7 +97,7 @@ function rules(ledger: Ledger, snapshot: Snapshot, regressed = nothing): readonl
   );
 }
 
-/** The rules that are broken after this change of the sound state. */
+/** The rules that are broken after this change to the valid snapshot. */
 function brokenBy(
   change: (snapshot: Snapshot) => Partial<Snapshot>,
   regressed = nothing,
@@ -147,7 +147,7 @@ describe('the checks of the deployments workload', () => {
     expect(more('request.reopen', new Set([identifier]))).toEqual([]);
   });
 
-  it('find what is stuck', () => {
+  it('find stuck work', () => {
     const open = { ...row(2), status: 'OPEN', endedAtMs: null };
     expect(brokenBy(() => ({ revisions: [row(1, 'CREATE'), open] }))).toEqual(['stuck']);
     const created = (snapshot: Snapshot) => ({

@@ -50,7 +50,7 @@ describe('the lock checker', () => {
     expect(rules()).toEqual([]);
   });
 
-  it('allows several readers, but no writer next to them', () => {
+  it('allows several readers, but no concurrent writer', () => {
     checker.granted(holding('ada', 1, shared), 0);
     checker.granted(holding('bob', 2, shared), 0);
     expect(rules()).toEqual([]);
@@ -66,7 +66,7 @@ describe('the lock checker', () => {
     expect(rules()).toEqual(['too-many-permits']);
   });
 
-  it('finds a token that is granted twice, also much later', () => {
+  it('finds a token that is granted twice, even much later', () => {
     const first = holding('ada', 7);
     checker.granted(first, 0);
     checker.leaves(first);
@@ -74,7 +74,7 @@ describe('the lock checker', () => {
     expect(rules()).toEqual(['token-twice']);
   });
 
-  it('finds a token below one that was granted before it was requested, on any key', () => {
+  it('finds a token lower than one granted before it was requested, on any key', () => {
     checker.granted({ ...holding('ada', 9), key: 'other' }, 0);
     checker.granted(holding('bob', 8), checker.floorToken());
     expect(rules()).toEqual(['token-decreased']);
@@ -87,7 +87,7 @@ describe('the lock checker', () => {
     expect(rules()).toEqual([]);
   });
 
-  it('rejects late writes, and finds a holder that is rejected', () => {
+  it('rejects late writes, and reports a current holder whose write is rejected', () => {
     const asleep = holding('ada', 1, exclusive, 0);
     checker.granted(asleep, 0);
     const next = holding('bob', 2);

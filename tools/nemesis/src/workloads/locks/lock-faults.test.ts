@@ -31,7 +31,7 @@ describe('the victims', () => {
 });
 
 describe('faults of the lock managers', () => {
-  it('need lock managers in the stack, and no follower if there is only one', () => {
+  it('require lock managers, and exclude follower faults if there is only one node', () => {
     expect(lockFaults({ nodes: [], leader })).toEqual([]);
     const names = lockFaults({ nodes: ['lockmgr'], leader }).map(({ name }) => name);
     expect(names).toEqual(['kill the lock leader', 'freeze the lock leader']);

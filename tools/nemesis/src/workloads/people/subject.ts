@@ -1,4 +1,4 @@
-/** What a person works on, and with which tools. */
+/** The deployment that a simulated person changes, and the tools that they use. */
 import { pause } from '@windlass/base';
 import type { Kubectl } from '@windlass/tool-stack';
 import type { Api } from '../api.ts';
