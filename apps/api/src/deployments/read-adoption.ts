@@ -40,7 +40,7 @@ export type Adoption = {
   readonly isMarked: boolean;
   /** Only for a takeover: the user and the request that its annotations name. */
   readonly former: Ownership | null;
-  /** Another tool may still manage it. */
+  /** Set if another tool may still manage the Deployment. */
   readonly warning: string | null;
   /** What stays on the Deployment, but isn't in the spec. */
   readonly omissions: readonly FieldProblem[];
