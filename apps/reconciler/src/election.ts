@@ -55,7 +55,14 @@ async function winInLockManager(deps: ElectionDeps, signal: AbortSignal): Promis
     const id = await deps.store.begin(instanceId, leaseMs);
     const term = startTerm(deps, id, sentMs, AbortSignal.any([signal, leadership.signal]));
     // An open client would keep the lock, and no process could become the leader.
-    return { ...term, resign: () => term.resign().finally(() => locks.close()) };
+    const resign = async () => {
+      try {
+        await term.resign();
+      } finally {
+        await locks.close();
+      }
+    };
+    return { ...term, resign };
   } catch (error) {
     await locks.close();
     if (signal.aborted) return null;

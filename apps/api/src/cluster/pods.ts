@@ -72,9 +72,11 @@ export function getActiveStatuses(pod: KubePod): readonly ContainerStatus[] {
 /** The init container that the pod waits for; null if there is none. A sidecar only has to start. */
 export function blockingInitContainer({ status }: KubePod): ContainerStatus | null {
   if (status?.phase === 'Running') return null;
-  const isBlocking = ({ state, ready }: ContainerStatus) =>
-    !ready && state?.terminated?.exitCode !== 0;
-  return status?.initContainerStatuses?.find(isBlocking) ?? null;
+  return status?.initContainerStatuses?.find((each) => !isDone(each)) ?? null;
+}
+
+function isDone({ state, ready }: ContainerStatus): boolean {
+  return ready || state?.terminated?.exitCode === 0;
 }
 
 export function isReady(pod: KubePod): boolean {

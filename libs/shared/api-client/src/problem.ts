@@ -74,7 +74,7 @@ export async function readProblem(response: Response, nowMs: number): Promise<Ap
     status: response.status,
     code,
     title: String(title),
-    detail: String(detail ?? excerpt),
+    detail: typeof detail === 'string' ? detail : excerpt,
     errors: Array.isArray(errors) ? errors : [],
     retryAfterMs,
   });
