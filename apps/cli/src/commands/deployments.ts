@@ -198,8 +198,6 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
   const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
   const response = await bodyOf(call).catch((error: unknown) => {
-    if (isProblem(error, 'conflict'))
-      throw new Failure(error.code, error.detail.replace(/send "from": "(\w+)"/, 'add --from $1'));
     if (!isProblem(error, 'identifier-taken')) throw error;
     throw new Failure(error.code, error.detail, { notes: ['Use --as to choose another name.'] });
   });
