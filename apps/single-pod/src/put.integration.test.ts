@@ -109,7 +109,7 @@ describe('a PUT', { timeout: 240_000 }, () => {
     const before = await liveSpec('edited');
     const edits = [
       'set image deployment edited edited=nginx:edited',
-      'set env deployment edited DEBUG=1',
+      'set env deployment edited MODE=slow',
       'set env deployment edited MODE-',
       `patch deployment edited -p '{"spec": {"minReadySeconds": 1}}'`,
     ];

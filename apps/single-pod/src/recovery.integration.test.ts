@@ -34,6 +34,8 @@ const exposed = {
   replicas: 2,
   service: { ports: [{ port: 80, targetPort: 8080 }] },
   ingress: { host: 'web.example.com', path: '/shop' },
+  lifecycle: { preStop: { sleep: { seconds: 1 } } },
+  containers: [{ name: 'proxy', image: 'nginx:2' }],
 };
 const resized = { memory: '4Gi', config: { max_connections: '77' } };
 let servers: Parameters<typeof startPod>[1];

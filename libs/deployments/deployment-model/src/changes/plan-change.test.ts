@@ -320,6 +320,16 @@ describe('an unexpected revision in the cluster', () => {
     expect(after({ patch: null, spec }, off, { autoscaler: 'web' }).spec.replicas).toBe(2);
   });
 
+  it('loses its items if somebody else has restored it, and the change sets their list', () => {
+    const older = { ...spec, env: [{ name: 'OLD', value: '1' }] };
+    const undone = { isRevisionOurs: false, unexpectedSpec: older };
+    const envAfter = (patch: object) =>
+      after({ patch }, live(toDeployment(older, stray)), undone).spec.template.spec.containers[0]
+        .env;
+    expect(envAfter({ env: spec.env })).toEqual(spec.env);
+    expect(envAfter({ replicas: 3 })).toEqual(older.env);
+  });
+
   it('is kept if somebody else has restored it', () => {
     const undone = { isRevisionOurs: false };
     const { containers } = after({ patch: { replicas: 3 } }, deployment, undone).spec.template.spec;

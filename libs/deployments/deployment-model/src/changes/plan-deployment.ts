@@ -19,22 +19,26 @@ import { podSelector } from './pod-selector.ts';
 /** The spec that the cluster got last, and the fields that the change sets even if they are the same in both specs. */
 export type Baseline = { readonly before: DeploymentSpec; readonly named: Fields };
 
-/** If the cluster has an unexpected revision, the change sets all its fields. */
 export function findBaseline(change: WantedChange, state: ClusterState): Baseline {
   const { spec, patch, applied } = change;
-  if (applied !== null && patch !== null && findUnexpectedRevision(change, state) === null) {
-    return { before: applied.spec, named: { ...patch } };
+  const isStray = state.isRevisionOurs && findUnexpectedRevision(change, state) !== null;
+  if (applied === null || patch === null || isStray) {
+    const named = { paused: null, strategy: null, ...patch, ...spec };
+    return { before: state.unexpectedSpec ?? applied?.spec ?? spec, named };
   }
-  const named = { paused: null, strategy: null, ...patch, ...spec };
-  return { before: state.unexpectedSpec ?? applied?.spec ?? spec, named };
+  // An undo with kubectl stays. But the items that it has brought back are ours, so a new list removes them.
+  const lists = Object.entries(state.unexpectedSpec ?? {}).filter(
+    ([name, value]) => Array.isArray(value) && name in patch,
+  );
+  return { before: { ...applied.spec, ...Object.fromEntries(lists) }, named: { ...patch } };
 }
 
-/** A revision of ours that the cluster shouldn't have, such as one that was given up but still arrived. */
+/** One that was given up but still arrived, or that somebody has restored with kubectl. */
 export function findUnexpectedRevision(
   { identity, applied }: WantedChange,
-  { deployment, isRevisionOurs }: ClusterState,
+  { deployment }: ClusterState,
 ): number | null {
-  if (deployment === null || !isRevisionOurs) return null;
+  if (deployment === null) return null;
   const { revision } = readOwnership(deployment.metadata);
   return revision === applied?.revision || revision === identity.revision ? null : revision;
 }
