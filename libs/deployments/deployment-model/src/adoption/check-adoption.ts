@@ -125,7 +125,7 @@ function findConflict(
   const tool = findManagingTool(live);
   if (tool === null || tool === from) return null;
   return (
-    `has the marks of ${toolTitles[tool]}, which would undo changes. ` +
-    `Make it let go without deleting the Deployment (see docs/adopt.md), then send "from": "${tool}".`
+    `is managed by ${toolTitles[tool]}, which would undo changes. ` +
+    `Release it from there without deleting it (see docs/adopt.md), then send "from": "${tool}".`
   );
 }

@@ -13,7 +13,6 @@ type Current = { readonly spec: Fields; readonly running: Fields; readonly isAdo
 /** The pod after a change, with `''` as the main container's name. The spec's items come first, so errors have their indexes. */
 export function predictPod(current: Current, change: SpecChange): PodTemplate;
 export function predictPod({ spec, running, isAdopted }: Current, change: SpecChange): object {
-  const render = (fields: object) => toFields(toPod({ ...fields }, '').spec);
   const [live, after] = [render(running), render(change.spec)];
   const isMerged = (list: string, { name }: Fields) =>
     /containers$/i.test(list) && (isAdopted || name === '');
@@ -35,4 +34,8 @@ export function predictPod({ spec, running, isAdopted }: Current, change: SpecCh
     inLiveOrder(toItems(items), toItems(after[name])),
   ]);
   return { spec: { ...pod, ...Object.fromEntries(ordered) } };
+}
+
+function render(fields: object): Fields {
+  return toFields(toPod({ ...fields }, '').spec);
 }

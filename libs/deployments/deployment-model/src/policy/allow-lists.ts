@@ -22,9 +22,6 @@ export function checkMetadata(
   present: Present,
   { metadataAllowed }: SafetyPolicy,
 ): readonly Violation[] {
-  // A prefix without a dot, as in checksum/config, isn't a domain.
-  const givesRights = (name: string) =>
-    name === identityLabel || (/\..*\//.test(name) && !matchesAny(harmlessMetadata, name));
   const message = 'must be in METADATA_ALLOW_LIST, because it can give rights to the pods';
   return (['labels', 'annotations'] as const).flatMap((field) =>
     Object.entries(spec[field] ?? {})
@@ -36,6 +33,11 @@ export function checkMetadata(
         message,
       })),
   );
+}
+
+/** A prefix without a dot, as in checksum/config, isn't a domain. */
+function givesRights(name: string): boolean {
+  return name === identityLabel || (/\..*\//.test(name) && !matchesAny(harmlessMetadata, name));
 }
 
 export function checkServiceType(
