@@ -80,7 +80,7 @@ describe('next steps', () => {
     for (const step of steps) await parse(step);
   });
 
-  it('have whole addresses and quotes, and skip unknown actions', () => {
+  it('use absolute URLs and shell quoting, and skip unknown actions', () => {
     const next = [{ action: 'new' }, { action: 'runbook', path: '/runbooks/quota' }] as never;
     expect(nextSteps({ kind: 'deployment', name: 'web', next }, endpoint)).toEqual([
       'https://eu.example.com/runbooks/quota',
@@ -98,7 +98,7 @@ it('removes control characters before it aligns a table', () => {
   ).toEqual(['a[2J  x y', 'b     -']);
 });
 
-it('quotes what readers of YAML 1.1, such as kubectl, would not read as a string', () => {
+it('quotes strings that YAML 1.1 parsers, such as kubectl, would read as another type', () => {
   expect(toYaml(['on', '12:30', '0o7', 'web'])).toBe('- "on"\n- "12:30"\n- "0o7"\n- web\n');
 });
 

@@ -224,15 +224,15 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     expect((await deployment()).spec).toEqual(scaled.spec);
   }
 
-  it('comes from Helm, and returns to it', async () => {
+  it('can be adopted from Helm, and handed back', async () => {
     const selector = 'app.kubernetes.io/instance=web';
     await shell('helm -n $ns install web $chart --set image=shop:1,replicas=1');
     const pods = await podUids(selector, 1);
     const original = await deployment();
-    expect((await call('POST', 'web/adopt', { namespace })).detail).toContain('--from helm');
+    expect((await call('POST', 'web/adopt', { namespace })).detail).toContain('"from": "helm"');
     await step('get values');
     await step('delete secret');
-    await step('"from": "helm"');
+    await step('--from helm');
     await operate(selector, original, pods);
 
     const last = await podUids(selector, 2);
@@ -308,7 +308,7 @@ describe('an adopted Deployment', { timeout: 240_000 }, () => {
     expect(await deployment('spy')).toEqual(original);
   });
 
-  it('can be one that Windlass has created and unadopted', async () => {
+  it('can be a Deployment that Windlass created and later unadopted', async () => {
     await rollOut('PUT', 'blog', { image: 'blog:1' });
     const selector = 'app.kubernetes.io/name=blog';
     const pods = await podUids(selector, 1);
