@@ -1,8 +1,7 @@
 /** Creates a deployment: checks it, then saves its request with the first revision. */
 import { newUuid } from '@windlass/base';
-import { type Adopted, type DeploymentSpec, secretNames } from '@windlass/deployment-model';
+import { secretNames } from '@windlass/deployment-model';
 import type { AcceptOutcome } from '@windlass/deployment-store';
-import type { WindlassError } from '@windlass/errors';
 import type { WriteContext } from '@windlass/postgres';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
 import type { Caller } from '../http/caller.ts';
@@ -10,7 +9,7 @@ import { type Command, toWriteContext } from '../use-cases/command.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { dryRunCreation } from './dry-run.ts';
+import { type Creation, dryRunCreation } from './dry-run.ts';
 import { identifierTaken } from './errors.ts';
 import { classifyOwners } from './policy.ts';
 import type { CreateBody } from './schemas/request.ts';
@@ -44,18 +43,6 @@ async function isKeyUsed(
   const found = await requests.getRequest({ ...scope, userId }, key);
   return found?.requestId === key && found.userId === userId;
 }
-
-export type Creation = {
-  readonly identifier: string;
-  readonly namespace: string;
-  readonly spec: DeploymentSpec;
-  /** Only for an adoption. */
-  readonly adopted?: Adopted;
-  /** Only for a takeover: the previous owner. The pods already run, so no quota applies. */
-  readonly ownerId?: string;
-  /** Null if the rules and the policy allow it. */
-  readonly rejection: WindlassError | null;
-};
 
 export async function checkCreation(
   deps: DeploymentDeps,

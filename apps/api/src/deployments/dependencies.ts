@@ -1,12 +1,17 @@
 /** Everything that the endpoints of deployments use from outside. app.ts provides it. */
-import type { DatabaseConnections, SafetyPolicy } from '@windlass/deployment-model';
+import type {
+  DatabaseConnections,
+  DeploymentSpec,
+  PolicyContext,
+  SafetyPolicy,
+} from '@windlass/deployment-model';
 import type { DeadLetterStore, Quota, RequestStore } from '@windlass/deployment-store';
+import type { WindlassError } from '@windlass/errors';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore, Scope, Transaction } from '@windlass/postgres';
 import type { LogStreams } from '../cluster/log-streams.ts';
 import type { Slots } from '../http/slots.ts';
 import type { WaitSlots } from '../use-cases/wait-slots.ts';
-import type { Admission } from './policy.ts';
 
 export type DeploymentDeps = {
   readonly requests: RequestStore;
@@ -22,7 +27,11 @@ export type DeploymentDeps = {
   readonly logStreams: LogStreams;
   /** Call after a commit. Wakes the relay and all clients that wait for changes. */
   readonly onCommitted: (identifier: string) => void;
-  readonly admission: Admission;
+  readonly admission: (
+    spec: DeploymentSpec,
+    identifier: string,
+    context: PolicyContext,
+  ) => WindlassError | null;
   /**
    * Used for the adoption checks that `admission` doesn't cover: namespace and pod spec.
    */

@@ -1,6 +1,7 @@
 /** Dry runs: the checks of a real change, then a dry run in the cluster. Nothing is queued. */
 import { newUuid } from '@windlass/base';
 import {
+  type Adopted,
   type DeploymentSpec,
   Operation,
   RequestStatus,
@@ -13,10 +14,21 @@ import { requireKube } from '../cluster/connection.ts';
 import { type Caller, toScope } from '../http/caller.ts';
 import { toDryRunProblems } from '../http/dry-run.ts';
 import { type DryRunProblem, limitedDryRun } from './cluster-dry-run.ts';
-import type { Creation } from './create.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { addressTaken, type Outcome, objectTaken, quotaExceeded, toError } from './errors.ts';
 import type { DryRun } from './schemas/dry-run.ts';
+
+export type Creation = {
+  readonly identifier: string;
+  readonly namespace: string;
+  readonly spec: DeploymentSpec;
+  /** Only for an adoption. */
+  readonly adopted?: Adopted;
+  /** Only for a takeover: the previous owner. The pods already run, so no quota applies. */
+  readonly ownerId?: string;
+  /** Null if the rules and the policy allow it. */
+  readonly rejection: WindlassError | null;
+};
 
 /** A dry run lists these outcomes as problems. Other rejections are still errors. */
 const listedKinds: readonly Outcome['kind'][] = ['rejected', 'quota-exceeded', 'address-taken'];

@@ -22,14 +22,8 @@ import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
 import { invalidChange } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
-export type Admission = (
-  spec: DeploymentSpec,
-  identifier: string,
-  context: PolicyContext,
-) => WindlassError | null;
-
 /** Null if accepted, `policy-violation` if only the policy is broken, else `validation-failed`. */
-export function createAdmission(policy: SafetyPolicy): Admission {
+export function createAdmission(policy: SafetyPolicy): DeploymentDeps['admission'] {
   return (spec, identifier, context) => {
     const problems: readonly FieldProblem[] = [
       ...checkIdentifier(identifier, spec),

@@ -125,7 +125,7 @@ describe('tasks of one client', () => {
   });
 
   it('get null from tryAcquire immediately if another task holds the lock', async () => {
-    const { client, world } = await openClient();
+    const { client } = await openClient();
     void watched(client.acquire('a'));
     expect(await client.tryAcquire('a')).toBeNull();
   });

@@ -38,7 +38,7 @@ export type LockNode = {
   readonly summary: string;
 };
 
-export type LockRegion = {
+type LockRegion = {
   readonly name: string;
   readonly state: 'available' | 'lost' | 'unknown';
   readonly summary: string;

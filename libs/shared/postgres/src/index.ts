@@ -12,9 +12,7 @@ export * from './journal/contract.ts';
 export { createJournal } from './journal/journal.ts';
 export type { Queryable as Transaction } from './query.ts';
 export {
-  type CatchUp,
   createRecoveryStore,
-  type MarkedObject,
   type RecoveryStore,
 } from './recovery.ts';
 export { isInScope } from './scope.ts';

@@ -10,7 +10,7 @@ import { queryOne } from './query.ts';
 import { toSanitizedJson } from './text.ts';
 
 /** A Deployment, or the resource of a database, with the labels of Windlass. */
-export type MarkedObject = {
+type MarkedObject = {
   readonly kind: SubjectKind;
   readonly namespace: string;
   readonly name: string;
@@ -44,7 +44,7 @@ export type RecoveryStore = {
   readonly listCatchUps: (ageMs: number) => Promise<readonly CatchUp[]>;
 };
 
-export type CatchUp = { readonly kind: SubjectKind; readonly name: string; readonly at: Date };
+type CatchUp = { readonly kind: SubjectKind; readonly name: string; readonly at: Date };
 
 /** The actions in the audit trail. */
 export const catchUpActions = {
