@@ -9,7 +9,6 @@ import {
   checkSelectorLabels,
   checkSpec,
   containerName,
-  type DeploymentNames,
   type DeploymentSpec,
   listObjectNames,
   type PolicyContext,
@@ -26,14 +25,8 @@ import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
 import { invalidChange } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
-export type Admission = (
-  spec: DeploymentSpec,
-  names: DeploymentNames,
-  context: PolicyContext,
-) => WindlassError | null;
-
 /** Null if accepted, `policy-violation` if only the policy is broken, else `validation-failed`. */
-export function createAdmission(policy: SafetyPolicy): Admission {
+export function createAdmission(policy: SafetyPolicy): DeploymentDeps['admission'] {
   return (spec, names, context) => {
     const problems: readonly FieldProblem[] = [
       ...checkIdentifier(names.identifier, spec, containerName(names)),
