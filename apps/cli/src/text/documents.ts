@@ -89,16 +89,15 @@ export function deploymentDocument(
 }
 
 /** PostgreSQL sorts fields by their length. People look for the name first. */
-function sortFields(fields: object): object {
-  const sort = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.map(sort);
-    return isObject(value) ? sortFields(value) : value;
-  };
-  const toKey = (name: string) => ['name', 'image', 'replicas'].indexOf(name) + 1 || name;
-  const members = Object.entries(fields).toSorted(([left], [right]) =>
-    String(toKey(left)) < String(toKey(right)) ? -1 : 1,
-  );
-  return Object.fromEntries(members.map(([name, value]) => [name, sort(value)]));
+function sortFields(fields: Readonly<Record<string, unknown>>): object {
+  const first = ['name', 'image', 'replicas'].filter((name) => name in fields);
+  const names = new Set([...first, ...Object.keys(fields).toSorted()]);
+  return Object.fromEntries([...names].map((name) => [name, sortValue(fields[name])]));
+}
+
+function sortValue(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(sortValue);
+  return isObject(value) ? sortFields(value) : value;
 }
 
 export function databaseDocument(database: Schemas['Database']): object {
