@@ -5,6 +5,7 @@
  */
 import {
   type DeploymentIdentity,
+  type DesiredChange,
   diffManifests,
   Obstacle,
   type PlannedCall,
@@ -15,7 +16,6 @@ import {
   toDeployment,
   toIngress,
   toService,
-  type WantedChange,
 } from '@windlass/deployment-model';
 import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
@@ -42,7 +42,7 @@ const obstacleCodes: Readonly<Record<Obstacle, string>> = {
   [Obstacle.Terminating]: 'object-terminating',
 };
 
-type DryRunChange = Omit<WantedChange, 'identity'> & {
+type DryRunChange = Omit<DesiredChange, 'identity'> & {
   readonly identity: Omit<DeploymentIdentity, 'userLabel'>;
 };
 

@@ -11,6 +11,7 @@ import {
   checkHost,
   type DeploymentIdentity,
   type DeploymentSpec,
+  type DesiredChange,
   dependencyProblems,
   findUnexpectedRevision,
   type PlannedCall,
@@ -18,7 +19,6 @@ import {
   planRevision,
   readPod,
   secretNames,
-  type WantedChange,
 } from '@windlass/deployment-model';
 import type { ClaimedRevision } from '@windlass/deployment-store';
 import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlass/deployment-store';
@@ -203,7 +203,7 @@ async function readAndWrite(
 /** All or nothing: sends the later calls as dry runs before anything is written. */
 async function send(
   { kube, signal }: AttemptDeps,
-  change: WantedChange,
+  change: DesiredChange,
   calls: readonly PlannedCall[],
   live: Deployment | null,
 ): Promise<AttemptOutcome> {

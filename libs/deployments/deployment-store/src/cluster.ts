@@ -11,13 +11,13 @@ import {
   containerName,
   type DeploymentNames,
   type DeploymentSpec,
+  type DesiredChange,
   formerTemplate,
   objectName,
   type PlannedCall,
   type PlannedKind,
   readOwnership,
   readOwnSpec,
-  type WantedChange,
 } from '@windlass/deployment-model';
 import {
   type CallOptions,
@@ -48,7 +48,7 @@ export type DeploymentState = ClusterState & { readonly deployment: Deployment |
 /** Reads the autoscaler only if the replicas would change, and replica sets only for a rollback. */
 export async function readDeploymentState(
   kube: Pick<KubeClient, 'get' | 'listAll'>,
-  change: Omit<WantedChange, 'uid'>,
+  change: Omit<DesiredChange, 'uid'>,
   options: CallOptions,
 ): Promise<DeploymentState> {
   const { identity, operation, spec } = change;
@@ -89,7 +89,7 @@ async function findIngress(
     operation,
     spec,
     applied,
-  }: Pick<WantedChange, 'identity' | 'operation' | 'spec' | 'applied'>,
+  }: Pick<DesiredChange, 'identity' | 'operation' | 'spec' | 'applied'>,
   deployment: Deployment | null,
   options: CallOptions,
 ): Promise<KubeObject | null> {

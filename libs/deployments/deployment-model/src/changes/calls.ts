@@ -9,7 +9,7 @@ import {
   ownLabels,
   readOwnership,
 } from '../spec/index.ts';
-import type { ClusterState, PlannedCall, PlannedKind, WantedChange } from './objects.ts';
+import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
 import { isOursHere } from './ownership.ts';
 
 /** Each change sets our marks again, because tools such as Helm overwrite them. */
@@ -42,7 +42,7 @@ export function deletion(kind: PlannedKind, { metadata }: KubeObject): PlannedCa
 export function removal(
   kind: PlannedKind,
   live: KubeObject | null,
-  change: WantedChange,
+  change: DesiredChange,
 ): PlannedCall | null {
   if (live === null || !isOursHere(kind, live, change)) return null;
   return live.metadata.deletionTimestamp === undefined ? deletion(kind, live) : null;
@@ -51,7 +51,7 @@ export function removal(
 /** Whether somebody else has deleted the field's object. False if this change sets it, because it is then created again. */
 export function wasRemoved(
   field: 'service' | 'ingress',
-  { patch, applied }: WantedChange,
+  { patch, applied }: DesiredChange,
   { deployment }: ClusterState,
 ): boolean {
   return (

@@ -9,7 +9,7 @@ import {
   readOwnership,
   readRestored,
 } from '../spec/index.ts';
-import type { WantedChange } from './objects.ts';
+import type { DesiredChange } from './objects.ts';
 import { reapply } from './plan-deployment.ts';
 
 const revisionName = 'deployment.kubernetes.io/revision';
@@ -20,7 +20,7 @@ const revisionName = 'deployment.kubernetes.io/revision';
  * @param replicaSets those of the Deployment
  */
 export function formerTemplate(
-  { spec, patch, identity }: Pick<WantedChange, 'spec' | 'patch' | 'identity'>,
+  { spec, patch, identity }: Pick<DesiredChange, 'spec' | 'patch' | 'identity'>,
   replicaSets: readonly ReplicaSet[],
   hashPod: (template: PodTemplate) => string,
 ): PodTemplate | null {

@@ -1,6 +1,6 @@
 /** Decides which Kubernetes calls change a deployment. Pure. Start with plan-revision.ts, then read plan-change.ts. */
 export { formerTemplate } from './former-template.ts';
-export type { ClusterState, PlannedCall, PlannedKind, WantedChange } from './objects.ts';
+export type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
 export { createdFor } from './ownership.ts';
 export {
   Obstacle,

@@ -11,11 +11,11 @@ import {
   type Violation,
 } from '../policy/index.ts';
 import { containerName, toDeployment } from '../spec/index.ts';
-import type { WantedChange } from './objects.ts';
+import type { DesiredChange } from './objects.ts';
 
 /** What the policy rejects in the restored pods, unless the live pods or the spec have it too. */
 export function findRestoredAccess(
-  { spec, identity, isTeam = false }: Pick<WantedChange, 'spec' | 'identity' | 'isTeam'>,
+  { spec, identity, isTeam = false }: Pick<DesiredChange, 'spec' | 'identity' | 'isTeam'>,
   restored: PodTemplate,
   live: PodTemplate,
 ): readonly Violation[] {

@@ -3,7 +3,7 @@
 import type { Deployment, Ingress, PodTemplate, Service } from '@windlass/kube-types';
 import type { DeploymentIdentity, DeploymentSpec } from '../spec/index.ts';
 
-export type WantedChange = {
+export type DesiredChange = {
   readonly identity: DeploymentIdentity;
   /** Such as UPDATE or ROLLBACK. */
   readonly operation: string;

@@ -1,7 +1,7 @@
 import { isManaged } from '@windlass/base';
 import type { KubeObject } from '@windlass/kube-types';
 import { isOurs, readOwnership } from '../spec/index.ts';
-import type { PlannedKind, WantedChange } from './objects.ts';
+import type { DesiredChange, PlannedKind } from './objects.ts';
 
 /** Whether a change may write to this object. */
 export function isOursHere(
@@ -12,7 +12,7 @@ export function isOursHere(
     uid,
     applied,
     spec,
-  }: Pick<WantedChange, 'identity' | 'uid' | 'applied'> & Partial<Pick<WantedChange, 'spec'>>,
+  }: Pick<DesiredChange, 'identity' | 'uid' | 'applied'> & Partial<Pick<DesiredChange, 'spec'>>,
 ): boolean {
   if (kind === 'Deployment') {
     // `kubectl rollout undo` can bring our annotations back to an object that we have given up, but not our label.

@@ -17,7 +17,7 @@ import {
 } from '../spec/index.ts';
 import { deletion } from './calls.ts';
 import { findRestoredAccess } from './node-access.ts';
-import type { ClusterState, PlannedCall, PlannedKind, WantedChange } from './objects.ts';
+import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
 import { isOursHere } from './ownership.ts';
 import { findBaseline, planDeployment } from './plan-deployment.ts';
 import { planIngress } from './plan-ingress.ts';
@@ -43,7 +43,7 @@ export type Plan =
   | { readonly kind: 'calls'; readonly calls: readonly PlannedCall[] }
   | { readonly kind: 'obstacle'; readonly obstacle: Obstacle; readonly message: string };
 
-export function planChange(change: WantedChange, state: ClusterState): Plan {
+export function planChange(change: DesiredChange, state: ClusterState): Plan {
   const { deployment, service, ingress } = state;
   const { spec } = change;
   const foreign =
@@ -72,7 +72,7 @@ export function planChange(change: WantedChange, state: ClusterState): Plan {
 }
 
 /** Otherwise, the deployment's owner could get it back, and then run another image with it. */
-function removedAccess(change: WantedChange, state: ClusterState): Plan | null {
+function removedAccess(change: DesiredChange, state: ClusterState): Plan | null {
   const { deployment, formerTemplate } = state;
   if (formerTemplate === null) return null;
   const removed = findRestoredAccess(change, formerTemplate, deployment?.spec?.template ?? {});
@@ -86,7 +86,7 @@ function removedAccess(change: WantedChange, state: ClusterState): Plan | null {
 
 /** The plan has no calls if the Deployment is gone, or isn't ours. */
 export function planDeletion(
-  change: Pick<WantedChange, 'identity' | 'uid' | 'applied'>,
+  change: Pick<DesiredChange, 'identity' | 'uid' | 'applied'>,
   live: Deployment | null,
 ): Plan {
   const { identity, applied } = change;
@@ -108,13 +108,17 @@ export function planDeletion(
 }
 
 /** If somebody has deleted the Deployment, it only starts paused if this change pauses it, because it would get no pods. */
-function planCreation({ identity, applied, patch, spec }: WantedChange): PlannedCall {
+function planCreation({ identity, applied, patch, spec }: DesiredChange): PlannedCall {
   const keepsPause = applied === null || patch === null || 'paused' in patch;
   const object = toDeployment(keepsPause ? spec : { ...spec, paused: false }, identity);
   return { kind: 'Deployment', verb: 'create', object };
 }
 
-function obstacleIn(kind: PlannedKind, live: KubeObject | null, change: WantedChange): Plan | null {
+function obstacleIn(
+  kind: PlannedKind,
+  live: KubeObject | null,
+  change: DesiredChange,
+): Plan | null {
   if (live === null) return null;
   const { identity } = change;
   if (isOursHere(kind, live, change)) {
@@ -148,14 +152,14 @@ function terminating(
 
 /** Scaling to 0 turns an autoscaler off, and scaling from 0 turns it on again. Both are allowed. */
 function activeAutoscaler(
-  { spec }: WantedChange,
+  { spec }: DesiredChange,
   { autoscaler, deployment }: ClusterState,
 ): string | null {
   return deployment?.spec?.replicas === 0 || spec.replicas === 0 ? null : autoscaler;
 }
 
 function autoscaled(
-  change: WantedChange,
+  change: DesiredChange,
   state: ClusterState,
   call: PlannedCall | null,
 ): Plan | null {

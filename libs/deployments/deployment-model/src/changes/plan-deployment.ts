@@ -13,13 +13,13 @@ import {
 } from '../spec/index.ts';
 import { nameMetadata, patchCall } from './calls.ts';
 import { inLiveOrder, merge, toMergePatch } from './merge.ts';
-import type { ClusterState, PlannedCall, WantedChange } from './objects.ts';
+import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
 import { podSelector } from './pod-selector.ts';
 
 /** The spec that the cluster got last, and the fields that the change sets even if they are the same in both specs. */
 export type Baseline = { readonly before: DeploymentSpec; readonly named: Fields };
 
-export function findBaseline(change: WantedChange, state: ClusterState): Baseline {
+export function findBaseline(change: DesiredChange, state: ClusterState): Baseline {
   const { spec, patch, applied } = change;
   const isStray = state.isRevisionOurs && findUnexpectedRevision(change, state) !== null;
   if (applied === null || patch === null || isStray) {
@@ -35,7 +35,7 @@ export function findBaseline(change: WantedChange, state: ClusterState): Baselin
 
 /** One that was given up but still arrived, or that somebody has restored with kubectl. */
 export function findUnexpectedRevision(
-  { identity, applied }: WantedChange,
+  { identity, applied }: DesiredChange,
   { deployment }: ClusterState,
 ): number | null {
   if (deployment === null) return null;
@@ -45,7 +45,7 @@ export function findUnexpectedRevision(
 
 /** @param keepsReplicas an autoscaler has set the number */
 export function planDeployment(
-  { identity, spec }: WantedChange,
+  { identity, spec }: DesiredChange,
   { before, named }: Baseline,
   live: Deployment,
   {

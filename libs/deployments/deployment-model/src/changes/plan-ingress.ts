@@ -3,11 +3,11 @@ import type { Ingress } from '@windlass/kube-types';
 import { type IngressManifest, toIngress } from '../spec/index.ts';
 import { nameMetadata, patchCall, removal, wasRemoved } from './calls.ts';
 import { merge, toMergePatch } from './merge.ts';
-import type { ClusterState, PlannedCall, WantedChange } from './objects.ts';
+import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
 import type { Baseline } from './plan-deployment.ts';
 
 export function planIngress(
-  change: WantedChange,
+  change: DesiredChange,
   state: ClusterState,
   { before, named }: Baseline,
 ): PlannedCall | null {

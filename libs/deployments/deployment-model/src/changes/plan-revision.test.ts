@@ -2,7 +2,7 @@
 import type { Deployment } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import { applyMergePatch, type DeploymentSpec, toDeployment } from '../spec/index.ts';
-import type { ClusterState, WantedChange } from './objects.ts';
+import type { ClusterState, DesiredChange } from './objects.ts';
 import { planRevision } from './plan-revision.ts';
 import { identity as created, live } from './testing/plan.ts';
 
@@ -48,7 +48,7 @@ const original: Deployment = live({
   },
 });
 
-const adoption: WantedChange = {
+const adoption: DesiredChange = {
   identity,
   operation: 'ADOPT',
   spec,
@@ -56,7 +56,7 @@ const adoption: WantedChange = {
   uid: null,
   applied: null,
 };
-const later = (operation: string, more: Partial<WantedChange> = {}): WantedChange => ({
+const later = (operation: string, more: Partial<DesiredChange> = {}): DesiredChange => ({
   ...adoption,
   identity: { ...identity, revision: 2 },
   operation,
@@ -73,11 +73,11 @@ const state = {
   formerTemplate: null,
 };
 
-function planFor(change: WantedChange, deployment: Deployment, more: Partial<ClusterState> = {}) {
+function planFor(change: DesiredChange, deployment: Deployment, more: Partial<ClusterState> = {}) {
   return planRevision(change, { ...state, deployment, podHash: 'checked', ...more });
 }
 
-function after(change: WantedChange, deployment: Deployment): Deployment {
+function after(change: DesiredChange, deployment: Deployment): Deployment {
   const plan = planFor(change, deployment);
   if (plan.kind === 'obstacle') throw new Error(plan.message);
   return live(deployment, ...plan.calls.map((call) => (call.verb === 'patch' ? call.patch : {})));

@@ -11,11 +11,11 @@ import {
   withoutMarks,
 } from '../spec/index.ts';
 import { patchCall } from './calls.ts';
-import type { ClusterState, PlannedKind, WantedChange } from './objects.ts';
+import type { ClusterState, DesiredChange, PlannedKind } from './objects.ts';
 import { createdFor, isOursHere } from './ownership.ts';
 import { Obstacle, type Plan, planChange, planDeletion } from './plan-change.ts';
 
-export function planRevision(change: WantedChange, state: ClusterState): Plan {
+export function planRevision(change: DesiredChange, state: ClusterState): Plan {
   const { operation, identity, applied } = change;
   const { adopted } = identity;
   const { deployment } = state;
@@ -49,7 +49,7 @@ export function planRevision(change: WantedChange, state: ClusterState): Plan {
 }
 
 /** After a restore of PostgreSQL, an unadopted Deployment has a record again. Deleting that must not delete it. */
-function findGivenBack({ identity }: WantedChange, live: Deployment | null): Plan | null {
+function findGivenBack({ identity }: DesiredChange, live: Deployment | null): Plan | null {
   if (!identity.adopted || live?.metadata.uid !== identity.adopted.uid) return null;
   if (isManaged(live.metadata) || readOwnership(live.metadata).installation !== null) return null;
   const message =
@@ -59,7 +59,7 @@ function findGivenBack({ identity }: WantedChange, live: Deployment | null): Pla
 }
 
 /** It is reported as missing, so whoever deletes it only expects the record to go. */
-function findTaken(change: WantedChange, live: Deployment | null): Plan | null {
+function findTaken(change: DesiredChange, live: Deployment | null): Plan | null {
   if (live === null || !isOursHere('Deployment', live, change)) return null;
   const manager = live.metadata.labels?.[labelNames.managedBy] ?? managerName;
   if (manager === managerName) return null;
@@ -70,7 +70,7 @@ function findTaken(change: WantedChange, live: Deployment | null): Plan | null {
   return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
 }
 
-function planAdoption(change: WantedChange, live: Deployment, state: ClusterState): Plan {
+function planAdoption(change: DesiredChange, live: Deployment, state: ClusterState): Plan {
   const { identity, spec } = change;
   const { adopted } = identity;
   const { installation } = readOwnership(live.metadata);
@@ -99,7 +99,7 @@ function planAdoption(change: WantedChange, live: Deployment, state: ClusterStat
 }
 
 /** What we have created for the Deployment stays too, because it carries the traffic. */
-function planUnadoption(change: WantedChange, state: ClusterState): Plan {
+function planUnadoption(change: DesiredChange, state: ClusterState): Plan {
   const release = (kind: PlannedKind, live: KubeObject | null, managedBy: string | null) =>
     live !== null && isOursHere(kind, live, change)
       ? patchCall(kind, live, { metadata: withoutMarks(live.metadata, managedBy) })

@@ -5,12 +5,12 @@ import { toFields, toItems } from '../pod/fields.ts';
 import { type ServiceManifest, toService } from '../spec/index.ts';
 import { nameMetadata, patchCall, removal, wasRemoved } from './calls.ts';
 import { merge, toMergePatch } from './merge.ts';
-import type { ClusterState, PlannedCall, WantedChange } from './objects.ts';
+import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
 import type { Baseline } from './plan-deployment.ts';
 import { podSelector } from './pod-selector.ts';
 
 export function planService(
-  change: WantedChange,
+  change: DesiredChange,
   state: ClusterState,
   { before, named }: Baseline,
 ): PlannedCall | null {

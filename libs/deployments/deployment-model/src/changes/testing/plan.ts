@@ -7,7 +7,7 @@ import {
   mergeSpec,
   toDeployment,
 } from '../../spec/index.ts';
-import type { ClusterState, WantedChange } from '../objects.ts';
+import type { ClusterState, DesiredChange } from '../objects.ts';
 import { planChange } from '../plan-change.ts';
 
 export const identity: DeploymentIdentity = {
@@ -45,7 +45,7 @@ export function live(desired: object | null, ...edits: readonly object[]): KubeO
   return [version, ...edits].reduce(applyMergePatch, desired) as KubeObject;
 }
 
-export type Change = Partial<WantedChange> & { readonly patch: object | null };
+export type Change = Partial<DesiredChange> & { readonly patch: object | null };
 
 /** Plans the second revision, after the first one was applied. */
 export function plan(change: Change, state: Partial<ClusterState> = {}) {
