@@ -1,17 +1,20 @@
-/** POST /api/v1/deployments/requests/create */
+/** Creates a deployment. A PUT also updates one that exists. */
 
 import type { ApiServer } from '../../http/api-server.ts';
 import { parseCommand } from '../../http/parse-command.ts';
-import { createHeaders } from '../../http/schemas/parameters.ts';
+import { createHeaders, putHeaders } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { createDeployment } from '../create.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
-import { changeQuery } from '../schemas/parameters.ts';
-import { createBodyReference } from '../schemas/request.ts';
+import { putDeployment } from '../put.ts';
+import { changeQuery, deploymentParams } from '../schemas/parameters.ts';
+import { createBodyReference, putBodyReference } from '../schemas/request.ts';
 import { acceptedHeaders, requestOrDryRun } from '../schemas/responses.ts';
 import { requestsPath, sendResult } from './respond.ts';
 
-export function createRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
+export const createDeploymentRoutes = [createRequestRoute, putDeploymentRoute];
+
+function createRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
     method: 'POST',
     url: `${requestsPath}/create`,
@@ -44,6 +47,53 @@ export function createRequestRoute(server: ApiServer, deps: DeploymentDeps): voi
     handler: async (request, reply) => {
       const command = parseCommand(request, reply);
       return sendResult(reply, await createDeployment(deps, command, request.body));
+    },
+  });
+}
+
+function putDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
+  server.route({
+    method: 'PUT',
+    url: '/api/v1/deployments/:id',
+    config: { action: 'deployment.put' },
+    schema: {
+      operationId: 'putDeployment',
+      summary: 'Create or update a deployment',
+      description:
+        'Creates the deployment, or adds a revision if it differs from the body. Fields of the body are set, and fields that only the last spec has are removed. If nothing differs, nothing changes (200).',
+      tags: ['deployments'],
+      params: deploymentParams,
+      querystring: changeQuery,
+      headers: putHeaders,
+      body: putBodyReference,
+      response: {
+        200: requestOrDryRun(
+          'Nothing to change, or a retry: the existing request. With dryRun: what would happen.',
+        ),
+        202: jsonResponse(
+          'A creation or update was accepted.',
+          'DeploymentRequest',
+          acceptedHeaders,
+        ),
+        ...problemResponses(
+          'malformed-body',
+          'not-found',
+          'identifier-taken',
+          'deletion-in-progress',
+          'queue-full',
+          'conflict',
+          'version-mismatch',
+          'idempotency-payload-mismatch',
+          'policy-violation',
+          'quota-exceeded',
+          'body-too-large',
+          'unsupported-media-type',
+        ),
+      },
+    },
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      return sendResult(reply, await putDeployment(deps, command, request.params.id, request.body));
     },
   });
 }

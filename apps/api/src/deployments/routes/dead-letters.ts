@@ -167,13 +167,8 @@ function dropDeadLetterRoute(server: ApiServer, { deadLetters }: DeploymentDeps)
       querystring: noQuery,
       response: { 204: emptyResponse('Dropped.'), ...problemResponses('not-found') },
     },
-    handler: async (request, reply) => {
-      const { caller } = request;
-      const dropped = await deadLetters.dropDeadLetter(
-        toScope(caller),
-        request.params.id,
-        toActor(caller),
-      );
+    handler: async ({ caller, params }, reply) => {
+      const dropped = await deadLetters.dropDeadLetter(toScope(caller), params.id, toActor(caller));
       if (!dropped) throw noDeadLetter();
       return reply.code(204).send();
     },

@@ -1,4 +1,5 @@
-/** Reads the pods, logs and events of a deployment from the cluster. */
+/** Reads the pods, logs, events and spec of a deployment from the cluster. */
+
 import { auditRead } from '../../audit/audit-read.ts';
 import { clusterRateLimit, requireKube } from '../../cluster/connection.ts';
 import { eventsRateLimit } from '../../cluster/events.ts';
@@ -9,13 +10,16 @@ import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { listClusterEvents, readDeploymentObjects, readPods } from '../cluster.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
+import { exportDeployment } from '../export.ts';
 import { requireDeployment } from '../find.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
+import { mergedSpecSchema } from '../schemas/spec.ts';
 
 export const observeDeploymentRoutes = [
   deploymentPodsRoute,
   deploymentLogsRoute,
   deploymentEventsRoute,
+  exportDeploymentRoute,
 ];
 
 function deploymentPodsRoute(server: ApiServer, deps: DeploymentDeps): void {
@@ -35,12 +39,8 @@ function deploymentPodsRoute(server: ApiServer, deps: DeploymentDeps): void {
         ...problemResponses('not-found', 'conflict'),
       },
     },
-    handler: async (request, reply) => {
-      const record = await requireDeployment(
-        deps.requests,
-        toScope(request.caller),
-        request.params.id,
-      );
+    handler: async ({ caller, params }, reply) => {
+      const record = await requireDeployment(deps.requests, toScope(caller), params.id);
       return reply.send({ items: [...(await readPods(deps, record))], nextCursor: null });
     },
   });
@@ -100,15 +100,36 @@ function deploymentEventsRoute(server: ApiServer, deps: DeploymentDeps): void {
         ...problemResponses('not-found', 'conflict'),
       },
     },
-    handler: async (request, reply) => {
-      const record = await requireDeployment(
-        deps.requests,
-        toScope(request.caller),
-        request.params.id,
-      );
+    handler: async ({ caller, params }, reply) => {
+      const record = await requireDeployment(deps.requests, toScope(caller), params.id);
       const objects = await readDeploymentObjects(deps, record);
       const items = await listClusterEvents(requireKube(deps.kube), record.namespace, objects);
       return reply.send({ items: [...items], nextCursor: null });
+    },
+  });
+}
+
+function exportDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
+  server.route({
+    method: 'GET',
+    url: '/api/v1/deployments/:id/export',
+    config: { rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'exportDeployment',
+      summary: 'Get the spec of what is in the cluster',
+      description:
+        "Includes changes that were made with kubectl. If the Deployment can't be read, it returns the stored spec with a warning.",
+      tags: ['deployments'],
+      params: deploymentParams,
+      querystring: noQuery,
+      response: {
+        200: jsonResponse('A body for PUT, and what it lacks.', 'DeploymentExport'),
+        ...problemResponses('not-found'),
+      },
+    },
+    handler: (request) => {
+      const validateSpec = request.compileValidationSchema(mergedSpecSchema, 'body');
+      return exportDeployment(deps, request.caller, request.params.id, validateSpec);
     },
   });
 }

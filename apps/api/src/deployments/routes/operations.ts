@@ -12,59 +12,12 @@ import { changeResponses } from '../schemas/responses.ts';
 import { replicasSchema } from '../schemas/spec.ts';
 import { sendResult } from './respond.ts';
 
-export const deploymentOperationRoutes = [
-  scaleDeploymentRoute,
-  restartDeploymentRoute,
-  pauseDeploymentRoute,
-  resumeDeploymentRoute,
-  rollbackDeploymentRoute,
-];
-
 const scaleBody = Type.Unsafe<{ replicas: number }>(
   Type.Object(
     { replicas: replicasSchema },
     { additionalProperties: false, examples: [{ replicas: 3 }] },
   ),
 );
-
-function scaleDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
-  addOperation(server, deps, {
-    operation: Operation.Scale,
-    summary: 'Set the number of replicas',
-    body: scaleBody,
-    toChange: (body) => ({ operation: Operation.Scale, body }),
-  });
-}
-
-function restartDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
-  addOperation(server, deps, {
-    operation: Operation.Restart,
-    summary: 'Restart the pods',
-    description: 'Replaces all pods with new ones, according to the strategy.',
-    body: emptyBody,
-    toChange: () => ({ operation: Operation.Restart }),
-  });
-}
-
-function pauseDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
-  addOperation(server, deps, {
-    operation: Operation.Pause,
-    summary: 'Pause the rollout',
-    description:
-      'Changes are still accepted, but pods are not replaced until you resume the rollout.',
-    body: emptyBody,
-    toChange: () => ({ operation: Operation.Pause }),
-  });
-}
-
-function resumeDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
-  addOperation(server, deps, {
-    operation: Operation.Resume,
-    summary: 'Resume the rollout',
-    body: emptyBody,
-    toChange: () => ({ operation: Operation.Resume }),
-  });
-}
 
 const rollbackBody = Type.Unsafe<{ revision?: number } | null>({
   type: ['object', 'null'],
@@ -80,16 +33,43 @@ const rollbackBody = Type.Unsafe<{ revision?: number } | null>({
   examples: [{ revision: 3 }],
 });
 
-function rollbackDeploymentRoute(server: ApiServer, deps: DeploymentDeps): void {
-  addOperation(server, deps, {
+export const deploymentOperationRoutes = [
+  createOperationRoute({
+    operation: Operation.Scale,
+    summary: 'Set the number of replicas',
+    body: scaleBody,
+    toChange: (body) => ({ operation: Operation.Scale, body }),
+  }),
+  createOperationRoute({
+    operation: Operation.Restart,
+    summary: 'Restart the pods',
+    description: 'Replaces all pods with new ones, according to the strategy.',
+    body: emptyBody,
+    toChange: () => ({ operation: Operation.Restart }),
+  }),
+  createOperationRoute({
+    operation: Operation.Pause,
+    summary: 'Pause the rollout',
+    description:
+      'Changes are still accepted, but pods are not replaced until you resume the rollout.',
+    body: emptyBody,
+    toChange: () => ({ operation: Operation.Pause }),
+  }),
+  createOperationRoute({
+    operation: Operation.Resume,
+    summary: 'Resume the rollout',
+    body: emptyBody,
+    toChange: () => ({ operation: Operation.Resume }),
+  }),
+  createOperationRoute({
     operation: Operation.Rollback,
     summary: 'Roll back to an earlier revision',
     description:
       'Restores the spec of an earlier revision. Without a revision in the body, it only restores the pods: those of the last version that ran with ready pods, or of the one before if that version is running now. A second rollback in a row changes nothing. The number of replicas does not change, and a paused rollout stays paused.',
     body: rollbackBody,
     toChange: (body) => ({ operation: Operation.Rollback, body }),
-  });
-}
+  }),
+];
 
 /** The type that Fastify gives a body. */
 type ValidatedBody<Body> = [Body] extends [undefined] ? unknown : Body;
@@ -103,32 +83,31 @@ type OperationRoute<Body> = {
 };
 
 /** The name of the operation is used in the path, the audit trail and the operationId. */
-function addOperation<Body>(
-  server: ApiServer,
-  deps: DeploymentDeps,
-  { operation, summary, description, body, toChange }: OperationRoute<Body>,
-): void {
+function createOperationRoute<Body>(route: OperationRoute<Body>) {
+  const { operation, summary, description, body, toChange } = route;
   const verb = operation.toLowerCase();
-  server.route({
-    method: 'POST',
-    url: `/api/v1/deployments/:id/${verb}`,
-    config: { action: `deployment.${verb}` },
-    schema: {
-      operationId: `${verb}Deployment`,
-      summary,
-      ...(description === undefined ? {} : { description }),
-      tags: ['operations'],
-      params: deploymentParams,
-      querystring: changeQuery,
-      headers: changeHeaders,
-      body,
-      response: changeResponses,
-    },
-    handler: async (request, reply) => {
-      const command = parseCommand(request, reply);
-      const target = { identifier: request.params.id };
-      const change = toChange(request.body);
-      return sendResult(reply, await changeDeployment(deps, command, target, change));
-    },
-  });
+  return (server: ApiServer, deps: DeploymentDeps): void => {
+    server.route({
+      method: 'POST',
+      url: `/api/v1/deployments/:id/${verb}`,
+      config: { action: `deployment.${verb}` },
+      schema: {
+        operationId: `${verb}Deployment`,
+        summary,
+        ...(description === undefined ? {} : { description }),
+        tags: ['operations'],
+        params: deploymentParams,
+        querystring: changeQuery,
+        headers: changeHeaders,
+        body,
+        response: changeResponses,
+      },
+      handler: async (request, reply) => {
+        const command = parseCommand(request, reply);
+        const target = { identifier: request.params.id };
+        const change = toChange(request.body);
+        return sendResult(reply, await changeDeployment(deps, command, target, change));
+      },
+    });
+  };
 }
