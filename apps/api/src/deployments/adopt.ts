@@ -22,14 +22,13 @@ export async function adoptDeployment(
   input: AdoptInput,
 ): Promise<{ readonly result: ChangeResult; readonly warning: string | null }> {
   const read = await readAdoption(deps, command.caller, input);
-  if (read.ok) {
-    const result = await acceptAdoption(deps, command, input, read.value);
-    const { warning, omissions } = read.value;
-    if (!('valid' in result)) return { result, warning };
-    return { result: { ...result, warnings: [...omissions] }, warning };
+  if (!read.ok) {
+    if (command.isDryRun) return { result: toRejectedDryRun(read.error), warning: null };
+    throw read.error;
   }
-  if (command.isDryRun) return { result: toRejectedDryRun(read.error), warning: null };
-  throw read.error;
+  const { warning, omissions } = read.value;
+  const result = await acceptAdoption(deps, command, input, read.value);
+  return { result: 'valid' in result ? { ...result, warnings: [...omissions] } : result, warning };
 }
 
 async function acceptAdoption(

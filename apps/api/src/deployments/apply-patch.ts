@@ -1,6 +1,6 @@
 /** Applies a PATCH to a spec, and validates the result against the schema. */
 import { fail, isObject, ok, type Result } from '@windlass/base';
-import { type DeploymentSpec, mergeSpec, type SpecChange } from '@windlass/deployment-model';
+import { applyMergePatch, type DeploymentSpec, type SpecChange } from '@windlass/deployment-model';
 import type { RequestRecord } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { toFieldProblems } from '@windlass/http';
@@ -17,13 +17,12 @@ export function applyPatch(
   patch: PatchBody,
   validateSpec: SpecValidator,
 ): Result<SpecChange, WindlassError> {
-  const { identifier, namespace, ...changes } = patch;
-  const immutable = [
-    ...immutableProblems('identifier', identifier, current.identifier),
-    ...immutableProblems('namespace', namespace, current.namespace),
-  ];
+  const { identifier: _identifier, namespace: _namespace, ...changes } = patch;
+  const immutable = (['identifier', 'namespace'] as const)
+    .filter((field) => patch[field] !== undefined && patch[field] !== current[field])
+    .map((field) => immutableProblem(field, current[field]));
   if (immutable.length > 0) return fail(invalidChange(immutable));
-  const merged = mergeSpec(current.spec, changes);
+  const merged = applyMergePatch(current.spec, changes);
   if (!validateSpec(merged)) return fail(invalidChange(listSchemaProblems(validateSpec)));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the shape was checked above
   const spec = merged as DeploymentSpec;
@@ -31,14 +30,6 @@ export function applyPatch(
   // an address that was never checked.
   const address = isObject(changes['ingress']) && { ingress: { path: null, ...spec.ingress } };
   return ok({ spec, patch: { ...changes, ...address } });
-}
-
-function immutableProblems(
-  field: string,
-  requested: unknown,
-  present: string,
-): readonly FieldProblem[] {
-  return requested === undefined || requested === present ? [] : [immutableProblem(field, present)];
 }
 
 export function immutableProblem(field: string, present: string): FieldProblem {

@@ -60,12 +60,8 @@ export async function readDeploymentObjects(
   const container = containerName(names);
   if (deployment === null) return { container, deployment, replicaSets: [], pods: [] };
   // List the pods first, so that the second list includes all of their replica sets.
-  const selected = await listPods(
-    kube,
-    namespace,
-    formatSelector(deployment.spec?.selector),
-    options,
-  );
+  const selector = formatSelector(deployment.spec?.selector);
+  const selected = await listPods(kube, namespace, selector, options);
   const replicaSets = await fromCluster(listReplicaSets(kube, deployment, options));
   const owners = new Set(replicaSets.map((set) => set.metadata.uid));
   const pods = selected.filter((pod) =>
@@ -88,11 +84,8 @@ export async function readPods(
   return pods.map((pod) => {
     const owners = pod.metadata.ownerReferences ?? [];
     const set = replicaSets.find(({ metadata }) => owners.some(({ uid }) => uid === metadata.uid));
-    return presentPod(
-      pod,
-      container,
-      set === undefined ? null : podRevision(set, record.requestId),
-    );
+    const revision = set === undefined ? null : podRevision(set, record.requestId);
+    return presentPod(pod, container, revision);
   });
 }
 
@@ -103,10 +96,7 @@ export function listClusterEvents(
   { deployment, replicaSets, pods }: DeploymentObjects,
 ): Promise<readonly ClusterEvent[]> {
   const newestSets = replicaSets.toSorted((left, right) => createdAt(right) - createdAt(left));
-  const owners = [
-    ...(deployment === null ? [] : [deployment]),
-    ...newestSets.slice(0, replicaSetsMax),
-  ];
+  const owners = [deployment ?? [], newestSets.slice(0, replicaSetsMax)].flat();
   return listEventsWithPods(kube, namespace, owners, pods);
 }
 

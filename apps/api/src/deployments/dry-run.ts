@@ -131,22 +131,18 @@ const noChange: DryRun = {
   diff: [],
 };
 
+/** A limit of 0 means none. */
 function listQuotaProblems(
   { deploymentsMax, replicasMax }: Quota,
   used: { readonly deployments: number; readonly replicas: number },
   { replicas }: DeploymentSpec,
 ): readonly DryRunProblem[] {
-  return [
-    ...(isOver(deploymentsMax, used.deployments + 1)
-      ? [quotaExceeded('deploymentsMax', deploymentsMax)]
-      : []),
-    ...(replicas > 0 && isOver(replicasMax, used.replicas + replicas)
-      ? [quotaExceeded('replicasMax', replicasMax)]
-      : []),
-  ].flatMap(toDryRunProblems);
-}
-
-/** 0 means no limit. */
-function isOver(max: number, requested: number): boolean {
-  return max > 0 && requested > max;
+  const isOver = (max: number, requested: number) => max > 0 && requested > max;
+  const errors = [
+    isOver(deploymentsMax, used.deployments + 1) && quotaExceeded('deploymentsMax', deploymentsMax),
+    replicas > 0 &&
+      isOver(replicasMax, used.replicas + replicas) &&
+      quotaExceeded('replicasMax', replicasMax),
+  ];
+  return errors.filter((error) => error !== false).flatMap(toDryRunProblems);
 }

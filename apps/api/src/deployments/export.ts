@@ -1,4 +1,5 @@
 /** Describes a deployment as it is in the cluster, in a form that PUT accepts. */
+
 import {
   chooseExport,
   type DeploymentSpec,
@@ -16,6 +17,7 @@ import { checkCreation } from './create.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { notFound } from './errors.ts';
 import { requireRequest } from './find.ts';
+import type { CreateBody } from './schemas/request.ts';
 
 type Export = { readonly spec: DeploymentSpec; readonly warnings: readonly FieldProblem[] };
 
@@ -39,7 +41,7 @@ export async function exportDeployment(
   });
   const { paused: _paused, restartedAt: _restartedAt, ...spec } = found.spec;
   const problems = validateSpec(spec)
-    ? await listRejections(deps, caller, request, spec)
+    ? await listRejections(deps, caller, { ...spec, identifier, namespace: request.namespace })
     : listSchemaProblems(validateSpec);
   const rejections = problems.map(({ field, message }) => ({
     field,
@@ -66,10 +68,9 @@ async function readExport(deps: DeploymentDeps, request: RequestRecord): Promise
 async function listRejections(
   deps: DeploymentDeps,
   caller: Caller,
-  { identifier, namespace }: RequestRecord,
-  spec: DeploymentSpec,
+  body: CreateBody,
 ): Promise<readonly FieldProblem[]> {
-  const { rejection } = await checkCreation(deps, caller, { ...spec, identifier, namespace });
+  const { rejection } = await checkCreation(deps, caller, body);
   const problems = rejection?.fields ?? [];
   // A viewer can't create anything here, so the other problems would mislead.
   return problems.some(({ field }) => field === 'namespace') ? [] : problems;

@@ -62,7 +62,8 @@ export async function readAdoption(
   const outside = checkAdoptionNamespace(deps, caller, namespace);
   if (outside !== null) return fail(outside);
   const key = { namespace, name, deadlineMs: clusterDeadlineMs };
-  const live = await orNull(requireKube(deps.kube).get(deployments, key));
+  const kube = requireKube(deps.kube);
+  const live = await orNull(kube.get(deployments, key));
   const title = `Deployment ${namespace}/${name}`;
   if (live === null) throw new WindlassError('not-found', `The cluster has no ${title}.`);
   const installation = await deps.installation();
@@ -81,29 +82,22 @@ export async function readAdoption(
   const { spec: podsSpec, ...found } = checked.value;
   const uid = required(live.metadata.uid, 'metadata.uid');
   const adopted = { ...found, name, uid, podHash: computePodHash(live) };
+  const names = { identifier, adopted };
   const options = { deadlineMs: clusterDeadlineMs };
-  const spec = takeover
-    ? await fromCluster(
-        readRunningSpec(requireKube(deps.kube), { identifier, adopted }, live, options),
-      )
-    : podsSpec;
+  const spec = takeover ? await fromCluster(readRunningSpec(kube, names, live, options)) : podsSpec;
   // Otherwise, each later change would be rejected. What the pods already have counts as allowed.
   if (!validateSpec(podsSpec)) {
     const detail = `The ${title} has values that Windlass does not support. Change them with kubectl first.`;
     return fail(invalid(detail, listSchemaProblems(validateSpec)));
   }
   const rejection =
-    deps.admission(
-      spec,
-      { identifier, adopted },
-      { ...context, databaseOwners: new Map(), present: [spec] },
-    ) ??
+    deps.admission(spec, names, { ...context, databaseOwners: new Map(), present: [spec] }) ??
     // As for a creation: a later Service would have this name.
     (owners.has(identifier) ? identifierTaken(null) : null);
   if (rejection !== null) return fail(rejection);
   const former = takeover ? readOwnership(live.metadata) : null;
-  const warning = takeover ? null : await findAdoptionWarning(requireKube(deps.kube), live);
-  const omissions = listOmissions(live, spec, { identifier, adopted });
+  const warning = takeover ? null : await findAdoptionWarning(kube, live);
+  const omissions = listOmissions(live, spec, names);
   return ok({ spec, adopted, isMarked: isManaged(live.metadata), former, warning, omissions });
 }
 

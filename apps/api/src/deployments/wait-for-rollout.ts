@@ -7,7 +7,6 @@ import {
   type AwaitedRevision,
   findReplacedFields,
   getShownHealth,
-  Health,
   isOverwritten,
   isScaling,
   Operation,
@@ -109,7 +108,8 @@ async function readProgress(
   if (isCurrent && isOwn && isRescaled && !isAutoscaled(deployment)) {
     return superseded(`The Deployment was scaled to ${deployment.replicas} outside of Windlass.`);
   }
-  return { record, deployment, outcome: isCurrent ? settledOutcome(deployment) : null };
+  const outcome = isCurrent ? outcomeByHealth[getShownHealth(deployment)] : null;
+  return { record, deployment, outcome };
 }
 
 /** Scaling by an autoscaler is intended, so it doesn't supersede a revision. */
@@ -138,22 +138,14 @@ function describeReplacement(own: AwaitedRevision, newest: RequestRecord): strin
   return fields.length === 0 ? null : `Revision ${revision} differs in ${fields.join(', ')}.`;
 }
 
-function settledOutcome(deployment: DeploymentRecord): WaitOutcome | null {
-  const health = getShownHealth(deployment);
-  switch (health) {
-    case Health.Healthy:
-      return WaitOutcome.Healthy;
-    case ShownHealth.Stopped:
-      return WaitOutcome.Unverified;
-    case Health.Degraded:
-      return WaitOutcome.Degraded;
-    case Health.Suspended:
-      return WaitOutcome.Suspended;
-    case Health.Progressing:
-    case Health.Missing:
-    case Health.Deleting:
-      return null;
-    default:
-      return health satisfies never;
-  }
-}
+/** Null: the health hasn't settled. */
+const outcomeByHealth: Readonly<Record<ShownHealth, WaitOutcome | null>> = {
+  Healthy: WaitOutcome.Healthy,
+  Stopped: WaitOutcome.Unverified,
+  Degraded: WaitOutcome.Degraded,
+  Suspended: WaitOutcome.Suspended,
+  Progressing: null,
+  Missing: null,
+  Deleting: null,
+  Unknown: null,
+};

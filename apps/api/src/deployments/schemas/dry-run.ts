@@ -17,6 +17,14 @@ export function warningsSchema(description: string) {
   return Type.Array(Type.Object({ field: Type.String(), message: Type.String() }), { description });
 }
 
+function manifestSchema(description: string) {
+  return Type.Unsafe<unknown>({
+    type: ['object', 'null'],
+    additionalProperties: true,
+    description,
+  });
+}
+
 export const dryRunSchema = Type.Object(
   {
     ...dryRunProperties,
@@ -24,22 +32,11 @@ export const dryRunSchema = Type.Object(
     warnings: Type.Optional(
       warningsSchema("Only for an adoption: what stays on the Deployment, but isn't in the spec."),
     ),
-    manifest: Type.Unsafe<unknown>({
-      type: ['object', 'null'],
-      additionalProperties: true,
-      description:
-        'The Deployment that would be sent; null for a deletion, an adoption or an unadoption.',
-    }),
-    service: Type.Unsafe<unknown>({
-      type: ['object', 'null'],
-      additionalProperties: true,
-      description: 'The Service that would be sent; null if the spec has none.',
-    }),
-    ingress: Type.Unsafe<unknown>({
-      type: ['object', 'null'],
-      additionalProperties: true,
-      description: 'The Ingress that would be sent; null if the spec has none.',
-    }),
+    manifest: manifestSchema(
+      'The Deployment that would be sent; null for a deletion, an adoption or an unadoption.',
+    ),
+    service: manifestSchema('The Service that would be sent; null if the spec has none.'),
+    ingress: manifestSchema('The Ingress that would be sent; null if the spec has none.'),
     diff: Type.Array(
       Type.Object({
         object: Type.String({ description: 'Deployment, Service or Ingress.' }),

@@ -1,7 +1,7 @@
 /** What the plans for the Deployment, the Service and the Ingress have in common. */
 
 import { isObject } from '@windlass/base';
-import type { KubeObject } from '@windlass/kube-types';
+import type { Deployment, KubeObject } from '@windlass/kube-types';
 import { type Fields, toFields } from '../pod/fields.ts';
 import {
   type DeploymentIdentity,
@@ -48,17 +48,30 @@ export function removal(
   return live.metadata.deletionTimestamp === undefined ? deletion(kind, live) : null;
 }
 
-/** Whether somebody else has deleted the field's object. False if this change sets it, because it is then created again. */
-export function wasRemoved(
-  field: 'service' | 'ingress',
+/** Null if somebody else has deleted the object, unless this change sets its field. */
+export function creation(
+  kind: 'Service' | 'Ingress',
+  object: object,
   { patch, applied }: DesiredChange,
   { deployment }: ClusterState,
-): boolean {
-  return (
+): PlannedCall | null {
+  const field = kind === 'Service' ? 'service' : 'ingress';
+  const wasRemoved =
     deployment !== null &&
     applied?.spec[field] !== undefined &&
-    readOwnership(deployment.metadata).revision === applied.revision &&
-    patch !== null &&
-    !(field in patch)
-  );
+    readOwnership(deployment.metadata).revision === applied.revision;
+  return wasRemoved && patch !== null && !(field in patch)
+    ? null
+    : { kind, verb: 'create', object };
+}
+
+/**
+ * The labels by which a Deployment selects its pods. A Service can't have expressions, so for these it takes the values
+ * of the pod template.
+ */
+export function podSelector({ spec }: Deployment): Readonly<Record<string, string>> {
+  const { matchLabels, matchExpressions = [] } = spec?.selector ?? {};
+  const labels = Object.entries(spec?.template?.metadata?.labels ?? {});
+  const matched = labels.filter(([name]) => matchExpressions.some(({ key }) => key === name));
+  return { ...Object.fromEntries(matched), ...matchLabels };
 }

@@ -1,7 +1,9 @@
 /** Decides which Kubernetes calls change a deployment. Pure. Start with plan-revision.ts, then read plan-change.ts. */
+
+export { podSelector } from './calls.ts';
 export { formerTemplate } from './former-template.ts';
 export type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
-export { createdFor } from './ownership.ts';
+export { createdFor, podRevision } from './ownership.ts';
 export {
   Obstacle,
   type Plan,
@@ -10,8 +12,6 @@ export {
 export { findUnexpectedRevision } from './plan-deployment.ts';
 export { type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';
-export { podRevision } from './pod-revision.ts';
-export { podSelector } from './pod-selector.ts';
 export { predictPod } from './predict-pod.ts';
 export {
   type AwaitedRevision,

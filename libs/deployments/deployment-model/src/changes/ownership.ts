@@ -1,19 +1,15 @@
 import { isManaged } from '@windlass/base';
-import type { KubeObject } from '@windlass/kube-types';
-import { isOurs, readOwnership } from '../spec/index.ts';
+import type { KubeObject, ReplicaSet } from '@windlass/kube-types';
+import { type DeploymentSpec, isOurs, readOwnership } from '../spec/index.ts';
 import type { DesiredChange, PlannedKind } from './objects.ts';
 
 /** Whether a change may write to this object. */
 export function isOursHere(
   kind: PlannedKind,
   { metadata }: KubeObject,
-  {
-    identity,
-    uid,
-    applied,
-    spec,
-  }: Pick<DesiredChange, 'identity' | 'uid' | 'applied'> & Partial<Pick<DesiredChange, 'spec'>>,
+  change: Pick<DesiredChange, 'identity' | 'uid' | 'applied'> & { readonly spec?: DeploymentSpec },
 ): boolean {
+  const { identity, uid, applied, spec } = change;
   if (kind === 'Deployment') {
     // `kubectl rollout undo` can bring our annotations back to an object that we have given up, but not our label.
     const isGivenUp = applied === null && !isManaged(metadata);
@@ -36,4 +32,18 @@ export function createdFor<T extends KubeObject>(
   const owner = object?.metadata.ownerReferences?.find(({ controller }) => controller === true);
   const isOwned = owner !== undefined && owner.uid === deployment.metadata.uid;
   return isOwned && object !== null && isManaged(object.metadata) ? object : null;
+}
+
+/**
+ * The revision of a replica set's pods: the last one that had them. Kubernetes copies the annotations of a Deployment
+ * to its current replica set, and leaves the older ones alone. So the pods need no label, which would restart them.
+ *
+ * Null if the replica set is from before the adoption.
+ */
+export function podRevision(
+  { metadata }: Pick<ReplicaSet, 'metadata'>,
+  requestId: string,
+): number | null {
+  const ownership = readOwnership(metadata);
+  return ownership.requestId === requestId && ownership.revision > 0 ? ownership.revision : null;
 }

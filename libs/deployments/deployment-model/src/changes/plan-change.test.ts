@@ -1,11 +1,11 @@
 import { labelNames } from '@windlass/base';
 import type { KubeObject } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
-import { applyMergePatch, type DeploymentSpec, mergeSpec, toDeployment } from '../spec/index.ts';
+import { applyMergePatch, type DeploymentSpec, toDeployment } from '../spec/index.ts';
 import { formerTemplate } from './former-template.ts';
 import type { ClusterState } from './objects.ts';
+import { podRevision } from './ownership.ts';
 import { planDeletion } from './plan-change.ts';
-import { podRevision } from './pod-revision.ts';
 import { type Change, identity, live, plan, spec } from './testing/plan.ts';
 
 function container(fields: object): object {
@@ -84,7 +84,7 @@ describe('a change', () => {
     const applied = { revision: 1, spec: labelled };
     const labelsAfter = (patch: { labels: object | null }) => {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the patches are valid
-      const desired = mergeSpec(labelled, patch) as DeploymentSpec;
+      const desired = applyMergePatch(labelled, patch) as DeploymentSpec;
       return after({ patch, applied, spec: desired }, deployment).metadata.labels;
     };
     expect(labelsAfter({ labels: { tier: null } })).toMatchObject({ team: 'shop', theirs: 'yes' });
@@ -103,7 +103,7 @@ describe('a change', () => {
       const patch = { readinessProbe };
       const applied = { revision: 1, spec: probed };
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the patches are valid
-      const desired = mergeSpec(probed, patch) as DeploymentSpec;
+      const desired = applyMergePatch(probed, patch) as DeploymentSpec;
       const changed = after({ patch, applied, spec: desired }, deployment);
       return changed.spec.template.spec.containers[0].readinessProbe;
     };
@@ -257,7 +257,7 @@ describe('a change', () => {
     const applied = { revision: 1, spec: before };
     const podAfter = (patch: object) => {
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the patches are valid
-      const desired = mergeSpec(before, patch) as DeploymentSpec;
+      const desired = applyMergePatch(before, patch) as DeploymentSpec;
       return after({ patch, applied, spec: desired }, live(toDeployment(before, identity))).spec
         .template.spec;
     };

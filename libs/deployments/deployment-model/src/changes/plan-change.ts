@@ -20,8 +20,7 @@ import { findRestoredAccess } from './node-access.ts';
 import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
 import { isOursHere } from './ownership.ts';
 import { findBaseline, planDeployment } from './plan-deployment.ts';
-import { planIngress } from './plan-ingress.ts';
-import { planService } from './plan-service.ts';
+import { planIngress, planService } from './plan-service.ts';
 
 export const Obstacle = {
   /** An object with this name exists, and this installation didn't create it. */
@@ -63,12 +62,11 @@ export function planChange(change: DesiredChange, state: ClusterState): Plan {
     planService(change, state, baseline),
     planIngress(change, state, baseline),
   ];
-  return (
-    autoscaled(change, state, calls[0] ?? null) ?? {
-      kind: 'calls',
-      calls: calls.filter((call) => call !== null),
-    }
-  );
+  return autoscaled(change, state, calls[0] ?? null) ?? toPlan(calls);
+}
+
+export function toPlan(calls: readonly (PlannedCall | null)[]): Plan {
+  return { kind: 'calls', calls: calls.filter((call) => call !== null) };
 }
 
 /** Otherwise, the deployment's owner could get it back, and then run another image with it. */
@@ -90,13 +88,12 @@ export function planDeletion(
   live: Deployment | null,
 ): Plan {
   const { identity, applied } = change;
-  if (live === null) return { kind: 'calls', calls: [] };
+  if (live === null) return toPlan([]);
   if (!isOursHere('Deployment', live, change)) {
-    if (identity.adopted || !belongsTo(live.metadata, identity))
-      return { kind: 'calls', calls: [] };
+    if (identity.adopted || !belongsTo(live.metadata, identity)) return toPlan([]);
     // Nobody can change the selector, so it still shows who created the Deployment.
     const wasOurs = applied !== null && isManaged({ labels: live.spec?.selector?.matchLabels });
-    if (!wasOurs || isMadeElsewhere(live.metadata, identity)) return { kind: 'calls', calls: [] };
+    if (!wasOurs || isMadeElsewhere(live.metadata, identity)) return toPlan([]);
     const message =
       `The Deployment ${identity.namespace}/${identity.identifier} has lost the labels and annotations of Windlass. ` +
       'Delete it with kubectl, then delete it here again.';
@@ -104,7 +101,7 @@ export function planDeletion(
   }
   if (live.metadata.deletionTimestamp !== undefined)
     return terminating('Deployment', live, identity);
-  return { kind: 'calls', calls: [deletion('Deployment', live)] };
+  return toPlan([deletion('Deployment', live)]);
 }
 
 /** If somebody has deleted the Deployment, it only starts paused if this change pauses it, because it would get no pods. */

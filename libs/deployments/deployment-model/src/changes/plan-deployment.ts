@@ -11,10 +11,9 @@ import {
   toDeployment,
   toDeploymentSpec,
 } from '../spec/index.ts';
-import { nameMetadata, patchCall } from './calls.ts';
+import { nameMetadata, patchCall, podSelector } from './calls.ts';
 import { inLiveOrder, merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
-import { podSelector } from './pod-selector.ts';
 
 /** The spec that the cluster got last, and the fields that the change sets even if they are the same in both specs. */
 export type Baseline = { readonly before: DeploymentSpec; readonly named: Fields };

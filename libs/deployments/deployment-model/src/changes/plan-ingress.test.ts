@@ -1,12 +1,6 @@
 import type { KubeObject } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
-import {
-  applyMergePatch,
-  type DeploymentSpec,
-  mergeSpec,
-  operationChange,
-  toIngress,
-} from '../spec/index.ts';
+import { applyMergePatch, type DeploymentSpec, operationChange, toIngress } from '../spec/index.ts';
 import { identity, live, plan, spec } from './testing/plan.ts';
 
 const service = { ports: [{ port: 80 }] };
@@ -15,7 +9,7 @@ const owner = { metadata: { ownerReferences: [{ kind: 'Deployment', uid: 'u-1' }
 const ours = live(toIngress(published, identity), owner);
 
 function planned(patch: object, ingress: KubeObject | null, before = published) {
-  const desired = mergeSpec(before, patch) as DeploymentSpec;
+  const desired = applyMergePatch(before, patch) as DeploymentSpec;
   return plan({ patch, spec: desired, applied: { revision: 1, spec: before } }, { ingress });
 }
 

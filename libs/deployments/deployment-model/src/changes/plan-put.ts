@@ -9,7 +9,9 @@
  * It treats the spec as JSON, so a new field of the spec needs no code here. Its default belongs in
  * ../spec/same-spec.ts.
  */
+
 import { isObject } from '@windlass/base';
+import { split } from '../pod/fields.ts';
 import { type DeploymentSpec, isSameSpec, type SpecChange } from '../spec/index.ts';
 import { isChangedByOthers, type SeenDeployment, wasEdited, wasLost } from './changed-by-others.ts';
 
@@ -32,30 +34,20 @@ export type PutState = {
   readonly seen: SeenDeployment | null;
 };
 
+const operated: ReadonlySet<string> = new Set(['paused', 'restartedAt']);
+
 /** Null if the deployment already is as the body says, or will be after its open revisions. */
 export function planPut(body: PutSpec, state: PutState): SpecChange | null {
   const { last, applied, open } = state;
   const { replicas = last.replicas, ...fields } = body;
-  const spec = { ...fields, replicas, ...operatedFields(last) };
+  const spec = { ...fields, replicas, ...split(last, operated)[0] };
   const isSame = isSameSpec(spec, last);
   if (isSame && !state.hasFailed && !differsInCluster(fields, state)) return null;
   // If an open revision fails, what it has removed is back. So this removes it too.
   const earlier = [last, applied, ...open.map((each) => each.spec)];
-  const {
-    replicas: _replicas,
-    paused: _paused,
-    restartedAt: _restartedAt,
-    ...patch
-  } = withRemovals(fields, earlier);
+  const [, patch] = split(withRemovals(fields, earlier), new Set(['replicas', ...operated]));
   // A patch with the same number would overwrite that of an autoscaler.
   return { spec, patch: replicas === last.replicas ? patch : { ...patch, replicas } };
-}
-
-function operatedFields({ paused, restartedAt }: DeploymentSpec): Partial<DeploymentSpec> {
-  return {
-    ...(paused === undefined ? {} : { paused }),
-    ...(restartedAt === undefined ? {} : { restartedAt }),
-  };
 }
 
 /** Fields that an open revision sets don't count: the cluster will get them anyway. */

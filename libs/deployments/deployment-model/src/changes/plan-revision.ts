@@ -13,7 +13,7 @@ import {
 import { patchCall } from './calls.ts';
 import type { ClusterState, DesiredChange, PlannedKind } from './objects.ts';
 import { createdFor, isOursHere } from './ownership.ts';
-import { Obstacle, type Plan, planChange, planDeletion } from './plan-change.ts';
+import { Obstacle, type Plan, planChange, planDeletion, toPlan } from './plan-change.ts';
 
 export function planRevision(change: DesiredChange, state: ClusterState): Plan {
   const { operation, identity, applied } = change;
@@ -32,7 +32,7 @@ export function planRevision(change: DesiredChange, state: ClusterState): Plan {
   if (!adopted) {
     if (operation !== 'ADOPT') return planChange(change, state);
     // The revision only records what the cluster has, so it creates nothing.
-    if (deployment === null) return { kind: 'calls', calls: [] };
+    if (deployment === null) return toPlan([]);
     return planAdoption(change, deployment, state);
   }
   const name = `${identity.namespace}/${objectName(identity)}`;
@@ -90,12 +90,11 @@ function planAdoption(change: DesiredChange, live: Deployment, state: ClusterSta
   const metadata = { labels: ownLabels(identity), annotations: ownAnnotations(identity) };
   const mark = (kind: PlannedKind, object: KubeObject | null) =>
     object === null || isMarked(object) ? null : patchCall(kind, object, { metadata });
-  const calls = [
+  return toPlan([
     mark('Deployment', live),
     mark('Service', spec.service ? createdFor(live, state.service) : null),
     mark('Ingress', spec.ingress ? createdFor(live, state.ingress) : null),
-  ];
-  return { kind: 'calls', calls: calls.filter((call) => call !== null) };
+  ]);
 }
 
 /** What we have created for the Deployment stays too, because it carries the traffic. */
@@ -104,10 +103,9 @@ function planUnadoption(change: DesiredChange, state: ClusterState): Plan {
     live !== null && isOursHere(kind, live, change)
       ? patchCall(kind, live, { metadata: withoutMarks(live.metadata, managedBy) })
       : null;
-  const calls = [
+  return toPlan([
     release('Deployment', state.deployment, change.identity.adopted?.managedBy ?? null),
     release('Service', state.service, null),
     release('Ingress', state.ingress, null),
-  ];
-  return { kind: 'calls', calls: calls.filter((call) => call !== null) };
+  ]);
 }

@@ -1,13 +1,12 @@
-/** Plans the call for the Service of a deployment. */
+/** Plans the calls for the Service and the Ingress of a deployment. */
 
-import type { Service } from '@windlass/kube-types';
+import type { Ingress, Service } from '@windlass/kube-types';
 import { toFields, toItems } from '../pod/fields.ts';
-import { type ServiceManifest, toService } from '../spec/index.ts';
-import { nameMetadata, patchCall, removal, wasRemoved } from './calls.ts';
+import { type IngressManifest, type ServiceManifest, toIngress, toService } from '../spec/index.ts';
+import { creation, nameMetadata, patchCall, podSelector, removal } from './calls.ts';
 import { merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
 import type { Baseline } from './plan-deployment.ts';
-import { podSelector } from './pod-selector.ts';
 
 export function planService(
   change: DesiredChange,
@@ -19,11 +18,7 @@ export function planService(
   const desired = toService(spec, identity, selector);
   const { service: live } = state;
   if (desired === null) return removal('Service', live, change);
-  if (live === null) {
-    return wasRemoved('service', change, state)
-      ? null
-      : { kind: 'Service', verb: 'create', object: desired };
-  }
+  if (live === null) return creation('Service', desired, change, state);
   const old = toService(before, identity, selector);
   // The default type must not replace the type that somebody else has chosen.
   const { type } = toFields(named['service']);
@@ -63,4 +58,33 @@ function withForeignPorts(manifest: ServiceManifest, { spec }: Service): Service
     return { ...foreign, ...port };
   });
   return { ...manifest, spec: { ...manifest.spec, ports: merged } };
+}
+
+export function planIngress(
+  change: DesiredChange,
+  state: ClusterState,
+  { before, named }: Baseline,
+): PlannedCall | null {
+  const { identity, spec } = change;
+  const desired = toIngress(spec, identity);
+  const { ingress: live } = state;
+  if (desired === null) return removal('Ingress', live, change);
+  if (live === null) return creation('Ingress', desired, change, state);
+  const old = toIngress(before, identity);
+  const sides = {
+    before: old && withCertificate(old, live),
+    after: withCertificate(desired, live),
+    named: {
+      metadata: nameMetadata(identity, { labels: named['labels'] }),
+      spec: named['ingress'] && desired.spec,
+    },
+  };
+  return patchCall('Ingress', live, toMergePatch(live, merge(live, sides)));
+}
+
+/** A spec can't name a certificate, so the one that somebody else has chosen stays. */
+function withCertificate(manifest: IngressManifest, { spec }: Ingress): IngressManifest {
+  const [theirs] = spec?.tls ?? [];
+  const [ours] = manifest.spec.tls ?? [];
+  return { ...manifest, spec: { ...manifest.spec, tls: [{ ...theirs, ...ours }] } };
 }

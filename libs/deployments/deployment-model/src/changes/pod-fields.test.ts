@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { applyMergePatch, type DeploymentSpec, mergeSpec, toDeployment } from '../spec/index.ts';
+import { applyMergePatch, type DeploymentSpec, toDeployment } from '../spec/index.ts';
 import { adoptedIdentity, type Change, identity, live, plan, spec } from './testing/plan.ts';
 
 const migrate = { name: 'migrate', image: 'migrate:1' };
@@ -14,7 +14,7 @@ const before: DeploymentSpec = { ...spec, ...fields };
 /** The pods after a change. `edit` is what others have done to them before. */
 function podAfter(patch: object | null, edit: object = {}, names = identity) {
   const deployment = live(toDeployment(before, identity), { spec: { template: { spec: edit } } });
-  const desired = mergeSpec(before, patch ?? {}) as DeploymentSpec;
+  const desired = applyMergePatch(before, patch ?? {}) as DeploymentSpec;
   const applied = { revision: 1, spec: before };
   const planned = plan(
     { patch, spec: desired, applied, identity: { ...names, revision: 2 } },

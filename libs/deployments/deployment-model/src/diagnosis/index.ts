@@ -1,3 +1,4 @@
 /** What is wrong with a deployment. problems.ts decides, and diagnose.ts explains. */
 export { diagnoseDeployment, summarizeDeployments } from './diagnose.ts';
 export { type DeploymentFacts, selectUnhealthy } from './problems.ts';
+export type { DeploymentDetails } from './types.ts';

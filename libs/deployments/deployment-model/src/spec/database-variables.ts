@@ -145,18 +145,12 @@ function toKey(
 
 /** `container` is empty for the main container. */
 function listVariables(spec: VariableUser) {
+  const list = (container: string, prefix: string, env: readonly EnvironmentVariable[] = []) =>
+    env.map((variable, index) => ({ variable, container, field: `${prefix}env[${index}]` }));
   return [
-    ...(spec.env ?? []).map((variable, index) => ({
-      variable,
-      container: '',
-      field: `env[${index}]`,
-    })),
-    ...listOtherContainers(spec).flatMap(({ container: { name, env = [] }, field }) =>
-      env.map((variable, index) => ({
-        variable,
-        container: name,
-        field: `${field}.env[${index}]`,
-      })),
+    ...list('', '', spec.env ?? []),
+    ...listOtherContainers(spec).flatMap(({ container, field }) =>
+      list(container.name, `${field}.`, container.env),
     ),
   ];
 }

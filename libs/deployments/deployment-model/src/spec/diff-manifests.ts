@@ -33,27 +33,21 @@ const ignoredPaths: ReadonlySet<string> = new Set([
  * null stands for an absent object.
  */
 export function diffManifests(before: unknown, after: unknown): readonly ManifestDifference[] {
-  const differences: ManifestDifference[] = [];
-  compare('', before ?? null, after ?? null, differences);
+  const differences = compare('', before ?? null, after ?? null);
   return differences.sort((left, right) => (left.path < right.path ? -1 : 1));
 }
 
-function compare(
-  path: string,
-  before: unknown,
-  after: unknown,
-  differences: ManifestDifference[],
-): void {
-  if (ignoredPaths.has(path)) return;
-  const pairs = memberPairs(before, after);
-  if (pairs === null) {
+function compare(path: string, before: unknown, after: unknown): ManifestDifference[] {
+  if (ignoredPaths.has(path)) return [];
+  const byName = haveNames(before) && haveNames(after);
+  const [old, next] = [listMembers(before, byName), listMembers(after, byName)];
+  if (old === null || next === null || Array.isArray(before) !== Array.isArray(after)) {
     const [left, right] = [withoutIgnored(path, before), withoutIgnored(path, after)];
-    if (left !== right) differences.push({ path, before: left, after: right });
-    return;
+    return left === right ? [] : [{ path, before: left, after: right }];
   }
-  for (const [segment, left, right] of pairs) {
-    compare(join(path, segment), left, right, differences);
-  }
+  return [...new Set([...old.keys(), ...next.keys()])].flatMap((segment) =>
+    compare(join(path, segment), old.get(segment) ?? null, next.get(segment) ?? null),
+  );
 }
 
 /** Removes the ignored fields from a value that exists on one side only. Null if nothing is left of it. */
@@ -70,44 +64,23 @@ function withoutIgnored(path: string, value: unknown): unknown {
   return emptied ? null : Object.fromEntries(kept);
 }
 
-type Pair = readonly [segment: string, before: unknown, after: unknown];
-
-/** The members of both sides by segment; null if the two can't be compared member by member. */
-function memberPairs(before: unknown, after: unknown): readonly Pair[] | null {
-  if (Array.isArray(before) && Array.isArray(after)) {
-    const byName = haveNames(before) && haveNames(after);
-    return toPairs(listMembers(before, byName), listMembers(after, byName));
-  }
-  if (isObject(before) && isObject(after)) {
-    return toPairs(objectMembers(before), objectMembers(after));
-  }
-  return null;
-}
-
-function toPairs(left: Map<string, unknown>, right: Map<string, unknown>): readonly Pair[] {
-  const segments = new Set([...left.keys(), ...right.keys()]);
-  return Array.from(segments, (segment) => [
-    segment,
-    left.get(segment) ?? null,
-    right.get(segment) ?? null,
-  ]);
-}
-
-function objectMembers(value: Record<string, unknown>): Map<string, unknown> {
-  return new Map(Object.entries(value).map(([name, member]) => [toSegment(name), member]));
-}
-
 function toSegment(name: string): string {
   return /^[A-Za-z0-9_-]+$/.test(name) ? name : `[${JSON.stringify(name)}]`;
 }
 
-function listMembers(items: readonly unknown[], byName: boolean): Map<string, unknown> {
-  return new Map(
-    items.map((item, index) => [byName ? `[name=${getName(item) ?? ''}]` : `[${index}]`, item]),
-  );
+/** By path segment. Null if the value is neither an object nor a list. */
+function listMembers(value: unknown, byName: boolean): Map<string, unknown> | null {
+  if (Array.isArray(value)) {
+    return new Map(
+      value.map((item, index) => [byName ? `[name=${getName(item) ?? ''}]` : `[${index}]`, item]),
+    );
+  }
+  if (!isObject(value)) return null;
+  return new Map(Object.entries(value).map(([name, member]) => [toSegment(name), member]));
 }
 
-function haveNames(items: readonly unknown[]): boolean {
+function haveNames(items: unknown): boolean {
+  if (!Array.isArray(items)) return false;
   const names = items.map(getName);
   return names.every((name) => name !== null) && new Set(names).size === names.length;
 }

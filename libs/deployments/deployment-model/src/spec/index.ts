@@ -16,9 +16,8 @@ export {
 export { specDefaults, toDeployment, toDeploymentSpec } from './deployment-manifest.ts';
 export { describeRevision, specDifferences } from './describe-change.ts';
 export { diffManifests } from './diff-manifests.ts';
-export { ingressAddress, ingressUrl, toIngress } from './ingress-manifest.ts';
 export type * from './manifest-types.ts';
-export { applyMergePatch, mergeSpec } from './merge-spec.ts';
+export { applyMergePatch } from './merge-spec.ts';
 export {
   annotationNames,
   belongsTo,
@@ -49,6 +48,6 @@ export {
 } from './rollback-target.ts';
 export { readRolloutFields, readRunningFields } from './running-fields.ts';
 export { isEquivalent, isSameSpec, runsTheSame, toNormalForm } from './same-spec.ts';
-export { toService } from './service-manifest.ts';
+export { ingressAddress, ingressUrl, toIngress, toService } from './service-manifest.ts';
 export { memberPath, within } from './spec-problem.ts';
 export * from './types.ts';

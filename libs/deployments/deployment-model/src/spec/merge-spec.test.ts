@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { mergeSpec } from './merge-spec.ts';
+import { applyMergePatch } from './merge-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
 const current: DeploymentSpec = {
@@ -9,10 +9,10 @@ const current: DeploymentSpec = {
   args: ['-v'],
 };
 
-describe('mergeSpec', () => {
+describe('applyMergePatch', () => {
   it('sets, replaces and removes members, and merges objects', () => {
     const patch = { image: 'nginx:1.28', labels: { tier: null, stage: 'test' }, args: null };
-    expect(mergeSpec(current, patch)).toEqual({
+    expect(applyMergePatch(current, patch)).toEqual({
       image: 'nginx:1.28',
       replicas: 2,
       labels: { team: 'a', stage: 'test' },
@@ -20,7 +20,7 @@ describe('mergeSpec', () => {
   });
 
   it('replaces lists as a whole', () => {
-    expect(mergeSpec(current, { args: ['-q'] })).toMatchObject({ args: ['-q'] });
+    expect(applyMergePatch(current, { args: ['-q'] })).toMatchObject({ args: ['-q'] });
   });
 
   it('returns the results of appendix A in the RFC', () => {
@@ -41,7 +41,7 @@ describe('mergeSpec', () => {
       ['{}', '{"a":{"bb":{"ccc":null}}}', '{"a":{"bb":{}}}'],
     ] as const;
     for (const [target, patch, result] of cases) {
-      const merged = mergeSpec(
+      const merged = applyMergePatch(
         { ...current, labels: JSON.parse(target) },
         { labels: JSON.parse(patch) },
       );
@@ -52,7 +52,7 @@ describe('mergeSpec', () => {
   it('changes no input and no prototype', () => {
     const patch: unknown = JSON.parse('{"labels": {"__proto__": {"polluted": "yes"}}}');
     const before = structuredClone(current);
-    const merged = mergeSpec(current, patch);
+    const merged = applyMergePatch(current, patch);
     expect(current).toEqual(before);
     expect(JSON.stringify(merged)).toContain('"__proto__":{"polluted":"yes"}');
     expect(Object.getPrototypeOf(Object.assign({}, merged))).toBe(Object.prototype);

@@ -1,21 +1,11 @@
 /** Applies a JSON Merge Patch (RFC 7396) to a spec, as the API does for PATCH. */
 import { isObject } from '@windlass/base';
-import type { DeploymentSpec } from './types.ts';
 
 /**
- * The spec after the patch: objects are merged member by member, null removes a member, and all other
- * values (also lists) replace it. The inputs aren't changed.
+ * Objects are merged member by member, null removes a member, and all other values (also lists) replace
+ * it. The inputs aren't changed. The result is built from entries, so that `__proto__` is a member like any other.
  *
- * The result is `unknown`, because a patch can remove required fields or add invalid ones. The caller
- * must validate it like a new spec.
- */
-export function mergeSpec(current: DeploymentSpec, patch: unknown): unknown {
-  return applyMergePatch(current, patch);
-}
-
-/**
- * Applies a patch to any value (section 2 of the RFC). The result is built from entries, so that `__proto__` is a
- * member like any other.
+ * A patch can remove required fields or add invalid ones, so the caller must validate the result.
  */
 export function applyMergePatch(target: unknown, patch: unknown): unknown {
   if (!isObject(patch)) return patch;

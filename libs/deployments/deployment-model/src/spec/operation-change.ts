@@ -1,7 +1,7 @@
 /** How the operations on a deployment change its spec. Each one creates a new revision. */
 import { unreachable } from '@windlass/base';
 import { getMember, split } from '../pod/fields.ts';
-import { mergeSpec } from './merge-spec.ts';
+import { applyMergePatch } from './merge-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
 export type SpecChange = {
@@ -22,20 +22,13 @@ export type Restored = {
   readonly isNamed: boolean;
 };
 
-type Call<Name extends string, Args extends readonly unknown[]> = readonly [
-  operation: Name,
-  current: DeploymentSpec,
-  ...args: Args,
-];
-
 export type OperationCall =
-  | Call<'SCALE', [args: { readonly replicas: number }]>
+  | readonly ['SCALE', DeploymentSpec, { readonly replicas: number }]
   /** nowMs: the wall clock. */
-  | Call<'RESTART', [args: { readonly nowMs: number }]>
-  | Call<'PAUSE', []>
-  | Call<'RESUME', []>
+  | readonly ['RESTART', DeploymentSpec, { readonly nowMs: number }]
+  | readonly ['PAUSE' | 'RESUME', DeploymentSpec]
   /** spec: the spec to restore. */
-  | Call<'ROLLBACK', [args: Restored & { readonly spec: DeploymentSpec }]>;
+  | readonly ['ROLLBACK', DeploymentSpec, Restored & { readonly spec: DeploymentSpec }];
 
 /**
  * The change that an operation makes, such as `operationChange('SCALE', current, { replicas: 3 })`.
@@ -82,7 +75,7 @@ export function rebasedSpec(
 
 function patched(current: DeploymentSpec, patch: object): SpecChange {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a change keeps the shape
-  return { spec: mergeSpec(current, patch) as DeploymentSpec, patch };
+  return { spec: applyMergePatch(current, patch) as DeploymentSpec, patch };
 }
 
 /** Fields that don't belong to the pods. */

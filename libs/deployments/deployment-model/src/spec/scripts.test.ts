@@ -4,8 +4,7 @@ import { type Directive, runScripts } from '@windlass/testkit';
 import { checkIdentifier, checkSpec } from './check-spec.ts';
 import { toDeployment } from './deployment-manifest.ts';
 import { diffManifests } from './diff-manifests.ts';
-import { toIngress } from './ingress-manifest.ts';
-import { toService } from './service-manifest.ts';
+import { toIngress, toService } from './service-manifest.ts';
 import type { DeploymentSpec } from './types.ts';
 
 const smallest: DeploymentSpec = { image: 'nginx:1.27', replicas: 1 };

@@ -8,17 +8,15 @@ export function memberPath(parent: string, name: string): string {
     : `${parent}[${JSON.stringify(name)}]`;
 }
 
-/** A problem for each item whose key occurs earlier in the list. Null keys are ignored. */
-export function duplicateProblems<Item>(
-  items: readonly Item[],
-  getKey: (item: Item) => string | null,
-  getField: (index: number) => string,
+/** A problem for each key that occurs earlier in the list. Undefined keys are ignored. */
+export function duplicateProblems(
   what: string,
+  keys: readonly (string | undefined)[],
+  getField: (index: number) => string,
 ): readonly SpecProblem[] {
   const seen = new Set<string>();
-  return items.flatMap((item, index) => {
-    const key = getKey(item);
-    if (key === null) return [];
+  return keys.flatMap((key, index) => {
+    if (key === undefined) return [];
     const repeated = seen.has(key);
     seen.add(key);
     return repeated ? [{ field: getField(index), message: `repeats the ${what} ${key}` }] : [];

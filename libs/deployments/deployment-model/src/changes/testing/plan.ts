@@ -4,7 +4,6 @@ import {
   applyMergePatch,
   type DeploymentIdentity,
   type DeploymentSpec,
-  mergeSpec,
   toDeployment,
 } from '../../spec/index.ts';
 import type { ClusterState, DesiredChange } from '../objects.ts';
@@ -53,7 +52,7 @@ export function plan(change: Change, state: Partial<ClusterState> = {}) {
     {
       identity: { ...identity, revision: 2 },
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the patches are valid
-      spec: mergeSpec(spec, change.patch ?? {}) as DeploymentSpec,
+      spec: applyMergePatch(spec, change.patch ?? {}) as DeploymentSpec,
       operation: 'UPDATE',
       uid: 'u-1',
       applied: { revision: 1, spec },

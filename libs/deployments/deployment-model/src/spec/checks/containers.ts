@@ -10,14 +10,10 @@ import { mountProblems } from './volumes.ts';
 
 export function containerProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   const others = listOtherContainers(spec);
+  const names = others.map(({ container }) => container.name);
   return [
     ...others.flatMap(({ container, field }) => within(field, checkContainer(container))),
-    ...duplicateProblems(
-      others,
-      ({ container }) => container.name,
-      (index) => `${others[index]?.field}.name`,
-      'name',
-    ),
+    ...duplicateProblems('name', names, (index) => `${others[index]?.field}.name`),
   ];
 }
 

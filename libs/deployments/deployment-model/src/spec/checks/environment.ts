@@ -4,26 +4,20 @@ import type { ContainerFields } from '../../pod/index.ts';
 import { duplicateProblems, exactlyOneProblem } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';
 
+const sources = ['value', 'secretKeyRef', 'configMapKeyRef', 'valueFrom'] as const;
+
 export function environmentProblems({
   env = [],
   envFrom = [],
 }: Pick<ContainerFields, 'env' | 'envFrom'>): readonly SpecProblem[] {
+  const names = env.map(({ name }) => name);
   return [
     ...env.flatMap((variable, index) => [
       ...nameProblems(variable.name, `env[${index}].name`),
-      ...exactlyOneProblem(
-        variable,
-        ['value', 'secretKeyRef', 'configMapKeyRef', 'valueFrom'],
-        `env[${index}]`,
-      ),
+      ...exactlyOneProblem(variable, sources, `env[${index}]`),
     ]),
     // Kubernetes accepts duplicates and uses the last one. But others then can't use server-side apply on the object.
-    ...duplicateProblems(
-      env,
-      (variable) => variable.name,
-      (index) => `env[${index}].name`,
-      'variable',
-    ),
+    ...duplicateProblems('variable', names, (index) => `env[${index}].name`),
     ...envFrom.flatMap((source, index) => [
       ...(source.prefix === undefined
         ? []
@@ -34,12 +28,8 @@ export function environmentProblems({
 }
 
 export function pullSecretProblems(spec: DeploymentSpec): readonly SpecProblem[] {
-  return duplicateProblems(
-    spec.imagePullSecrets ?? [],
-    (name) => name,
-    (index) => `imagePullSecrets[${index}]`,
-    'secret',
-  );
+  const names = spec.imagePullSecrets ?? [];
+  return duplicateProblems('secret', names, (index) => `imagePullSecrets[${index}]`);
 }
 
 /** The rule of Kubernetes 1.32 and later. Older clusters reject some of these names themselves. */

@@ -7,23 +7,15 @@ const portNameLengthMax = 15;
 
 export function portProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   const ports = spec.ports ?? [];
+  const names = ports.map(({ name }) => name);
+  const numbers = ports.map((port) => `${port.containerPort}/${port.protocol ?? 'TCP'}`);
   return [
     ...ports.flatMap((port, index) => {
       if (port.name === undefined || isPortName(port.name)) return [];
       return [{ field: `ports[${index}].name`, ...portNameRule }];
     }),
-    ...duplicateProblems(
-      ports,
-      (port) => port.name ?? null,
-      (index) => `ports[${index}].name`,
-      'name',
-    ),
-    ...duplicateProblems(
-      ports,
-      (port) => `${port.containerPort}/${port.protocol ?? 'TCP'}`,
-      (index) => `ports[${index}].containerPort`,
-      'port',
-    ),
+    ...duplicateProblems('name', names, (index) => `ports[${index}].name`),
+    ...duplicateProblems('port', numbers, (index) => `ports[${index}].containerPort`),
     ...serviceProblems(spec),
   ];
 }
@@ -36,6 +28,8 @@ export function portNames(
 
 function serviceProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   const ports = spec.service?.ports ?? [];
+  const names = ports.map(({ name }) => name);
+  const numbers = ports.map((port) => `${port.port}/${port.protocol ?? 'TCP'}`);
   const known = portNames(spec, ...(spec.containers ?? []), ...(spec.initContainers ?? []));
   return [
     ...ports.flatMap((port, index) => {
@@ -53,18 +47,8 @@ function serviceProblems(spec: DeploymentSpec): readonly SpecProblem[] {
       }
       return problems;
     }),
-    ...duplicateProblems(
-      ports,
-      (port) => port.name ?? null,
-      (index) => `service.ports[${index}].name`,
-      'name',
-    ),
-    ...duplicateProblems(
-      ports,
-      (port) => `${port.port}/${port.protocol ?? 'TCP'}`,
-      (index) => `service.ports[${index}].port`,
-      'port',
-    ),
+    ...duplicateProblems('name', names, (index) => `service.ports[${index}].name`),
+    ...duplicateProblems('port', numbers, (index) => `service.ports[${index}].port`),
   ];
 }
 

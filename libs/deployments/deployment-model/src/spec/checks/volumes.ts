@@ -7,14 +7,10 @@ import { duplicateProblems, within } from '../spec-problem.ts';
 
 export function volumeProblems(spec: PodFields): readonly SpecProblem[] {
   const volumes = spec.volumes ?? [];
+  const names = volumes.map((each) => (isFurtherMount(each, volumes) ? undefined : each.name));
   return [
     ...volumes.flatMap((volume, index) => checkVolume(volume, `volumes[${index}]`)),
-    ...duplicateProblems(
-      volumes,
-      (volume) => (isFurtherMount(volume, volumes) ? null : volume.name),
-      (index) => `volumes[${index}].name`,
-      'name',
-    ),
+    ...duplicateProblems('name', names, (index) => `volumes[${index}].name`),
     ...mountProblems(spec),
   ];
 }
@@ -33,14 +29,10 @@ export function mountProblems(
   const mounts = (['volumes', 'volumeMounts'] as const).flatMap((list) =>
     (container[list] ?? []).map((mount, index) => ({ ...mount, field: `${list}[${index}]` })),
   );
+  const paths = mounts.map(({ mountPath }) => mountPath);
   return [
     ...mounts.flatMap((mount) => within(mount.field, checkMount(mount))),
-    ...duplicateProblems(
-      mounts,
-      (mount) => mount.mountPath ?? null,
-      (index) => `${mounts[index]?.field}.mountPath`,
-      'path',
-    ),
+    ...duplicateProblems('path', paths, (index) => `${mounts[index]?.field}.mountPath`),
   ];
 }
 
