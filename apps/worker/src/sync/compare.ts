@@ -51,13 +51,9 @@ export async function compareWithCluster(deps: SyncDeps): Promise<void> {
           deleted.get(namespace) ??
           (await isNamespaceDeleted(deps.kube, { namespace, signal: deps.signal }));
         deleted.set(namespace, isGone);
-        const changed = await deps.store.recordAbsent(
-          namespace,
-          identifier,
-          list.resourceVersion,
-          isGone,
-        );
-        if (!changed) continue;
+        const { resourceVersion } = list;
+        if (!(await deps.store.recordAbsent(namespace, identifier, resourceVersion, isGone)))
+          continue;
         deps.metrics.comparedAbsent.inc();
         deps.wakeActivity(identifier);
       } else {

@@ -4,13 +4,15 @@
  */
 import { isManaged } from '@windlass/base';
 import { belongsTo, objectName, readOwnership } from '@windlass/deployment-model';
-import type {
-  DeploymentName,
-  NewerObject,
-  ObservedStore,
-  RevisionComparison,
+import {
+  computePodHash,
+  type DeploymentName,
+  isWindlassRevision,
+  type NewerObject,
+  type ObservedStore,
+  type RevisionComparison,
+  readRunningSpec,
 } from '@windlass/deployment-store';
-import { computePodHash, isWindlassRevision, readRunningSpec } from '@windlass/deployment-store';
 import { isTransient } from '@windlass/errors';
 import {
   type Deployment,
@@ -78,22 +80,19 @@ export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<v
   }
 }
 
-/** Only throws for a PostgreSQL outage. Other failures are logged, and retried later. */
-async function recheckIfPossible(deps: SyncDeps, name: DeploymentName): Promise<void> {
+/**
+ * Checks an unsettled rollout again, because its pods can change without its Deployment. Only throws
+ * for a PostgreSQL outage. Other failures are logged, and retried later.
+ */
+async function recheckIfPossible(deps: SyncDeps, target: DeploymentName): Promise<void> {
   try {
-    await recheck(deps, name);
+    const object = await find(deps, target);
+    await (object === null ? syncAbsent(deps, target) : syncPresent(deps, target, object));
   } catch (error) {
     if (!(error instanceof KubeError) && isTransient(error)) throw error;
-    const { namespace, identifier } = name;
+    const { namespace, identifier } = target;
     deps.log.warn('look_failed', { namespace, identifier, error });
   }
-}
-
-/** Checks an unsettled rollout again, because its pods can change without its Deployment. */
-async function recheck(deps: SyncDeps, target: DeploymentName): Promise<void> {
-  const object = await find(deps, target);
-  if (object === null) await syncAbsent(deps, target);
-  else await syncPresent(deps, target, object);
 }
 
 /** Updates the row from the response to a write. Its pods can't have changed yet. */
@@ -104,12 +103,8 @@ export async function recordWritten(
 ): Promise<void> {
   if (!matchesDeployment(target, object)) return;
   try {
-    await recordAssessed(
-      deps,
-      target,
-      object,
-      await readHealthQuickly(deps.kube, object, deps.signal),
-    );
+    const assessment = await readHealthQuickly(deps.kube, object, deps.signal);
+    await recordAssessed(deps, target, object, assessment);
   } catch (error) {
     deps.log.warn('written_object_not_recorded', { identifier: target.identifier, error });
   }
@@ -208,13 +203,8 @@ async function syncAbsent(deps: SyncDeps, target: DeploymentName): Promise<void>
     return;
   }
   const isGone = await isNamespaceDeleted(deps.kube, { namespace, signal: deps.signal });
-  const changed = await deps.store.recordAbsent(
-    namespace,
-    identifier,
-    list.resourceVersion,
-    isGone,
-  );
-  if (changed) deps.wakeActivity(identifier);
+  if (await deps.store.recordAbsent(namespace, identifier, list.resourceVersion, isGone))
+    deps.wakeActivity(identifier);
 }
 
 /**

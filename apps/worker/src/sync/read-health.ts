@@ -109,12 +109,8 @@ async function readNewPods(
   signal: AbortSignal,
 ): Promise<KubeList<Pod>> {
   const { namespace = '' } = deployment.metadata;
-  const { replicaSet } = newestPods(deployment, {
-    deployment,
-    replicaSets: sets,
-    pods: [],
-    events: [],
-  });
+  const input = { deployment, replicaSets: sets, pods: [], events: [] };
+  const { replicaSet } = newestPods(deployment, input);
   const uid = replicaSet?.metadata?.uid;
   const hash = sets.find(({ metadata }) => metadata.uid === uid)?.metadata.labels?.[templateHash];
   const hashSelector = hash === undefined ? '' : `,${templateHash}=${hash}`;

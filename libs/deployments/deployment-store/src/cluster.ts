@@ -33,7 +33,6 @@ import {
   type KubeInput,
   type KubeObject,
   type ObjectKey,
-  type OwnerReference,
   ownsField,
   type ReplicaSet,
   type Resource,
@@ -84,23 +83,14 @@ export async function readDeploymentState(
  */
 async function findIngress(
   kube: Pick<KubeClient, 'get'>,
-  {
-    identity,
-    operation,
-    spec,
-    applied,
-  }: Pick<DesiredChange, 'identity' | 'operation' | 'spec' | 'applied'>,
+  { identity, operation, spec, applied }: Omit<DesiredChange, 'uid'>,
   deployment: Deployment | null,
   options: CallOptions,
 ): Promise<KubeObject | null> {
   // Kubernetes deletes it with the Deployment.
   if (operation === 'DELETE') return null;
-  const find = () =>
-    findObject(kube, ingresses, {
-      namespace: identity.namespace,
-      name: identity.identifier,
-      ...options,
-    });
+  const key = { namespace: identity.namespace, name: identity.identifier, ...options };
+  const find = () => findObject(kube, ingresses, key);
   if ((spec.ingress ?? applied?.spec.ingress) !== undefined) return find();
   // A dead-lettered revision may have reached the cluster, and left an Ingress that must be
   // removed.
@@ -192,8 +182,8 @@ export function sendPlanned(
   options: CallOptions & { readonly dryRun?: boolean },
 ): Promise<KubeObject | null> {
   const resource = resources[call.kind];
-  const { namespace } = identity;
   const name = call.kind === 'Deployment' ? objectName(identity) : identity.identifier;
+  const key = { namespace: identity.namespace, name };
   const write = { ...options, fieldManager };
   switch (call.verb) {
     case 'create':
@@ -201,14 +191,13 @@ export function sendPlanned(
     case 'patch':
       return kube.mergePatch(
         resource,
-        { namespace, name },
+        key,
         withOwnerReference(call.patch, call.kind, owner),
         write,
       );
     case 'delete': {
       const { uid, resourceVersion } = call;
-      const preconditions = { uid, resourceVersion };
-      return kube.delete(resource, { namespace, name }, { ...options, preconditions });
+      return kube.delete(resource, key, { ...options, preconditions: { uid, resourceVersion } });
     }
     default:
       return call satisfies never;
@@ -224,12 +213,6 @@ function withOwnerReference(
   const { name, uid } = owner?.metadata ?? {};
   if (kind === 'Deployment' || name === undefined || uid === undefined)
     return { metadata, ...rest };
-  const reference: OwnerReference = {
-    apiVersion: 'apps/v1',
-    kind: 'Deployment',
-    name,
-    uid,
-    controller: true,
-  };
+  const reference = { apiVersion: 'apps/v1', kind: 'Deployment', name, uid, controller: true };
   return { ...rest, metadata: { ...metadata, ownerReferences: [reference] } };
 }

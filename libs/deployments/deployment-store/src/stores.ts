@@ -72,10 +72,8 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       getAwaited: bound(getAwaited),
       findRevisionByKey: bound(findRevisionByKey),
       getAdopted: bound(getAdopted),
-      findManaging: bound(findManaging),
-      checkAddress: withErrorConversion((scope, requestId, spec) =>
-        checkAddress(postgres.prisma, scope, requestId, spec),
-      ),
+      findManaging: withErrorConversion((...args) => findManaging(postgres.prisma, ...args)),
+      checkAddress: withErrorConversion((...args) => checkAddress(postgres.prisma, ...args)),
       countUsage: bound(countUsage),
     },
     revisions: {

@@ -23,16 +23,7 @@ export async function getAdopted(
   return fromJson(row?.adopted ?? null);
 }
 
-export function findManaging(
-  { prisma }: Postgres,
-  scope: Scope,
-  namespace: string,
-  name: string,
-): Promise<ObjectHolder | null> {
-  return readHolder(prisma, scope, namespace, name);
-}
-
-export async function readHolder(
+export async function findManaging(
   target: Queryable,
   scope: Scope,
   namespace: string,

@@ -43,36 +43,18 @@ export const shownHealth = `
        WHEN d.health = '${Health.Healthy}' AND d.replicas = 0 THEN '${ShownHealth.Stopped}'
        ELSE d.health END`;
 
-export function toDeploymentRecord(row: DeploymentRow): DeploymentRecord {
+export function toDeploymentRecord({ ingress, ...row }: DeploymentRow): DeploymentRecord {
   return {
-    identifier: row.identifier,
-    namespace: row.namespace,
-    uid: row.uid,
+    ...row,
     resourceVersion: row.resourceVersion.toFixed(),
     generation: Number(row.generation),
     observedGeneration: Number(row.observedGeneration),
     revision: Number(row.revision),
-    changedBy: row.changedBy,
-    changedAt: row.changedAt,
-    userId: row.userId,
-    requestId: row.requestId,
-    image: row.image,
-    url: ingressUrl(row.ingress),
-    replicas: row.replicas,
-    readyReplicas: row.readyReplicas,
-    updatedReplicas: row.updatedReplicas,
-    availableReplicas: row.availableReplicas,
-    paused: row.paused,
+    url: ingressUrl(ingress),
     health: oneOf(Health, row.health),
-    healthReason: row.healthReason,
-    healthMessage: row.healthMessage,
-    healthSince: row.healthSince,
-    unreadSince: row.unreadSince,
     healthVersion: row.healthVersion.toFixed(),
     conditions: fromJson(row.conditions),
     labels: fromJson(row.labels),
     outsideChanges: fromJson(row.outsideChanges),
-    createdAt: row.createdAt,
-    syncedAt: row.syncedAt,
   };
 }

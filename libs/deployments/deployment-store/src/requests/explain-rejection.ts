@@ -3,7 +3,7 @@ import { isDeleted, Operation } from '@windlass/deployment-model';
 import { isInScope } from '@windlass/postgres';
 import { type Model, type OuterJoined, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { checkAddress } from './addresses.ts';
-import { readHolder, selectAdopter, selectCreator } from './adopted.ts';
+import { findManaging, selectAdopter, selectCreator } from './adopted.ts';
 import { exceededQuota } from './quotas.ts';
 import { requestById } from './read-requests.ts';
 import type { AcceptInput, AcceptOutcome } from './requests.ts';
@@ -18,15 +18,8 @@ export async function explainRejection(
   input: AcceptInput,
 ): Promise<Exclude<AcceptOutcome, { readonly kind: 'accepted' }> | null> {
   const name = input.adopted?.name ?? input.identifier;
-  const found = await queryOne<RejectionRow>(
-    target,
-    rejectionStatement,
-    input.actor.userId,
-    input.requestId,
-    input.identifier,
-    input.namespace,
-    name,
-  );
+  const values = [input.actor.userId, input.requestId, input.identifier, input.namespace, name];
+  const found = await queryOne<RejectionRow>(target, rejectionStatement, ...values);
   if (found !== null && found.keyRequest !== null) {
     // Compare only the hash, not the operation: the first attempt of a PUT may have been an update.
     if (found.payloadHash !== input.payloadHash) return { kind: 'payload-mismatch' };
@@ -38,7 +31,7 @@ export async function explainRejection(
   }
   const managing = found?.managing ?? null;
   if (managing !== null && (input.adopted !== undefined || managing !== input.identifier)) {
-    const holder = await readHolder(target, input.scope, input.namespace, name);
+    const holder = await findManaging(target, input.scope, input.namespace, name);
     return holder === null ? null : { kind: 'object-taken', holder };
   }
   if (found !== null && found.userId !== null) {

@@ -70,10 +70,8 @@ async function lockTarget(
 ): Promise<string | null> {
   const lock = async (statement: string, name: string) => {
     const values = [...scopeValues(scope), name];
-    return (
-      (await queryOne<Pick<Model.DeploymentRequest, 'id'>>(client, statement, ...values))?.id ??
-      null
-    );
+    const row = await queryOne<Pick<Model.DeploymentRequest, 'id'>>(client, statement, ...values);
+    return row?.id ?? null;
   };
   if ('identifier' in target) return lock(lockByIdentifierStatement, target.identifier);
   if (isUuid(target.request)) {

@@ -4,7 +4,7 @@ import { Operation, RequestStatus, RequestType, RevisionStatus } from '@windlass
 import type { Failure } from '@windlass/postgres';
 import { fromJson, type Model, oneOf } from '@windlass/postgres/sql';
 import { hasCrashed } from '../observed/working-specs.ts';
-import type { ListedRevision, RequestRecord, RevisionRecord } from './requests.ts';
+import type { ListedRevision, RequestRecord } from './requests.ts';
 
 /** The columns of RequestRow, for SQL on request_records. */
 export const requestColumns = `
@@ -13,74 +13,52 @@ export const requestColumns = `
   dead_lettered AS "deadLettered", attempts, version, created_at AS "createdAt",
   updated_at AS "updatedAt", completed_at AS "completedAt"`;
 
-export function toRequestRecord(row: Model.RequestRow): RequestRecord {
+export function toRequestRecord(stored: Model.RequestRow): RequestRecord {
+  const { errorCode, errorMessage, ...row } = stored;
   const status = oneOf(RequestStatus, row.status);
   return {
-    id: row.id,
-    requestId: row.requestId,
-    userId: row.userId,
-    identifier: row.identifier,
-    namespace: row.namespace,
+    ...row,
     type: oneOf(RequestType, row.type),
     operation: oneOf(Operation, row.operation),
     status,
     revision: Number(row.revision),
     spec: fromJson(row.spec),
     // During retries, the error of the last attempt belongs to the revision, not to the request.
-    error: status === 'FAILURE' ? toFailure(row.errorCode, row.errorMessage) : null,
-    deadLettered: row.deadLettered,
-    attempts: row.attempts,
-    version: row.version,
-    createdAt: row.createdAt,
-    updatedAt: row.updatedAt,
-    completedAt: row.completedAt,
+    error: status === 'FAILURE' ? toFailure(errorCode, errorMessage) : null,
   };
 }
 
-type RevisionRow = Omit<
+export type ListedRevisionRow = Omit<
   Model.Revision,
   'patch' | 'claims' | 'claimedBy' | 'claimedUntil' | 'notBefore' | 'traceparent'
->;
+> &
+  Pick<ListedRevision, 'previousSpec'>;
 
-/** The columns of RevisionRow, for SQL on revisions as r. */
-const revisionColumns = `
+/** The columns of ListedRevisionRow, for SQL on revisions as r. */
+export const listedRevisionColumns = `
   r.identifier, r.revision, r.request_id AS "requestId", r.operation, r.status, r.spec,
   r.healthy AND NOT EXISTS (
     SELECT FROM working_specs s
      WHERE s.request_id = r.request_id AND r.revision = ANY (s.revisions) AND ${hasCrashed}
   ) AS healthy,
   r.error_code AS "errorCode", r.error_message AS "errorMessage", r.attempts,
-  r.created_by AS "createdBy", r.created_at AS "createdAt", r.ended_at AS "endedAt"`;
-
-function toRevisionRecord(row: RevisionRow): RevisionRecord {
-  return {
-    identifier: row.identifier,
-    revision: Number(row.revision),
-    requestId: row.requestId,
-    operation: oneOf(Operation, row.operation),
-    status: oneOf(RevisionStatus, row.status),
-    spec: fromJson(row.spec),
-    healthy: row.healthy,
-    error: toFailure(row.errorCode, row.errorMessage),
-    attempts: row.attempts,
-    createdBy: row.createdBy,
-    createdAt: row.createdAt,
-    endedAt: row.endedAt,
-  };
-}
-
-export type ListedRevisionRow = RevisionRow & { readonly previousSpec: unknown };
-
-/** The columns of ListedRevisionRow, for SQL on revisions as r. */
-export const listedRevisionColumns = `${revisionColumns},
+  r.created_by AS "createdBy", r.created_at AS "createdAt", r.ended_at AS "endedAt",
   (SELECT p.spec FROM revisions p
     WHERE p.identifier = r.identifier AND p.request_id = r.request_id AND p.revision < r.revision
       AND p.status <> 'FAILURE'
     ORDER BY p.revision DESC
     LIMIT 1) AS "previousSpec"`;
 
-export function toListedRevision(row: ListedRevisionRow): ListedRevision {
-  return { ...toRevisionRecord(row), previousSpec: fromJson(row.previousSpec) };
+export function toListedRevision(stored: ListedRevisionRow): ListedRevision {
+  const { errorCode, errorMessage, ...row } = stored;
+  return {
+    ...row,
+    revision: Number(row.revision),
+    operation: oneOf(Operation, row.operation),
+    status: oneOf(RevisionStatus, row.status),
+    spec: fromJson(row.spec),
+    error: toFailure(errorCode, errorMessage),
+  };
 }
 
 export function toFailure(code: string | null, message: string | null): Failure | null {

@@ -102,7 +102,7 @@ export type RequestRecord = {
   readonly completedAt: Date | null;
 };
 
-export type RevisionRecord = {
+export type ListedRevision = {
   readonly identifier: string;
   readonly revision: number;
   readonly requestId: string;
@@ -116,9 +116,6 @@ export type RevisionRecord = {
   readonly createdBy: string;
   readonly createdAt: Date;
   readonly endedAt: Date | null;
-};
-
-export type ListedRevision = RevisionRecord & {
   /** The spec of the last earlier revision that hasn't failed. Null if there is none. */
   readonly previousSpec: DeploymentSpec | null;
 };
@@ -214,17 +211,22 @@ export type AcceptInput = {
 };
 
 export type AcceptOutcome =
+  | CommonOutcome
+  /** Another request holds the name of this Deployment. One of the two is an adoption. */
+  | { readonly kind: 'object-taken'; readonly holder: ObjectHolder }
+  /** ownRequest is only set if the request that holds the identifier is in the scope. */
+  | { readonly kind: 'identifier-taken'; readonly ownRequest: string | null };
+
+/** Of both a creation and a change. */
+type CommonOutcome =
   | { readonly kind: 'accepted'; readonly request: RequestRecord }
   /** The same ID with the same payload. Returns the existing request. */
   | { readonly kind: 'replayed'; readonly request: RequestRecord }
-  | DeletedSince
+  /** The same ID with the same payload, but that request's deployment is deleted or being deleted. */
+  | { readonly kind: 'deleted-since'; readonly oldRequest: string }
   /** The same ID with another payload, or for a request that has left the scope. */
   | { readonly kind: 'payload-mismatch' }
-  /** Another request holds the name of this Deployment. One of the two is an adoption. */
-  | { readonly kind: 'object-taken'; readonly holder: ObjectHolder }
   | AddressTaken
-  /** ownRequest is only set if the request that holds the identifier is in the scope. */
-  | { readonly kind: 'identifier-taken'; readonly ownRequest: string | null }
   | { readonly kind: 'quota-exceeded'; readonly quota: keyof Quota; readonly limit: number };
 
 /** A request holds the name of its Deployment, even if its creation or adoption has failed. */
@@ -235,9 +237,6 @@ export type ObjectHolder = {
   /** If false, the caller must learn neither the identifier nor the request ID. */
   readonly isInScope: boolean;
 };
-
-/** The same ID with the same payload, but that request's deployment is deleted or being deleted. */
-type DeletedSince = { readonly kind: 'deleted-since'; readonly oldRequest: string };
 
 /** Another deployment has the host and path of the spec's ingress. */
 export type AddressTaken = {
@@ -276,7 +275,7 @@ export type ChangeInput = WriteContext & {
 export type AppliedRevision = { readonly revision: number; readonly spec: DeploymentSpec };
 
 export type ChangeOutcome =
-  | { readonly kind: 'accepted'; readonly request: RequestRecord }
+  | CommonOutcome
   /** Result of a dry run: what would be accepted. `request` has the spec that it would change. */
   | {
       readonly kind: 'planned';
@@ -285,14 +284,9 @@ export type ChangeOutcome =
       readonly change: SpecChange;
       readonly applied: AppliedRevision | null;
     }
-  | { readonly kind: 'replayed'; readonly request: RequestRecord }
-  | { readonly kind: 'payload-mismatch' }
-  | DeletedSince
   /** The deployment is deleted or being deleted. A DELETE returns `replayed` instead. */
   | { readonly kind: 'deleting' }
-  | AddressTaken
-  | { readonly kind: 'queue-full'; readonly limit: number }
-  | { readonly kind: 'quota-exceeded'; readonly quota: keyof Quota; readonly limit: number };
+  | { readonly kind: 'queue-full'; readonly limit: number };
 
 export type RequestFilter = {
   readonly status?: RequestStatus;

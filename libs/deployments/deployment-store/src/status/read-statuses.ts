@@ -34,15 +34,17 @@ export async function readStatuses(
   type ObservedRow = DeploymentRow & Pick<DeploymentStatus, 'exitCode'>;
   const deployments = await prisma.$queryRawUnsafe<ObservedRow[]>(deploymentsStatement, ...keys);
   const revisions = await prisma.$queryRawUnsafe<ListedRevisionRow[]>(revisionsStatement, ...keys);
-  return requests.map((request) => {
+  return requests.map(({ deadLetter, adopted, ...request }) => {
     const isOwn = ({ identifier }: { identifier: string }) => identifier === request.identifier;
+    const observed = deployments
+      .filter(isOwn)
+      .map(({ exitCode, ...row }) => ({ exitCode, deployment: toDeploymentRecord(row) }));
     return {
       request: toRequestRecord(request),
-      deployment: deployments.filter(isOwn).map(toDeploymentRecord)[0] ?? null,
       revisions: revisions.filter(isOwn).map(toListedRevision),
-      deadLetter: request.deadLetter,
-      adopted: request.adopted,
-      exitCode: deployments.find(isOwn)?.exitCode ?? null,
+      deadLetter,
+      adopted,
+      ...(observed[0] ?? { exitCode: null, deployment: null }),
     };
   });
 }

@@ -1,6 +1,7 @@
 /** The read-only queries for /overview and /why. */
-import type { Adopted, ShownHealth } from '@windlass/deployment-model';
-import type { DeploymentFacts } from '@windlass/deployment-model/diagnosis';
+
+import type { ShownHealth } from '@windlass/deployment-model';
+import type { DeploymentDetails, DeploymentFacts } from '@windlass/deployment-model/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { DeploymentRecord, ListedRevision, RequestRecord } from '../requests/requests.ts';
 
@@ -30,7 +31,7 @@ export type DeploymentCounts = {
   readonly unreadSince: Date | null;
 };
 
-export type DeploymentStatus = {
+export type DeploymentStatus = Pick<DeploymentDetails, 'adopted' | 'exitCode'> & {
   readonly request: RequestRecord;
   /** Null until it is observed in the cluster. */
   readonly deployment: DeploymentRecord | null;
@@ -38,10 +39,6 @@ export type DeploymentStatus = {
   readonly revisions: readonly ListedRevision[];
   /** The ID of the newest revision's dead letter. It is open while the request is `deadLettered`. */
   readonly deadLetter: string | null;
-  /** Null if Windlass has created the Deployment. */
-  readonly adopted: Adopted | null;
-  /** Exit code of the container that the health refers to. Null if it hasn't exited, or unknown. */
-  readonly exitCode: number | null;
 };
 
 /** Counts of the dead letters that are neither replayed, dropped nor obsolete. */
