@@ -7,7 +7,7 @@ import {
   type DeploymentIdentity,
   type DesiredChange,
   diffManifests,
-  Obstacle,
+  obstacleCodes,
   type PlannedCall,
   type PlannedKind,
   planRevision,
@@ -32,15 +32,6 @@ import type { DryRun } from './schemas/dry-run.ts';
 
 export type DryRunProblem = DryRun['problems'][number];
 type ClusterDryRun = Omit<DryRun, 'valid' | 'changes'>;
-
-const obstacleCodes: Readonly<Record<Obstacle, string>> = {
-  [Obstacle.Foreign]: 'foreign-object',
-  [Obstacle.Autoscaled]: 'autoscaled',
-  [Obstacle.NodeAccess]: 'policy-violation',
-  [Obstacle.Missing]: 'object-missing',
-  [Obstacle.Unchecked]: 'object-changed',
-  [Obstacle.Terminating]: 'object-terminating',
-};
 
 type DryRunChange = Omit<DesiredChange, 'identity'> & {
   readonly identity: Omit<DeploymentIdentity, 'userLabel'>;

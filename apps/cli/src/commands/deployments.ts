@@ -92,14 +92,10 @@ async function patchImage({ api, out }: Session, known: Request, body: { readonl
   );
   const params = { path: { id: known.id }, header };
   const patch = { ...body, ...defined({ initContainers }) };
-  await rejectLostEdits(
-    api,
-    known,
-    patch,
-    moved.map(({ name }) => name),
-  );
+  const names = moved.map(({ name }) => name);
+  await rejectLostEdits(api, known, patch, names);
   const response = await bodyOf(api.PATCH(path, { params, body: patch }));
-  for (const { name } of moved) out.note(`Also updating init container ${name} to ${body.image}.`);
+  for (const name of names) out.note(`Also updating init container ${name} to ${body.image}.`);
   return response;
 }
 

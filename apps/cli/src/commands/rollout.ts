@@ -113,10 +113,8 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
     waited.outcome === 'degraded' ? fetchLastLogLines(session, name).catch(() => []) : [],
     readAdvice(session, { kind: 'deployment', name }),
   ]);
-  const notes = [...logLines, ...steps];
-  return new Failure('change-failed', `Revision ${revision} of ${name} failed: ${reason}`, {
-    notes,
-  });
+  const text = `Revision ${revision} of ${name} failed: ${reason}`;
+  return new Failure('change-failed', text, { notes: [...logLines, ...steps] });
 }
 
 /** The API selects the failing container, which has no previous log until it restarts. */

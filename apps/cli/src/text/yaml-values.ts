@@ -40,14 +40,10 @@ export function readDocuments(document: Document): readonly unknown[] {
   const root: unknown = document.toJS();
   if (root === null || isNull(root)) return [];
   const items = isObject(root) && Array.isArray(root['items']) ? root['items'] : [root];
-  return items.map((item: unknown) =>
-    toTyped(
-      item,
-      definitions[
-        isObject(item) && Object.keys(item)[0] === 'database' ? 'database' : 'deployment'
-      ],
-    ),
-  );
+  return items.map((item: unknown) => {
+    const isDatabase = isObject(item) && Object.keys(item)[0] === 'database';
+    return toTyped(item, definitions[isDatabase ? 'database' : 'deployment']);
+  });
 }
 
 function isNull(value: unknown): boolean {

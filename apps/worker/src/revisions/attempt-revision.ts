@@ -7,6 +7,7 @@
  * the claim between reading and writing, and each write contains the resource version that was
  * read.
  */
+
 import {
   checkHost,
   type DeploymentIdentity,
@@ -20,8 +21,12 @@ import {
   readPod,
   secretNames,
 } from '@windlass/deployment-model';
-import type { ClaimedRevision } from '@windlass/deployment-store';
-import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlass/deployment-store';
+import {
+  type ClaimedRevision,
+  type DeploymentState,
+  readDeploymentState,
+  sendPlanned,
+} from '@windlass/deployment-store';
 import {
   classifyKubeError,
   type Deployment,
@@ -40,6 +45,7 @@ import {
   nothingToDo,
   toErrorOutcome,
   toObstacleOutcome,
+  toPermanent,
 } from './outcome.ts';
 
 export type AttemptDeps = RecordChecks & {
@@ -74,30 +80,32 @@ export async function attemptRevision(
   deps: AttemptDeps,
   claim: ClaimedRevision,
 ): Promise<AttemptOutcome> {
-  if (addsBackupSecret(claim, deps.backupSecret)) return rejectBackupSecret(deps);
   const isRemoval = claim.operation === 'DELETE' || claim.operation === 'UNADOPT';
+  if (!isRemoval && addsBackupSecret(claim, deps.backupSecret)) return rejectBackupSecret(deps);
   const [problem] = isRemoval ? [] : dependencyProblems(claim.spec);
   if (problem !== undefined) {
     const message = `This change depends on an earlier one that failed: ${problem.field} ${problem.message}.`;
-    return { kind: 'permanent', error: { code: FailureCode.EarlierChangeFailed, message } };
+    return toPermanent(FailureCode.EarlierChangeFailed, message);
   }
-  try {
-    for (let reread = 0; reread < conflictRereadsMax; reread += 1) {
-      const outcome = await applyOnce(deps, claim, reread);
-      if (outcome !== 'read-again') return outcome;
+  for (let reread = 0; reread < conflictRereadsMax; reread += 1) {
+    try {
+      return await readAndWrite(deps, claim, reread);
+    } catch (error) {
+      if (!(error instanceof KubeError)) throw error;
+      const kind = classifyKubeError(error);
+      const isStale = kind === 'conflict' || kind === 'already-exists' || kind === 'not-found';
+      // A missing namespace is a 404 too, but reading again can't fix it.
+      if (!isStale || error.about !== 'object') return toErrorOutcome(error);
     }
-    const message = `The update conflicted with concurrent changes ${conflictRereadsMax} times in a row.`;
-    const error = { code: FailureCode.Contended, message };
-    return { kind: 'transient', error, retryAfterMs: null, counts: true };
-  } catch (error) {
-    if (error instanceof KubeError) return toErrorOutcome(error);
-    throw error;
   }
+  const message = `The update conflicted with concurrent changes ${conflictRereadsMax} times in a row.`;
+  const error = { code: FailureCode.Contended, message };
+  return { kind: 'transient', error, retryAfterMs: null, counts: true };
 }
 
 function rejectBackupSecret({ backupSecret }: AttemptDeps): AttemptOutcome {
   const message = `Deployments can't use the Secret ${backupSecret}, because it encrypts the database backups.`;
-  return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
+  return toPermanent(FailureCode.PolicyViolation, message);
 }
 
 /**
@@ -105,10 +113,9 @@ function rejectBackupSecret({ backupSecret }: AttemptDeps): AttemptOutcome {
  * so this only checks what the change sets. If nothing was applied yet, that is the whole spec.
  */
 function addsBackupSecret(
-  { applied, namespace, operation, patch, spec }: ClaimedRevision,
+  { applied, namespace, patch, spec }: ClaimedRevision,
   backupSecret: string | null,
 ): boolean {
-  if (operation === 'DELETE' || operation === 'UNADOPT') return false;
   const changed = applied === null ? spec : (patch ?? spec);
   return secretNames(changed).some((name) => `${namespace}/${name}` === backupSecret);
 }
@@ -148,24 +155,7 @@ async function checkLostHost(
   const [violation] = checkHost(spec, { namespace, team, present });
   if (violation === undefined) return null;
   const message = `The Ingress is no longer allowed: ${violation.field} ${violation.message}.`;
-  return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
-}
-
-async function applyOnce(
-  deps: AttemptDeps,
-  claim: ClaimedRevision,
-  reread: number,
-): Promise<AttemptOutcome | 'read-again'> {
-  try {
-    return await readAndWrite(deps, claim, reread);
-  } catch (error) {
-    if (!(error instanceof KubeError)) throw error;
-    const kind = classifyKubeError(error);
-    const isStale = kind === 'conflict' || kind === 'already-exists' || kind === 'not-found';
-    // A missing namespace is a 404 too, but reading again can't fix it.
-    if (isStale && error.about === 'object') return 'read-again';
-    throw error;
-  }
+  return toPermanent(FailureCode.PolicyViolation, message);
 }
 
 async function readAndWrite(

@@ -2,11 +2,12 @@
  * Stops a revision that would overwrite what PostgreSQL has lost in a restore or a failover. The
  * annotations of the Deployment show this, so the usual case costs no query.
  */
+
 import { isManaged } from '@windlass/base';
 import { isMadeElsewhere, readOwnership } from '@windlass/deployment-model';
 import type { ClaimedRevision, DeploymentState } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube';
-import { type AttemptOutcome, FailureCode, nothingToDo } from './outcome.ts';
+import { type AttemptOutcome, FailureCode, nothingToDo, toPermanent } from './outcome.ts';
 
 export type RecordChecks = {
   /** Finishes the claimed revision, and records the live spec instead. False without the claim. */
@@ -32,7 +33,7 @@ export async function checkRecords(
   const isRemoval = operation === 'DELETE' || operation === 'UNADOPT';
   const isGone = live === null || !isManaged(live.metadata);
   if (isGone && !isRemoval && applied !== null && (await checks.mayBeFromBackup())) {
-    return toFailure(
+    return toPermanent(
       FailureCode.ObjectMissing,
       'The Deployment was deleted or unadopted, and this change was accepted before PostgreSQL was restored or restarted. If you still need the change, send it again.',
     );
@@ -43,16 +44,15 @@ export async function checkRecords(
     const isReused = revision === claim.revision && isUnwritten && applied !== null;
     if (revision <= claim.revision && !isReused) return null;
     if (!(await checks.catchUp(live))) return nothingToDo;
-    return toFailure(FailureCode.RecordsOutdated, `The cluster already has revision ${revision}.`);
+    return toPermanent(
+      FailureCode.RecordsOutdated,
+      `The cluster already has revision ${revision}.`,
+    );
   }
   if (operation === 'ADOPT' || !(await checks.isUnknown(live))) return null;
   if (isRemoval) return nothingToDo;
-  return toFailure(
+  return toPermanent(
     FailureCode.ForeignObject,
     `The Deployment ${claim.namespace}/${live.metadata.name} is newer than the backup from which Windlass was restored. An admin can run \`windlass takeover ${installation}\`.`,
   );
-}
-
-function toFailure(code: string, message: string): AttemptOutcome {
-  return { kind: 'permanent', error: { code, message } };
 }

@@ -105,20 +105,14 @@ async function runAttempt(
   claim: ClaimedRevision,
   isLeased: () => boolean,
 ): Promise<Verdict | 'next'> {
+  const { identifier, revision, operation, attempt } = claim;
   const outcome = await runWithTraceparent(chooseTraceparent(claim), () =>
-    withSpan(
-      'revision.try',
-      { identifier: claim.identifier, revision: claim.revision, operation: claim.operation },
-      () => withClaimRenewal(deps, claim, () => deps.attemptRevision(claim, isLeased)),
+    withSpan('revision.try', { identifier, revision, operation }, () =>
+      withClaimRenewal(deps, claim, () => deps.attemptRevision(claim, isLeased)),
     ),
   );
-  deps.metrics.attempts.inc({ operation: claim.operation, outcome: outcomeLabels[outcome.kind] });
-  const fields = {
-    identifier: claim.identifier,
-    revision: claim.revision,
-    operation: claim.operation,
-    attempt: claim.attempt,
-  };
+  deps.metrics.attempts.inc({ operation, outcome: outcomeLabels[outcome.kind] });
+  const fields = { identifier, revision, operation, attempt };
   switch (outcome.kind) {
     case 'done': {
       deps.log.info('revision_done', fields);
@@ -129,26 +123,18 @@ async function runAttempt(
       return verdict;
     }
     case 'permanent': {
-      deps.log.warn('revision_failed', { ...fields, ...outcome.error });
-      return finishRevision(deps, claim, {
-        kind: 'failure',
-        error: outcome.error,
-        deadLetter: null,
-      });
+      const { error } = outcome;
+      deps.log.warn('revision_failed', { ...fields, ...error });
+      return finishRevision(deps, claim, { kind: 'failure', error, deadLetter: null });
     }
     case 'transient': {
+      const { error, counts } = outcome;
       const delayMs = computeRetryDelayMs(claim, outcome, deps.backoff);
-      deps.log.warn('revision_try_failed', { ...fields, ...outcome.error, delay_ms: delayMs });
-      const isOurs = await deps.revisions.releaseRevision(
-        claim,
-        outcome.error,
-        delayMs,
-        outcome.counts,
-      );
+      deps.log.warn('revision_try_failed', { ...fields, ...error, delay_ms: delayMs });
+      const isOurs = await deps.revisions.releaseRevision(claim, error, delayMs, counts);
       if (!isOurs) logLostClaim(deps, claim);
-      return claim.attempt > redeliveriesMax
-        ? { kind: 'ack' }
-        : { kind: 'retry', delayMs, reason: outcome.error.code };
+      if (attempt > redeliveriesMax) return { kind: 'ack' };
+      return { kind: 'retry', delayMs, reason: error.code };
     }
     default:
       return outcome satisfies never;
@@ -193,15 +179,11 @@ async function giveUp(
     message: `The change failed after ${formatCount(attempts, 'attempt')}. ${lastError?.message ?? 'The worker crashed each time.'}`,
   };
   await deps.publishDeadLetter(claim, error.message, attempts);
-  deps.log.error('revision_dead_lettered', {
-    identifier: claim.identifier,
-    revision: claim.revision,
-    attempts,
-    ...error,
-  });
+  const { identifier, revision } = claim;
+  deps.log.error('revision_dead_lettered', { identifier, revision, attempts, ...error });
   const deadLetter = {
     // Stable across retries, so that the table stores the dead letter only once.
-    deduplicationId: `revision:${claim.identifier}:${claim.revision}`,
+    deduplicationId: `revision:${identifier}:${revision}`,
     stream: '',
     subject: '',
     payload: new Uint8Array(0),

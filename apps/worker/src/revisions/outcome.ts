@@ -1,5 +1,5 @@
 /** The result of one attempt to apply a revision, always decided in `attemptRevision`. */
-import { Obstacle, type Plan } from '@windlass/deployment-model';
+import { Obstacle, obstacleCodes, type Plan } from '@windlass/deployment-model';
 import { classifyKubeError, type Deployment, type KubeError } from '@windlass/kube';
 import type { Failure } from '@windlass/postgres';
 
@@ -19,18 +19,14 @@ export type AttemptOutcome =
 
 export const nothingToDo: AttemptOutcome = { kind: 'done', written: null };
 
-/** The values are public, as `error.code` of a request. */
+/** The values are public, as `error.code` of a request. `obstacleCodes` has further ones. */
 export const FailureCode = {
   /** An object with this name exists, but wasn't created by Windlass. */
   ForeignObject: 'foreign-object',
   /** An adopted Deployment was deleted with another tool. */
   ObjectMissing: 'object-missing',
-  /** A Deployment was changed between the checks for its adoption and the adoption. */
-  ObjectChanged: 'object-changed',
   /** PostgreSQL has lost later revisions, which the cluster has. */
   RecordsOutdated: 'records-outdated',
-  /** An autoscaler sets the number of replicas. */
-  Autoscaled: 'autoscaled',
   /** The spec uses something that is forbidden, even though the API accepted it. */
   PolicyViolation: 'policy-violation',
   /** It was accepted on top of a change that has failed since, and is incomplete without it. */
@@ -41,8 +37,6 @@ export const FailureCode = {
   Unavailable: 'kubernetes-unavailable',
   /** The object changes too often to be updated. */
   Contended: 'object-contended',
-  /** The object is being deleted, and something blocks the deletion. */
-  Terminating: 'object-terminating',
   /** All attempts failed with transient errors. */
   AttemptsExhausted: 'attempts-used-up',
 } as const;
@@ -53,50 +47,21 @@ const terminatingRetryMs = 1_000;
 /** No response, or a failure that the request didn't cause, such as expired credentials. */
 const outageStatuses: ReadonlySet<number> = new Set([0, 401, 429, 502, 503, 504]);
 
-export function toObstacleOutcome({
-  obstacle,
-  message,
-}: Extract<Plan, { readonly kind: 'obstacle' }>): AttemptOutcome {
-  switch (obstacle) {
-    case Obstacle.Foreign:
-      return { kind: 'permanent', error: { code: FailureCode.ForeignObject, message } };
-    case Obstacle.Missing:
-      return { kind: 'permanent', error: { code: FailureCode.ObjectMissing, message } };
-    case Obstacle.Unchecked:
-      return { kind: 'permanent', error: { code: FailureCode.ObjectChanged, message } };
-    case Obstacle.Autoscaled:
-      return { kind: 'permanent', error: { code: FailureCode.Autoscaled, message } };
-    case Obstacle.NodeAccess:
-      return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
-    case Obstacle.Terminating:
-      return {
-        kind: 'transient',
-        error: { code: FailureCode.Terminating, message },
-        retryAfterMs: terminatingRetryMs,
-        counts: false,
-      };
-    default:
-      return obstacle satisfies never;
-  }
+export function toPermanent(code: string, message: string): AttemptOutcome {
+  return { kind: 'permanent', error: { code, message } };
+}
+
+export function toObstacleOutcome(plan: Extract<Plan, { kind: 'obstacle' }>): AttemptOutcome {
+  const error = { code: obstacleCodes[plan.obstacle], message: plan.message };
+  if (plan.obstacle !== Obstacle.Terminating) return { kind: 'permanent', error };
+  return { kind: 'transient', error, retryAfterMs: terminatingRetryMs, counts: false };
 }
 
 export function toErrorOutcome(error: KubeError): AttemptOutcome {
   const kind = classifyKubeError(error);
-  switch (kind) {
-    case 'permanent':
-    case 'not-found':
-      return { kind: 'permanent', error: { code: FailureCode.Rejected, message: error.message } };
-    case 'already-exists':
-    case 'conflict':
-    case 'gone':
-    case 'transient':
-      return {
-        kind: 'transient',
-        error: { code: FailureCode.Unavailable, message: error.message },
-        retryAfterMs: error.retryAfterMs,
-        counts: !outageStatuses.has(error.status),
-      };
-    default:
-      return kind satisfies never;
-  }
+  const { message, retryAfterMs, status } = error;
+  if (kind === 'permanent' || kind === 'not-found')
+    return toPermanent(FailureCode.Rejected, message);
+  const failure = { code: FailureCode.Unavailable, message };
+  return { kind: 'transient', error: failure, retryAfterMs, counts: !outageStatuses.has(status) };
 }

@@ -16,9 +16,8 @@ import {
 } from './dead-letters/read-dead-letters.ts';
 import { dropDeadLetter, recordDeadLetter } from './dead-letters/write-dead-letters.ts';
 import { catchUp } from './observed/catch-up.ts';
-import { compareRevision } from './observed/compare-revision.ts';
 import { takeDueRechecks } from './observed/due-rechecks.ts';
-import { findHolder } from './observed/installation.ts';
+import { compareRevision, findHolder } from './observed/installation.ts';
 import type { ObservedStore } from './observed/observed.ts';
 import {
   forgetObservedVersions,

@@ -38,6 +38,16 @@ export const Obstacle = {
 } as const;
 export type Obstacle = (typeof Obstacle)[keyof typeof Obstacle];
 
+/** The values are public: as `error.code` of a request, and in the problems of a dry run. */
+export const obstacleCodes: Readonly<Record<Obstacle, string>> = {
+  [Obstacle.Foreign]: 'foreign-object',
+  [Obstacle.Autoscaled]: 'autoscaled',
+  [Obstacle.NodeAccess]: 'policy-violation',
+  [Obstacle.Missing]: 'object-missing',
+  [Obstacle.Unchecked]: 'object-changed',
+  [Obstacle.Terminating]: 'object-terminating',
+};
+
 export type Plan =
   | { readonly kind: 'calls'; readonly calls: readonly PlannedCall[] }
   | { readonly kind: 'obstacle'; readonly obstacle: Obstacle; readonly message: string };

@@ -1,8 +1,8 @@
 /** Which deployments are ours. Several installations of Windlass can use the same cluster. */
 import type { Postgres } from '@windlass/postgres';
-import { queryOne } from '@windlass/postgres/sql';
+import { isKnownRequest, queryOne } from '@windlass/postgres/sql';
 import { selectAdopter } from '../requests/adopted.ts';
-import type { Holder } from './observed.ts';
+import type { Holder, ObservedRevision, RevisionComparison } from './observed.ts';
 
 export function findHolder(
   { prisma }: Postgres,
@@ -24,3 +24,28 @@ SELECT namespace, identifier, adopted,
   FROM identifiers x
  WHERE identifier = coalesce(${selectAdopter('$1', '$2')}, $2)
    AND namespace = $1 AND coalesce(adopted ->> 'name', identifier) = $2`;
+
+/** Compares an object's annotations with the records. Called for each reading, so it takes no lock. */
+export async function compareRevision(
+  { prisma }: Postgres,
+  { identifier, namespace, revision, installation, requestId }: ObservedRevision,
+): Promise<RevisionComparison> {
+  const values = [identifier, namespace, revision, installation, requestId];
+  type Row = { readonly kind: RevisionComparison['kind']; readonly newest: bigint };
+  const row = await queryOne<Row>(prisma, compareStatement, ...values);
+  if (row?.kind === 'older') return { kind: row.kind, finishedRevision: Number(row.newest) };
+  return { kind: row?.kind ?? 'expected' };
+}
+
+/** After an unadoption, the object is no longer ours to correct. */
+const compareStatement = `
+SELECT x.last_revision AS newest,
+       CASE WHEN $5::text NOT IN ('', x.request_id::text) AND NOT ${isKnownRequest('$5::text')}
+            THEN 'unknown'
+            WHEN x.last_revision < $3::bigint THEN 'newer'
+            WHEN x.last_revision > $3::bigint AND r.status = 'SUCCESS' AND r.operation <> 'UNADOPT'
+            THEN 'older'
+            ELSE 'expected' END AS kind
+  FROM identifiers x
+  JOIN revisions r ON r.identifier = x.identifier AND r.revision = x.last_revision
+ WHERE x.identifier = $1 AND x.namespace = $2 AND ${isOurs('$4')}`;

@@ -103,13 +103,8 @@ function isDomain(prefix: string): boolean {
 
 export function labelValueProblems(value: string, field: string): readonly SpecProblem[] {
   if (value === '' || (value.length <= labelValueLengthMax && isName(value))) return [];
-  return [
-    {
-      field,
-      message: `must have a value of at most ${labelValueLengthMax} letters, digits, -, _ and ., which starts and ends with a letter or digit`,
-      limit: labelValueLengthMax,
-    },
-  ];
+  const message = `must have a value of at most ${labelValueLengthMax} letters, digits, -, _ and ., which starts and ends with a letter or digit`;
+  return [{ field, message, limit: labelValueLengthMax }];
 }
 
 function annotationSizeProblems(

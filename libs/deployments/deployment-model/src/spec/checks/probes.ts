@@ -34,10 +34,7 @@ function portProblems(
 }
 
 /** For liveness and startup probes, Kubernetes only accepts a success threshold of 1. */
-function thresholdProblems(
-  probe: Probe,
-  field: (typeof probeFields)[number],
-): readonly SpecProblem[] {
+function thresholdProblems(probe: Probe, field: string): readonly SpecProblem[] {
   if (field === 'readinessProbe' || (probe.successThreshold ?? 1) === 1) return [];
   return [{ field: `${field}.successThreshold`, message: 'must be 1', limit: 1 }];
 }

@@ -1,19 +1,16 @@
 /** How a new revision replaces the old one. */
 import type { SpecProblem } from '@windlass/base';
-import type { DeploymentSpec, Strategy } from '../types.ts';
+import type { DeploymentSpec } from '../types.ts';
 
 /** The default of Kubernetes. */
 const progressDeadlineSecondsDefault = 600;
 
 export function rolloutProblems(spec: DeploymentSpec): readonly SpecProblem[] {
-  return [
-    ...(spec.strategy === undefined ? [] : strategyProblems(spec.strategy)),
-    ...deadlineProblems(spec),
-  ];
+  return [...strategyProblems(spec), ...deadlineProblems(spec)];
 }
 
-function strategyProblems(strategy: Strategy): readonly SpecProblem[] {
-  if (strategy.type === 'Recreate') return [];
+function strategyProblems({ strategy }: DeploymentSpec): readonly SpecProblem[] {
+  if (strategy === undefined || strategy.type === 'Recreate') return [];
   const bounds = ['maxSurge', 'maxUnavailable'] as const;
   const malformed = bounds.flatMap((name) => {
     const bound = strategy[name];

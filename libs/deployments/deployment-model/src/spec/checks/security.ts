@@ -6,8 +6,7 @@ import type { DeploymentSpec } from '../types.ts';
 export function securityProblems(
   spec: Pick<DeploymentSpec, 'securityContext'>,
 ): readonly SpecProblem[] {
-  const context = spec.securityContext;
-  if (context === undefined) return [];
+  const context = spec.securityContext ?? {};
   return [...escalationProblems(context), ...seccompProblems(context)];
 }
 
