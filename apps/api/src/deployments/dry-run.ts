@@ -131,13 +131,11 @@ const noChange: DryRun = {
   diff: [],
 };
 
-/** A limit of 0 means none. */
 function listQuotaProblems(
   { deploymentsMax, replicasMax }: Quota,
   used: { readonly deployments: number; readonly replicas: number },
   { replicas }: DeploymentSpec,
 ): readonly DryRunProblem[] {
-  const isOver = (max: number, requested: number) => max > 0 && requested > max;
   const errors = [
     isOver(deploymentsMax, used.deployments + 1) && quotaExceeded('deploymentsMax', deploymentsMax),
     replicas > 0 &&
@@ -145,4 +143,9 @@ function listQuotaProblems(
       quotaExceeded('replicasMax', replicasMax),
   ];
   return errors.filter((error) => error !== false).flatMap(toDryRunProblems);
+}
+
+/** 0 means no limit. */
+function isOver(max: number, requested: number): boolean {
+  return max > 0 && requested > max;
 }

@@ -12,7 +12,7 @@ import {
   Operation,
   RequestStatus,
   RequestType,
-  ShownHealth,
+  type ShownHealth,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, RequestRecord, RequestStore } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';

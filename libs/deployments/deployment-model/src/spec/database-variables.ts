@@ -145,14 +145,16 @@ function toKey(
 
 /** `container` is empty for the main container. */
 function listVariables(spec: VariableUser) {
-  const list = (container: string, prefix: string, env: readonly EnvironmentVariable[] = []) =>
-    env.map((variable, index) => ({ variable, container, field: `${prefix}env[${index}]` }));
   return [
-    ...list('', '', spec.env ?? []),
+    ...listEnv('', '', spec.env ?? []),
     ...listOtherContainers(spec).flatMap(({ container, field }) =>
-      list(container.name, `${field}.`, container.env),
+      listEnv(container.name, `${field}.`, container.env),
     ),
   ];
+}
+
+function listEnv(container: string, prefix: string, env: readonly EnvironmentVariable[] = []) {
+  return env.map((variable, index) => ({ variable, container, field: `${prefix}env[${index}]` }));
 }
 
 function mapVariables<Spec extends VariableUser>(
