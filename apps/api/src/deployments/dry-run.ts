@@ -136,14 +136,13 @@ function listQuotaProblems(
   used: { readonly deployments: number; readonly replicas: number },
   { replicas }: DeploymentSpec,
 ): readonly DryRunProblem[] {
-  return [
-    ...(isOver(deploymentsMax, used.deployments + 1)
-      ? [quotaExceeded('deploymentsMax', deploymentsMax)]
-      : []),
-    ...(replicas > 0 && isOver(replicasMax, used.replicas + replicas)
-      ? [quotaExceeded('replicasMax', replicasMax)]
-      : []),
-  ].flatMap(toDryRunProblems);
+  const errors = [
+    isOver(deploymentsMax, used.deployments + 1) && quotaExceeded('deploymentsMax', deploymentsMax),
+    replicas > 0 &&
+      isOver(replicasMax, used.replicas + replicas) &&
+      quotaExceeded('replicasMax', replicasMax),
+  ];
+  return errors.filter((error) => error !== false).flatMap(toDryRunProblems);
 }
 
 /** 0 means no limit. */

@@ -17,11 +17,10 @@ import {
 } from '../spec/index.ts';
 import { deletion } from './calls.ts';
 import { findRestoredAccess } from './node-access.ts';
-import type { ClusterState, PlannedCall, PlannedKind, WantedChange } from './objects.ts';
+import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
 import { isOursHere } from './ownership.ts';
 import { findBaseline, planDeployment } from './plan-deployment.ts';
-import { planIngress } from './plan-ingress.ts';
-import { planService } from './plan-service.ts';
+import { planIngress, planService } from './plan-service.ts';
 
 export const Obstacle = {
   /** An object with this name exists, and this installation didn't create it. */
@@ -39,11 +38,21 @@ export const Obstacle = {
 } as const;
 export type Obstacle = (typeof Obstacle)[keyof typeof Obstacle];
 
+/** The values are public: as `error.code` of a request, and in the problems of a dry run. */
+export const obstacleCodes: Readonly<Record<Obstacle, string>> = {
+  [Obstacle.Foreign]: 'foreign-object',
+  [Obstacle.Autoscaled]: 'autoscaled',
+  [Obstacle.NodeAccess]: 'policy-violation',
+  [Obstacle.Missing]: 'object-missing',
+  [Obstacle.Unchecked]: 'object-changed',
+  [Obstacle.Terminating]: 'object-terminating',
+};
+
 export type Plan =
   | { readonly kind: 'calls'; readonly calls: readonly PlannedCall[] }
   | { readonly kind: 'obstacle'; readonly obstacle: Obstacle; readonly message: string };
 
-export function planChange(change: WantedChange, state: ClusterState): Plan {
+export function planChange(change: DesiredChange, state: ClusterState): Plan {
   const { deployment, service, ingress } = state;
   const { spec } = change;
   const foreign =
@@ -63,16 +72,15 @@ export function planChange(change: WantedChange, state: ClusterState): Plan {
     planService(change, state, baseline),
     planIngress(change, state, baseline),
   ];
-  return (
-    autoscaled(change, state, calls[0] ?? null) ?? {
-      kind: 'calls',
-      calls: calls.filter((call) => call !== null),
-    }
-  );
+  return autoscaled(change, state, calls[0] ?? null) ?? toPlan(calls);
+}
+
+export function toPlan(calls: readonly (PlannedCall | null)[]): Plan {
+  return { kind: 'calls', calls: calls.filter((call) => call !== null) };
 }
 
 /** Otherwise, the deployment's owner could get it back, and then run another image with it. */
-function removedAccess(change: WantedChange, state: ClusterState): Plan | null {
+function removedAccess(change: DesiredChange, state: ClusterState): Plan | null {
   const { deployment, formerTemplate } = state;
   if (formerTemplate === null) return null;
   const removed = findRestoredAccess(change, formerTemplate, deployment?.spec?.template ?? {});
@@ -86,17 +94,16 @@ function removedAccess(change: WantedChange, state: ClusterState): Plan | null {
 
 /** The plan has no calls if the Deployment is gone, or isn't ours. */
 export function planDeletion(
-  change: Pick<WantedChange, 'identity' | 'uid' | 'applied'>,
+  change: Pick<DesiredChange, 'identity' | 'uid' | 'applied'>,
   live: Deployment | null,
 ): Plan {
   const { identity, applied } = change;
-  if (live === null) return { kind: 'calls', calls: [] };
+  if (live === null) return toPlan([]);
   if (!isOursHere('Deployment', live, change)) {
-    if (identity.adopted || !belongsTo(live.metadata, identity))
-      return { kind: 'calls', calls: [] };
+    if (identity.adopted || !belongsTo(live.metadata, identity)) return toPlan([]);
     // Nobody can change the selector, so it still shows who created the Deployment.
     const wasOurs = applied !== null && isManaged({ labels: live.spec?.selector?.matchLabels });
-    if (!wasOurs || isMadeElsewhere(live.metadata, identity)) return { kind: 'calls', calls: [] };
+    if (!wasOurs || isMadeElsewhere(live.metadata, identity)) return toPlan([]);
     const message =
       `The Deployment ${identity.namespace}/${identity.identifier} has lost the labels and annotations of Windlass. ` +
       'Delete it with kubectl, then delete it here again.';
@@ -104,17 +111,21 @@ export function planDeletion(
   }
   if (live.metadata.deletionTimestamp !== undefined)
     return terminating('Deployment', live, identity);
-  return { kind: 'calls', calls: [deletion('Deployment', live)] };
+  return toPlan([deletion('Deployment', live)]);
 }
 
 /** If somebody has deleted the Deployment, it only starts paused if this change pauses it, because it would get no pods. */
-function planCreation({ identity, applied, patch, spec }: WantedChange): PlannedCall {
+function planCreation({ identity, applied, patch, spec }: DesiredChange): PlannedCall {
   const keepsPause = applied === null || patch === null || 'paused' in patch;
   const object = toDeployment(keepsPause ? spec : { ...spec, paused: false }, identity);
   return { kind: 'Deployment', verb: 'create', object };
 }
 
-function obstacleIn(kind: PlannedKind, live: KubeObject | null, change: WantedChange): Plan | null {
+function obstacleIn(
+  kind: PlannedKind,
+  live: KubeObject | null,
+  change: DesiredChange,
+): Plan | null {
   if (live === null) return null;
   const { identity } = change;
   if (isOursHere(kind, live, change)) {
@@ -148,14 +159,14 @@ function terminating(
 
 /** Scaling to 0 turns an autoscaler off, and scaling from 0 turns it on again. Both are allowed. */
 function activeAutoscaler(
-  { spec }: WantedChange,
+  { spec }: DesiredChange,
   { autoscaler, deployment }: ClusterState,
 ): string | null {
   return deployment?.spec?.replicas === 0 || spec.replicas === 0 ? null : autoscaler;
 }
 
 function autoscaled(
-  change: WantedChange,
+  change: DesiredChange,
   state: ClusterState,
   call: PlannedCall | null,
 ): Plan | null {

@@ -146,19 +146,15 @@ function toKey(
 /** `container` is empty for the main container. */
 function listVariables(spec: VariableUser) {
   return [
-    ...(spec.env ?? []).map((variable, index) => ({
-      variable,
-      container: '',
-      field: `env[${index}]`,
-    })),
-    ...listOtherContainers(spec).flatMap(({ container: { name, env = [] }, field }) =>
-      env.map((variable, index) => ({
-        variable,
-        container: name,
-        field: `${field}.env[${index}]`,
-      })),
+    ...listEnv('', '', spec.env ?? []),
+    ...listOtherContainers(spec).flatMap(({ container, field }) =>
+      listEnv(container.name, `${field}.`, container.env),
     ),
   ];
+}
+
+function listEnv(container: string, prefix: string, env: readonly EnvironmentVariable[] = []) {
+  return env.map((variable, index) => ({ variable, container, field: `${prefix}env[${index}]` }));
 }
 
 function mapVariables<Spec extends VariableUser>(
