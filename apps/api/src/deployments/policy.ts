@@ -12,7 +12,7 @@ import {
   type DeploymentSpec,
   listObjectNames,
   type PolicyContext,
-  predictPod,
+  predictPods,
   type SafetyPolicy,
   type SpecChange,
 } from '@windlass/deployment-model';
@@ -72,13 +72,16 @@ export async function admitChange(
  * may never have been applied, or a field may have been removed with kubectl.
  */
 function findPresent(
-  { spec, running, isDeployed, adopted }: CurrentRequest,
+  { spec, fallbackSpec, running, isDeployed, adopted }: CurrentRequest,
   change: SpecChange,
 ): Pick<PolicyContext, 'present' | 'pods'> {
   if (!isDeployed) return { present: [] };
   // The pods haven't been read yet.
   if (running.image === undefined) return { present: [spec] };
-  const predicted = predictPod({ spec, running, isAdopted: adopted !== null }, change);
+  const predicted = predictPods(
+    { spec, fallbackSpec, running, isAdopted: adopted !== null },
+    change,
+  );
   // The predicted pod has no metadata. So if the change sets it, only that of the pods counts.
   const isSet = (field: string) => change.patch === null || field in change.patch;
   const kept = {

@@ -12,7 +12,7 @@ export { type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';
 export { podRevision } from './pod-revision.ts';
 export { podSelector } from './pod-selector.ts';
-export { predictPod } from './predict-pod.ts';
+export { predictPods } from './predict-pod.ts';
 export {
   type AwaitedRevision,
   findReplacedFields,

@@ -37,12 +37,20 @@ it.each([
   expect(rollBack(former, former).kind).toBe('calls');
 });
 
-it.each([
-  { containers: [{ name: 'agent', envFrom: [{ secretRef: { name: 'vault' } }] }] },
-  { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'theirs' } }] },
-])('only a team gets a removed Secret or claim back: %j', (former) => {
+it('only a team gets a removed Secret back', () => {
+  const former = { containers: [{ name: 'agent', envFrom: [{ secretRef: { name: 'vault' } }] }] };
   expect(rollBack(former, {}).kind).toBe('obstacle');
   expect(rollBack(former, {}, spec, true).kind).toBe('calls');
+  // The spec may only have kept it.
+  expect(rollBack(former, {}, { ...spec, imagePullSecrets: ['vault'] }).kind).toBe('obstacle');
+});
+
+it("nobody gets a removed claim back, because it may be a database's", () => {
+  const former = {
+    volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'db-x7k2p-1' } }],
+  };
+  expect(rollBack(former, {}, spec, true).kind).toBe('obstacle');
+  expect(rollBack(former, former, spec, true).kind).toBe('calls');
 });
 
 it('a rollback keeps a Secret that an operator has given to the main container, but not after its removal', () => {

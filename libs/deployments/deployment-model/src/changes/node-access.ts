@@ -6,8 +6,8 @@ import type { PodTemplate } from '@windlass/kube-types';
 import {
   checkPod,
   formatPath,
+  listClaimNames,
   PodSecurityLevel,
-  secretNames,
   type Violation,
 } from '../policy/index.ts';
 import { containerName, toDeployment } from '../spec/index.ts';
@@ -20,17 +20,23 @@ export function findRestoredAccess(
   live: PodTemplate,
 ): readonly Violation[] {
   const { namespace } = identity;
+  const wanted = toDeployment(spec, identity).spec.template;
+  const allowed = [live, wanted];
+  const knownClaims = new Set(listClaimNames(wanted));
+  const unknownClaims = listClaimNames(restored).filter((name) => !knownClaims.has(name));
   const context = {
     namespace,
     isTeam,
-    databaseOwners: new Map(),
+    // A claim that the API has not seen may be that of a database.
+    databaseOwners: new Map(unknownClaims.map((name) => [name, 'other'] as const)),
     main: containerName(identity),
     isSpec: false,
   };
   const policy = {
     imagesAllowed: [],
     imageVersionRequired: false,
-    secretsShared: secretNames(spec),
+    // The spec may only have kept a Secret, for one container or one key.
+    secretsShared: [],
     podFieldsAllowed: [],
   };
   const check = (
@@ -38,7 +44,6 @@ export function findRestoredAccess(
     podSecurity: PodSecurityLevel,
     present: readonly PodTemplate[],
   ) => checkPod(pod, { ...context, present }, { ...policy, podSecurity });
-  const allowed = [live, toDeployment(spec, identity).spec.template];
   const isRestricted = allowed
     .flatMap((pod) => check(pod, PodSecurityLevel.Restricted, []))
     .every(({ kind }) => kind !== 'pod-security');

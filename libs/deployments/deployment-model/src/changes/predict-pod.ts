@@ -5,14 +5,28 @@
 import type { PodTemplate } from '@windlass/kube-types';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
-import type { SpecChange } from '../spec/index.ts';
+import { type DeploymentSpec, rebasedSpec, type SpecChange } from '../spec/index.ts';
 import { inLiveOrder, merge } from './merge.ts';
 
 type Current = { readonly spec: Fields; readonly running: Fields; readonly isAdopted: boolean };
 
+/**
+ * One pod if the open changes succeed, and one if they fail. Otherwise, a change that is bound to fail could claim the
+ * sidecar of others, so that the next one only seems to remove it.
+ */
+export function predictPods(
+  { fallbackSpec, ...current }: Current & { readonly fallbackSpec: DeploymentSpec | null },
+  change: SpecChange,
+): readonly PodTemplate[] {
+  const pod = predictPod(current, change);
+  if (fallbackSpec === null) return [pod];
+  const rebased = { ...change, spec: rebasedSpec(fallbackSpec, 'UPDATE', change) };
+  return [pod, predictPod({ ...current, spec: fallbackSpec }, rebased)];
+}
+
 /** The pod after a change, with `''` as the main container's name. The spec's items come first, so errors have their indexes. */
-export function predictPod(current: Current, change: SpecChange): PodTemplate;
-export function predictPod({ spec, running, isAdopted }: Current, change: SpecChange): object {
+function predictPod(current: Current, change: SpecChange): PodTemplate;
+function predictPod({ spec, running, isAdopted }: Current, change: SpecChange): object {
   const [live, after] = [render(running), render(change.spec)];
   const isMerged = (list: string, { name }: Fields) =>
     /containers$/i.test(list) && (isAdopted || name === '');

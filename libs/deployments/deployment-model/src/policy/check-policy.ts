@@ -17,8 +17,8 @@ export type PolicyContext = NamespaceContext &
      * has set it with kubectl. Empty: a new deployment.
      */
     readonly present: readonly Partial<DeploymentSpec>[];
-    /** Its pods now, and after the change, with what others have added. See `predictPod`. */
-    readonly pods?: { readonly running: Fields; readonly predicted: PodTemplate };
+    /** Its pods now, and after the change, with what others have added. See `predictPods`. */
+    readonly pods?: { readonly running: Fields; readonly predicted: readonly PodTemplate[] };
   };
 
 /**
@@ -46,10 +46,12 @@ export function checkPolicy(
     }));
   };
   const ofSpec = check(toPod(spec, ''), present, true);
+  const ofPods = () =>
+    pods?.predicted.map((pod) => check(pod, [pods.running], false)).find((all) => all.length > 0);
   const canStay = present.length > 0 && team?.isOpen !== false;
   return [
     ...(canStay ? [] : checkNamespace(context, policy)),
-    ...(ofSpec.length === 0 && pods ? check(pods.predicted, [pods.running], false) : ofSpec),
+    ...(ofSpec.length === 0 ? (ofPods() ?? []) : ofSpec),
     ...checkMetadata(spec, present, policy),
     ...checkServiceType(spec, present, policy),
     ...checkHost(spec, context),

@@ -1,4 +1,5 @@
 /** The objects of its namespace that a pod uses: Secrets, the service account, and claims. */
+import type { PodTemplate } from '@windlass/kube-types';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import { type Found, find, getName, listChildren } from './paths.ts';
@@ -30,6 +31,10 @@ export function listObjectNames(fields: Fields): readonly string[] {
     ...find(pod.spec, 'serviceAccountName').map(({ value }) => String(value)),
     ...listClaims(pod).flatMap(toOwnerNames),
   ];
+}
+
+export function listClaimNames(template: PodTemplate): readonly string[] {
+  return listClaims(parsePod(template, '')).map(({ value }) => String(value));
 }
 
 function render(fields: Fields): Pod {

@@ -22,6 +22,10 @@ const nodeTerms = [
   'requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms.*',
   'preferredDuringSchedulingIgnoredDuringExecution.*.preference',
 ];
+const topologies = [
+  'topologySpreadConstraints.*',
+  'affinity.podAffinity.requiredDuringSchedulingIgnoredDuringExecution.*',
+];
 
 export function checkReservedNodes({ spec }: Pod): readonly Finding[] {
   return [
@@ -38,6 +42,11 @@ export function checkReservedNodes({ spec }: Pod): readonly Finding[] {
       .filter(({ value }) => toFields(value)['operator'] !== 'DoesNotExist')
       .filter(({ value }) => toFields(value)['operator'] !== 'NotIn')
       .flatMap(checkKey),
+    // The scheduler skips nodes that lack this label.
+    ...topologies
+      .flatMap((topology) => find(spec, `${topology}.topologyKey`))
+      .filter(({ value }) => reservedKeys.has(value))
+      .map((found) => reject(found, `must not be ${String(found.value)}, which ${reason}`)),
     ...find(spec, 'nodeName').map((found) =>
       reject(found, 'must not be set, because it bypasses the scheduler'),
     ),

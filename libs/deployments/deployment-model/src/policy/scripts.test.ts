@@ -1,5 +1,5 @@
 import { type Directive, runScripts } from '@windlass/testkit';
-import { predictPod } from '../changes/index.ts';
+import { predictPods } from '../changes/index.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
 import { checkPolicy } from './check-policy.ts';
 import { PodSecurityLevel, type SafetyPolicy } from './policy.ts';
@@ -9,17 +9,18 @@ await runScripts(new URL('./testdata/', import.meta.url), () => createRun());
 /**
  * - `had` remembers a spec that the deployment of the next check already has.
  * - `live` remembers its pods, with what others have added. Both last until the next `check`, or with `again`, the one after.
- *   `patch` limits the fields that the change names.
+ *   `patch` limits the fields that the change names. With `queued`, the last `had` may still fail, so the one before counts too.
  * - `check` takes the policy as arguments, and a spec's fields as JSON. Only the allow-lists have defaults
  *   that reject something.
  */
 function createRun(): (directive: Directive) => string {
   let present: readonly DeploymentSpec[] = [];
+  let earlier: DeploymentSpec | null = null;
   let live: DeploymentSpec | null = null;
   return (directive) => {
     const spec = { image: 'nginx:1.27', replicas: 1, ...JSON.parse(directive.input || '{}') };
     if (directive.name === 'had') {
-      present = [spec];
+      [earlier, present] = [present[0] ?? null, [spec]];
       return '';
     }
     if (directive.name === 'live') {
@@ -32,8 +33,13 @@ function createRun(): (directive: Directive) => string {
       (named.get(name) ?? []).map((secret) => [secret, owner] as const);
     const isAdopted = directive.positional.includes('adopted');
     const predict = (running: DeploymentSpec) =>
-      predictPod(
-        { spec: present[0] ?? {}, running, isAdopted },
+      predictPods(
+        {
+          spec: present[0] ?? {},
+          fallbackSpec: directive.positional.includes('queued') ? earlier : null,
+          running,
+          isAdopted,
+        },
         {
           spec,
           patch: named.has('patch')

@@ -62,6 +62,12 @@ export function checkIdentifier(
   if (reservedIdentifiers.includes(identifier)) {
     return [{ field, message: `must not be ${identifier}, because the API uses this name` }];
   }
+  // An adopted gateway can have such a container.
+  if (main === identifier && /^istio-(?:init|proxy)$/.test(main)) {
+    return [
+      { field, message: `must not be ${main}, because Istio gives rights to this container` },
+    ];
+  }
   const namesake = listOtherContainers(spec).find(({ container }) => container.name === main);
   if (namesake !== undefined) {
     const message = `must not be ${main}, because the main container has this name`;

@@ -50,6 +50,7 @@ export async function lockRequest(
       ...record,
       spec: held.base ?? record.spec,
       running: held.running ?? {},
+      fallbackSpec: held.open > 0 ? held.fallbackSpec : null,
       adopted,
       isDeployed: adopted !== null || (held.base !== null && !held.isMissing),
       isCounted,
@@ -60,7 +61,7 @@ export async function lockRequest(
 
 type HeldRow = { readonly open: number; readonly isMissing: boolean } & OuterJoined<
   Pick<Model.Identifier, 'replicas' | 'counted'> &
-    Pick<CurrentRequest, 'adopted' | 'running'> & { readonly base: DeploymentSpec }
+    Pick<CurrentRequest, 'adopted' | 'running' | 'fallbackSpec'> & { readonly base: DeploymentSpec }
 >;
 
 async function lockTarget(
@@ -109,6 +110,11 @@ SELECT (SELECT count(*)::int FROM revisions r
            AND r.operation <> 'DELETE'
          ORDER BY r.revision DESC
          LIMIT 1) AS base,
+       (SELECT r.spec FROM revisions r
+         WHERE r.identifier = $1 AND r.request_id = $2 AND r.status = 'SUCCESS'
+           AND r.operation <> 'DELETE'
+         ORDER BY r.revision DESC
+         LIMIT 1) AS "fallbackSpec",
        jsonb_strip_nulls(d.running) AS running, (d.health = 'Missing') IS TRUE AS "isMissing",
        x.replicas, x.counted, x.adopted
   FROM (VALUES (true)) AS one(present)

@@ -251,6 +251,8 @@ export type AddressTaken = {
 export type CurrentRequest = RequestRecord & {
   /** What the pods run with, including changes with kubectl. Empty without a Deployment. */
   readonly running: Partial<DeploymentSpec>;
+  /** The spec if all open revisions fail. Null if none is open, or none was applied. */
+  readonly fallbackSpec: DeploymentSpec | null;
   readonly adopted: Adopted | null;
   /** False if the next change creates the Deployment: all revisions failed, or it was deleted. */
   readonly isDeployed: boolean;
