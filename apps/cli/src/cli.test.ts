@@ -131,7 +131,7 @@ describe('the target', () => {
 
   it('names the wrong field of the config file', () => {
     expect(() => parseContexts('f', () => 'contexts: [{name: a, token: b}]')).toThrow(
-      'f: contexts[0].token is not one of name, url, user, tokenCommand',
+      'f: contexts[0].token is not one of name, url, user, tokenCommand, namespace',
     );
   });
 });

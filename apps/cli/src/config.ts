@@ -5,13 +5,22 @@ import { join } from 'node:path';
 import { decodeText, isObject } from '@windlass/base';
 import { parse } from 'yaml';
 import { type Advice, Failure, getRootMessage } from './failure.ts';
-import type { Io } from './io.ts';
+import type { CommonOptions, Io } from './io.ts';
 import { readLocalStack } from './local-stack.ts';
 import { findProxy } from './proxy.ts';
 
 type Login = { readonly user?: string; readonly token?: string; readonly tokenCommand?: string };
-export type Context = Omit<Login, 'token'> & { readonly name: string; readonly url: string };
-export type Target = Advice & { readonly as: Login; readonly proxy?: URL };
+export type Context = Omit<Login, 'token'> & {
+  readonly name: string;
+  readonly url: string;
+  readonly namespace?: string;
+};
+export type Target = Advice & {
+  readonly as: Login;
+  readonly proxy?: URL;
+  /** The default namespace of the context. */
+  readonly namespace?: string | undefined;
+};
 
 export type Sources = {
   readonly env: Io['env'];
@@ -21,7 +30,7 @@ export type Sources = {
   readonly localUrl: (() => string) | null;
 };
 
-const contextFields = ['name', 'url', 'user', 'tokenCommand'];
+const contextFields = ['name', 'url', 'user', 'tokenCommand', 'namespace'];
 const LOCAL = 'local';
 
 export function readTarget(env: Io['env'], contextName: string | undefined): Target {
@@ -34,6 +43,13 @@ export function readTarget(env: Io['env'], contextName: string | undefined): Tar
   const checkout = env['WINDLASS_CHECKOUT'];
   const localUrl = checkout ? () => findLocalUrl(checkout, env) : null;
   return chooseTarget({ env, file, contexts, localUrl }, contextName);
+}
+
+export function chooseNamespace(options: CommonOptions, env: Io['env'], target: Target) {
+  const namespace = options.namespace ?? (env['WINDLASS_NAMESPACE'] || target.namespace) ?? null;
+  if (namespace === null || /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(namespace)) return namespace;
+  const rule = 'Use at most 63 lowercase letters, digits and hyphens.';
+  throw new Failure('usage', `"${namespace}" is not a valid namespace. ${rule}`);
 }
 
 /** A user ID that isn't in /etc/passwd, as in many containers, has no home folder. */
@@ -71,6 +87,7 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
     const as = ownFor(context.url) ?? context;
     const target = {
       url: context.url,
+      namespace: context.namespace,
       as,
       address: `Check the url of ${source}, and your network connection.`,
       login: as === own ? login : `Check the user or tokenCommand of ${source}.`,

@@ -16,18 +16,22 @@ type FailureDetails = {
   readonly errors?: readonly ProblemField[];
   /** Further lines, such as what to do next. */
   readonly notes?: readonly string[];
+  /** The change was applied, but its pods don't work. */
+  readonly isDegraded?: boolean;
 };
 
 export class Failure extends Error {
   readonly code: string;
   readonly errors: readonly ProblemField[];
   readonly notes: readonly string[];
+  readonly isDegraded: boolean;
 
-  constructor(code: string, detail: string, { errors = [], notes = [] }: FailureDetails = {}) {
+  constructor(code: string, detail: string, details: FailureDetails = {}) {
     super(detail);
     this.code = code;
-    this.errors = errors;
-    this.notes = notes;
+    this.errors = details.errors ?? [];
+    this.notes = details.notes ?? [];
+    this.isDegraded = details.isDegraded ?? false;
   }
 
   get exitCode(): ExitCode {

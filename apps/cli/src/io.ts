@@ -18,5 +18,6 @@ export const formats = ['json', 'yaml', 'name'] as const;
 /** The options that every command has. */
 export type CommonOptions = {
   readonly context?: string;
+  readonly namespace?: string;
   readonly output?: (typeof formats)[number];
 };

@@ -1,6 +1,6 @@
 /** What every command gets. This module, and all that it imports, is loaded when a command runs. */
 import type { ApiClient } from '@windlass/api-client';
-import { readTarget } from './config.ts';
+import { chooseNamespace, readTarget } from './config.ts';
 import { connect, requireConfirmation } from './connect.ts';
 import { type Advice, Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
@@ -14,6 +14,10 @@ export type Session = {
   readonly out: Output;
   readonly endpoint: Endpoint;
   readonly advice: Advice;
+  /** From -n, WINDLASS_NAMESPACE or the context. Null: names are looked up in all namespaces. */
+  readonly namespace: string | null;
+  /** False if `namespace` is only a default. */
+  readonly hasNamespaceOption: boolean;
   /** Separate from `io.stdout`, which would strip the escape sequence. */
   readonly clearScreen: () => void;
 };
@@ -36,12 +40,14 @@ export async function runTask(
   try {
     const target = readTarget(io.env, options.context);
     advice = target;
+    const namespace = chooseNamespace(options, io.env, target);
     const api = await connect(target, io);
     api.use({ onResponse: requireConfirmation });
-    const endpoint = { url: target.url, context: options.context ?? null };
-    return (await task({ api, io, out, endpoint, advice, clearScreen })) ?? 0;
+    const endpoint = { url: target.url, context: options.context ?? null, namespace };
+    const scope = { namespace, hasNamespaceOption: options.namespace !== undefined };
+    return (await task({ api, io, out, endpoint, advice, clearScreen, ...scope })) ?? 0;
   } catch (error) {
-    const failure = inTermsOfCommand(toFailure(error, advice), terms, options.context ?? null);
+    const failure = inTermsOfCommand(toFailure(error, advice), terms, options);
     out.fail(failure);
     return failure.exitCode;
   }

@@ -1,8 +1,11 @@
 /** `db`: starts an operation, and waits for it to finish. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { shortName, splitIdentifier } from '@windlass/base';
 import { Failure } from '../failure.ts';
+import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import { parseName, withId } from './names.ts';
+import { formatName } from '../text/names.ts';
+import { inNamespace, resolveName, withId } from './names.ts';
 import { confirm, readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Operation = Schemas['DatabaseOperation'];
@@ -23,7 +26,7 @@ export async function finishOperation(
     session,
     owner,
     () => {
-      out.note(`Waiting for operation ${id}: ${type} ${name}…`);
+      out.note(`Waiting for operation ${id}: ${type} ${formatName(name)}…`);
       return api.waitForOperation(id, { deadlineMs: options.timeout });
     },
     async (signal) => {
@@ -33,26 +36,34 @@ export async function finishOperation(
   );
   if (last.status === 'done') return last;
   if (last.endedAt === null) throw timedOut(session, owner, options);
-  const text = `Operation ${type} on database ${name} did not succeed (${last.status}): ${last.reason}`;
+  const text = `Operation ${type} on database ${formatName(name)} did not succeed (${last.status}): ${last.reason}`;
   if (last.status === 'superseded') throw new Failure('superseded', text);
   throw new Failure('change-failed', text, { notes: await readAdvice(session, owner) });
 }
 
-function print({ out }: Session, operation: Operation): void {
+function toView(operation: Operation): View {
   const { id, database, type, status, endedAt } = operation;
   const state = endedAt === null ? `${status} as operation ${id}` : status;
-  out.print({ data: operation, names: [id], lines: [`database ${database}: ${type} ${state}`] });
+  return {
+    data: operation,
+    names: [id],
+    lines: [`database ${formatName(database)}: ${type} ${state}`],
+  };
 }
 
 async function report(session: Session, accepted: { operation: Operation }, options: WaitOptions) {
-  print(session, await finishOperation(session, accepted.operation, options));
+  session.out.print(toView(await finishOperation(session, accepted.operation, options)));
 }
 
 export async function create(
   session: Session,
-  body: Schemas['CreateDatabase'],
+  fields: Schemas['CreateDatabase'],
   options: WaitOptions,
 ) {
+  // Without a namespace, the same name in another one is no obstacle.
+  const name =
+    session.namespace === null ? fields.name : await resolveName(session, 'database', fields.name);
+  const body = { ...fields, name };
   await report(session, await bodyOf(session.api.POST('/api/v1/databases', { body })), options);
 }
 
@@ -63,9 +74,12 @@ export async function restore(
   fields: Omit<Schemas['CreateDatabase'], 'engine' | 'restore'>,
   options: WaitOptions,
 ) {
-  const database = parseName('database', from);
+  const database = await resolveName(session, 'database', from, 'read');
   const { engine } = await bodyOf(session.api.GET('/api/v1/databases/{id}', withId(database)));
-  await create(session, { ...fields, engine, restore: { database, backup } }, options);
+  const { namespace } = splitIdentifier(database);
+  const target =
+    namespace === null || session.hasNamespaceOption ? session : inNamespace(session, namespace);
+  await create(target, { ...fields, engine, restore: { database, backup } }, options);
 }
 
 export async function operate(
@@ -74,26 +88,31 @@ export async function operate(
   body: Schemas['StartOperation'],
   options: WaitOptions,
 ) {
-  const init = { ...withId(parseName('database', name)), body };
+  const init = { ...withId(await resolveName(session, 'database', name)), body };
   const call = session.api.POST('/api/v1/databases/{id}/operations', init);
   await report(session, await bodyOf(call), options);
 }
 
 export async function remove(session: Session, text: string, options: DeleteOptions) {
-  const id = parseName('database', text);
+  const id = await resolveName(session, 'database', text);
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
-  const dependents = await fetchDependents(session, id);
-  if (dependents.length > 0) {
-    session.out.note(`warning: These deployments use database ${id}: ${dependents.join(', ')}`);
-  }
-  await confirm(session, `delete database ${id} ${what}`, options.yes);
-  const params = { path: { id }, query: { data: options.deleteData ? 'delete' : 'keep' } } as const;
-  const call = session.api.DELETE('/api/v1/databases/{id}', { params });
-  await report(session, await bodyOf(call), options);
+  await warnOfDependents(session, id);
+  await confirm(session, `delete database ${formatName(id)} ${what}`, options.yes);
+  session.out.print(await deleteDatabase(session, id, options));
 }
 
-/** The deployments whose `env` refers to the database. They must be in its namespace. */
-async function fetchDependents({ api }: Session, name: string): Promise<string[]> {
+export async function deleteDatabase(session: Session, id: string, options: DeleteOptions) {
+  const params = { path: { id }, query: { data: options.deleteData ? 'delete' : 'keep' } } as const;
+  const { operation } = await bodyOf(session.api.DELETE('/api/v1/databases/{id}', { params }));
+  return toView(await finishOperation(session, operation, options));
+}
+
+/** Lists the deployments in the database's namespace whose `env` refers to it. */
+export async function warnOfDependents(
+  { api, out }: Session,
+  name: string,
+  except: readonly string[] = [],
+) {
   const { namespace } = await bodyOf(api.GET('/api/v1/databases/{id}', withId(name)));
   const found: string[] = [];
   const requests = api.list('/api/v1/deployments/requests', { query: { namespace, limit: 200 } });
@@ -101,17 +120,24 @@ async function fetchDependents({ api }: Session, name: string): Promise<string[]
     const variables = [spec, ...(spec.containers ?? []), ...(spec.initContainers ?? [])].flatMap(
       ({ env = [] }) => env,
     );
-    const isUsed = variables.some(({ database }) => database?.name === name);
-    if (isUsed && type !== 'DELETE') found.push(identifier);
+    const isUsed = variables.some(({ database }) =>
+      [name, shortName(name)].includes(database?.name ?? ''),
+    );
+    if (isUsed && type !== 'DELETE' && !except.includes(identifier))
+      found.push(shortName(identifier));
   }
-  return found.sort();
+  if (found.length === 0) return;
+  out.note(
+    `warning: These deployments use database ${formatName(name)}: ${found.sort().join(', ')}`,
+  );
 }
 
-export async function protect({ api, out }: Session, text: string, deletionProtection: boolean) {
-  const name = parseName('database', text);
+export async function protect(session: Session, text: string, deletionProtection: boolean) {
+  const { api, out } = session;
+  const name = await resolveName(session, 'database', text);
   const init = { ...withId(name), body: { deletionProtection } };
   const data = await bodyOf(api.PATCH('/api/v1/databases/{id}', init));
-  const line = `database ${name} ${deletionProtection ? 'protected' : 'unprotected'}`;
+  const line = `database ${formatName(name)} ${deletionProtection ? 'protected' : 'unprotected'}`;
   out.print({ data, names: [`database/${name}`], lines: [line] });
 }
 
@@ -124,11 +150,11 @@ export async function cancel(session: Session, id: string, options: WaitOptions)
   const { api } = session;
   const call = api.POST('/api/v1/operations/{id}/cancel', { ...withId(id), body: {} });
   const cancelling = await bodyOf(call);
-  if (!options.wait) return print(session, cancelling);
+  if (!options.wait) return session.out.print(toView(cancelling));
   const owner = { kind: 'database', name: cancelling.database } as const;
   const waitUntilFinished = () => api.waitForOperation(id, { deadlineMs: options.timeout });
   const last = await waitWithProgress(session, owner, waitUntilFinished, async () => '');
   if (last.endedAt === null) throw timedOut(session, owner, options);
-  if (last.status === 'cancelled') return print(session, last);
+  if (last.status === 'cancelled') return session.out.print(toView(last));
   throw new Failure('conflict', `The ${last.type} has already finished (${last.status}).`);
 }

@@ -5,7 +5,15 @@ import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { changeLines, formatValue } from '../text/lines.ts';
-import { defined, fetchRequest, parseName, withId } from './names.ts';
+import { formatName } from '../text/names.ts';
+import {
+  assertNamespace,
+  defined,
+  fetchRequest,
+  inNamespace,
+  resolveName,
+  withId,
+} from './names.ts';
 import { type Change, finish } from './rollout.ts';
 import { confirm, type WaitOptions } from './wait.ts';
 
@@ -14,7 +22,6 @@ type ChangeResponse = Request | Schemas['DryRun'];
 
 export type DeployOptions = WaitOptions & {
   readonly image: string;
-  readonly namespace?: string;
   readonly create?: true;
 };
 export type DeleteOptions = WaitOptions & { readonly yes?: true };
@@ -34,8 +41,8 @@ async function report(session: Session, response: ChangeResponse, options: WaitO
 }
 
 export async function deploy(session: Session, text: string, options: DeployOptions) {
-  const name = parseName('deployment', text);
-  const body = { image: options.image, ...defined({ namespace: options.namespace }) };
+  const name = await resolveName(session, 'deployment', text);
+  const body = { image: options.image };
   const change = await setImage(session, name, body, options).catch((error: unknown) => {
     // The deployment was created or changed concurrently.
     if (isProblem(error, 'version-mismatch')) return setImage(session, name, body, options);
@@ -47,31 +54,31 @@ export async function deploy(session: Session, text: string, options: DeployOpti
 async function setImage(
   session: Session,
   name: string,
-  body: { readonly image: string; readonly namespace?: string },
+  body: { readonly image: string },
   { create }: DeployOptions,
 ): Promise<Change> {
   const { api } = session;
   const request = await fetchRequest(session, name);
   if (request === null) {
     if (!create && session.io.prompt === null) {
-      const text = `Deployment "${name}" not found. To create it, add --create.`;
+      const text = `Deployment ${formatName(name)} not found. To create it, add --create.`;
       throw new Failure('not-found', text);
     }
-    await confirm(session, `create deployment ${name}`, create);
+    await confirm(session, `create deployment ${formatName(name)}`, create);
     // Without the header, this PUT would overwrite a deployment that was created in the meantime.
     const params = { path: { id: name }, header: { 'If-None-Match': '*' } };
     return toChange(await bodyOf(api.PUT('/api/v1/deployments/{id}', { params, body })));
   }
   const isSame =
-    request.spec.image === body.image &&
-    request.namespace === (body.namespace ?? request.namespace) &&
-    request.type !== 'DELETE' &&
-    request.status !== 'FAILURE';
+    request.spec.image === body.image && request.type !== 'DELETE' && request.status !== 'FAILURE';
   if (isSame && !(await needsRepair(session, request))) return { request, changed: false };
   const response = await patchImage(session, request, body).catch((error: unknown) => {
     if (!isProblem(error, 'not-found')) throw error;
     // Viewers get this error too. The API's message names a request ID that they don't know.
-    throw new Failure(error.code, `Deployment "${name}" not found, or you have read-only access.`);
+    throw new Failure(
+      error.code,
+      `Deployment ${formatName(name)} not found, or you have read-only access.`,
+    );
   });
   return toChange(response);
 }
@@ -143,7 +150,7 @@ export async function operate(
   name: string,
   options: WaitOptions,
 ) {
-  const init = { ...withId(parseName('deployment', name)), body: {} };
+  const init = { ...withId(await resolveName(session, 'deployment', name)), body: {} };
   const call = session.api.POST(`/api/v1/deployments/{id}/${operation}`, init);
   await report(session, await bodyOf(call), options);
 }
@@ -154,7 +161,7 @@ export async function scale(
   replicas: number,
   options: WaitOptions,
 ) {
-  const init = { ...withId(parseName('deployment', name)), body: { replicas } };
+  const init = { ...withId(await resolveName(session, 'deployment', name)), body: { replicas } };
   const call = session.api.POST('/api/v1/deployments/{id}/scale', init);
   await report(session, await bodyOf(call), options);
 }
@@ -165,7 +172,7 @@ export async function rollback(
   revision: number | undefined,
   options: WaitOptions,
 ) {
-  const id = parseName('deployment', name);
+  const id = await resolveName(session, 'deployment', name);
   const before = await fetchRequest(session, id);
   const init = { ...withId(id), body: defined({ revision }) };
   const response = await bodyOf(session.api.POST('/api/v1/deployments/{id}/rollback', init));
@@ -178,18 +185,26 @@ export async function rollback(
 }
 
 export async function remove(session: Session, text: string, options: DeleteOptions) {
-  const name = parseName('deployment', text);
-  await confirm(session, `delete deployment ${name}`, options.yes);
+  const name = await resolveName(session, 'deployment', text);
+  await confirm(session, `delete deployment ${formatName(name)}`, options.yes);
   const call = session.api.DELETE('/api/v1/deployments/{id}', withId(name));
   await report(session, await bodyOf(call), options);
 }
 
 export async function adopt(session: Session, text: string, options: AdoptOptions) {
-  const [, namespace, name] = /^([^/]+)\/([^/]+)$/.exec(text) ?? [];
-  if (namespace === undefined || name === undefined) {
-    throw new Failure('usage', `"${text}" must be NAMESPACE/NAME, such as shop/cart.`);
+  const [, namespace = session.namespace, name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(text) ?? [];
+  if (namespace === null || name === undefined) {
+    throw new Failure('usage', `"${text}" must be NAMESPACE/NAME, such as shop/cart, or have -n.`);
   }
-  const { container, from, as: id = name } = options;
+  assertNamespace(session, namespace);
+  const { container, from, as = name } = options;
+  if (as.includes('.') && options.as === undefined) {
+    throw new Failure(
+      'usage',
+      `The name "${name}" contains a dot. Use --as to choose another one.`,
+    );
+  }
+  const id = await resolveName(inNamespace(session, namespace), 'deployment', as);
   const body = { namespace, name, ...defined({ container, from }) };
   const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
   const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
@@ -202,7 +217,9 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   if (warning !== undefined) session.out.note(`warning: ${warning}`);
   if (!('valid' in response)) return report(session, response, options);
   const view = dryRunView(id, 'adopted', response);
-  const lines = [`deployment ${id} would be adopted: nothing changes, and no pod restarts`];
+  const lines = [
+    `deployment ${formatName(id)} would be adopted: nothing changes, and no pod restarts`,
+  ];
   session.out.print({ ...view, lines });
   const { warnings = [] } = response;
   if (warnings.length > 0) session.out.note('These stay, but an export cannot express them:');
@@ -229,7 +246,7 @@ export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']
   return {
     data: { deployment: name, ...dryRun },
     names: [`deployment/${name}`],
-    lines: [`deployment ${name} ${result}`, ...lines],
+    lines: [`deployment ${formatName(name)} ${result}`, ...lines],
   };
 }
 

@@ -7,13 +7,23 @@ import type { Session } from '../session.ts';
 import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
 import { aligned, changeLines, type Line, toTableLines } from '../text/lines.ts';
+import { formatName } from '../text/names.ts';
 import { findLock } from './locks.ts';
-import { defined, notFound, parseName, resolveOwner, withId } from './names.ts';
+import {
+  defined,
+  listIdentifiers,
+  notFound,
+  type Owner,
+  parseName,
+  resolveName,
+  resolveOwner,
+  withId,
+} from './names.ts';
 import { watch } from './watch.ts';
 
 export type GetOptions = {
   readonly watch?: true;
-  readonly namespace?: string;
+  readonly allNamespaces?: true;
   readonly team?: string;
   readonly user?: string;
   readonly health?: string;
@@ -29,7 +39,10 @@ export type GetOptions = {
 
 /** `name` is empty if none was given. */
 type Query = GetOptions & { readonly name: string; readonly revision: number | undefined };
-type Reader = (session: Session, query: Query) => Promise<View>;
+type Reader = (
+  session: Session,
+  query: Query & { readonly namespace: string | undefined },
+) => Promise<View>;
 
 /** The API's largest page. */
 const PAGE = { limit: 200 };
@@ -37,7 +50,23 @@ const PAGE = { limit: 200 };
 const HISTORY_LIMIT = 50;
 const LIST_LIMIT = 10_000;
 
-export async function get(session: Session, kind: KindName, query: Query): Promise<void> {
+/** The kinds whose argument is the name of a deployment or database. */
+const owners: Partial<Record<KindName, Owner['kind']>> = {
+  deployments: 'deployment',
+  revisions: 'deployment',
+  databases: 'database',
+  operations: 'database',
+  backups: 'database',
+  drift: 'database',
+  connection: 'database',
+  credentials: 'database',
+};
+
+export async function get(given: Session, kind: KindName, typed: Query): Promise<void> {
+  const session = typed.allNamespaces ? { ...given, namespace: null } : given;
+  const owner = typed.name === '' ? undefined : owners[kind];
+  const name = owner ? await resolveName(session, owner, typed.name, 'read') : typed.name;
+  const query = { ...typed, name, namespace: session.namespace ?? undefined };
   const read = () => readers[kind](session, query);
   if (query.watch) await watch(session, read);
   else session.out.print(await read());
@@ -100,12 +129,10 @@ const databaseHealths = [
   'missing',
 ] as const;
 
-const database = (text: string) => withId(parseName('database', text));
-
 const readers: Readonly<Record<KindName, Reader>> = {
   deployments: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
     if (name !== '') {
-      const call = api.GET('/api/v1/deployments/{id}', withId(parseName('deployment', name)));
+      const call = api.GET('/api/v1/deployments/{id}', withId(name));
       const deployment = await bodyOf(call);
       return one(tables.deployments, deployment, deploymentDetails(deployment));
     }
@@ -114,13 +141,13 @@ const readers: Readonly<Record<KindName, Reader>> = {
     return list(tables.deployments, api.list('/api/v1/deployments', { query }), limit);
   },
   revisions: async ({ api }, { name, revision, limit = HISTORY_LIMIT }) => {
-    const path = { id: parseName('deployment', name) };
+    const path = { id: name };
     const history = api.list('/api/v1/deployments/{id}/history', { path, query: PAGE });
     if (revision === undefined) return list(tables.revisions, history, limit);
     for await (const each of history) {
       if (each.revision === revision) return one(tables.revisions, each, changeLines(each.changes));
     }
-    throw new Failure('not-found', `${path.id} has no revision ${revision}.`);
+    throw new Failure('not-found', `${formatName(name)} has no revision ${revision}.`);
   },
   pods: async (session, query) => {
     const { kind, name } = await resolveOwner(session, query.name);
@@ -134,26 +161,26 @@ const readers: Readonly<Record<KindName, Reader>> = {
   },
   databases: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
     if (name !== '') {
-      return one(tables.databases, await bodyOf(api.GET('/api/v1/databases/{id}', database(name))));
+      return one(tables.databases, await bodyOf(api.GET('/api/v1/databases/{id}', withId(name))));
     }
     const health = parseHealths(databaseHealths, rest.health);
     const query = defined({ ...PAGE, namespace, team, user, search, health });
     return list(tables.databases, api.list('/api/v1/databases', { query }), limit);
   },
   operations: ({ api }, { name, limit = HISTORY_LIMIT }) => {
-    const options = { ...database(name).params, query: PAGE };
+    const options = { ...withId(name).params, query: PAGE };
     return list(tables.operations, api.list('/api/v1/databases/{id}/operations', options), limit);
   },
   backups: async ({ api }, { name }) => {
-    const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/backups', database(name)));
+    const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(name)));
     return list(tables.backups, items);
   },
   drift: async ({ api }, { name }) => {
-    const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/drift', database(name)));
+    const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/drift', withId(name)));
     return list(tables.drift, items);
   },
   connection: async ({ api }, { name }) => {
-    const data = await bodyOf(api.GET('/api/v1/databases/{id}/connection', database(name)));
+    const data = await bodyOf(api.GET('/api/v1/databases/{id}/connection', withId(name)));
     const { host, port, external } = data;
     const lines = aligned([
       ['internal', `${host}:${port}`],
@@ -164,7 +191,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
     return { data, names: [host], lines };
   },
   credentials: async ({ api }, { name }) => {
-    const data = await bodyOf(api.GET('/api/v1/databases/{id}/credentials', database(name)));
+    const data = await bodyOf(api.GET('/api/v1/databases/{id}/credentials', withId(name)));
     return { data, names: [data.username], lines: aligned(Object.entries(data)) };
   },
   engines: async ({ api }) =>
@@ -203,10 +230,11 @@ const readers: Readonly<Record<KindName, Reader>> = {
     const names = [tables.streams.name(application)];
     return { data: application, names, lines: streamDetails(session, application), note };
   },
-  audit: ({ api }, { name, user, since, limit = HISTORY_LIMIT }) => {
+  audit: async (session, { name, user, since, limit = HISTORY_LIMIT }) => {
+    const [target] = name === '' ? [] : await listIdentifiers(session, name);
     const from = since === undefined ? undefined : new Date(Date.now() - since).toISOString();
-    const query = defined({ ...PAGE, user, target: name || undefined, since: from });
-    return list(tables.audit, api.list('/api/v1/audit', { query }), limit);
+    const query = defined({ ...PAGE, user, target, since: from });
+    return list(tables.audit, session.api.list('/api/v1/audit', { query }), limit);
   },
 };
 

@@ -1,8 +1,10 @@
 /** Resolves names to resources. `checkout` can also be written as `deployment/checkout`. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { Failure, orNull } from '../failure.ts';
+import { isUuid, qualifyName, splitIdentifier } from '@windlass/base';
+import { Failure, isProblem, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
 
+/** `name` is the identifier. */
 export type Owner = { readonly kind: 'deployment' | 'database'; readonly name: string };
 
 const shortKinds: Readonly<Record<string, string>> = { db: 'database', deploy: 'deployment' };
@@ -46,26 +48,139 @@ export async function fetchRequest(
 ): Promise<Schemas['DeploymentRequest'] | null> {
   const params = { query: { identifier, limit: 1 } };
   const [request] = (await bodyOf(api.GET('/api/v1/deployments/requests', { params }))).items;
-  const isDeleted = request?.type === 'DELETE' && request.status === 'SUCCESS';
-  return request === undefined || isDeleted ? null : request;
+  return request === undefined || isDeleted(request) ? null : request;
+}
+
+function isDeleted({ type, status }: Schemas['DeploymentRequest']): boolean {
+  return type === 'DELETE' && status === 'SUCCESS';
 }
 
 export function fetchDatabase({ api }: Session, name: string): Promise<Schemas['Database'] | null> {
   return orNull(bodyOf(api.GET('/api/v1/databases/{id}', withId(name))));
 }
 
-/** A name without a kind is looked up as a deployment first, then as a database. */
-export async function resolveOwner(session: Session, text: string): Promise<Owner> {
-  const { kind, name } = splitName(text);
-  if (kind === 'database') return { kind, name };
-  if (kind !== null) return { kind: 'deployment', name: parseName('deployment', text) };
-  if ((await fetchRequest(session, name)) !== null) return { kind: 'deployment', name };
-  if ((await fetchDatabase(session, name)) !== null) return { kind: 'database', name };
-  throw notFound('deployment or database', name);
+/** The same session for another namespace. */
+export function inNamespace(session: Session, namespace: string): Session {
+  return { ...session, namespace, endpoint: { ...session.endpoint, namespace } };
 }
 
-export function notFound(what: string, name: string): Failure {
-  return new Failure('not-found', `No ${what} named "${name}" was found.`);
+type Match = Pick<Schemas['Database'], 'name' | 'namespace' | 'userId' | 'team'> & {
+  readonly isDeleted: boolean;
+};
+
+/** Deleted previews can leave many requests with the same name. */
+const MATCHES_MAX = 10_000;
+
+async function* listMatches(
+  { api }: Session,
+  kind: Owner['kind'],
+  filter: { readonly shortName: string; readonly namespace?: string },
+): AsyncIterable<Match> {
+  const options = { query: { ...filter, limit: 200 } };
+  if (kind === 'database') {
+    for await (const each of api.list('/api/v1/databases', options))
+      yield { ...each, isDeleted: each.status === 'deleted' };
+  } else {
+    for await (const each of api.list('/api/v1/deployments/requests', options))
+      yield { ...each, name: each.identifier, isDeleted: isDeleted(each) };
+  }
+}
+
+/**
+ * Finds either form of the name. A deleted resource only counts if no other has the name.
+ *
+ * @throws Failure if the name exists in several namespaces, and the session has none
+ */
+export async function findMatch(session: Session, kind: Owner['kind'], text: string) {
+  const { name, namespace: written } = splitIdentifier(text);
+  if (written !== null) assertNamespace(session, written);
+  const namespace = written ?? session.namespace ?? undefined;
+  const all: Match[] = [];
+  try {
+    const filter = { shortName: name, ...defined({ namespace }) };
+    for await (const each of listMatches(session, kind, filter))
+      if (all.push(each) === MATCHES_MAX) break;
+  } catch (error) {
+    // An older API doesn't have the filter, and only has plain identifiers.
+    if (!isProblem(error, 'validation-failed')) throw error;
+    const found = await (kind === 'database' ? fetchDatabase : fetchRequest)(session, name);
+    if (found === null || found.namespace !== (namespace ?? found.namespace)) return null;
+    return { ...found, name, isDeleted: found.status === 'deleted' };
+  }
+  const live = all.filter((each) => !each.isDeleted);
+  const namespaces = [...new Set(live.map((each) => each.namespace))].sort();
+  if (namespaces.length > 1) {
+    const detail = `The ${kind} "${name}" exists in several namespaces. Choose one with -n.`;
+    throw new Failure('usage', detail, { notes: [`namespaces: ${namespaces.join(', ')}`] });
+  }
+  // Without a namespace, a deleted resource must not decide where a new one is created.
+  return live[0] ?? all.find((each) => namespace !== undefined || each.name === name) ?? null;
+}
+
+/** As in kubectl, a name or a file can override the default namespace, but not -n. */
+export function assertNamespace(session: Session, namespace: string): void {
+  if (!session.hasNamespaceOption || namespace === session.namespace) return;
+  const detail = `The namespace "${namespace}" doesn't match -n ${session.namespace}. Remove one of them.`;
+  throw new Failure('usage', detail);
+}
+
+/** The identifier of the existing resource, or the one with which to create it. */
+export async function resolveName(
+  session: Session,
+  kind: Owner['kind'],
+  text: string,
+  access: 'read' | 'change' = 'change',
+): Promise<string> {
+  const name = parseName(kind, text);
+  if (kind === 'database' && isUuid(name)) return name;
+  const match = await findMatch(session, kind, name);
+  // A deleted deployment still has its history, and a deleted database its data.
+  if (match === null || (match.isDeleted && kind === 'deployment' && access === 'change'))
+    return toNewIdentifier(session, name);
+  if (access === 'change' && session.namespace === null && match.name.startsWith(`${name}.`)) {
+    const me = await session.api.me();
+    const isOwn = match.userId === me.userId || me.teams.includes(match.team ?? '');
+    if (me.role === 'admin' && !isOwn) {
+      const detail = `The ${kind} "${name}" belongs to others. To change it, add -n ${match.namespace}.`;
+      throw new Failure('usage', detail);
+    }
+  }
+  return match.name;
+}
+
+export function toNewIdentifier({ namespace }: Session, name: string): string {
+  return namespace === null || name.includes('.') ? name : qualifyName(name, namespace);
+}
+
+/** A name without a kind is looked up as a deployment first, then as a database. */
+export async function resolveOwner(session: Session, text: string): Promise<Owner> {
+  const { kind: given, name } = splitName(text);
+  if (given !== null) {
+    const kind = given === 'database' ? given : 'deployment';
+    return { kind, name: await resolveName(session, kind, text, 'read') };
+  }
+  for (const kind of ['deployment', 'database'] as const) {
+    const match = await findMatch(session, kind, name);
+    if (match && (kind === 'database' || !match.isDeleted)) return { kind, name: match.name };
+  }
+  throw notFound('deployment or database', name, session.namespace);
+}
+
+/** What a name of any kind can stand for, the most likely first. It may also be a lock's key. */
+export async function listIdentifiers(
+  session: Session,
+  name: string,
+  kinds: readonly Owner['kind'][] = ['deployment', 'database'],
+): Promise<string[]> {
+  if (!/^[a-z\d-]{1,63}$/.test(name)) return [name];
+  const matches = await Promise.all(kinds.map((kind) => findMatch(session, kind, name)));
+  const found = matches.flatMap((match) => match?.name ?? []);
+  return [...new Set([...found, name])];
+}
+
+export function notFound(what: string, name: string, namespace: string | null = null): Failure {
+  const place = namespace === null || name.includes('.') ? '' : ` in ${namespace}`;
+  return new Failure('not-found', `No ${what} named "${name}" was found${place}.`);
 }
 
 /** Omits undefined fields, which the API client's types don't allow. */

@@ -3,9 +3,10 @@ import { bodyOf, type Schemas, type WaitedRequest } from '@windlass/api-client';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
+import { formatName } from '../text/names.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { readLog } from './logs.ts';
-import { withId } from './names.ts';
+import { inNamespace, withId } from './names.ts';
 import { readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
@@ -30,15 +31,16 @@ const verbs: Readonly<Record<Request['operation'], string>> = {
 
 /** @throws Failure if the change fails or times out. Returns immediately with --no-wait. */
 export async function finish(
-  session: Session,
+  anywhere: Session,
   { request, changed }: Change,
   options: WaitOptions,
 ): Promise<View> {
+  const session = inNamespace(anywhere, request.namespace);
   const { identifier: name, revision, operation } = request;
   const view = (last: Request, text: string) => ({
     data: { ...last, changed },
     names: [`deployment/${name}`],
-    lines: [`deployment ${name} ${text}`],
+    lines: [`deployment ${formatName(name)} ${text}`],
   });
   const accepted = changed ? `accepted as revision ${revision}` : `unchanged: revision ${revision}`;
   if (!options.wait) return view(request, accepted);
@@ -50,7 +52,7 @@ export async function finish(
     session,
     owner,
     () => {
-      if (changed) session.out.note(`Waiting for revision ${revision} of ${name}…`);
+      if (changed) session.out.note(`Waiting for revision ${revision} of ${formatName(name)}…`);
       return follow(session, { request, changed }, until, options.timeout);
     },
     async (signal) => {
@@ -68,15 +70,15 @@ export async function finish(
   if (outcome === 'unverified') {
     const text = `revision ${last.revision} was not verified (0 pods)`;
     if (request.spec.replicas === 0) return view(last, `${verb}: ${text}`);
-    throw new Failure('conflict', `Deployment ${name} is scaled to 0, so ${text}.`);
+    throw new Failure('conflict', `Deployment ${formatName(name)} is scaled to 0, so ${text}.`);
   }
   if (outcome !== 'suspended') return view(last, verb);
-  const resume = commandLine(session.endpoint, 'resume', name);
+  const resume = commandLine(session.endpoint, 'resume', { name });
   // Kubernetes also scales a paused Deployment.
   if (operation === 'SCALE' && changed) {
     return view(last, `${verb}, but paused: run \`${resume}\` to verify its pods`);
   }
-  const text = `Revision ${revision} was saved but not verified, because deployment ${name} is paused.`;
+  const text = `Revision ${revision} was saved but not verified, because deployment ${formatName(name)} is paused.`;
   throw new Failure('conflict', text, { notes: [`next: ${resume}`] });
 }
 
@@ -96,11 +98,11 @@ async function follow(
 function describeReplacement({ endpoint }: Session, own: Request, last: WaitedRequest): Failure {
   const { identifier: name, revision } = own;
   const by = last.revision === revision ? '' : ` by revision ${last.revision}`;
-  const text = `Revision ${revision} of ${name} was superseded${by}. ${last.waited.message ?? ''}`;
+  const text = `Revision ${revision} of ${formatName(name)} was superseded${by}. ${last.waited.message ?? ''}`;
   const next =
     by === ''
-      ? commandLine(endpoint, 'why', `deployment/${name}`)
-      : commandLine(endpoint, 'get', 'revisions', name);
+      ? commandLine(endpoint, 'why', { kind: 'deployment', name })
+      : commandLine(endpoint, 'get', 'revisions', { name });
   return new Failure('superseded', text.trim(), { notes: [`next: ${next}`] });
 }
 
@@ -113,7 +115,7 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
     waited.outcome === 'degraded' ? fetchLastLogLines(session, name).catch(() => []) : [],
     readAdvice(session, { kind: 'deployment', name }),
   ]);
-  const text = `Revision ${revision} of ${name} failed: ${reason}`;
+  const text = `Revision ${revision} of ${formatName(name)} failed: ${reason}`;
   return new Failure('change-failed', text, { notes: [...logLines, ...steps] });
 }
 

@@ -1,11 +1,11 @@
 /** `status`, `why` and `whoami`. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { ExitCode } from '@windlass/errors';
-import { isProblem } from '../failure.ts';
+import { orNull, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { diagnosisLines, overviewLines } from '../text/diagnosis.ts';
 import { aligned } from '../text/lines.ts';
-import { notFound, preferWait, splitName } from './names.ts';
+import { listIdentifiers, notFound, preferWait, splitName, toNewIdentifier } from './names.ts';
 import { watch } from './watch.ts';
 
 /** Without spaces, for use in a shell. The API reads `lock-manager` as `lock manager`. */
@@ -25,23 +25,39 @@ export async function status(session: Session, options: { readonly watch?: true 
   return view.data.problemCount > 0 ? ExitCode.Failure : 0;
 }
 
-export async function why({ api, out, endpoint }: Session, text: string): Promise<void> {
+export async function why(session: Session, text: string): Promise<void> {
+  const { api, out, endpoint } = session;
   // The other kinds that `status -o name` prints.
   const { kind, name } = splitName(text.replace(/^(?:dead-letters|locks|windlass)\//, ''));
   const read = async (expectedKind: string | null, key: string) => {
     const params = { ...preferWait, path: { name: key } };
     const all = await bodyOf(api.GET('/api/v1/why/{name}', { params }));
-    return { ...all, items: all.items.filter((item) => item.kind === (expectedKind ?? item.kind)) };
+    const items = all.items.filter(
+      (item) =>
+        item.kind === (expectedKind ?? item.kind) &&
+        (key.includes('.') || isInNamespace(item, session.namespace)),
+    );
+    return { ...all, items };
   };
-  let all = await orError(read(kind, name));
+  const kinds = (['deployment', 'database'] as const).filter((each) => each === (kind ?? each));
+  const keys = await listIdentifiers(session, name, kinds).catch((error: unknown) => {
+    // Unlike the lists, /why works while PostgreSQL is down.
+    if (toFailure(error, session.advice).exitCode !== ExitCode.TryAgain) throw error;
+    return [...new Set([toNewIdentifier(session, name), name])];
+  });
+  const results = await Promise.all(keys.map((key) => orNull(read(kind, key))));
+  let all = {
+    items: results.flatMap((each) => each?.items ?? []),
+    note: results.find((each) => each?.note)?.note ?? null,
+  };
   // The key of a lock can look like a kind and a name, such as db/migration.
-  if (name !== text && (all instanceof Error || all.items.length === 0)) {
-    const lock = await orError(read('locks', text));
-    if (!(lock instanceof Error) && lock.items.length > 0) all = lock;
+  if (name !== text && all.items.length === 0) {
+    const lock = await orNull(read('locks', text));
+    if (lock !== null && lock.items.length > 0) all = lock;
   }
-  if (all instanceof Error) throw all;
   const { items } = all;
-  if (items.length === 0 && all.note === null) throw notFound(kind ?? 'resource', name);
+  if (items.length === 0 && all.note === null)
+    throw notFound(kind ?? 'resource', name, session.namespace);
   out.print({
     data: all,
     names: items.map(fullName),
@@ -50,12 +66,9 @@ export async function why({ api, out, endpoint }: Session, text: string): Promis
   });
 }
 
-/** Returns the error if the API doesn't find the name. */
-function orError<Value>(call: Promise<Value>): Promise<Value | Error> {
-  return call.catch((error: unknown) => {
-    if (isProblem(error, 'not-found')) return error;
-    throw error;
-  });
+/** Locks, streams and Windlass itself have no namespace, and concern all of them. */
+function isInNamespace({ namespace }: Schemas['Diagnosis'], selected: string | null): boolean {
+  return namespace === null || namespace === (selected ?? namespace);
 }
 
 export async function whoami({ api, out, endpoint }: Session): Promise<void> {
@@ -64,6 +77,7 @@ export async function whoami({ api, out, endpoint }: Session): Promise<void> {
     ['API', endpoint.url],
     ['user', `${me.userId} (${me.role})`],
     ['teams', me.teams.join(', ') || null],
+    ...(endpoint.namespace ? [['namespace', endpoint.namespace]] : []),
     ['namespaces', me.namespaces.map(({ name }) => name).join(', ') || null],
   ]);
   out.print({ data: me, names: [me.userId], lines });

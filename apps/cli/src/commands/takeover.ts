@@ -1,7 +1,7 @@
 /** `takeover`: adopts the Deployments of an installation whose records are lost. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiProblem, bodyOf, type Schemas } from '@windlass/api-client';
-import { formatCount } from '@windlass/base';
+import { formatCount, shortName } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -74,6 +74,8 @@ function toView(object: Unknown, { dryRun }: TakeoverOptions): View {
   return {
     data: object,
     names: [`deployment/${identifier}`],
-    lines: [`deployment ${identifier} in ${namespace} ${dryRun ? 'would be ' : ''}taken over`],
+    lines: [
+      `deployment ${shortName(identifier)} in ${namespace} ${dryRun ? 'would be ' : ''}taken over`,
+    ],
   };
 }

@@ -4,6 +4,7 @@ import { formatAge, pause } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { explanation } from '../text/diagnosis.ts';
+import { formatName } from '../text/names.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { type Owner, preferWait } from './names.ts';
 
@@ -13,8 +14,8 @@ export type WaitOptions = { readonly wait: boolean; readonly timeout: number };
 /** Short waits print no progress at all. */
 const PROGRESS_INTERVAL_MS = 2_000;
 
-function backgroundHint({ endpoint }: Session, { kind, name }: Owner): string {
-  return `The change continues in the background. To check on it, run: ${commandLine(endpoint, 'why', `${kind}/${name}`)}`;
+function backgroundHint({ endpoint }: Session, owner: Owner): string {
+  return `The change continues in the background. To check on it, run: ${commandLine(endpoint, 'why', owner)}`;
 }
 
 /** The causes and next steps after a failed change. Empty if they can't be fetched. */
@@ -26,7 +27,7 @@ export function readAdvice({ api, endpoint }: Session, { kind, name }: Owner): P
 }
 
 export function timedOut(session: Session, owner: Owner, { timeout }: WaitOptions): Failure {
-  const text = `Timed out after ${formatAge(timeout)} waiting for ${owner.kind} ${owner.name}.`;
+  const text = `Timed out after ${formatAge(timeout)} waiting for ${owner.kind} ${formatName(owner.name)}.`;
   return new Failure('timeout', text, { notes: [backgroundHint(session, owner)] });
 }
 

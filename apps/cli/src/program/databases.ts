@@ -53,7 +53,14 @@ type Options<Body> = Body & WaitOptions & CommonOptions;
 
 /** The options that are fields of the body. */
 function toRequestBody<Body extends { backupSchedule?: string | null }>(options: Options<Body>) {
-  const { wait: _wait, timeout: _timeout, output: _output, context: _context, ...body } = options;
+  const {
+    wait: _wait,
+    timeout: _timeout,
+    output: _output,
+    context: _context,
+    namespace: _namespace,
+    ...body
+  } = options;
   return options.backupSchedule === 'none' ? { ...body, backupSchedule: null } : body;
 }
 
@@ -118,7 +125,6 @@ function addCreateCommands(db: Command, run: Run): void {
     'db create orders --engine postgres --storage 20Gi',
   )
     .requiredOption('--engine <engine>', 'postgres, mysql or redis')
-    .option('-n, --namespace <name>', 'namespace to create it in')
     .action((name: string, options: Options<Fields>) =>
       run(load, (cmd, session) =>
         cmd.create(session, { ...toRequestBody(options), name }, options),

@@ -59,13 +59,11 @@ export function scopeOption(): Option {
 
 export function withCommonOptions(command: Command): Command {
   const output = new Option('-o, --output <format>', 'output format').choices(formats);
-  return command
-    .addOption(output.helpGroup('Common options:'))
-    .addOption(
-      new Option('--context <name>', 'context to use from the config file').helpGroup(
-        'Common options:',
-      ),
-    );
+  const namespace = new Option('-n, --namespace <name>', 'namespace of the names');
+  const context = new Option('--context <name>', 'context to use from the config file');
+  for (const each of [namespace, output, context])
+    command.addOption(each.helpGroup('Common options:'));
+  return command;
 }
 
 /** A command that calls the API. The first line of `help` is its summary. */

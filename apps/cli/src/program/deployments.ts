@@ -22,7 +22,6 @@ export function addDeployCommands(program: Command, run: Run): void {
   )
     .requiredOption('--image <image>', 'the image to run')
     .option('--create', "create the deployment if it doesn't exist, without prompting")
-    .option('-n, --namespace <name>', 'namespace to create it in')
     .action((name: string, options: DeployOptions) =>
       run(load, (cmd, session) => cmd.deploy(session, name, options)),
     );
@@ -90,10 +89,10 @@ export function addOperations(program: Command, run: Run): void {
     );
   defineChange(
     program,
-    'adopt <namespace/name>',
-    'Take over a running Deployment, without restarting it',
+    'adopt <name>',
+    'Take over a running Deployment, without restarting it\nThe name can also be NAMESPACE/NAME.',
     'adopt shop/cart --dry-run',
-    'adopt staging/cart --as cart-staging --from helm',
+    'adopt cart -n shop-staging --from helm',
   )
     .option('--as <name>', 'name to use in Windlass, if different')
     .option('-c, --container <name>', 'main container, if there are several')

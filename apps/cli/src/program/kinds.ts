@@ -8,7 +8,7 @@ type Kind = {
   readonly help: string;
 };
 
-const owned = ['namespace', 'team', 'user', 'health', 'search', 'limit'];
+const owned = ['all-namespaces', 'team', 'user', 'health', 'search', 'limit'];
 
 const all = {
   deployments: { takes: '[NAME]', filters: owned, help: 'health, image and pods' },

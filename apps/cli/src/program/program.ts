@@ -23,6 +23,8 @@ Examples:
   windlass deploy checkout --image shop/co:1.9.3
 
 Names:
+  Each namespace has its own names. Choose one with -n, WINDLASS_NAMESPACE or the context.
+  Without a namespace, a name must be unique among those that you can see.
   If a deployment and a database have the same name, why and export show both.
   Use database/NAME with logs and get. Use the db commands to change databases.
 

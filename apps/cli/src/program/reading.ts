@@ -78,7 +78,7 @@ function addGet(program: Command, run: Run): void {
     .argument('[name]')
     .argument('[revision]', '', parseCount)
     .option('-w, --watch', WATCH)
-    .option('-n, --namespace <name>', 'filter by namespace')
+    .option('-A, --all-namespaces', 'ignore the default namespace')
     .option('--team <name>', 'filter by team')
     .option('--user <id>', 'filter by user')
     .option('--health <list>', 'filter by health, such as degraded')
@@ -91,9 +91,9 @@ function addGet(program: Command, run: Run): void {
     .option('--limit <count>', 'maximum number of results (default for histories: 50)', parseLimit)
     .action(
       (kind: KindName, name: string | undefined, revision: number | undefined, all: GetOptions) => {
-        const filters = Object.keys(all).filter(
-          (option) => !['watch', 'output', 'context'].includes(option),
-        );
+        const filters = Object.keys(all)
+          .filter((option) => !['watch', 'output', 'context', 'namespace'].includes(option))
+          .map((option) => (option === 'allNamespaces' ? 'all-namespaces' : option));
         const misuse =
           name === ''
             ? 'the name is empty'

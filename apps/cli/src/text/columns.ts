@@ -1,8 +1,9 @@
 /** The tables of `windlass get`. In each table, the longest text goes in the last column. */
 import type { Schemas } from '@windlass/api-client';
-import { formatAge } from '@windlass/base';
+import { formatAge, shortName } from '@windlass/base';
 import { getTitle } from './diagnosis.ts';
 import { ago, type Columns, formatFields, formatValue, type Tone } from './lines.ts';
+import { formatName } from './names.ts';
 
 export type Table<Item> = {
   /** For `-o name`. Other commands accept this name as an argument. */
@@ -29,7 +30,7 @@ export const deployments: Table<Schemas['Deployment']> = {
   name: (it) => `deployment/${it.identifier}`,
   tone: (it) => getTone(it.health),
   columns: {
-    NAME: (it) => it.identifier,
+    NAME: (it) => shortName(it.identifier),
     NAMESPACE: (it) => it.namespace,
     HEALTH: (it) => it.health.toLowerCase(),
     IMAGE: (it) => it.image,
@@ -58,7 +59,7 @@ export const databases: Table<Schemas['Database']> = {
   name: (it) => `database/${it.name}`,
   tone: (it) => (it.status === 'deleted' ? undefined : getTone(it.healthStatus)),
   columns: {
-    NAME: (it) => it.name,
+    NAME: (it) => shortName(it.name),
     NAMESPACE: (it) => it.namespace,
     HEALTH: (it) => (it.status === 'present' ? it.healthStatus : it.status),
     ENGINE: (it) => it.engine,
@@ -146,7 +147,7 @@ export const deadLetters: Table<Schemas['DeadLetter']> = {
   name: (it) => it.id,
   columns: {
     ID: (it) => it.id,
-    DEPLOYMENT: (it) => it.identifier,
+    DEPLOYMENT: (it) => it.identifier && formatName(it.identifier),
     REVISION: (it) => it.revision,
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
     REPLAY: (it) => it.replayMessage,
@@ -160,7 +161,8 @@ export const audit: Table<Schemas['AuditEntry']> = {
     TIME: (it) => it.at.replace(/\.\d+Z$/, 'Z'),
     USER: (it) => it.userId,
     ACTION: (it) => it.action,
-    TARGET: (it) => it.target,
+    TARGET: ({ action, target }) =>
+      target && /^(?:request|deployment|database)\./.test(action) ? formatName(target) : target,
     REVISION: (it) => it.revision,
     OUTCOME: (it) => it.outcome,
     FROM: (it) => it.remoteAddress,

@@ -2,6 +2,7 @@
 import type { Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
 import { ago, aligned, type Line, toned } from './lines.ts';
+import { formatName } from './names.ts';
 import { addContext, type Endpoint, nextSteps } from './next-steps.ts';
 
 type Diagnosis = Schemas['Diagnosis'];
@@ -9,7 +10,8 @@ type Diagnosis = Schemas['Diagnosis'];
 const marks = { critical: '!!', warning: '! ', none: '  ' };
 
 /** The causes, the impact and the next steps. One command per line, so it can be copied. */
-export function explanation(diagnosis: Diagnosis, endpoint: Endpoint): string[] {
+export function explanation(diagnosis: Diagnosis, region: Endpoint): string[] {
+  const endpoint = { ...region, namespace: diagnosis.namespace };
   const { causes, stillWorks } = diagnosis;
   const steps = nextSteps(diagnosis, endpoint);
   return [
@@ -19,15 +21,22 @@ export function explanation(diagnosis: Diagnosis, endpoint: Endpoint): string[] 
   ];
 }
 
+function formatSubject(kind: string, name: string): string {
+  return `${kind} ${kind === 'deployment' || kind === 'database' ? formatName(name) : name}`;
+}
+
 /** Older APIs send no title. */
 export function getTitle({ title, summary }: { title?: string; summary: string }): string {
   return title ?? summary;
 }
 
 /** @param prefix precedes the headline */
-export function diagnosisLines(diagnosis: Diagnosis, endpoint: Endpoint, prefix = ''): Line[] {
+export function diagnosisLines(diagnosis: Diagnosis, region: Endpoint, prefix = ''): Line[] {
+  const endpoint = { ...region, namespace: diagnosis.namespace };
   const { kind, name, summary, severity } = diagnosis;
-  const subject = ['deployment', 'database', 'stream'].includes(kind) ? `${kind} ${name}` : name;
+  const subject = ['deployment', 'database', 'stream'].includes(kind)
+    ? formatSubject(kind, name)
+    : name;
   const title = getTitle(diagnosis);
   const details = summary === title ? [] : [addContext(summary, endpoint)];
   const indent = ' '.repeat(prefix.length + 2);
@@ -44,7 +53,7 @@ export function overviewLines(overview: Schemas['Overview'], endpoint: Endpoint)
   const changed = changes.items.map((each) => [
     `  ${ago(each.at, nowMs)}`,
     each.userId,
-    `${each.kind} ${each.name}`,
+    formatSubject(each.kind, each.name),
     each.summary,
   ]);
   return [

@@ -1,30 +1,54 @@
 /** Turns the API's next steps into commands that can be pasted into a shell. */
 import type { Schemas } from '@windlass/api-client';
+import { splitIdentifier } from '@windlass/base';
+import { formatNamesInText } from './names.ts';
 
-/** `context` is null unless the user has named one. */
-export type Endpoint = { readonly url: string; readonly context: string | null };
+/** `context` is null unless the user has named one. `namespace` is that of plain identifiers. */
+export type Endpoint = {
+  readonly url: string;
+  readonly context: string | null;
+  readonly namespace?: string | null;
+};
 
 type Subject = Pick<Schemas['Diagnosis'], 'kind' | 'name' | 'scope' | 'next'>;
-type Word = string | number | undefined;
+/** An object stands for a deployment or database. Its `name` is the identifier. */
+type Word = string | number | undefined | { readonly kind?: string; readonly name: string };
 
-export function commandLine({ context }: Endpoint, ...words: readonly Word[]): string {
-  const all = ['windlass', ...words, ...(context === null ? [] : ['--context', context])];
-  return all
-    .filter((word) => word !== undefined)
-    .map((word) => quote(String(word)))
-    .join(' ');
+export function commandLine(endpoint: Endpoint, ...words: readonly Word[]): string {
+  let namespace: string | null = null;
+  const texts = words.flatMap((word) => {
+    if (typeof word !== 'object') return word === undefined ? [] : String(word);
+    const parts = splitIdentifier(word.name);
+    namespace = parts.namespace ?? endpoint.namespace ?? null;
+    return word.kind === undefined ? parts.name : `${word.kind}/${parts.name}`;
+  });
+  return addOptions(['windlass', ...texts].map(quote).join(' '), namespace, endpoint.context);
 }
+
+function addOptions(command: string, namespace: string | null, context: string | null): string {
+  const n =
+    namespace === null || / (?:-n|--namespace) /.test(command) ? '' : ` -n ${quote(namespace)}`;
+  const c =
+    context === null || command.includes(' --context ') ? '' : ` --context ${quote(context)}`;
+  return command + n + c;
+}
+
+/** An argument such as `web.shop`. The values of options, except for --as, are something else. */
+const longName = /(?<= )(?<!--(?!as )\S+ )([a-z\d-]+)\.([a-z\d-]+)(?= |$)/;
 
 function quote(word: string): string {
   return /^[\w./:@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Adds --context to the commands in the API's messages, so that they run in the same region. */
-export function addContext(text: string, { context }: Pick<Endpoint, 'context'>): string {
-  if (context === null) return text;
-  return text.replaceAll(/`(windlass [^`]+)`/g, (all, command: string) =>
-    command.includes(' --context ') ? all : `\`${command} --context ${quote(context)}\``,
-  );
+/** Adds -n and --context to the commands in the API's messages, and formats its identifiers. */
+export function addContext(text: string, endpoint: Omit<Endpoint, 'url'>): string {
+  const withOptions = text.replaceAll(/`(windlass [^`]+)`/g, (_, command: string) => {
+    const [long, name, namespace = endpoint.namespace ?? null] = longName.exec(command) ?? [];
+    const short = long === undefined ? command : command.replace(longName, name ?? '');
+    const isRegional = /^windlass (?:status|takeover|apply)\b/.test(command);
+    return `\`${addOptions(short, isRegional ? null : namespace, endpoint.context)}\``;
+  });
+  return formatNamesInText(withOptions);
 }
 
 export function nextSteps(subject: Subject, endpoint: Endpoint): string[] {
@@ -42,7 +66,7 @@ function toCommandWords(
 ): readonly Word[] | null {
   const isDatabase = kind === 'database';
   // A name without a kind would select a deployment with the same name.
-  const owner = isDatabase ? `database/${name}` : name;
+  const owner = isDatabase ? { kind, name } : { name };
   const inScope = scope === 'GLOBAL' ? ['--scope', scope] : [];
   switch (step.action) {
     case 'logs':
@@ -50,26 +74,26 @@ function toCommandWords(
     case 'events':
       return ['get', 'events', owner];
     case 'compare':
-      return ['get', 'revision', name, step.revision];
+      return ['get', 'revision', { name }, step.revision];
     case 'rollback':
-      return ['rollback', name, step.revision];
+      return ['rollback', { name }, step.revision];
     case 'restart':
     case 'resume':
-      return [isDatabase ? 'db' : undefined, step.action, name];
+      return [isDatabase ? 'db' : undefined, step.action, { name }];
     case 'retry':
       return ['db', 'retry', step.id];
     case 'backups':
-      return ['get', 'backups', name];
+      return ['get', 'backups', { name }];
     case 'backup':
     case 'recreate':
-      return ['db', step.action, name];
+      return ['db', step.action, { name }];
     case 'dead-letters':
       return ['get', 'dead-letters'];
     case 'replay':
     case 'drop':
       return [step.action, step.id];
     case 'delete':
-      return isDatabase ? ['db', 'delete', name, '--delete-data'] : ['delete', name];
+      return isDatabase ? ['db', 'delete', { name }, '--delete-data'] : ['delete', { name }];
     case 'lock':
       // As an argument, such a key would be read as an option.
       return ['get', 'locks', name.startsWith('-') ? `--prefix=${name}` : name, ...inScope];

@@ -1,5 +1,6 @@
 /** Translates the field names in an API error to the options and arguments of the command. */
 import { Failure } from '../failure.ts';
+import type { CommonOptions } from '../io.ts';
 import { addContext } from './next-steps.ts';
 
 /** The options and arguments of a command as its help shows them, such as `tail` → `--tail`. */
@@ -14,16 +15,16 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   prefix: ['name'],
   identifier: ['name', 'as'],
   id: ['name', 'as'],
-  name: ['new-name', 'name', 'namespace/name'],
-  namespace: ['namespace/name'],
+  name: ['new-name', 'name'],
   'restore.backup': ['backup'],
   'restore.database': ['name'],
 };
 
-export function inTermsOfCommand(failure: Failure, terms: Terms, context: string | null): Failure {
+export function inTermsOfCommand(failure: Failure, terms: Terms, options: CommonOptions): Failure {
+  const endpoint = { context: options.context ?? null, namespace: options.namespace ?? null };
   // Adoption errors tell API clients to `send "from": "helm"`, and have no field to match on.
   const reword = (text: string) =>
-    addContext(text.replace(/send "from": "(\w+)"/, 'add --from $1'), { context });
+    addContext(text.replace(/send "from": "(\w+)"/, 'add --from $1'), endpoint);
   return new Failure(failure.code, reword(failure.message), {
     errors: failure.errors.map((each) => ({
       ...each,
