@@ -1,0 +1,24 @@
+/**
+ * The identifier of a deployment or database is a plain name, such as `web`, or has the long form
+ * `name.namespace`, such as `web.shop-staging`. Neither part can contain a dot.
+ */
+
+/** The namespace is null for a plain identifier, which can be in any namespace. */
+export function splitIdentifier(identifier: string): {
+  readonly name: string;
+  readonly namespace: string | null;
+} {
+  const dot = identifier.indexOf('.');
+  if (dot === -1) return { name: identifier, namespace: null };
+  return { name: identifier.slice(0, dot), namespace: identifier.slice(dot + 1) };
+}
+
+/** The name without the namespace. Objects, containers and labels use it. */
+export function shortName(identifier: string): string {
+  return splitIdentifier(identifier).name;
+}
+
+/** The long form of a short name. */
+export function qualifyName(name: string, namespace: string): string {
+  return `${name}.${namespace}`;
+}
