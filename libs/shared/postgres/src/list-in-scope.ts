@@ -35,14 +35,24 @@ export type ScopedPage = {
   /** Matches a case-insensitive substring. No character has a special meaning. */
   readonly contains?: Compared<string>;
   readonly atLeast?: Compared<unknown>;
-  /** Only rows with this value. They are read from the index on (column, key), in any scope. */
-  readonly indexed?: { readonly column: string; readonly value: string } | undefined;
+  /** Only rows with this value. They are read from the index on (expression, key), in any scope. */
+  readonly indexed?: { readonly expression: string; readonly value: string } | undefined;
   /** Only rows in these namespaces. */
   readonly namespaces?: readonly string[] | undefined;
   /** The last key of the previous page. */
   readonly after: string | bigint | null;
   readonly limit: number;
 };
+
+/** SQL: the short name of an identifier, written as in the indexes. */
+export function selectShortName(identifier: string): string {
+  return `split_part(${identifier}, '.', 1)`;
+}
+
+/** For `indexed`: finds both `web` and `web.shop`. @param column with its alias */
+export function byShortName(column: string, name: string | undefined): ScopedPage['indexed'] {
+  return name === undefined ? undefined : { expression: selectShortName(column), value: name };
+}
 
 export function listInScope<Row>(
   target: Queryable,
@@ -85,24 +95,24 @@ function buildListStatement(list: ScopedList, scope: Scope, page: ScopedPage) {
   const keys = `SELECT ${key} FROM ${table} ${alias} WHERE ${conditions.join(' AND ')}`;
   // With a plain `=`, the primary key would have the right order too. PostgreSQL then often prefers
   // it, and reads the whole table for a namespace or user with few rows.
-  const keysWith = (column: string, value: string) => `(
-    ${keys} AND ${alias}.${column} = ANY(ARRAY[${value}])
-     ORDER BY ${alias}.${column} ${order}, ${key} ${order} LIMIT ${limit})`;
+  const keysWith = (expression: string, value: string) => `(
+    ${keys} AND ${expression} = ANY(ARRAY[${value}])
+     ORDER BY ${expression} ${order}, ${key} ${order} LIMIT ${limit})`;
   const sources = findSources(scope, namespaces);
   const inNamespaces = (names: string) => `
     SELECT found.* FROM unnest(${names}) AS place,
-           LATERAL ${keysWith('namespace', 'place')} found`;
+           LATERAL ${keysWith(`${alias}.namespace`, 'place')} found`;
   const scopeSubqueries = () =>
     sources === null || (list.lacksNamespaceIndex && sources.namespaces.length > 0)
       ? [`${keys} ORDER BY ${key} ${order} LIMIT ${limit}`]
       : [
-          ...(sources.ownRows ? [keysWith('user_id', '$1')] : []),
+          ...(sources.ownRows ? [keysWith(`${alias}.user_id`, '$1')] : []),
           inNamespaces(hidden(sources.namespaces, 'text[]')),
         ];
   const subqueries =
     indexed === undefined
       ? scopeSubqueries()
-      : [keysWith(indexed.column, parameter(indexed.value))];
+      : [keysWith(indexed.expression, parameter(indexed.value))];
   const text = `
 ${list.select}
  WHERE ${key} = ANY(ARRAY(

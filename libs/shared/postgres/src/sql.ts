@@ -15,7 +15,7 @@ export { fromJson, type OuterJoined, oneOf } from './column-values.ts';
 export { getSqlState } from './errors.ts';
 export type * as Model from './generated/client.ts';
 export type { RawQueryable } from './hot-path.ts';
-export { listInScope, type ScopedList } from './list-in-scope.ts';
+export { byShortName, listInScope, type ScopedList, selectShortName } from './list-in-scope.ts';
 export { lockUsers } from './lock-users.ts';
 export { afterNumber, afterUuid, toPage } from './pages.ts';
 export { type Queryable, queryOne, retryRaces } from './query.ts';

@@ -47,8 +47,8 @@ export async function listAudit(
 
 /** A target usually has fewer entries than a user. */
 function chooseIndex({ user, target }: AuditFilter) {
-  if (target !== undefined) return { column: 'target', value: target };
-  return user === undefined ? undefined : { column: 'user_id', value: user };
+  if (target !== undefined) return { expression: 'a.target', value: target };
+  return user === undefined ? undefined : { expression: 'a.user_id', value: user };
 }
 
 /** Far more entries than are ever written at the same moment. */

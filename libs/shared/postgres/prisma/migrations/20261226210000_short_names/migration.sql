@@ -1,0 +1,12 @@
+-- An identifier can have the form name.namespace. `web` and `web.shop` have the same objects if both
+-- are in the namespace `shop`, so only one of them can exist. Older names have no dot, and are unique.
+CREATE UNIQUE INDEX identifiers_short_name_key
+  ON identifiers (split_part(identifier, '.', 1), namespace) WHERE released_at IS NULL;
+CREATE UNIQUE INDEX databases_short_name_key
+  ON databases (split_part(name, '.', 1), namespace) WHERE status <> 'gone';
+
+-- For the filter `shortName` of the lists.
+CREATE INDEX deployment_requests_short_name_idx
+  ON deployment_requests (split_part(identifier, '.', 1), id);
+CREATE INDEX deployments_short_name_idx
+  ON deployments (split_part(identifier, '.', 1), identifier) WHERE NOT tombstone;
