@@ -4,7 +4,7 @@ import type { Page, PageInput, Scope } from '@windlass/postgres';
 import { type TProperties, Type } from 'typebox';
 import { type Caller, type CallerTeams, toScope, userIdForm, userIdLengthMax } from './caller.ts';
 import { type CursorBinding, cursorLengthMax, decodeCursor, encodeCursor } from './cursor.ts';
-import { oneOf, text } from './schemas/primitives.ts';
+import { label, oneOf, text } from './schemas/primitives.ts';
 
 const pageLimitMax = 200;
 export const pageLimitDefault = 50;
@@ -118,8 +118,12 @@ export const userFilterSchema = Type.String({
   'x-form': 'letters, digits and . _ @ : | + / = -, such as alice',
 });
 
-/** 63 is the maximum length of a name. */
-export const searchFilterSchema = text('Only names that contain this text, in any case.', 63);
+/** 127 is the maximum length of `name.namespace`. */
+export const searchFilterSchema = text('Only names that contain this text, in any case.', 127);
+
+export const shortNameFilterSchema = label(
+  'Only resources with this name, in either form: web finds web and web.shop.',
+);
 
 export function healthFilterSchema<const Value extends string>(values: readonly Value[]) {
   return Type.Array(oneOf('A health status.', values), {

@@ -6,7 +6,7 @@ export type HttpLimits = {
   readonly headersBytesMax: number;
   /** Path and query. Our longest one, a cursor with all filters, has less than 4 KiB. */
   readonly urlLengthMax: number;
-  /** One path parameter. Identifiers have at most 63 characters, request IDs at most 255. */
+  /** One path parameter. Identifiers have at most 127 characters, request IDs at most 255. */
   readonly paramLengthMax: number;
   /** Nesting depth of JSON. A spec has 8 levels. Deeper ones are probably attacks on recursion. */
   readonly jsonDepthMax: number;

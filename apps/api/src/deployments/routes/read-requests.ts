@@ -3,7 +3,13 @@ import { RequestStatus, RequestType } from '@windlass/deployment-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
 import { entityTag, matchesNone } from '../../http/entity-tag.ts';
-import { listQuery, readPage, teamFilterSchema, userFilterSchema } from '../../http/page.ts';
+import {
+  listQuery,
+  readPage,
+  shortNameFilterSchema,
+  teamFilterSchema,
+  userFilterSchema,
+} from '../../http/page.ts';
 import { parseCommand } from '../../http/parse-command.ts';
 import { namespaceSchema, readHeaders } from '../../http/schemas/parameters.ts';
 import { oneOf } from '../../http/schemas/primitives.ts';
@@ -21,6 +27,7 @@ const listQuerySchema = listQuery({
   status: Type.Optional(oneOf('Only requests with this status.', Object.values(RequestStatus))),
   type: Type.Optional(oneOf('Only requests of this type.', Object.values(RequestType))),
   identifier: Type.Optional(identifierSchema),
+  shortName: Type.Optional(shortNameFilterSchema),
   namespace: Type.Optional(namespaceSchema),
   team: Type.Optional(teamFilterSchema),
   user: Type.Optional(userFilterSchema),

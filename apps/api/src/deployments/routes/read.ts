@@ -9,6 +9,7 @@ import {
   listQuery,
   readPage,
   searchFilterSchema,
+  shortNameFilterSchema,
   teamFilterSchema,
   userFilterSchema,
 } from '../../http/page.ts';
@@ -31,6 +32,7 @@ export const readDeploymentRoutes = [
 ];
 
 const listQuerySchema = listQuery({
+  shortName: Type.Optional(shortNameFilterSchema),
   namespace: Type.Optional(namespaceSchema),
   health: Type.Optional(healthFilterSchema(Object.values(ShownHealth))),
   search: Type.Optional(searchFilterSchema),

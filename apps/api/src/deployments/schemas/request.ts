@@ -12,18 +12,18 @@ import type { CallerTeams } from '../../http/caller.ts';
 import { pageSchema } from '../../http/page.ts';
 import { namespaceSchema } from '../../http/schemas/parameters.ts';
 import {
-  label,
   nullableText,
   nullableTimestamp,
   oneOf,
+  qualifiedName,
   reference,
   teamSchema,
   timestamp,
 } from '../../http/schemas/primitives.ts';
 import { specPatchProperties, specProperties } from './spec.ts';
 
-export const identifierSchema = label(
-  'Name of the deployment, unique among all users, and of the Deployment in Kubernetes.',
+export const identifierSchema = qualifiedName(
+  'A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web.',
 );
 
 export type PutBody = Omit<DeploymentSpec, 'paused' | 'replicas' | 'restartedAt'> & {

@@ -24,6 +24,18 @@ export function label(description: string) {
   });
 }
 
+/** A label, or the long form `name.namespace`. @param nameLengthMax limits the part before the dot */
+export function qualifiedName(description: string, nameLengthMax = 63) {
+  const toLabel = (lengthMax: number) => `[a-z0-9](?:[a-z0-9-]{0,${lengthMax - 2}}[a-z0-9])?`;
+  return Type.String({
+    description,
+    minLength: 1,
+    maxLength: nameLengthMax + 1 + 63,
+    pattern: `^${toLabel(nameLengthMax)}(?:\\.${toLabel(63)})?$`,
+    'x-form': `at most ${nameLengthMax} lowercase letters, digits and '-' between them, such as web-1, optionally followed by '.' and the namespace`,
+  });
+}
+
 /** An RFC 1123 subdomain: the form of most names in Kubernetes. */
 export function subdomain(description: string) {
   return Type.String({

@@ -6,7 +6,13 @@ import {
   type Postgres,
   type Scope,
 } from '@windlass/postgres';
-import { listInScope, queryOne, type ScopedList, toPage } from '@windlass/postgres/sql';
+import {
+  byShortName,
+  listInScope,
+  queryOne,
+  type ScopedList,
+  toPage,
+} from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
   deploymentColumns,
@@ -39,6 +45,7 @@ export async function listDeployments(
     equal: { 'd.user_id': user },
     anyOf: { [shownHealth]: health },
     contains: { 'd.identifier': search },
+    indexed: byShortName('d.identifier', filter.shortName),
     namespaces,
     after: page.after?.id ?? null,
     limit: page.limit + 1,

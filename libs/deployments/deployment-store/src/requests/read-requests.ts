@@ -1,5 +1,5 @@
 /** Reads requests and their revisions. */
-import { isUuid } from '@windlass/base';
+import { isUuid, shortName } from '@windlass/base';
 import {
   isInScope,
   type Page,
@@ -10,6 +10,7 @@ import {
 import {
   afterNumber,
   afterUuid,
+  byShortName,
   inScope,
   listInScope,
   type Model,
@@ -59,8 +60,10 @@ export async function listRequests(
   page: PageInput,
 ): Promise<Page<RequestRecord>> {
   const { status, type, identifier, user, namespaces } = filter;
+  const name = filter.shortName ?? (identifier && shortName(identifier));
   const rows = await listInScope<Model.RequestRow>(prisma, requestList, scope, {
     equal: { 'q.status': status, 'q.type': type, 'q.identifier': identifier, 'q.user_id': user },
+    indexed: byShortName('q.identifier', name),
     namespaces,
     after: afterUuid(page),
     limit: page.limit + 1,

@@ -298,11 +298,15 @@ export type RequestFilter = {
   readonly status?: RequestStatus;
   readonly type?: RequestType;
   readonly identifier?: string;
+  /** Matches both forms of an identifier. */
+  readonly shortName?: string;
   readonly namespaces?: readonly string[];
   readonly user?: string;
 };
 
 export type DeploymentFilter = {
+  /** Matches both forms of an identifier. */
+  readonly shortName?: string;
   readonly namespaces?: readonly string[];
   /** `Unknown` finds deployments that were not read for too long. The other values don't. */
   readonly health?: readonly ShownHealth[];
