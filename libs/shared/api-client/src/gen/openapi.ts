@@ -1281,7 +1281,7 @@ export interface components {
          *     }
          */
         CreateDeploymentRequest: {
-            /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+            /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
             identifier: string;
             /** @description Kubernetes namespace. */
             namespace?: string;
@@ -1772,7 +1772,7 @@ export interface components {
          *     }
          */
         PatchDeploymentRequest: {
-            /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+            /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
             identifier?: string;
             /** @description Kubernetes namespace. */
             namespace?: string;
@@ -4956,7 +4956,7 @@ export interface operations {
                 "If-None-Match"?: string;
             };
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -5059,7 +5059,7 @@ export interface operations {
                 "If-None-Match"?: string;
             };
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -5227,7 +5227,7 @@ export interface operations {
                 "If-Match"?: string;
             };
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -5379,8 +5379,10 @@ export interface operations {
                 status?: "CREATED" | "SUCCESS" | "FAILURE";
                 /** @description Only requests of this type. */
                 type?: "CREATE" | "UPDATE" | "DELETE";
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 identifier?: string;
+                /** @description Only resources with this name, in either form: web finds web and web.shop. */
+                shortName?: string;
                 /** @description Kubernetes namespace. */
                 namespace?: string;
                 /** @description Only resources in the namespaces of this team. */
@@ -5898,6 +5900,8 @@ export interface operations {
     listDeployments: {
         parameters: {
             query?: {
+                /** @description Only resources with this name, in either form: web finds web and web.shop. */
+                shortName?: string;
                 /** @description Kubernetes namespace. */
                 namespace?: string;
                 /** @description Only resources with this health. Repeat the parameter for several values. */
@@ -5994,7 +5998,7 @@ export interface operations {
             };
             header?: never;
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -6072,7 +6076,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -6176,7 +6180,7 @@ export interface operations {
             };
             header?: never;
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -6279,7 +6283,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -6366,7 +6370,7 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -6458,7 +6462,7 @@ export interface operations {
                 "If-Match"?: string;
             };
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -6634,7 +6638,7 @@ export interface operations {
                 "If-Match"?: string;
             };
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -6802,7 +6806,7 @@ export interface operations {
                 "If-Match"?: string;
             };
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -6970,7 +6974,7 @@ export interface operations {
                 "If-Match"?: string;
             };
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -7138,7 +7142,7 @@ export interface operations {
                 "If-Match"?: string;
             };
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -7312,7 +7316,7 @@ export interface operations {
                 "Idempotency-Key"?: string;
             };
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -7471,7 +7475,7 @@ export interface operations {
                 "If-Match"?: string;
             };
             path: {
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 id: string;
             };
             cookie?: never;
@@ -7699,7 +7703,7 @@ export interface operations {
             query?: {
                 /** @description Only events of this request. */
                 request?: string;
-                /** @description Name of the deployment, unique among all users, and of the Deployment in Kubernetes. */
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 deployment?: string;
                 /** @description Name of the database, unique among all users. */
                 database?: string;
