@@ -4,10 +4,9 @@ import {
   applyMergePatch,
   type DeploymentIdentity,
   type DeploymentSpec,
-  mergeSpec,
   toDeployment,
 } from '../../spec/index.ts';
-import type { ClusterState, WantedChange } from '../objects.ts';
+import type { ClusterState, DesiredChange } from '../objects.ts';
 import { planChange } from '../plan-change.ts';
 
 export const identity: DeploymentIdentity = {
@@ -45,7 +44,7 @@ export function live(desired: object | null, ...edits: readonly object[]): KubeO
   return [version, ...edits].reduce(applyMergePatch, desired) as KubeObject;
 }
 
-export type Change = Partial<WantedChange> & { readonly patch: object | null };
+export type Change = Partial<DesiredChange> & { readonly patch: object | null };
 
 /** Plans the second revision, after the first one was applied. */
 export function plan(change: Change, state: Partial<ClusterState> = {}) {
@@ -53,7 +52,7 @@ export function plan(change: Change, state: Partial<ClusterState> = {}) {
     {
       identity: { ...identity, revision: 2 },
       // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the patches are valid
-      spec: mergeSpec(spec, change.patch ?? {}) as DeploymentSpec,
+      spec: applyMergePatch(spec, change.patch ?? {}) as DeploymentSpec,
       operation: 'UPDATE',
       uid: 'u-1',
       applied: { revision: 1, spec },
