@@ -7,11 +7,26 @@ import { identifierSchema, putBodySchema } from '../deployments/schemas/request.
 
 type Body = { readonly properties: object; readonly required?: readonly string[] };
 
+const documents = [{ $ref: 'deployment#' }, { $ref: 'database#' }];
+
+const list = {
+  type: 'object',
+  additionalProperties: false,
+  required: ['items'],
+  properties: {
+    shared: { description: 'Any YAML anchors, which the items merge in with `<<: *name`.' },
+    items: { type: 'array', items: { anyOf: documents } },
+  },
+};
+
+/** A value with `${KEY}` can only be checked after `--set` has replaced it. */
+const placeholder = String.raw`\$\{[\w.-]+\}`;
+
 export function formatFileSchema(): string {
   const schema = {
     $schema: 'http://json-schema.org/draft-07/schema#',
     title: 'A document for windlass apply',
-    anyOf: [{ $ref: 'deployment#' }, { $ref: 'database#' }],
+    anyOf: [...documents, list],
     definitions: {
       deployment: toDocumentSchema('deployment', identifierSchema, putBodySchema),
       database: toDocumentSchema('database', databaseNameSchema, putDatabaseSchema),
@@ -33,8 +48,12 @@ function toDocumentSchema(kind: string, name: object, { properties, required = [
 function toFileValue(name: string, value: unknown): unknown {
   if (name === '$ref') return `#/definitions/${String(value).slice(0, -1)}`;
   if (name.startsWith('x-')) return undefined;
+  if (name === 'pattern' && typeof value === 'string' && value !== placeholder)
+    return `${value}|${placeholder}`;
   // The command line reads `value: 8080` as text, so editors must not mark it.
   const types = isObject(value) && !('enum' in value) ? [value['type']].flat() : [];
   const isText = types.includes('string') && !types.includes('integer');
-  return isText ? { ...Object(value), type: [...types, 'number', 'boolean'] } : value;
+  if (isText) return { ...Object(value), type: [...types, 'number', 'boolean'] };
+  const hasNoText = !types.includes('string') && (types[0] === 'integer' || types[0] === 'boolean');
+  return hasNoText ? { ...Object(value), type: [...types, 'string'], pattern: placeholder } : value;
 }

@@ -187,8 +187,12 @@ export async function rollback(
 export async function remove(session: Session, text: string, options: DeleteOptions) {
   const name = await resolveName(session, 'deployment', text);
   await confirm(session, `delete deployment ${formatName(name)}`, options.yes);
-  const call = session.api.DELETE('/api/v1/deployments/{id}', withId(name));
-  await report(session, await bodyOf(call), options);
+  session.out.print(await deleteDeployment(session, name, options));
+}
+
+export async function deleteDeployment(session: Session, id: string, options: WaitOptions) {
+  const response = await bodyOf(session.api.DELETE('/api/v1/deployments/{id}', withId(id)));
+  return finish(session, toChange(response), options);
 }
 
 export async function adopt(session: Session, text: string, options: AdoptOptions) {

@@ -116,7 +116,10 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
     readAdvice(session, { kind: 'deployment', name }),
   ]);
   const text = `Revision ${revision} of ${formatName(name)} failed: ${reason}`;
-  return new Failure('change-failed', text, { notes: [...logLines, ...steps] });
+  return new Failure('change-failed', text, {
+    notes: [...logLines, ...steps],
+    isDegraded: waited.outcome === 'degraded',
+  });
 }
 
 /** The API selects the failing container, which has no previous log until it restarts. */

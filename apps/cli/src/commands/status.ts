@@ -1,5 +1,6 @@
 /** `status`, `why` and `whoami`. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatCount, splitIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { orNull, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -15,7 +16,9 @@ function fullName({ kind, name }: Schemas['Diagnosis']): string {
 
 export async function status(session: Session, options: { readonly watch?: true }) {
   const read = async () => {
-    const data = await bodyOf(session.api.GET('/api/v1/overview', { params: preferWait }));
+    const all = await bodyOf(session.api.GET('/api/v1/overview', { params: preferWait }));
+    // A default namespace must not hide a problem.
+    const data = session.hasNamespaceOption ? selectNamespace(all, session.namespace) : all;
     const names = data.problems.map(fullName);
     return { data, names, lines: overviewLines(data, session.endpoint) };
   };
@@ -66,8 +69,25 @@ export async function why(session: Session, text: string): Promise<void> {
   });
 }
 
+function selectNamespace(all: Schemas['Overview'], namespace: string | null): Schemas['Overview'] {
+  const problems = all.problems.filter((each) => isInNamespace(each, namespace));
+  // The API only lists the worst problems. The others may be in this namespace.
+  const problemCount = all.problemCount - (all.problems.length - problems.length);
+  const summary =
+    problemCount === all.problemCount
+      ? all.summary
+      : `${formatCount(problemCount, 'problem')} in ${namespace}. In all namespaces: ${all.summary}`;
+  const items = all.changes.items.filter(({ name }) =>
+    isInNamespace(splitIdentifier(name), namespace),
+  );
+  return { ...all, summary, problems, problemCount, changes: { ...all.changes, items } };
+}
+
 /** Locks, streams and Windlass itself have no namespace, and concern all of them. */
-function isInNamespace({ namespace }: Schemas['Diagnosis'], selected: string | null): boolean {
+function isInNamespace(
+  { namespace }: { namespace: string | null },
+  selected: string | null,
+): boolean {
   return namespace === null || namespace === (selected ?? namespace);
 }
 

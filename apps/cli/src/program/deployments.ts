@@ -1,16 +1,31 @@
 /** The commands for deployments, files and dead letters. */
-import { type Command, Option } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ApplyOptions } from '../commands/apply.ts';
-import type { AdoptOptions, DeleteOptions, DeployOptions } from '../commands/deployments.ts';
+import type { DeleteOptions } from '../commands/databases.ts';
+import type { AdoptOptions, DeployOptions } from '../commands/deployments.ts';
+import type { FileOptions } from '../commands/files.ts';
 import type { TakeoverOptions } from '../commands/takeover.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import { define, defineChange, parseCount, type Run } from './define.ts';
 
 const load = () => import('../commands/deployments.ts');
 const files = () => import('../commands/apply.ts');
+const exporting = () => import('../commands/export.ts');
+const deleting = () => import('../commands/delete.ts');
 const takeover = () => import('../commands/takeover.ts');
 
 const DRY_RUN = 'show what would change, without applying it';
+
+const FILES = 'files or directories; use - for stdin';
+
+function setOption(): Option {
+  const help = `replace \${KEY} in the files; repeatable`;
+  return new Option('--set <KEY=value>', help).argParser((text, before: FileOptions['set']) => {
+    const [, key, value = ''] = /^([\w.-]+)=(.*)$/s.exec(text) ?? [];
+    if (key === undefined) throw new InvalidArgumentError('Use KEY=value.');
+    return new Map(before).set(key, value);
+  });
+}
 
 export function addDeployCommands(program: Command, run: Run): void {
   defineChange(
@@ -38,14 +53,23 @@ export function addDeployCommands(program: Command, run: Run): void {
       '  deployment: checkout',
       '  image: shop/co:1.9.3',
       '',
+      'A document can also have a list of `items`, which merge in YAML anchors from `shared`.',
       'Values need no quotes: `version: 17.10` is read as a string. Files can be UTF-8 or UTF-16.',
       '',
-      'Databases are applied first, and must be ready before deployments start, even with --no-wait. The command stops at the first error, and is safe to rerun. It never deletes a deployment or database, but it does remove the fields that you omit from a deployment.',
+      'All documents are checked before the first change. Databases are applied first, and must be ready before deployments start, even with --no-wait. The command stops at the first error, and is safe to rerun. It never deletes a deployment or database, but it does remove the fields that you omit from a deployment.',
     ].join('\n'),
     'apply -f shop.yaml --dry-run',
+    'apply -f shop.yaml -n shop-staging --set TAG=2.4 --rollback-on-failure',
     'apply -f deploy/*.yaml',
   )
-    .requiredOption('-f, --file <file...>', 'files or directories; use - for stdin')
+    .requiredOption('-f, --file <file...>', FILES)
+    .addOption(setOption())
+    .addOption(
+      new Option(
+        '--rollback-on-failure',
+        'if a rollout fails, roll back all deployments that this command changed',
+      ).conflicts('wait'),
+    )
     .option('--dry-run', DRY_RUN)
     .action((options: ApplyOptions) => run(files, (cmd, session) => cmd.apply(session, options)));
   define(
@@ -54,7 +78,7 @@ export function addDeployCommands(program: Command, run: Run): void {
     'Print deployments and databases as YAML for `apply`\n\nA deployment is printed as it is in the cluster, including changes made with kubectl. Warnings list these changes, and what the file cannot express.',
     'export orders checkout > shop.yaml',
     'export checkout | windlass apply -f - --context eu',
-  ).action((names: string[]) => run(files, (cmd, session) => cmd.exportAll(session, names)));
+  ).action((names: string[]) => run(exporting, (cmd, session) => cmd.exportAll(session, names)));
 }
 
 export function addOperations(program: Command, run: Run): void {
@@ -82,11 +106,7 @@ export function addOperations(program: Command, run: Run): void {
     );
   addSimple('pause', 'Pause the rollout');
   addSimple('resume', 'Resume a paused rollout');
-  defineChange(program, 'delete <name>', 'Delete a deployment', 'delete checkout')
-    .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
-    .action((name: string, options: DeleteOptions) =>
-      run(load, (cmd, session) => cmd.remove(session, name, options)),
-    );
+  addDelete(program, run);
   defineChange(
     program,
     'adopt <name>',
@@ -114,6 +134,35 @@ export function addOperations(program: Command, run: Run): void {
     .option('--dry-run', DRY_RUN)
     .action((installation: string, options: TakeoverOptions) =>
       run(takeover, (cmd, session) => cmd.takeover(session, installation, options)),
+    );
+}
+
+function addDelete(program: Command, run: Run): void {
+  defineChange(
+    program,
+    'delete [name]',
+    "Delete a deployment, or everything in YAML files\nWith --file, what doesn't exist is skipped. Databases keep their data, unless you add --delete-data. Secrets are kept.",
+    'delete checkout',
+    'delete -f shop.yaml -n shop-pr-42 --delete-data --yes',
+  )
+    .option('-f, --file <file...>', FILES)
+    .addOption(setOption())
+    .option('--delete-data', 'also delete the data of the databases permanently')
+    .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
+    .action(
+      (
+        name: string | undefined,
+        options: DeleteOptions & Partial<FileOptions>,
+        command: Command,
+      ) => {
+        const { file, set, deleteData } = options;
+        if (name === undefined && file !== undefined)
+          return run(deleting, (cmd, session) => cmd.deleteAll(session, { ...options, file }));
+        if (name === undefined || file !== undefined)
+          return command.error('error: specify either a name or --file');
+        if (set || deleteData) command.error('error: --set and --delete-data require --file');
+        return run(load, (cmd, session) => cmd.remove(session, name, options));
+      },
     );
 }
 

@@ -1,9 +1,10 @@
 /** The files of `apply` and `export`: the first field is kind and name, the rest the body of a PUT. */
 import type { Schemas } from '@windlass/api-client';
-import { isObject } from '@windlass/base';
+import { isObject, shortName } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
 import { Failure, getRootMessage } from '../failure.ts';
-import { readDocuments } from './yaml-values.ts';
+import { formatName } from './names.ts';
+import { type GetValue, readDocuments } from './yaml-values.ts';
 
 export type Document = {
   readonly kind: 'deployment' | 'database';
@@ -13,22 +14,31 @@ export type Document = {
   readonly location: string;
 };
 
-export function parseDocuments(file: string, text: string): Document[] {
+export function parseDocuments(
+  file: string,
+  text: string,
+  getValue: GetValue = () => undefined,
+): Document[] {
   return parseAllDocuments(text, { merge: true, logLevel: 'error' }).flatMap((parsed, index) => {
     const location = `${file}, document ${index + 1}`;
-    let items: readonly unknown[];
+    let found: ReturnType<typeof readDocuments>;
     try {
       if (parsed.errors[0] !== undefined) throw parsed.errors[0];
-      items = readDocuments(parsed);
+      found = readDocuments(parsed, getValue);
     } catch (error) {
       throw new Failure('usage', `${location}: ${getRootMessage(error).replace(/:?\n.*/s, '')}`);
     }
-    return items.map((item) => toDocument(item, location));
+    return found.items.map((item, place) =>
+      toDocument(item, found.isList ? `${location}, item ${place + 1}` : location),
+    );
   });
 }
 
 function toDocument(value: unknown, location: string): Document {
-  const [[kind, name] = [], ...rest] = isObject(value) ? Object.entries(value) : [];
+  const fields = isObject(value) ? Object.entries(value) : [];
+  // A merge key can put other fields first.
+  const first = fields.find(([key]) => key === 'deployment' || key === 'database') ?? fields[0];
+  const [kind, name] = first ?? [];
   if (kind !== 'deployment' && kind !== 'database') {
     const found = kind === undefined ? '' : `, not "${kind}"`;
     const expected = '"deployment: NAME" or "database: NAME"';
@@ -37,18 +47,38 @@ function toDocument(value: unknown, location: string): Document {
   if (typeof name !== 'string' || name === '') {
     throw new Failure('usage', `${location}: ${kind} must be a non-empty string.`);
   }
-  return { kind, name, body: Object.fromEntries(rest), location };
+  return {
+    kind,
+    name,
+    body: Object.fromEntries(fields.filter((each) => each !== first)),
+    location,
+  };
 }
 
-/** Databases first. Rejects duplicates, which would overwrite each other in every run. */
+// The API checks the fields, and reports each invalid one.
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion
+export const deploymentBody = (body: object) => body as Schemas['PutDeploymentRequest'];
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion
+export const databaseBody = (body: object) => body as Schemas['PutDatabase'];
+
+/** Databases first. Rejects documents that claim the same name or address, which no dry run notices. */
 export function orderDocuments(documents: readonly Document[]): Document[] {
   if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
   const locations = new Map<string, string>();
-  for (const { kind, name, location } of documents) {
-    const first = locations.get(`${kind}/${name}`);
-    if (first)
-      throw new Failure('usage', `${location}: ${kind} ${name} is already defined in ${first}.`);
-    locations.set(`${kind}/${name}`, location);
+  for (const {
+    kind,
+    name,
+    body: { ingress },
+    location,
+  } of documents) {
+    const { host, path = '/' } = isObject(ingress) ? ingress : {};
+    const address = typeof host === 'string' ? [`the address ${host}${String(path)}`] : [];
+    for (const claim of [`${kind} ${formatName(name)}`, ...address]) {
+      const first = locations.get(claim);
+      if (first)
+        throw new Failure('usage', `${location}: ${claim} is already defined in ${first}.`);
+      locations.set(claim, location);
+    }
   }
   return ['database', 'deployment'].flatMap((each) =>
     documents.filter(({ kind }) => kind === each),
@@ -85,7 +115,11 @@ export function deploymentDocument(
 ): object {
   const { paused: _paused, restartedAt: _restartedAt, ...spec } = request.spec;
   const portable = mapDatabaseVariables(spec, ({ name, database }) => ({ name, database }));
-  return { deployment: request.identifier, namespace: request.namespace, ...sortFields(portable) };
+  return {
+    deployment: shortName(request.identifier),
+    namespace: request.namespace,
+    ...sortFields(portable),
+  };
 }
 
 /** PostgreSQL sorts fields by their length. People look for the name first. */
@@ -105,5 +139,11 @@ export function databaseDocument(database: Schemas['Database']): object {
   const { version, replicas, cpu, memory, storage, storageClass, config, backupSchedule } = spec;
   const fields = { version, replicas, cpu, memory, storage, storageClass, config, backupSchedule };
   const set = Object.entries(fields).filter(([, value]) => value !== null);
-  return { database: name, namespace, engine, ...Object.fromEntries(set), deletionProtection };
+  return {
+    database: shortName(name),
+    namespace,
+    engine,
+    ...Object.fromEntries(set),
+    deletionProtection,
+  };
 }

@@ -27,23 +27,46 @@ class Untyped {
   }
 }
 
-/** The documents in it: one, none, or the `items` that `export -o json` prints. */
-export function readDocuments(document: Document): readonly unknown[] {
+/** The value that --set gives to a key, if any. */
+export type GetValue = (key: string) => string | undefined;
+
+/** The default of 100 is too low for a file with many items. This still stops a YAML bomb. */
+const ALIASES_MAX = 10_000;
+
+/** The documents in it: one, none, or its `items`. */
+export function readDocuments(document: Document, getValue: GetValue) {
   visit(document, {
     Scalar: (position, node) => {
-      // A symbol is the merge key.
-      if (typeof node.value === 'string' || typeof node.value === 'symbol') return;
       const { value, source = '' } = node;
-      node.value = position === 'key' ? source : new Untyped(value, source);
+      if (typeof value === 'string') {
+        // This happens after parsing, so that a value can't change the structure of the file.
+        const text = value.replaceAll(
+          /\$\{([\w.-]+)\}/g,
+          (all, key: string) => getValue(key) ?? all,
+        );
+        const isTyped = text !== value && position !== 'key' && /^(?:-?\d+|true|false)$/.test(text);
+        node.value = isTyped
+          ? new Untyped(/\d/.test(text) ? Number(text) : text === 'true', text)
+          : text;
+      } else if (typeof value !== 'symbol') {
+        // A symbol is the merge key.
+        node.value = position === 'key' ? source : new Untyped(value, source);
+      }
     },
   });
-  const root: unknown = document.toJS();
-  if (root === null || isNull(root)) return [];
-  const items = isObject(root) && Array.isArray(root['items']) ? root['items'] : [root];
-  return items.map((item: unknown) => {
-    const isDatabase = isObject(item) && Object.keys(item)[0] === 'database';
-    return toTyped(item, definitions[isDatabase ? 'database' : 'deployment']);
-  });
+  const root: unknown = document.toJS({ maxAliasCount: ALIASES_MAX });
+  if (root === null || isNull(root)) return { isList: false, items: [] };
+  if (!isObject(root) || !('items' in root)) return { isList: false, items: [toDocument(root)] };
+  const { items, shared: _shared, ...others } = root;
+  const [other] = Object.keys(others);
+  if (other !== undefined) throw new Error(`only "shared" can be next to "items", not "${other}".`);
+  if (!Array.isArray(items)) throw new Error('items must be a list.');
+  return { isList: true, items: items.map(toDocument) };
+}
+
+function toDocument(item: unknown): unknown {
+  const kind = isObject(item) && 'database' in item ? 'database' : 'deployment';
+  return toTyped(item, definitions[kind]);
 }
 
 function isNull(value: unknown): boolean {
@@ -69,7 +92,9 @@ function toTyped(value: unknown, { $ref, ...own }: Schema = {}): unknown {
 /** kubectl reads YAML 1.1, which has more words for booleans, and in which the file mode 0400 is octal. */
 function toScalar(value: unknown, types: readonly unknown[]): unknown {
   if (value instanceof Untyped) {
-    if (!types.includes('integer')) return types.includes('string') ? value.text : value.value;
+    // Integers and booleans also have the type string, for `${KEY}`.
+    const isText = types.includes('string') && types[0] !== 'boolean';
+    if (!types.includes('integer')) return isText ? value.text : value.value;
     return /^0[0-7]+$/.test(value.text) ? Number.parseInt(value.text, 8) : value.value;
   }
   const isWord = typeof value === 'string' && /^(?:y|yes|on|n|no|off)$/i.test(value);

@@ -1,0 +1,78 @@
+/** `apply --rollback-on-failure`: returns the deployments that it has changed to their revisions. */
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { Failure, toFailure } from '../failure.ts';
+import type { Session } from '../session.ts';
+import { formatName } from '../text/names.ts';
+import { withId } from './names.ts';
+import { type Change, finish } from './rollout.ts';
+import type { WaitOptions } from './wait.ts';
+
+type Request = Schemas['DeploymentRequest'];
+
+/** Returns the failure, with the result of each rollback instead of its next steps. */
+export async function undoChanges(
+  session: Session,
+  changes: readonly Change[],
+  failure: Failure,
+  options: WaitOptions,
+): Promise<Failure> {
+  const requests = changes.flatMap(({ request, changed }) => (changed ? request : []));
+  if (requests.every(({ operation }) => operation === 'CREATE')) {
+    const notes = [
+      ...failure.notes,
+      'Nothing was rolled back: no existing deployment was changed.',
+    ];
+    return new Failure(failure.code, failure.message, { notes });
+  }
+  session.out.note('A rollout has failed. Rolling back…');
+  // Together, so that one that hangs doesn't delay the others.
+  const results = await Promise.all(
+    requests.map(async (request) => {
+      const result = await undo(session, request, options).catch(
+        (error: unknown) => `could not be rolled back: ${toFailure(error, session.advice).message}`,
+      );
+      return `Deployment ${formatName(request.identifier)} ${result}`;
+    }),
+  );
+  const causes = failure.notes.filter((note) => !/^(?:next:| {5}) /.test(note));
+  return new Failure(failure.code, failure.message, { notes: [...causes, ...results] });
+}
+
+async function undo(session: Session, own: Request, options: WaitOptions): Promise<string> {
+  const { api } = session;
+  const target = own.operation === 'CREATE' ? null : await findEarlierRevision(session, own);
+  if (target === null) return 'is new, and was left as it is.';
+  const body = { revision: target.revision };
+  let params = await requireLatest(session, own);
+  let request = await bodyOf(api.POST('/api/v1/deployments/{id}/rollback', { params, body }));
+  // A rollback keeps the number of replicas.
+  const { replicas } = target.spec;
+  if ('spec' in request && replicas !== own.spec.replicas) {
+    const { id, revision } = request;
+    await api.waitForRequest(id, { until: 'applied', deadlineMs: options.timeout, revision });
+    params = await requireLatest(session, request);
+    const init = { params, body: { replicas } };
+    request = await bodyOf(api.POST('/api/v1/deployments/{id}/scale', init));
+  }
+  if ('valid' in request) throw new Error('the API returned a dry run that was not requested');
+  await finish(session, { request, changed: true }, options);
+  return `was rolled back to revision ${target.revision}.`;
+}
+
+/** The last one that was applied. */
+async function findEarlierRevision({ api }: Session, { identifier, revision }: Request) {
+  const history = api.list('/api/v1/deployments/{id}/history', { path: { id: identifier } });
+  for await (const each of history)
+    if (each.revision < revision && each.status === 'SUCCESS') return each;
+  return null;
+}
+
+/** The parameters of a change that fails if somebody else has made one since this revision. */
+async function requireLatest({ api }: Session, { id, identifier, revision }: Request) {
+  const read = api.GET('/api/v1/deployments/requests/{id}', withId(id));
+  const latest = await bodyOf(read);
+  const tag = (await read).response.headers.get('etag');
+  if (latest.revision !== revision)
+    throw new Failure('superseded', `Revision ${latest.revision} was made in the meantime.`);
+  return { path: { id: identifier }, header: { 'If-Match': tag ?? '*' } };
+}
