@@ -1,4 +1,3 @@
-import { readRunningFields } from '@windlass/deployment-model';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';

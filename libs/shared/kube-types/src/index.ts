@@ -58,7 +58,6 @@ export type KubeStatus = Json<k8s.V1Status>;
 export type LabelSelector = Json<k8s.V1LabelSelector>;
 export type ManagedFieldsEntry = Json<k8s.V1ManagedFieldsEntry>;
 export type ObjectMeta = Json<k8s.V1ObjectMeta>;
-export type OwnerReference = Json<k8s.V1OwnerReference>;
 /** Most kinds have conditions with these fields. */
 export type ObjectCondition = Json<k8s.V1ReplicaSetCondition>;
 export type PodSecurityContext = Json<k8s.V1PodSecurityContext>;

@@ -27,8 +27,11 @@ export function split(value: unknown, names: ReadonlySet<string>): readonly [Fie
 
 /** Without undefined members and empty lists. */
 export function compact(fields: Fields): Fields {
-  const isSet = (value: unknown) => (Array.isArray(value) ? value.length > 0 : value !== undefined);
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => isSet(value)));
+  return Object.fromEntries(
+    Object.entries(fields).filter(([, value]) =>
+      Array.isArray(value) ? value.length > 0 : value !== undefined,
+    ),
+  );
 }
 
 export function unlessEmpty(fields: Fields): Fields | undefined {

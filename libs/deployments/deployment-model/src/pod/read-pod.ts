@@ -1,12 +1,12 @@
 /** The reverse of to-pod.ts, for adoptions, exports and to show what runs. No change is planned from it. */
 import { canonicalJson, isObject } from '@windlass/base';
 import type { PodTemplate } from '@windlass/kube-types';
-import { isUserName } from '../spec/checks/metadata.ts';
 import { withoutDefaults } from './defaults.ts';
 import { podSecurityNames } from './field-names.ts';
 import { compact, type Fields, split, toFields, toItems, unlessEmpty } from './fields.ts';
 import { toPod } from './to-pod.ts';
 import type { PodFields } from './types.ts';
+import { isUserName } from './user-names.ts';
 
 /**
  * Everything that the template has, without the defaults of Kubernetes. It only leaves out reserved labels and
@@ -55,10 +55,6 @@ function readVariable({ name, value = '', valueFrom }: Fields): Fields {
 
 /** Joins each volume with its mounts, unless that reorders one of the two lists, which would restart the pods. */
 function readVolumes(volumes: readonly Fields[], volumeMounts: readonly Fields[]): Fields {
-  const join = (volume: Fields, others: readonly Fields[]) => {
-    const namesakes = others.filter(({ name }) => name === volume['name']);
-    return namesakes.length === 0 ? [volume] : namesakes.map((each) => ({ ...volume, ...each }));
-  };
   const unmounted = volumes.filter(
     ({ name }) => !volumeMounts.some((each) => each['name'] === name),
   );
@@ -69,6 +65,11 @@ function readVolumes(volumes: readonly Fields[], volumeMounts: readonly Fields[]
   ];
   const pod = canonicalJson(toPod(separate, ''));
   return joined.find((each) => canonicalJson(toPod(each, '')) === pod) ?? separate;
+}
+
+function join(volume: Fields, others: readonly Fields[]): readonly Fields[] {
+  const namesakes = others.filter(({ name }) => name === volume['name']);
+  return namesakes.length === 0 ? [volume] : namesakes.map((each) => ({ ...volume, ...each }));
 }
 
 function readUserEntries(entries: Fields = {}): Fields | undefined {

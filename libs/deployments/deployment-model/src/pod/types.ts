@@ -51,6 +51,6 @@ export type DatabaseKey = (typeof databaseKeys)[number];
 export type Volume = kube.Volume & Partial<kube.VolumeMount>;
 
 export type SecurityContext = kube.PodSecurityContext & kube.SecurityContext;
-export type Resources = NonNullable<kube.Container['resources']>;
+type Resources = NonNullable<kube.Container['resources']>;
 /** By resource name, such as {"cpu": "250m", "memory": "128Mi"}. */
 export type Quantities = Readonly<Record<string, string>>;

@@ -1,5 +1,6 @@
 /** Labels and annotations that other controllers read, and Services that are reachable from outside. */
-import { type DeploymentSpec, descriptiveNames } from '../spec/index.ts';
+import { descriptiveNames } from '../pod/user-names.ts';
+import type { DeploymentSpec } from '../spec/index.ts';
 import type { SafetyPolicy, Violation } from './policy.ts';
 import { matchesAny } from './wildcard.ts';
 

@@ -4,7 +4,6 @@
  */
 export { checkIdentifier, checkSpec } from './check-spec.ts';
 export { dependencyProblems } from './checks/dependencies.ts';
-export { descriptiveNames } from './checks/metadata.ts';
 export {
   type DatabaseConnections,
   databaseNames,
@@ -49,5 +48,5 @@ export {
 export { readRolloutFields, readRunningFields } from './running-fields.ts';
 export { isEquivalent, isSameSpec, runsTheSame, toNormalForm } from './same-spec.ts';
 export { ingressAddress, ingressUrl, toIngress, toService } from './service-manifest.ts';
-export { memberPath, within } from './spec-problem.ts';
+export { memberPath } from './spec-problem.ts';
 export * from './types.ts';

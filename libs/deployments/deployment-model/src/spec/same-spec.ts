@@ -47,8 +47,8 @@ export function isSameSpec(left: DeploymentSpec, right: DeploymentSpec): boolean
 
 /** Whether both specs have the same pods, apart from the time of the last restart. */
 export function runsTheSame(left: DeploymentSpec, right: DeploymentSpec): boolean {
-  const render = (spec: DeploymentSpec) => toPod({ ...specDefaults, ...spec }, '');
-  return isEquivalent(render(left), render(right), 'template');
+  const [first, second] = [left, right].map((spec) => toPod({ ...specDefaults, ...spec }, ''));
+  return isEquivalent(first, second, 'template');
 }
 
 /** @param name of both values in their parent, such as `containers` */

@@ -19,7 +19,7 @@ export type DeploymentSpec = PodFields & {
 };
 
 /** Whole numbers or percentages such as "25%". */
-export type Strategy =
+type Strategy =
   | { readonly type: 'Recreate' }
   | {
       readonly type: 'RollingUpdate';

@@ -96,7 +96,7 @@ describe('a rollback', () => {
     const edited = working(identifier, 2, { revision: 1, image: 'by-kubectl' });
     // In the spec, the next PUT would remove it.
     const containers = [{ name: 'theirs', image: 'proxy' }];
-    await db.store.recordObserved({ ...edited, running: { ...edited.running, ...{ containers } } });
+    await db.store.recordObserved({ ...edited, running: { ...edited.running, containers } });
     await db.store.recordObserved(
       observing(identifier, 3, running({ image: 'broken-by-kubectl' })),
     );
