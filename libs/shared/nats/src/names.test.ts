@@ -13,6 +13,7 @@ describe('names', () => {
 
   it('puts identifiers into subjects as one token each', () => {
     expect(subjects.revision('windlass', 'web')).toBe('windlass.deployments.revisions.web');
+    expect(subjects.revision('windlass', 'a.b')).toBe('windlass.deployments.revisions.a=b');
     expect(subjects.sync('windlass', 'prod', 'web-1')).toBe('windlass.deployments.sync.prod.web-1');
     expect(patterns.sync('windlass')).toBe('windlass.deployments.sync.*.*');
   });
@@ -20,17 +21,17 @@ describe('names', () => {
   it.each(['', 'a.b', '*', '>', 'A', '-a', 'a'.repeat(64), 'a b', '_all'])(
     'allows nothing else in a subject: %j',
     (name) => {
-      expect(() => subjects.revision('windlass', name)).toThrow('RFC 1123');
       expect(() => subjects.sync('windlass', name, 'web')).toThrow('RFC 1123');
     },
   );
 
-  it('puts any name of a Deployment into a subject as one token, and nothing else', () => {
+  it('puts any identifier or name of a Deployment into a subject as one token, and nothing else', () => {
     const sync = (name: string) => subjects.sync('windlass', 'prod', name);
     const long = 'a'.repeat(249);
     expect(sync(`${long}.b.c`)).toBe(`windlass.deployments.sync.prod.${long}=b=c`);
     for (const name of ['', 'a.*', '>', 'a b', 'a=b', '_all', 'a'.repeat(254)]) {
       expect(() => sync(name)).toThrow('RFC 1123');
+      expect(() => subjects.revision('windlass', name)).toThrow('RFC 1123');
     }
   });
 

@@ -10,7 +10,7 @@ const awsNamePattern = /^[A-Za-z0-9_.-]{1,255}$/;
 /** A token from outside in a subject: an RFC 1123 label, so it never contains `.`, `*` or `>`. */
 const labelPattern = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/;
 
-/** Names of Deployments. Adopted ones can have dots, and be longer than a label. */
+/** Identifiers and names of adopted Deployments can have dots, and be longer than a label. */
 const objectNamePattern = /^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$/;
 
 export const StreamKind = {
@@ -57,7 +57,7 @@ export function objectBucketName(prefix: string, application: string): string {
 export const subjects = {
   /** Wakes the worker for one deployment. Stream: REVISIONS. */
   revision: (prefix: string, identifier: string) =>
-    `${checkPrefix(prefix)}.deployments.revisions.${checkLabel(identifier)}`,
+    `${checkPrefix(prefix)}.deployments.revisions.${objectToken(identifier)}`,
   /** Wakes the worker to read one Deployment from the cluster. Stream: SYNC. */
   sync: (prefix: string, namespace: string, name: string) =>
     `${checkPrefix(prefix)}.deployments.sync.${checkLabel(namespace)}.${objectToken(name)}`,

@@ -28,7 +28,7 @@ export const file_windlass_deployment_v1_messages: GenFile = /*@__PURE__*/
  */
 export type RevisionWake = Message<"windlass.deployment.v1.RevisionWake"> & {
   /**
-   * Name of the deployment (an RFC 1123 label, at most 63 characters); unique among all users.
+   * Name of the deployment (an RFC 1123 label, or name.namespace); unique among all users.
    *
    * @generated from field: string identifier = 1;
    */
