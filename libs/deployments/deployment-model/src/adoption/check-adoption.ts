@@ -8,6 +8,7 @@ import {
   ok,
   type Result,
   type SpecProblem,
+  shortName,
 } from '@windlass/base';
 import type { Deployment } from '@windlass/kube-types';
 import {
@@ -61,7 +62,8 @@ export function checkAdoption(
   const names = template.spec?.containers.flatMap(({ name }) => name ?? []) ?? [];
   const marked = template.metadata?.annotations?.[defaultContainer];
   const { takeover } = input;
-  const own = names.find((name) => name === takeover?.identifier);
+  const ownName = takeover && shortName(takeover.identifier);
+  const own = names.find((name) => name === ownName);
   const container = input.container ?? own ?? (names.length === 1 ? names[0] : marked);
   if (container === undefined || !names.includes(container)) {
     const problem = { field: 'container', message: `must be one of ${names.join(', ')}` };
@@ -75,8 +77,8 @@ export function checkAdoption(
   const adoption = { container, selectorLabels: readSelectorLabels(live), managedBy, spec };
   if (takeover === undefined) return ok(adoption);
   const isNative =
-    container === takeover.identifier &&
-    metadata.name === takeover.identifier &&
+    container === ownName &&
+    metadata.name === ownName &&
     canonicalJson(live.spec?.selector) === canonicalJson({ matchLabels: selectorLabels(takeover) });
   return ok({ ...adoption, installation: takeover.installation, isNative });
 }

@@ -6,7 +6,7 @@
  * replicas or an environment variable that somebody set with kubectl.
  */
 
-import { isManaged, isObject } from '@windlass/base';
+import { isManaged, isObject, shortName } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
 import {
   belongsTo,
@@ -105,7 +105,7 @@ export function planDeletion(
     const wasOurs = applied !== null && isManaged({ labels: live.spec?.selector?.matchLabels });
     if (!wasOurs || isMadeElsewhere(live.metadata, identity)) return toPlan([]);
     const message =
-      `The Deployment ${identity.namespace}/${identity.identifier} has lost the labels and annotations of Windlass. ` +
+      `The Deployment ${identity.namespace}/${objectName(identity)} has lost the labels and annotations of Windlass. ` +
       'Delete it with kubectl, then delete it here again.';
     return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
   }
@@ -140,7 +140,7 @@ function obstacleIn(
       ? `${elsewhere ? 'Use that installation, ask an admin to take it over if that one is lost' : 'Adopt it (outside a team, that needs an admin)'}, or choose another identifier.`
       : `Choose another identifier, or remove the ${kind.toLowerCase()} from the spec.`;
   const message =
-    `The ${kind} ${identity.namespace}/${identity.identifier} already exists, but ${maker}. ` +
+    `The ${kind} ${identity.namespace}/${shortName(identity.identifier)} already exists, but ${maker}. ` +
     remedy;
   return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
 }
@@ -150,7 +150,7 @@ function terminating(
   { metadata }: KubeObject,
   identity: DeploymentIdentity,
 ): Plan {
-  const name = kind === 'Deployment' ? objectName(identity) : identity.identifier;
+  const name = kind === 'Deployment' ? objectName(identity) : shortName(identity.identifier);
   const finalizers = metadata.finalizers ?? [];
   const held = finalizers.length === 0 ? '' : `; finalizers block this: ${finalizers.join(', ')}`;
   const message = `The ${kind} ${identity.namespace}/${name} is being deleted${held}.`;

@@ -1,4 +1,4 @@
-import { canonicalJson, labelNames, type SpecProblem } from '@windlass/base';
+import { canonicalJson, labelNames, type SpecProblem, shortName } from '@windlass/base';
 import type { Deployment } from '@windlass/kube-types';
 import { getMember } from '../pod/fields.ts';
 import {
@@ -23,7 +23,7 @@ export function listOmissions(
   spec: DeploymentSpec,
   names: DeploymentNames,
 ): readonly SpecProblem[] {
-  const { identifier } = names;
+  const copyName = shortName(names.identifier);
   const { selector, template, paused } = live.spec ?? {};
   const { labels, annotations } = template?.metadata ?? {};
   const matchLabels = selectorLabels(names);
@@ -34,11 +34,11 @@ export function listOmissions(
   const renamed = 'In a copy, it is the name of the deployment';
   const pod = 'spec.template.spec';
   const others = [
-    objectName(names) !== identifier && omit('metadata.name', objectName(names), renamed),
+    objectName(names) !== copyName && omit('metadata.name', objectName(names), renamed),
     canonicalJson(selector ?? null) !== canonicalJson({ matchLabels }) &&
       omit('spec.selector', selector, 'A copy selects its pods by the labels of Windlass'),
     paused === true && omit('spec.paused', true, "A copy isn't paused"),
-    main !== identifier && omit(`${pod}.containers[name=${main}].name`, main, renamed),
+    main !== copyName && omit(`${pod}.containers[name=${main}].name`, main, renamed),
     template?.spec?.containers.findIndex(({ name }) => name === main) !== 0 &&
       omit(`${pod}.containers[name=${main}]`, 'its position', 'In a copy, it comes first'),
     template?.spec?.enableServiceLinks === undefined &&

@@ -3,7 +3,7 @@
  * fields that exclude each other. They cover the common fields. Kubernetes judges the values of the others.
  */
 
-import type { SpecProblem } from '@windlass/base';
+import { type SpecProblem, shortName } from '@windlass/base';
 import { listOtherContainers } from '../pod/index.ts';
 import { containerProblems } from './checks/containers.ts';
 import { dependencyProblems } from './checks/dependencies.ts';
@@ -48,22 +48,23 @@ export function checkSpec(spec: DeploymentSpec): readonly SpecProblem[] {
 const apiServerName = 'kubernetes';
 
 /**
- * The problems of an identifier, which must already be an RFC 1123 label. Before Kubernetes 1.36, the
- * name of a Service must start with a letter (RFC 1035), so the identifier must too if there is a Service.
+ * The problems of an identifier, whose short name must already be an RFC 1123 label. Before Kubernetes 1.36, the
+ * name of a Service must start with a letter (RFC 1035), so the short name must too if there is a Service.
  *
  * @param main the name of the main container
  */
 export function checkIdentifier(
   identifier: string,
   spec: Pick<DeploymentSpec, 'service' | 'initContainers' | 'containers'>,
-  main = identifier,
+  main = shortName(identifier),
 ): readonly SpecProblem[] {
   const field = 'identifier';
-  if (reservedIdentifiers.includes(identifier)) {
-    return [{ field, message: `must not be ${identifier}, because the API uses this name` }];
+  const name = shortName(identifier);
+  if (reservedIdentifiers.includes(name)) {
+    return [{ field, message: `must not be ${name}, because the API uses this name` }];
   }
   // An adopted gateway can have such a container.
-  if (main === identifier && /^istio-(?:init|proxy)$/.test(main)) {
+  if (main === name && /^istio-(?:init|proxy)$/.test(main)) {
     return [
       { field, message: `must not be ${main}, because Istio gives rights to this container` },
     ];
@@ -74,10 +75,10 @@ export function checkIdentifier(
     return [{ field: `${namesake.field}.name`, message }];
   }
   if (spec.service === undefined) return [];
-  if (identifier === apiServerName) {
-    return [{ field, message: `must not be ${identifier} if there is a service` }];
+  if (name === apiServerName) {
+    return [{ field, message: `must not be ${name} if there is a service` }];
   }
-  return /^[0-9]/.test(identifier)
+  return /^[0-9]/.test(name)
     ? [{ field, message: 'must start with a letter if there is a service' }]
     : [];
 }

@@ -1,6 +1,6 @@
 /** Whose a Deployment is, from its labels and annotations. Only this file writes and reads the annotations. */
 
-import { isManaged, labelNames, managerName } from '@windlass/base';
+import { isManaged, labelNames, managerName, shortName } from '@windlass/base';
 import type { ObjectMeta } from '@windlass/kube-types';
 import type { DeploymentIdentity } from './types.ts';
 
@@ -9,7 +9,7 @@ export const annotationNames = {
   request: 'windlass.dev/request',
   userId: 'windlass.dev/user-id',
   installation: 'windlass.dev/installation',
-  /** Only on the objects of adopted deployments. The others have the identifier as their name. */
+  /** Only if the deployment is adopted, or its identifier is long. Otherwise, the name is the identifier. */
   identifier: 'windlass.dev/identifier',
   restartedAt: 'windlass.dev/restarted-at',
 } as const;
@@ -21,18 +21,22 @@ export const reservedIdentifiers: readonly string[] = ['requests'];
 export type DeploymentNames = Pick<DeploymentIdentity, 'identifier' | 'adopted'>;
 
 export function objectName({ identifier, adopted }: DeploymentNames): string {
-  return adopted?.name ?? identifier;
+  return adopted?.name ?? shortName(identifier);
 }
 
 /** A new container has the deployment's name, so that `kubectl logs` and events are easy to read. */
 export function containerName({ identifier, adopted }: DeploymentNames): string {
-  return adopted?.container ?? identifier;
+  return adopted?.container ?? shortName(identifier);
 }
 
-/** False if the object only has the right name: it has replaced the adopted one, or has another identifier. */
+/**
+ * False if the object only has the right name: it has replaced the adopted one, or has another identifier.
+ * `web.shop` can follow `web`, and then takes over what that has left behind, like a reused identifier.
+ */
 export function belongsTo(metadata: ObjectMeta, { identifier, adopted }: DeploymentNames): boolean {
   if (adopted) return metadata.uid === adopted.uid;
-  return (metadata.annotations?.[annotationNames.identifier] ?? identifier) === identifier;
+  const marked = metadata.annotations?.[annotationNames.identifier] ?? identifier;
+  return shortName(marked) === shortName(identifier);
 }
 
 /**
@@ -92,16 +96,18 @@ export function ownLabels(identity: DeploymentIdentity): Record<string, string> 
 export function selectorLabels(
   identity: Pick<DeploymentIdentity, 'identifier'>,
 ): Record<string, string> {
-  return { [labelNames.managedBy]: managerName, [labelNames.name]: identity.identifier };
+  return { [labelNames.managedBy]: managerName, [labelNames.name]: shortName(identity.identifier) };
 }
 
 export function ownAnnotations(identity: DeploymentIdentity): Record<string, string> {
+  const { identifier, adopted } = identity;
+  const needsIdentifier = Boolean(adopted) || shortName(identifier) !== identifier;
   return {
     [annotationNames.revision]: String(identity.revision),
     [annotationNames.request]: identity.requestId,
     [annotationNames.userId]: identity.userId,
     [annotationNames.installation]: identity.installation,
-    ...(identity.adopted && { [annotationNames.identifier]: identity.identifier }),
+    ...(needsIdentifier && { [annotationNames.identifier]: identifier }),
   };
 }
 

@@ -1,4 +1,5 @@
 /** The optional Service in front of a deployment's pods, and the optional Ingress in front of that. */
+import { shortName } from '@windlass/base';
 import type { IngressManifest, ServiceManifest } from './manifest-types.ts';
 import { ownAnnotations, ownLabels, selectorLabels } from './names.ts';
 import type { DeploymentIdentity, DeploymentSpec, IngressSpec } from './types.ts';
@@ -41,7 +42,9 @@ export function toIngress(
   const [port] = spec.service?.ports ?? [];
   if (spec.ingress === undefined || port === undefined) return null;
   const { host, path = '/' } = spec.ingress;
-  const backend = { service: { name: identity.identifier, port: { number: port.port } } };
+  const backend = {
+    service: { name: shortName(identity.identifier), port: { number: port.port } },
+  };
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'Ingress',
@@ -55,7 +58,7 @@ export function toIngress(
 
 function toMetadata(spec: DeploymentSpec, identity: DeploymentIdentity) {
   return {
-    name: identity.identifier,
+    name: shortName(identity.identifier),
     namespace: identity.namespace,
     labels: { ...spec.labels, ...ownLabels(identity) },
     annotations: ownAnnotations(identity),

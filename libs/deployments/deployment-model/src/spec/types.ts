@@ -62,7 +62,7 @@ export type DeploymentIdentity = {
 
 /** A Deployment that somebody else has created, as it was when the API checked it. */
 export type Adopted = {
-  /** Name of the Deployment. Unlike an identifier, it can have dots, and up to 253 characters. */
+  /** Name of the Deployment. Unlike a short name, it can have dots, and up to 253 characters. */
   readonly name: string;
   /** Name of the container that the spec describes. */
   readonly container: string;
