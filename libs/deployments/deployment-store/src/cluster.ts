@@ -4,7 +4,7 @@
  */
 
 import { hash } from 'node:crypto';
-import { canonicalJson } from '@windlass/base';
+import { canonicalJson, shortName } from '@windlass/base';
 import {
   annotationNames,
   type ClusterState,
@@ -55,7 +55,7 @@ export async function readDeploymentState(
   const key = { namespace, name: objectName(identity) };
   const [deployment, service] = await Promise.all([
     findObject(kube, deployments, { ...key, ...options }),
-    findObject(kube, services, { namespace, name: identity.identifier, ...options }),
+    findObject(kube, services, { namespace, name: shortName(identity.identifier), ...options }),
   ]);
   const isScaled = deployment !== null && deployment.spec?.replicas !== spec.replicas;
   const autoscaler = isScaled ? await findAutoscaler(kube, key, options) : null;
@@ -89,7 +89,7 @@ async function findIngress(
 ): Promise<KubeObject | null> {
   // Kubernetes deletes it with the Deployment.
   if (operation === 'DELETE') return null;
-  const key = { namespace: identity.namespace, name: identity.identifier, ...options };
+  const key = { namespace: identity.namespace, name: shortName(identity.identifier), ...options };
   const find = () => findObject(kube, ingresses, key);
   if ((spec.ingress ?? applied?.spec.ingress) !== undefined) return find();
   // A dead-lettered revision may have reached the cluster, and left an Ingress that must be
@@ -111,7 +111,8 @@ export async function readRunningSpec(
   live: Deployment,
   options: CallOptions,
 ): Promise<DeploymentSpec> {
-  const key = { namespace: live.metadata.namespace ?? null, name: names.identifier, ...options };
+  const name = shortName(names.identifier);
+  const key = { namespace: live.metadata.namespace ?? null, name, ...options };
   const [service, ingress] = await Promise.all([
     findObject(kube, services, key),
     findObject(kube, ingresses, key).catch(nullIfDenied),
@@ -182,7 +183,7 @@ export function sendPlanned(
   options: CallOptions & { readonly dryRun?: boolean },
 ): Promise<KubeObject | null> {
   const resource = resources[call.kind];
-  const name = call.kind === 'Deployment' ? objectName(identity) : identity.identifier;
+  const name = call.kind === 'Deployment' ? objectName(identity) : shortName(identity.identifier);
   const key = { namespace: identity.namespace, name };
   const write = { ...options, fieldManager };
   switch (call.verb) {

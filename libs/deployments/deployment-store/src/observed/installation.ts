@@ -1,6 +1,6 @@
 /** Which deployments are ours. Several installations of Windlass can use the same cluster. */
 import type { Postgres } from '@windlass/postgres';
-import { isKnownRequest, queryOne } from '@windlass/postgres/sql';
+import { isKnownRequest, queryOne, selectShortName } from '@windlass/postgres/sql';
 import { selectAdopter } from '../requests/adopted.ts';
 import type { Holder, ObservedRevision, RevisionComparison } from './observed.ts';
 
@@ -17,13 +17,16 @@ export function isOurs(annotation: string): string {
   return `(${annotation}::text IS NULL OR ${annotation}::text = (SELECT id::text FROM installation WHERE singleton))`;
 }
 
+/** Includes released identifiers, whose worker may write late. One that is in use comes first. */
 const holderStatement = `
 SELECT namespace, identifier, adopted,
        EXISTS (SELECT FROM deployments d
                 WHERE d.identifier = x.identifier AND d.health = 'Degraded') AS "isDegraded"
   FROM identifiers x
- WHERE identifier = coalesce(${selectAdopter('$1', '$2')}, $2)
-   AND namespace = $1 AND coalesce(adopted ->> 'name', identifier) = $2`;
+ WHERE identifier = ANY(ARRAY[${selectAdopter('$1', '$2')}, $2, $2 || '.' || $1])
+   AND namespace = $1 AND coalesce(adopted ->> 'name', ${selectShortName('identifier')}) = $2
+ ORDER BY adopted IS NULL, released_at DESC NULLS FIRST
+ LIMIT 1`;
 
 /** Compares an object's annotations with the records. Called for each reading, so it takes no lock. */
 export async function compareRevision(

@@ -6,8 +6,8 @@
  * For the others, `explainRejection` finds the reason. If there is none any more, because the
  * winner of a race was rolled back, the request is retried.
  */
-import { newUuid } from '@windlass/base';
-import { RequestStatus, RequestType } from '@windlass/deployment-model';
+import { newUuid, shortName } from '@windlass/base';
+import { objectName, RequestStatus, RequestType } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import type { Postgres } from '@windlass/postgres';
 import {
@@ -20,7 +20,7 @@ import {
   toStrictJson,
 } from '@windlass/postgres/sql';
 import { claimAddress } from './addresses.ts';
-import { selectAdopter, selectCreator } from './adopted.ts';
+import { selectManaging } from './adopted.ts';
 import { explainRejection, firstOperation } from './explain-rejection.ts';
 import { type QuotaColumns, quotaColumns, quotaWithin } from './quotas.ts';
 import type { AcceptInput, AcceptOutcome, RequestRecord } from './requests.ts';
@@ -104,7 +104,8 @@ function withoutDuplicates(items: readonly Item[]): readonly Item[] {
     const names = [
       JSON.stringify(['key', input.actor.userId, input.requestId]),
       JSON.stringify(['identifier', input.identifier]),
-      JSON.stringify(['object', input.namespace, input.adopted?.name ?? input.identifier]),
+      JSON.stringify(['object', input.namespace, objectName(input)]),
+      JSON.stringify(['name', input.namespace, shortName(input.identifier)]),
       JSON.stringify(['id', input.id]),
     ];
     if (names.some((name) => taken.has(name))) return false;
@@ -125,6 +126,7 @@ function toInputRow(input: AcceptInput): InputRow {
     remote_address: input.actor.remoteAddress,
     identifier: input.identifier,
     namespace: input.namespace,
+    object_name: objectName(input),
     payload_hash: input.payloadHash,
     spec: input.spec,
     operation: firstOperation(input),
@@ -175,7 +177,7 @@ WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
     id uuid, key text, user_id text, actor_id text, role text, remote_address text, identifier text,
     namespace text, payload_hash text, spec jsonb, replicas integer, outbox_id uuid,
-    operation text, adopted jsonb, traceparent text, ${quotaColumns})
+    operation text, adopted jsonb, object_name text, traceparent text, ${quotaColumns})
   ${fewItems}
 ), free AS MATERIALIZED (
   SELECT i.* FROM input i
@@ -184,8 +186,7 @@ WITH input AS MATERIALIZED (
              AND k.kind = 'deployment') IS NULL
      AND coalesce((SELECT x.released_at IS NOT NULL FROM identifiers x
                     WHERE x.identifier = i.identifier), true)
-     AND ${selectAdopter('i.namespace', `coalesce(i.adopted ->> 'name', i.identifier)`)} IS NULL
-     AND (i.adopted IS NULL OR ${selectCreator('i.namespace', `i.adopted ->> 'name'`)} IS NULL)
+     AND ${selectManaging('i.namespace', 'i.object_name', 'i.identifier')} IS NULL
    ORDER BY i.identifier
 ), ${quotaWithin('free', 'within')}, held AS (
   INSERT INTO identifiers AS x

@@ -8,6 +8,7 @@ import {
   claim,
   finish,
   openTestStore,
+  reopen,
   type TestStore,
 } from '../testing/test-store.ts';
 
@@ -54,6 +55,38 @@ it('gives an object to one identifier until it is released, even with several AP
     kind: 'object-taken',
     holder: { identifier: 'web' },
   });
+});
+
+it('allows one form of a name in a namespace at a time, even with several APIs', async () => {
+  const forms = ['cart', 'cart.default'];
+  // With different objects, they would still share the name of their Service.
+  const outcomes = await Promise.all(
+    forms.map((form, index) =>
+      allStores(db.postgres).acceptRequest(accepting(form, adopting(`object-${index}`))),
+    ),
+  );
+  expect(outcomes.map(({ kind }) => kind).toSorted()).toEqual(['accepted', 'object-taken']);
+  await accept(db.store, 'cart.staging', { namespace: 'staging' });
+});
+
+it.each([
+  ['first', 'first.default'],
+  ['second.default', 'second'],
+])('passes the object of %s on to %s after its deletion', async (former, next) => {
+  const findHolder = () => db.store.findHolder('default', former.replace('.default', ''));
+  await accept(db.store, former);
+  await finish(db.store, former);
+  await change(db.store, changing(former, { operation: 'DELETE' }));
+  expect(await db.store.acceptRequest(accepting(next))).toMatchObject({
+    kind: 'object-taken',
+    holder: { identifier: former },
+  });
+  await finish(db.store, former);
+  expect(await findHolder()).toMatchObject({ identifier: former });
+  await accept(db.store, next);
+  expect(await findHolder()).toMatchObject({ identifier: next });
+  // A repeated deletion would now delete the object of the next one.
+  expect(await reopen(db.store, 'default', former, 1)).toBe(false);
 });
 
 it('never turns an unadoption into a deletion', async () => {

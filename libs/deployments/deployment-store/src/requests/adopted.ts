@@ -1,13 +1,14 @@
 /**
  * Which object belongs to which identifier. Releasing an identifier clears `identifiers.adopted`.
  */
-import type { Adopted } from '@windlass/deployment-model';
+import { type Adopted, type DeploymentNames, objectName } from '@windlass/deployment-model';
 import { isInScope, type Postgres, type Scope } from '@windlass/postgres';
 import {
   fromJson,
   type Model,
   type Queryable,
   queryOne,
+  selectShortName,
   toStrictJson,
 } from '@windlass/postgres/sql';
 import type { ObjectHolder } from './requests.ts';
@@ -27,10 +28,11 @@ export async function findManaging(
   target: Queryable,
   scope: Scope,
   namespace: string,
-  name: string,
+  names: DeploymentNames,
 ): Promise<ObjectHolder | null> {
   type Row = Pick<Model.Identifier, 'identifier' | 'requestId' | 'userId'>;
-  const row = await queryOne<Row>(target, managingStatement, namespace, name);
+  const values = [namespace, objectName(names), names.identifier];
+  const row = await queryOne<Row>(target, managingStatement, ...values);
   if (row === null) return null;
   const { identifier, requestId: request, userId } = row;
   return { identifier, request, isInScope: isInScope(scope, { userId, namespace }) };
@@ -53,11 +55,26 @@ export function selectAdopter(namespace: string, name: string): string {
               AND y.adopted IS NOT NULL)`;
 }
 
+/** SQL: the key of the index `identifiers_short_name_key`. */
+const heldName = `CASE WHEN y.released_at IS NULL
+                       THEN ${selectShortName('y.identifier')} || '.' || y.namespace END`;
+
 /** SQL: the identifier that has created this Deployment, or will create it. Otherwise null. */
-export function selectCreator(namespace: string, name: string): string {
-  return `(SELECT CASE WHEN y.namespace = ${namespace} AND y.adopted IS NULL
-                        AND y.released_at IS NULL THEN y.identifier END
-             FROM identifiers y WHERE y.identifier = ${name})`;
+function selectCreator(namespace: string, name: string): string {
+  return `(SELECT CASE WHEN y.adopted IS NULL THEN y.identifier END
+             FROM identifiers y WHERE ${heldName} = ${name} || '.' || ${namespace})`;
+}
+
+/** SQL: the other form of this identifier, if it is in use in the namespace. Otherwise null. */
+export function selectOtherForm(namespace: string, identifier: string): string {
+  return `(SELECT nullif(y.identifier, ${identifier}) FROM identifiers y
+            WHERE ${heldName} = ${selectShortName(identifier)} || '.' || ${namespace})`;
+}
+
+/** SQL: the identifier that has this Deployment, or else the other form of `identifier`. */
+export function selectManaging(namespace: string, name: string, identifier: string): string {
+  return `coalesce(${selectAdopter(namespace, name)}, ${selectCreator(namespace, name)},
+                   ${selectOtherForm(namespace, identifier)})`;
 }
 
 /**
@@ -72,4 +89,4 @@ export function isAdoptedLater(row: string): string {
 
 const managingStatement = `
 SELECT identifier, request_id AS "requestId", user_id AS "userId" FROM identifiers
- WHERE identifier = coalesce(${selectAdopter('$1', '$2')}, ${selectCreator('$1', '$2')})`;
+ WHERE identifier = ${selectManaging('$1', '$2', '$3')}`;

@@ -1,9 +1,9 @@
 /** Finds the reason why a new request wasn't accepted. */
-import { isDeleted, Operation } from '@windlass/deployment-model';
+import { isDeleted, Operation, objectName } from '@windlass/deployment-model';
 import { isInScope } from '@windlass/postgres';
 import { type Model, type OuterJoined, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { checkAddress } from './addresses.ts';
-import { findManaging, selectAdopter, selectCreator } from './adopted.ts';
+import { findManaging, selectManaging } from './adopted.ts';
 import { exceededQuota } from './quotas.ts';
 import { requestById } from './read-requests.ts';
 import type { AcceptInput, AcceptOutcome } from './requests.ts';
@@ -17,7 +17,7 @@ export async function explainRejection(
   target: Queryable,
   input: AcceptInput,
 ): Promise<Exclude<AcceptOutcome, { readonly kind: 'accepted' }> | null> {
-  const name = input.adopted?.name ?? input.identifier;
+  const name = objectName(input);
   const values = [input.actor.userId, input.requestId, input.identifier, input.namespace, name];
   const found = await queryOne<RejectionRow>(target, rejectionStatement, ...values);
   if (found !== null && found.keyRequest !== null) {
@@ -31,7 +31,7 @@ export async function explainRejection(
   }
   const managing = found?.managing ?? null;
   if (managing !== null && (input.adopted !== undefined || managing !== input.identifier)) {
-    const holder = await findManaging(target, input.scope, input.namespace, name);
+    const holder = await findManaging(target, input.scope, input.namespace, input);
     return holder === null ? null : { kind: 'object-taken', holder };
   }
   if (found !== null && found.userId !== null) {
@@ -57,7 +57,7 @@ type RejectionRow = OuterJoined<
 
 const rejectionStatement = `
 SELECT k.request_id AS "keyRequest", k.payload_hash AS "payloadHash",
-       coalesce(${selectAdopter('$4', '$5')}, ${selectCreator('$4', '$5')}) AS managing,
+       ${selectManaging('$4', '$5', '$3')} AS managing,
        x.user_id AS "userId", x.namespace, x.request_id AS "requestId"
   FROM (VALUES (true)) AS one(present)
   LEFT JOIN idempotency_keys k ON k.user_id = $1 AND k.key = $2 AND k.kind = 'deployment'

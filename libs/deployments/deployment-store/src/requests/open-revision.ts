@@ -7,6 +7,7 @@ import { newUuid } from '@windlass/base';
 import { Operation, RequestStatus, type RequestType } from '@windlass/deployment-model';
 import type { Actor } from '@windlass/postgres';
 import { type Model, type Queryable, queryOne, toStrictJson } from '@windlass/postgres/sql';
+import { selectOtherForm } from './adopted.ts';
 import { requestById } from './read-requests.ts';
 import type { RequestRecord } from './requests.ts';
 
@@ -30,7 +31,8 @@ export type NewRevision = {
 /**
  * The caller must hold the request's lock.
  *
- * @returns the request with its new revision; null if another request has taken the identifier
+ * @returns the request with its new revision; null if another request has taken the identifier,
+ *   in either form
  */
 export async function openRevision(
   client: Queryable,
@@ -71,9 +73,10 @@ WITH before AS MATERIALIZED (
          released_at IS NOT NULL OR NOT counted AS uncounted
     FROM identifiers WHERE identifier = $2
 ), held AS (
-  UPDATE identifiers
+  UPDATE identifiers x
      SET last_revision = last_revision + 1, replicas = $6, released_at = NULL, counted = true
    WHERE identifier = $2 AND request_id = $1
+     AND (released_at IS NULL OR ${selectOtherForm('x.namespace', '$2')} IS NULL)
   RETURNING identifier, last_revision AS revision
 ), changed AS (
   UPDATE deployment_requests q

@@ -2,6 +2,7 @@
 import type {
   Adopted,
   AwaitedRevision,
+  DeploymentNames,
   DeploymentSpec,
   Health,
   Operation,
@@ -56,11 +57,11 @@ export type RequestStore = {
    * scope.
    */
   readonly getAdopted: (identifier: string) => Promise<Adopted | null>;
-  /** The request that holds the name of this Deployment. Null if the name is free. */
+  /** The request that holds the Deployment's name, or the identifier's other form. Null if both are free. */
   readonly findManaging: (
     scope: Scope,
     namespace: string,
-    name: string,
+    names: DeploymentNames,
   ) => Promise<ObjectHolder | null>;
   /** For dry runs. Null if no other request uses the address of the spec's ingress. */
   readonly checkAddress: (
