@@ -325,3 +325,23 @@ describe('an adopted Deployment', { timeout: 240_000 }, () => {
     expect(await podUids(selector, 2)).toEqual(expect.arrayContaining([...pods]));
   });
 });
+
+it('uses the short name of name.namespace in the cluster', { timeout: 240_000 }, async () => {
+  const identifier = `cart.${namespace}`;
+  const spec = { image: 'cart:1', service: { ports: [{ port: 80 }] } };
+  await rollOut('PUT', identifier, spec);
+  const selector = { 'app.kubernetes.io/name': 'cart' };
+  expect((await deployment('cart')).spec.template).toMatchObject({
+    metadata: { labels: selector },
+    spec: { containers: [{ name: 'cart' }] },
+  });
+  expect(JSON.parse(await kubectl('get service cart -o json')).spec).toMatchObject({ selector });
+  expect(await rollOut('PUT', identifier, spec)).toMatchObject({ revision: 1 });
+  expect(await call('GET', `${identifier}/export`)).toMatchObject({ spec, warnings: [] });
+  expect(await call('PUT', 'cart', spec)).toMatchObject({ code: 'conflict' });
+  await rollOut('PUT', identifier, { image: 'cart:1' });
+  expect(await kubectl('get service cart --ignore-not-found')).toBe('');
+  await call('POST', `${identifier}/unadopt?wait=applied`);
+  await rollOut('POST', `${identifier}/adopt`, { namespace });
+  expect((await call('GET', `${identifier}/pods`)).items).toHaveLength(1);
+});

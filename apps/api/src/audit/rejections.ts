@@ -17,7 +17,7 @@ import { createRateCheck } from './rate-check.ts';
 
 /** Entries that are waiting to be written. */
 const queueMax = 1_000;
-/** Maximum length of a stored target. Identifiers have up to 63 characters, request IDs 200. */
+/** Maximum length of a stored target. Identifiers have up to 127 characters, request IDs 200. */
 export const targetLengthMax = 256;
 
 /**

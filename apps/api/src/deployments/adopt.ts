@@ -41,7 +41,10 @@ async function acceptAdoption(
   const { identifier, body } = input;
   const { namespace } = body;
   const { spec, adopted, former } = adoption;
-  const holder = await deps.requests.findManaging(toScope(caller), namespace, adopted.name);
+  const holder = await deps.requests.findManaging(toScope(caller), namespace, {
+    identifier,
+    adopted,
+  });
   if (holder?.identifier === identifier) {
     const serviceRequest = await readServiceRequest(deps, input, adopted);
     const change = { operation: Operation.Adopt, body, adoption, serviceRequest };

@@ -1,11 +1,12 @@
 /** Creates a deployment: checks it, then saves its request with the first revision. */
-import { newUuid } from '@windlass/base';
+import { newUuid, shortName } from '@windlass/base';
 import { listObjectNames } from '@windlass/deployment-model';
 import type { AcceptOutcome } from '@windlass/deployment-store';
 import type { WriteContext } from '@windlass/postgres';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
 import type { Caller } from '../http/caller.ts';
 import { type Command, toWriteContext } from '../use-cases/command.ts';
+import { chooseNamespace } from '../use-cases/names.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
@@ -47,18 +48,19 @@ async function isKeyUsed(
 export async function checkCreation(
   deps: DeploymentDeps,
   caller: Caller,
-  { identifier, namespace = deps.defaultNamespace, ...fields }: CreateBody,
+  { identifier, namespace: inBody, ...fields }: CreateBody,
 ): Promise<Creation> {
+  const namespace = chooseNamespace(identifier, inBody) ?? deps.defaultNamespace;
   const withDefaults = { ...fields, replicas: fields.replicas ?? replicasDefault };
   const { filled: spec, checkNamespace } = await fillVariables(deps, caller, withDefaults);
-  const owners = await deps.readDatabaseOwners([...listObjectNames(spec), identifier]);
+  const owners = await deps.readDatabaseOwners([...listObjectNames(spec), shortName(identifier)]);
   const databaseOwners = classifyOwners(caller.userId, owners);
   const context = { ...buildNamespaceContext(caller, namespace), databaseOwners, present: [] };
   const rejection =
     checkNamespace(namespace) ??
     deps.admission(spec, { identifier }, context) ??
     // A Service with the name of a halted database would get its clients' passwords.
-    (owners.has(identifier) ? identifierTaken(null) : null);
+    (owners.has(shortName(identifier)) ? identifierTaken(null) : null);
   return { identifier, namespace, spec, rejection };
 }
 

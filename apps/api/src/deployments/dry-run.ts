@@ -85,7 +85,7 @@ export async function dryRunCreation(
   const scope = toScope(caller);
   const requestId = newUuid();
   const adopted = creation.adopted ?? null;
-  const managing = await requests.findManaging(scope, namespace, adopted?.name ?? identifier);
+  const managing = await requests.findManaging(scope, namespace, { identifier, adopted });
   if (managing !== null && managing.identifier !== identifier)
     return toRejectedDryRun(objectTaken(managing));
   const [holders, usedAddress, used, installation] = await Promise.all([

@@ -110,8 +110,8 @@ export function addressTaken({ address, identifier }: AddressTaken): WindlassErr
 export function identifierTaken(ownRequest: string | null): WindlassError {
   const detail =
     ownRequest === null
-      ? 'The identifier is taken by another user or team. Choose another one.'
-      : `The identifier belongs to request ${ownRequest}. Change that deployment, or choose another identifier: they are unique across namespaces.`;
+      ? 'The identifier is taken by another user or team. Choose another one, or use the form name.namespace.'
+      : `The identifier belongs to request ${ownRequest}. Change that deployment, or choose another identifier. To use a name in several namespaces, use the form name.namespace.`;
   return new WindlassError('identifier-taken', detail, {
     fields: [{ field: 'identifier', message: 'is taken' }],
     extra: ownRequest === null ? {} : { request: ownRequest },

@@ -3,7 +3,7 @@
  * control the object: the creation or adoption has failed, or the object was replaced.
  */
 import { fail, ok, type Result } from '@windlass/base';
-import { Operation, RequestStatus, type SpecChange } from '@windlass/deployment-model';
+import { Operation, objectName, RequestStatus, type SpecChange } from '@windlass/deployment-model';
 import type { CurrentRequest } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import type { Caller } from '../http/caller.ts';
@@ -28,9 +28,7 @@ export function planReadoption(
     current.operation === Operation.Adopt && current.status === RequestStatus.Failure;
   const hasOtherRequest = former !== null && former.requestId !== current.id;
   const isUnmanaged = !isMarked || isReplaced || hasFailed || hasOtherRequest;
-  const isSameName =
-    current.namespace === body.namespace &&
-    (current.adopted?.name ?? current.identifier) === adopted.name;
+  const isSameName = current.namespace === body.namespace && objectName(current) === adopted.name;
   if (!isSameName) return fail(identifierTaken(current.id));
   if (!isUnmanaged || current.status === RequestStatus.Created) {
     return fail(alreadyManaged(current));

@@ -14,6 +14,7 @@ import {
 } from '@windlass/deployment-store';
 import { requireKube } from '../cluster/connection.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
+import { chooseNamespace } from '../use-cases/names.ts';
 import { immutableProblem, invalidChange } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { acceptCreation, checkCreation } from './create.ts';
@@ -30,6 +31,7 @@ export async function putDeployment(
   identifier: string,
   body: PutBody,
 ): Promise<ChangeResult> {
+  chooseNamespace(identifier, body.namespace);
   if (command.isDryRun) requireKube(deps.kube);
   const variables = await fillVariables(deps, command.caller, body);
   const input = {

@@ -1,5 +1,5 @@
 /** Reads a running Deployment, and checks whether the caller can adopt it. */
-import { fail, isManaged, ok, type Result, required } from '@windlass/base';
+import { fail, isManaged, ok, type Result, required, shortName } from '@windlass/base';
 import {
   type Adopted,
   type AdoptionRejection,
@@ -20,6 +20,7 @@ import { requireRole } from '../auth/roles.ts';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
 import { toPolicyError, violationProblem } from '../use-cases/errors.ts';
+import { chooseNamespace } from '../use-cases/names.ts';
 import { findAdoptionWarning } from './adoption-warning.ts';
 import { listSchemaProblems, type SpecValidator } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
@@ -52,7 +53,9 @@ export async function readAdoption(
   caller: Caller,
   { identifier, body, validateSpec }: AdoptInput,
 ): Promise<Result<Adoption, WindlassError>> {
-  const { namespace, name = identifier, container = null, from = null } = body;
+  chooseNamespace(identifier, body.namespace);
+  const ownName = shortName(identifier);
+  const { namespace, name = ownName, container = null, from = null } = body;
   const takeover = body.installation !== undefined && {
     takeover: { installation: body.installation, identifier },
   };
@@ -68,7 +71,7 @@ export async function readAdoption(
   if (live === null) throw new WindlassError('not-found', `The cluster has no ${title}.`);
   const installation = await deps.installation();
   const pod = readPod(live.spec?.template ?? {}, '');
-  const owners = await deps.readDatabaseOwners([...listObjectNames(pod), identifier]);
+  const owners = await deps.readDatabaseOwners([...listObjectNames(pod), ownName]);
   const checked = checkAdoption(live, {
     container,
     from,
@@ -93,7 +96,7 @@ export async function readAdoption(
   const rejection =
     deps.admission(spec, names, { ...context, databaseOwners: new Map(), present: [spec] }) ??
     // As for a creation: a later Service would have this name.
-    (owners.has(identifier) ? identifierTaken(null) : null);
+    (owners.has(ownName) ? identifierTaken(null) : null);
   if (rejection !== null) return fail(rejection);
   const former = takeover ? readOwnership(live.metadata) : null;
   const warning = takeover ? null : await findAdoptionWarning(kube, live);
@@ -135,7 +138,8 @@ export async function readServiceRequest(
   { identifier, body }: AdoptInput,
   { uid }: Adopted,
 ): Promise<string | null> {
-  const key = { namespace: body.namespace, name: identifier, deadlineMs: clusterDeadlineMs };
+  const name = shortName(identifier);
+  const key = { namespace: body.namespace, name, deadlineMs: clusterDeadlineMs };
   const service = await orNull(requireKube(deps.kube).get(services, key));
   if (!service?.metadata.ownerReferences?.some((owner) => owner.uid === uid)) return null;
   return readOwnership(service.metadata).requestId;

@@ -104,6 +104,66 @@ it('still processes changes that were accepted before the label was removed', as
   expect(await fetchStatus(`operations/${operations[0].id}`)).toBe('done');
 });
 
+describe('name.namespace', () => {
+  const image = 'nginx:1.27';
+  const put = (user: string, identifier: string, fields = {}) =>
+    api.call(user, 'PUT', `/api/v1/deployments/${identifier}`, { body: { image, ...fields } });
+
+  it('gives two teams and a shared namespace the same name', async () => {
+    const holders = { ada: 'web.shop', bob: 'web.blog', eve: 'web' };
+    for (const [user, identifier] of Object.entries(holders)) {
+      expect((await put(user, identifier)).status).toBe(202);
+      await finishOldestRevision(api, identifier);
+      await showDeployment(api, identifier);
+    }
+    for (const path of ['/api/v1/deployments', '/api/v1/deployments/requests']) {
+      const list = async (user: string, filter = '') => {
+        const { items } = (await api.call(user, 'GET', `${path}?shortName=web${filter}`)).body;
+        return items.map((each: { identifier: string }) => each.identifier).toSorted();
+      };
+      expect(await list('ada')).toEqual(['web.shop']);
+      expect(await list('ada', '&namespace=blog')).toEqual([]);
+      expect(await list('root')).toEqual(['web', 'web.blog', 'web.shop']);
+      expect(await list('root', '&namespace=default')).toEqual(['web']);
+    }
+  });
+
+  it.each([
+    ['PUT', 'NAME.shop', { image }],
+    ['PUT', 'NAME.shop?dryRun=server', { image }],
+    ['PUT', 'NAME.shop', { image, namespace: 'blog' }],
+    ['POST', 'requests/create', { image, identifier: 'NAME.shop' }],
+    ['POST', 'requests/create', { image, identifier: 'NAME.shop', namespace: 'blog' }],
+    ['POST', 'NAME.shop/adopt', { namespace: 'shop' }],
+    ['POST', 'NAME.shop/adopt', { namespace: 'blog' }],
+    ['POST', 'NAME.shop/scale', { replicas: 0 }],
+  ] as const)("doesn't tell another team if it exists: %s %s %j", async (method, path, fields) => {
+    const send = async (name: string) => {
+      const body = JSON.parse(JSON.stringify(fields).replace('NAME', name));
+      const url = `/api/v1/deployments/${path.replace('NAME', name)}`;
+      const { code, detail, errors } = (await api.call('bob', method, url, { body })).body;
+      expect(code).toBeDefined();
+      return JSON.stringify({ code, detail, errors }).replaceAll(name, 'NAME');
+    };
+    expect(await send('web')).toBe(await send('unused'));
+  });
+
+  it('rejects another namespace in the body', async () => {
+    expect((await put('root', 'web.shop', { namespace: 'blog' })).body).toMatchObject({
+      status: 400,
+      errors: [{ field: 'namespace', message: expect.stringContaining('must be shop') }],
+    });
+  });
+
+  it('allows 63 characters in each part', async () => {
+    const longest = 's'.repeat(63);
+    expect((await put('ada', `${longest}.${longest}`)).status).toBe(202);
+    for (const name of [`${longest}s`, `a.${longest}s`, 'a.b.shop', 'a.', '.shop', 'a-.shop']) {
+      expect((await put('ada', name)).status).toBe(400);
+    }
+  });
+});
+
 describe('a revoked permission', () => {
   const call = (method: string, path: string, body?: object, user = 'ada') =>
     api.call(user, method, `/api/v1/${path}`, { body });

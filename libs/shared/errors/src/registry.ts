@@ -135,7 +135,8 @@ export const errorRegistry = {
     grpcStatus: 'ALREADY_EXISTS',
     exitCode: 'Rejected',
     transient: false,
-    description: 'Identifiers are unique among all users. Choose another one.',
+    description:
+      'Identifiers are unique among all users. Choose another one, or use the form name.namespace.',
   },
   'deletion-in-progress': {
     status: 409,

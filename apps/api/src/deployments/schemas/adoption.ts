@@ -6,7 +6,9 @@ import { label, nullableText, oneOf, reference, subdomain } from '../../http/sch
 export const adoptBodySchema = Type.Object(
   {
     namespace: label('Namespace of the Deployment: one of your teams, or any if you are an admin.'),
-    name: Type.Optional(subdomain('Name of the Deployment. Default: the identifier.')),
+    name: Type.Optional(
+      subdomain('Name of the Deployment. Default: the identifier, without a namespace.'),
+    ),
     container: Type.Optional(
       label(
         'The container that the spec describes. Default: the only one, or the one in the annotation kubectl.kubernetes.io/default-container.',

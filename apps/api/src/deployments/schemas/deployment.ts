@@ -35,7 +35,9 @@ const conditionSchema = Type.Object({
 
 const deploymentSchema = Type.Object(
   {
-    identifier: Type.String({ description: 'Name, unique among all users.' }),
+    identifier: Type.String({
+      description: 'Its name, or name.namespace. Unique among all users.',
+    }),
     namespace: Type.String(),
     team: teamSchema,
     userId: Type.String({ description: 'The user who created it.' }),
