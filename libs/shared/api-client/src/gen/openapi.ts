@@ -2245,7 +2245,7 @@ export interface components {
         AdoptDeploymentRequest: {
             /** @description Namespace of the Deployment: one of your teams, or any if you are an admin. */
             namespace: string;
-            /** @description Name of the Deployment. Default: the identifier. */
+            /** @description Name of the Deployment. Default: the identifier, without a namespace. */
             name?: string;
             /** @description The container that the spec describes. Default: the only one, or the one in the annotation kubectl.kubernetes.io/default-container. */
             container?: string;
@@ -2286,7 +2286,7 @@ export interface components {
         };
         /** @description A deployment, with its state in the cluster. */
         Deployment: {
-            /** @description Name, unique among all users. */
+            /** @description Its name, or name.namespace. Unique among all users. */
             identifier: string;
             namespace: string;
             /** @description The team that its namespace belongs to; null: none. */
