@@ -1,4 +1,5 @@
 /** Backup schedules, and the backups that a new database can be restored from. */
+import { shortName } from '@windlass/base';
 import { type Backup, type BackupDriver, getDriver, nextRun } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
@@ -11,7 +12,7 @@ export function requireBackupDriver({ engine, operator, name }: DatabaseRecord):
   if (backups !== null) return backups;
   const reason =
     operator === null
-      ? `The database ${name} has no operator yet.`
+      ? `The database ${shortName(name)} has no operator yet.`
       : `Windlass can't back up databases that ${operator} runs.`;
   throw new WindlassError('conflict', reason);
 }
@@ -38,7 +39,10 @@ export async function requireBackup(
   if (backup?.resourceName === resourceName && backup.status === 'done') return backup;
   throw new WindlassError('validation-failed', 'There is no such backup.', {
     fields: [
-      { field: 'restore.backup', message: `must be a completed backup of ${database.name}` },
+      {
+        field: 'restore.backup',
+        message: `must be a completed backup of ${shortName(database.name)}`,
+      },
     ],
   });
 }

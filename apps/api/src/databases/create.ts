@@ -1,5 +1,6 @@
 /** Accepts a new database: completes and checks its spec, then saves it with its first operation. */
 import { randomInt } from 'node:crypto';
+import { shortName } from '@windlass/base';
 import {
   type BackupReference,
   checkChange,
@@ -20,6 +21,7 @@ import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { requireKube } from '../cluster/connection.ts';
 import { type Caller, toScope } from '../http/caller.ts';
 import { type Command, toWriteContext } from '../use-cases/command.ts';
+import { chooseNamespace } from '../use-cases/names.ts';
 import { requireBackup, scheduleProblem } from './backups.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
@@ -44,7 +46,8 @@ export async function prepareCreation(
   caller: Caller,
   sent: CreateDatabaseBody,
 ): Promise<{ readonly creation: NewDatabase; readonly offer: EngineOffer | null }> {
-  const source = await findSource(deps, caller, sent);
+  const requested = chooseNamespace(sent.name, sent.namespace);
+  const source = await findSource(deps, caller, sent, requested);
   const operator = source?.database.operator ?? null;
   const offer = await findOffer(deps.kube, { engine: sent.engine, operator });
   const current = source?.database.spec.version ?? null;
@@ -53,7 +56,7 @@ export async function prepareCreation(
       ? sent
       : { ...sent, version: resolveVersion(offer?.offers ?? [], sent.version, current) };
   const spec = buildSpec(body, offer, source);
-  const namespace = body.namespace ?? source?.database.namespace ?? deps.defaultNamespace;
+  const namespace = requested ?? source?.database.namespace ?? deps.defaultNamespace;
   requireValidSpec(body, spec, offer, source);
   const rejection = deps.namespaceAdmission(buildNamespaceContext(caller, namespace));
   if (rejection !== null) {
@@ -62,7 +65,7 @@ export async function prepareCreation(
     if (former?.status !== DatabaseStatus.Deleted || former.namespace !== namespace)
       throw rejection;
   }
-  await requireNoUnknownObject(deps, body.name, namespace);
+  await requireNoUnknownObject(deps, shortName(body.name), namespace);
   const creation = {
     name: body.name,
     namespace,
@@ -102,10 +105,11 @@ const updatesMax = 100;
 async function findSource(
   deps: DatabaseDeps,
   caller: Caller,
-  { restore, engine, namespace }: CreateDatabaseBody,
+  { restore, engine }: CreateDatabaseBody,
+  namespace: string | undefined,
 ): Promise<RestoreSource | null> {
   if (restore === undefined) return null;
-  const database = await requireSource(deps, caller, restore.database);
+  const database = await requireSource(deps, caller, restore.database, namespace);
   if (database.engine !== engine) {
     throw new WindlassError('validation-failed', 'The backup is from another engine.', {
       fields: [{ field: 'engine', message: `must be ${database.engine}, as in the backup` }],
@@ -153,8 +157,9 @@ function requireValidSpec(
   offer: EngineOffer | null,
   source: RestoreSource | null,
 ): void {
-  const problems: FieldProblem[] = reservedNames.includes(name)
-    ? [{ field: 'name', message: `must not be ${name}, because the API uses this path` }]
+  const short = shortName(name);
+  const problems: FieldProblem[] = reservedNames.includes(short)
+    ? [{ field: 'name', message: `must not be ${short}, because the API uses this path` }]
     : [];
   const schedule = scheduleProblem(spec.backupSchedule);
   if (schedule !== null) problems.push(schedule);

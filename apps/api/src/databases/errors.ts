@@ -1,5 +1,5 @@
 /** The errors that the use cases of databases throw. */
-import { unreachable } from '@windlass/base';
+import { shortName, unreachable } from '@windlass/base';
 import {
   type AcceptedPut,
   type DatabaseRecord,
@@ -33,15 +33,15 @@ export function toError(outcome: Rejection, name: string): WindlassError {
         fields: [{ field: 'name', message: 'is taken' }],
       });
     case 'busy': {
-      const detail = `${outcome.name} is still being deleted. Try again when the deletion has finished.`;
+      const detail = `${shortName(outcome.name)} is still being deleted. Try again when the deletion has finished.`;
       return new WindlassError('conflict', detail);
     }
     case 'deleting': {
-      const detail = `${name} is being deleted. Try again when the deletion has finished.`;
+      const detail = `${shortName(name)} is being deleted. Try again when the deletion has finished.`;
       return new WindlassError('deletion-in-progress', detail);
     }
     case 'deleted-since': {
-      const detail = `${name} was deleted after this request. To create it again, send a new X-Request-ID.`;
+      const detail = `${shortName(name)} was deleted after this request. To create it again, send a new X-Request-ID.`;
       return new WindlassError('conflict', detail);
     }
     default:
@@ -55,18 +55,18 @@ export function adviseRecreate(name: string): string {
 
 /** For a deleted database whose data is kept. */
 export function adviseCreateAgain({ name, engine, namespace }: DatabaseRecord): string {
-  return `To use its data, run \`windlass db create ${name} --engine ${engine} --namespace ${namespace}\`.`;
+  return `To use its data, run \`windlass db create ${shortName(name)} --engine ${engine} --namespace ${namespace}\`.`;
 }
 
 function describeNameTaken(own: DatabaseRecord | null): string {
   if (own === null) return 'The name is taken.';
   if (own.status === DatabaseStatus.Present) {
-    const present = `The database ${own.name} already exists.`;
+    const present = `The database ${shortName(own.name)} already exists.`;
     return own.health === 'missing'
       ? `${present} Its resource is missing in the cluster. ${adviseRecreate(own.name)}`
       : present;
   }
-  return `The database ${own.name} is deleted, but its data is kept. ${adviseCreateAgain(own)} For a new database, choose another name.`;
+  return `The database ${shortName(own.name)} is deleted, but its data is kept. ${adviseCreateAgain(own)} For a new database, choose another name.`;
 }
 
 export function invalidChange(fields: readonly FieldProblem[]): WindlassError {

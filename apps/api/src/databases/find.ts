@@ -21,8 +21,9 @@ export async function requireSource(
   { databases }: Pick<DatabaseDeps, 'databases'>,
   caller: Caller,
   target: string,
+  from?: string,
 ): Promise<DatabaseRecord> {
-  const database = await databases.getLastDatabase(toScope(caller), target);
+  const database = await databases.getLastDatabase(toScope(caller), target, from);
   if (database === null) throw noDatabase(target);
   return database;
 }

@@ -207,6 +207,8 @@ export type DatabaseFilter = {
   readonly health?: readonly DatabaseHealth[];
   /** Matches a substring of the name. */
   readonly search?: string;
+  /** `orders` finds `orders` and `orders.shop`. */
+  readonly shortName?: string;
   readonly namespaces?: readonly string[];
   readonly user?: string;
 };
@@ -276,8 +278,22 @@ export type DatabaseStore = {
   readonly transaction: RunTransaction;
   /** By ID or name. By ID, it also finds databases whose data is deleted. */
   readonly getDatabase: (scope: Scope, target: string) => Promise<DatabaseRecord | null>;
-  /** By ID, or the newest one that had this name, even if its data is deleted. */
-  readonly getLastDatabase: (scope: Scope, target: string) => Promise<DatabaseRecord | null>;
+  /** Like `resolveDatabase`, but also by ID, and even if the data is deleted. Finds the newest. */
+  readonly getLastDatabase: (
+    scope: Scope,
+    target: string,
+    from?: string,
+  ) => Promise<DatabaseRecord | null>;
+  /**
+   * The database that a name means in the namespace `from`: its own, or else the one with this plain
+   * name. @param transaction of another store, if the caller is inside one
+   */
+  readonly resolveDatabase: (
+    scope: Scope,
+    name: string,
+    from: string,
+    transaction?: Queryable,
+  ) => Promise<DatabaseRecord | null>;
   readonly listDatabases: (
     scope: Scope,
     filter: DatabaseFilter,

@@ -2,7 +2,7 @@
  * Creates a database: its row, and the operation that creates it in the cluster. If data was kept
  * under this name, the new database uses it.
  */
-import { newUuid, required } from '@windlass/base';
+import { newUuid, required, shortName } from '@windlass/base';
 import {
   type DatabaseSpec,
   OperationType,
@@ -15,6 +15,7 @@ import {
   type Queryable,
   queryOne,
   retryRaces,
+  selectShortName,
   toStrictJson,
 } from '@windlass/postgres/sql';
 import {
@@ -41,9 +42,15 @@ export async function create(
   client: Queryable,
   input: CreateDatabaseInput,
 ): Promise<CreateDatabaseOutcome> {
-  const { actor, quota } = input;
+  const { actor, quota, name, namespace } = input;
   // Waits for any transaction that is taking the name, such as an earlier attempt of this request.
-  const found = await queryOne<DatabaseRow>(client, holderStatement, input.name);
+  const found = await queryOne<DatabaseRow>(
+    client,
+    holderStatement,
+    name,
+    shortName(name),
+    namespace,
+  );
   const retry = await findRetry(client, input);
   if (retry?.kind === 'replayed' && retry.database.status !== DatabaseStatus.Present) {
     return { kind: 'deleted-since' };
@@ -121,11 +128,12 @@ export function isOwn(holder: DatabaseRecord, { scope, actor }: AcceptContext): 
   return isInScope(scope, holder) && (isInTeam || holder.userId === actor.userId);
 }
 
-/** Retained data is reused if it is the caller's, and namespace, engine and version match. */
+/** Retained data is reused if it is the caller's, and name, namespace, engine and version match. */
 function canReuse(holder: DatabaseRecord, input: CreateDatabaseInput): boolean {
   return (
     holder.status === DatabaseStatus.Deleted &&
     isOwn(holder, input) &&
+    holder.name === input.name &&
     holder.namespace === input.namespace &&
     holder.engine === input.engine &&
     input.spec.restoredFrom === null &&
@@ -144,8 +152,14 @@ function toRequestedChange(spec: DatabaseSpec, requested: SpecChange): SpecChang
   return Object.fromEntries(Object.entries(spec).filter(([field]) => fields.has(field)));
 }
 
+/** A namespace can't have both `orders` and `orders.shop`. If two rows match, its own comes first. */
 const holderStatement = `
-SELECT ${databaseColumns} FROM databases d WHERE d.name = $1 AND d.status <> 'gone' FOR UPDATE`;
+SELECT ${databaseColumns}
+  FROM databases d
+ WHERE (d.name = $1 OR (${selectShortName('d.name')} = $2 AND d.namespace = $3)) AND d.status <> 'gone'
+ ORDER BY d.namespace = $3 DESC
+ LIMIT 1
+   FOR UPDATE`;
 
 /**
  * A worker may still hold a lease of the deleted database. Increasing `leases` stops it from

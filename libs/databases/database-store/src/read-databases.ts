@@ -1,5 +1,5 @@
 /** Reads databases and operations. Rows outside the scope are never found. */
-import { isUuid, required } from '@windlass/base';
+import { isUuid, required, splitIdentifier } from '@windlass/base';
 import {
   isInScope,
   type Page,
@@ -9,12 +9,14 @@ import {
 } from '@windlass/postgres';
 import {
   afterUuid,
+  byShortName,
   inScope,
   listInScope,
   type Queryable,
   queryOne,
   type ScopedList,
   scopeValues,
+  selectShortName,
   toPage,
 } from '@windlass/postgres/sql';
 import type {
@@ -32,15 +34,17 @@ import {
   withDatabase,
 } from './records.ts';
 
-/** @param statement gets the scope, then the name as $4 and the ID as $5 */
+/** @param statement gets the scope, then the name as $4, the ID as $5, and the further values */
 export async function queryDatabase(
   client: Queryable,
   statement: string,
   scope: Scope,
   target: string,
+  ...more: readonly unknown[]
 ): Promise<DatabaseRecord | null> {
   const id = isUuid(target) ? target : null;
-  const row = await queryOne<DatabaseRow>(client, statement, ...scopeValues(scope), target, id);
+  const values = [...scopeValues(scope), target, id, ...more];
+  const row = await queryOne<DatabaseRow>(client, statement, ...values);
   return row === null ? null : toDatabaseRecord(row);
 }
 
@@ -48,16 +52,35 @@ export function getDatabase({ prisma }: Postgres, scope: Scope, target: string) 
   return queryDatabase(prisma, databaseStatement, scope, target);
 }
 
-export function getLastDatabase({ prisma }: Postgres, scope: Scope, target: string) {
-  return queryDatabase(prisma, lastStatement, scope, target);
+export function getLastDatabase({ prisma }: Postgres, scope: Scope, target: string, from?: string) {
+  const namespace = splitIdentifier(target).namespace ?? from ?? null;
+  return queryDatabase(prisma, buildResolveStatement('true'), scope, target, namespace);
 }
 
-const lastStatement = `
+export function resolveDatabase(
+  { prisma }: Postgres,
+  scope: Scope,
+  name: string,
+  from: string,
+  transaction: Queryable = prisma,
+) {
+  const namespace = splitIdentifier(name).namespace ?? from;
+  // Only names count. An ID differs between regions.
+  const statement = buildResolveStatement("d.status <> 'gone' AND $5::uuid IS NULL");
+  return queryDatabase(transaction, statement, scope, name, namespace);
+}
+
+/** Finds either form of the name in the namespace $6, or else the exact name anywhere. */
+function buildResolveStatement(condition: string): string {
+  return `
 SELECT ${databaseColumns}
   FROM databases d
- WHERE (d.name = $4 OR d.id = $5) AND ${inScope('d')}
- ORDER BY d.id DESC
+ WHERE (d.name = $4 OR d.id = $5
+        OR (${selectShortName('d.name')} = ${selectShortName('$4')} AND d.namespace = $6))
+   AND ${condition} AND ${inScope('d')}
+ ORDER BY d.namespace = $6 DESC, d.id DESC
  LIMIT 1`;
+}
 
 export async function getDatabaseById(client: Queryable, id: string): Promise<DatabaseRecord> {
   const database = await queryDatabase(client, databaseStatement, { userId: null }, id);
@@ -75,11 +98,12 @@ export async function listDatabases(
   filter: DatabaseFilter,
   page: PageInput,
 ): Promise<Page<DatabaseRecord>> {
-  const { engine, health, search, user, namespaces } = filter;
+  const { engine, health, search, shortName, user, namespaces } = filter;
   const rows = await listInScope<DatabaseRow>(prisma, databaseList, scope, {
     equal: { 'd.engine': engine, 'd.user_id': user },
     anyOf: { [shownHealth]: health },
     contains: { 'd.name': search },
+    indexed: byShortName('d.name', shortName),
     namespaces,
     after: afterUuid(page),
     limit: page.limit + 1,

@@ -26,6 +26,7 @@ import {
   getOperation,
   listDatabases,
   listOperations,
+  resolveDatabase,
 } from './read-databases.ts';
 import { createReadResourceOwners } from './read-owners.ts';
 import {
@@ -43,6 +44,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     transaction: createTransactionRunner(postgres),
     getDatabase: bound(getDatabase),
     getLastDatabase: bound(getLastDatabase),
+    resolveDatabase: bound(resolveDatabase),
     listDatabases: bound(listDatabases),
     getOperation: bound(getOperation),
     listOperations: bound(listOperations),

@@ -9,6 +9,7 @@ import {
   listQuery,
   readPage,
   searchFilterSchema,
+  shortNameFilterSchema,
   teamFilterSchema,
   userFilterSchema,
 } from '../../http/page.ts';
@@ -34,6 +35,7 @@ const listQuerySchema = listQuery({
   engine: Type.Optional(oneOf('Only databases of this engine.', Object.values(Engine))),
   health: Type.Optional(healthFilterSchema(Object.values(DatabaseHealth))),
   search: Type.Optional(searchFilterSchema),
+  shortName: Type.Optional(shortNameFilterSchema),
   team: Type.Optional(teamFilterSchema),
   user: Type.Optional(userFilterSchema),
 });

@@ -23,6 +23,7 @@ import {
   timestamp,
 } from '../../http/schemas/primitives.ts';
 import { changeable, databaseNameSchema, engineSchema, scheduleSchema } from './fields.ts';
+import { databaseParams } from './parameters.ts';
 
 export const createDatabaseSchema = Type.Object(
   {
@@ -37,7 +38,7 @@ export const createDatabaseSchema = Type.Object(
     backupSchedule: Type.Optional(scheduleSchema),
     restore: Type.Optional(
       Type.Object(
-        { database: Type.String({ maxLength: 64 }), backup: Type.String({ maxLength: 253 }) },
+        { database: databaseParams.properties.id, backup: Type.String({ maxLength: 253 }) },
         {
           additionalProperties: false,
           description:

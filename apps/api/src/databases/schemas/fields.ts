@@ -10,12 +10,12 @@ import { Type } from 'typebox';
 import { integer, oneOf } from '../../http/schemas/primitives.ts';
 
 export const databaseNameSchema = Type.String({
-  description: 'Name of the database, unique among all users.',
+  description:
+    'A name that is unique among all users, such as orders, or name.namespace, such as orders.shop.',
   minLength: 1,
-  maxLength: nameLengthMax,
-  pattern: '^[a-z](?:[a-z0-9-]*[a-z0-9])?$',
-  'x-form':
-    "lowercase letters, digits and '-' between them, beginning with a letter, such as orders-2",
+  maxLength: nameLengthMax + 1 + 63,
+  pattern: `^[a-z](?:[a-z0-9-]{0,${nameLengthMax - 2}}[a-z0-9])?(?:\\.[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)?$`,
+  'x-form': `at most ${nameLengthMax} lowercase letters, digits and '-' between them, beginning with a letter, such as orders-2, optionally followed by '.' and the namespace`,
 });
 
 export const engineSchema = oneOf('The kind of database.', Object.values(Engine));

@@ -1,5 +1,5 @@
 /** The only rule for what counts as a problem of a database. The store only preselects candidates. */
-import { canonicalJson, formatCount, namespaceDeletedReason } from '@windlass/base';
+import { canonicalJson, formatCount, namespaceDeletedReason, shortName } from '@windlass/base';
 import {
   capitalize,
   type Diagnosis,
@@ -101,7 +101,7 @@ function checkHealth({ database, operations, nowMs }: Context): Finding {
       since: null,
       title: 'Deleted',
       summary: 'Its data is retained, and is reused if you create the database again',
-      advice: `To use its data, run \`windlass db create ${name} --engine ${engine} --namespace ${namespace}\``,
+      advice: `To use its data, run \`windlass db create ${shortName(name)} --engine ${engine} --namespace ${namespace}\``,
     };
   }
   if (unreadSince !== null) return describeUnknownHealth(health, unreadSince, nowMs);

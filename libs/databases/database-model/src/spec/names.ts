@@ -1,10 +1,10 @@
 /** Names of objects in the cluster, and how to find the database of an object. */
-import { assert, labelNames, managerName } from '@windlass/base';
+import { assert, labelNames, managerName, shortName } from '@windlass/base';
 import type { DatabaseIdentity } from './types.ts';
 
 /**
- * Operators derive longer names from it, such as `<resource>-standby` and the labels of the pods. It is shorter
- * than an ID (36 characters), so a name can't be mistaken for an ID.
+ * For the short name. Operators derive longer names from it, such as `<resource>-standby` and the labels of
+ * the pods. It is shorter than an ID (36 characters), so a name can't be mistaken for an ID.
  */
 export const nameLengthMax = 35;
 
@@ -22,7 +22,7 @@ const suffixPattern = /^[a-z0-9]{5}$/;
  */
 export function toResourceName(name: string, suffix: string): string {
   assert(suffixPattern.test(suffix), 'a suffix must have five characters of a-z and 0-9');
-  return `${name}-${suffix}`;
+  return `${shortName(name)}-${suffix}`;
 }
 
 /** How many characters of the operation's ID are used. Enough to be unique within a database. */
@@ -47,7 +47,7 @@ export function possibleResourceNames(objectName: string): readonly string[] {
 export function databaseLabels(identity: DatabaseIdentity): Readonly<Record<string, string>> {
   return {
     [labelNames.managedBy]: managerName,
-    [labelNames.name]: identity.name,
+    [labelNames.name]: shortName(identity.name),
     [labelNames.user]: identity.userLabel,
   };
 }

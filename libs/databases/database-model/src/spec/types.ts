@@ -53,7 +53,7 @@ export const defaultSpec: DatabaseSpec = {
 
 /** Which database a resource in the cluster belongs to. */
 export type DatabaseIdentity = {
-  /** The name that the user chose: an RFC 1123 label of at most 35 characters. */
+  /** The name that the user chose: `orders`, or the long form `orders.shop`. */
   readonly name: string;
   /** Name of its objects in the cluster: see `toResourceName`. */
   readonly resourceName: string;
