@@ -212,7 +212,7 @@ function buildRouteDeps(
       admission: createAdmission(policy),
       policy,
       readDatabaseOwners: (names, transaction) => readObjectOwners(databases, names, transaction),
-      readDatabaseConnections: (scope, names) => readConnections(databases, scope, names),
+      readDatabaseConnections: (...values) => readConnections(databases, ...values),
       quota: {
         deploymentsMax: settings.quotaDeploymentsMax,
         replicasMax: settings.quotaReplicasMax,

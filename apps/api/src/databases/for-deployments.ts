@@ -23,15 +23,16 @@ type Connection = ConnectionInfo & { readonly namespace: string };
 
 /** Skips databases outside the scope. Null: the address is unknown, as there is no operator yet. */
 export async function readConnections(
-  databases: Pick<DatabaseStore, 'getDatabase'>,
+  databases: Pick<DatabaseStore, 'resolveDatabase'>,
   scope: Scope,
   names: readonly string[],
+  from: string,
+  tx?: Transaction,
 ): Promise<ReadonlyMap<string, Connection | null>> {
   const connections = new Map<string, Connection | null>();
   for (const name of names) {
-    const database = await databases.getDatabase(scope, name);
-    // Only names count. An ID would also find deleted databases, and differs between regions.
-    if (database?.name !== name) continue;
+    const database = await databases.resolveDatabase(scope, name, from, tx);
+    if (database === null) continue;
     const { engine, operator, namespace } = database;
     connections.set(
       name,

@@ -17,7 +17,7 @@ import type { Caller } from '../http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
 import { applyPatch, type SpecValidator } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
-import { type Filled, fillVariables } from './database-variables.ts';
+import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { noRollbackTarget, notFound, type Outcome } from './errors.ts';
 import { planReadoption, type Readoption } from './plan-readoption.ts';
@@ -31,22 +31,11 @@ export type Change =
   | { readonly operation: 'SCALE'; readonly body: { readonly replicas: number } }
   | { readonly operation: 'ROLLBACK'; readonly body: { readonly revision?: number } | null }
   | ({ readonly operation: 'ADOPT' } & Readoption)
-  | ({
+  | {
       readonly operation: 'UPDATE';
       readonly body: PatchBody;
       readonly validateSpec: SpecValidator;
-    } & Filled<PatchBody>);
-
-export async function patchDeployment(
-  deps: DeploymentDeps,
-  command: Command,
-  target: RequestTarget,
-  patch: { readonly body: PatchBody; readonly validateSpec: SpecValidator },
-): Promise<ChangeResult> {
-  const variables = await fillVariables(deps, command.caller, patch.body);
-  const change = { operation: Operation.Update, ...patch, ...variables };
-  return changeDeployment(deps, command, target, change);
-}
+    };
 
 export async function changeDeployment(
   deps: DeploymentDeps,
@@ -98,9 +87,15 @@ async function planChange(
   const admitIfAbsent = (planned: SpecChange) => (isDeployed ? ok(planned) : admit(planned));
   switch (change.operation) {
     case Operation.Update: {
-      const error = change.checkNamespace(current.namespace);
+      const { filled, error } = await fillVariables(
+        deps,
+        caller,
+        change.body,
+        current.namespace,
+        tx,
+      );
       if (error !== null) return fail(error);
-      const patched = applyPatch(current, change.filled, change.validateSpec);
+      const patched = applyPatch(current, filled, change.validateSpec);
       return patched.ok ? admit(patched.value) : patched;
     }
     case Operation.Scale:

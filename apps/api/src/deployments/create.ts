@@ -50,12 +50,12 @@ export async function checkCreation(
   { identifier, namespace = deps.defaultNamespace, ...fields }: CreateBody,
 ): Promise<Creation> {
   const withDefaults = { ...fields, replicas: fields.replicas ?? replicasDefault };
-  const { filled: spec, checkNamespace } = await fillVariables(deps, caller, withDefaults);
+  const { filled: spec, error } = await fillVariables(deps, caller, withDefaults, namespace);
   const owners = await deps.readDatabaseOwners([...listObjectNames(spec), identifier]);
   const databaseOwners = classifyOwners(caller.userId, owners);
   const context = { ...buildNamespaceContext(caller, namespace), databaseOwners, present: [] };
   const rejection =
-    checkNamespace(namespace) ??
+    error ??
     deps.admission(spec, { identifier }, context) ??
     // A Service with the name of a halted database would get its clients' passwords.
     (owners.has(identifier) ? identifierTaken(null) : null);

@@ -49,6 +49,8 @@ export type DeploymentDeps = {
   readonly readDatabaseConnections: (
     scope: Scope,
     names: readonly string[],
+    deploymentNamespace: string,
+    tx?: Transaction,
   ) => Promise<DatabaseConnections>;
   readonly defaultNamespace: string;
   readonly quota: Quota;

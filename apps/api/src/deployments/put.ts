@@ -17,7 +17,7 @@ import { type Command, checkPrecondition, toWriteContext } from '../use-cases/co
 import { immutableProblem, invalidChange } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { acceptCreation, checkCreation } from './create.ts';
-import { type Filled, fillVariables } from './database-variables.ts';
+import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunCreation } from './dry-run.ts';
 import { identifierTaken, type Outcome } from './errors.ts';
@@ -31,7 +31,6 @@ export async function putDeployment(
   body: PutBody,
 ): Promise<ChangeResult> {
   if (command.isDryRun) requireKube(deps.kube);
-  const variables = await fillVariables(deps, command.caller, body);
   const input = {
     ...toWriteContext(command, `PUT ${identifier}`, body),
     operation: Operation.Update,
@@ -40,7 +39,7 @@ export async function putDeployment(
     isDryRun: command.isDryRun,
   };
   using slot = deps.waits.reserve(command);
-  let outcome = await updateExisting(deps, command, input, identifier, variables);
+  let outcome = await updateExisting(deps, command, input, identifier, body);
   if (outcome === null) {
     checkPrecondition(command, 'deployment', null);
     const creation = await checkCreation(deps, command.caller, { ...body, identifier });
@@ -49,7 +48,7 @@ export async function putDeployment(
     outcome = await acceptCreation(deps, input, creation);
     if (outcome.kind === 'identifier-taken') {
       // Either a concurrent request has just created it, or it is outside the caller's scope.
-      outcome = await updateExisting(deps, command, input, identifier, variables);
+      outcome = await updateExisting(deps, command, input, identifier, body);
       if (outcome === null) throw identifierTaken(null);
     }
   }
@@ -67,7 +66,7 @@ function updateExisting(
   command: Command,
   input: ChangeInput,
   identifier: string,
-  { filled: { namespace, ...spec }, checkNamespace }: Filled<PutBody>,
+  { namespace, ...spec }: PutBody,
 ): Promise<Outcome | null> {
   return deps.requests.transaction(async (tx): Promise<Outcome | null> => {
     const locked = await lockRequest(tx, input.scope, { identifier });
@@ -81,16 +80,15 @@ function updateExisting(
     if (namespace !== undefined && namespace !== record.namespace) {
       throw invalidChange([immutableProblem('namespace', record.namespace)]);
     }
-    const change = planPut(spec, await readPutState(tx, locked));
+    const variables = await fillVariables(deps, command.caller, spec, record.namespace, tx);
+    const change = planPut(variables.filled, await readPutState(tx, locked));
     if (change === null) {
       await recordPutKey(tx, locked, input);
       return { kind: 'unchanged', request: record };
     }
     const blocked = checkRequestState(locked, input);
     if (blocked !== null) return blocked;
-    const error =
-      checkNamespace(record.namespace) ??
-      (await admitChange(deps, tx, command.caller, current, change));
+    const error = variables.error ?? (await admitChange(deps, tx, command.caller, current, change));
     if (error !== null) return { kind: 'rejected', error };
     return addRevision(tx, locked, input, change);
   });

@@ -5,7 +5,7 @@ import type { FastifyRequest } from 'fastify';
 import type { ApiServer } from '../../http/api-server.ts';
 import { parseCommand } from '../../http/parse-command.ts';
 import { changeHeaders } from '../../http/schemas/parameters.ts';
-import { changeDeployment, patchDeployment } from '../change.ts';
+import { changeDeployment } from '../change.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { changeQuery, deploymentParams, requestParams } from '../schemas/parameters.ts';
 import { patchBodyReference } from '../schemas/request.ts';
@@ -45,8 +45,8 @@ function patchRequestRoute(server: ApiServer, deps: DeploymentDeps): void {
       const command = parseCommand(request, reply);
       const target = { request: request.params.id };
       const validateSpec = request.compileValidationSchema(mergedSpecSchema, 'body');
-      const patch = { body: request.body, validateSpec };
-      return sendResult(reply, await patchDeployment(deps, command, target, patch));
+      const change = { operation: 'UPDATE', body: request.body, validateSpec } as const;
+      return sendResult(reply, await changeDeployment(deps, command, target, change));
     },
   });
 }

@@ -3,7 +3,7 @@
  * limits. It only checks shapes. Kubernetes judges the values that `checkSpec` doesn't know.
  */
 import { databaseKeys, podSchema } from '@windlass/deployment-model';
-import { label, oneOf, subdomain } from '../../http/schemas/primitives.ts';
+import { label, oneOf, qualifiedName, subdomain } from '../../http/schemas/primitives.ts';
 
 export type JsonSchema = {
   readonly $id?: string;
@@ -58,7 +58,7 @@ const database = {
   additionalProperties: false,
   required: ['name', 'key'],
   properties: {
-    name: label('Name of a database that Windlass manages.'),
+    name: qualifiedName("Name of a database. One in the deployment's namespace comes first."),
     key: oneOf('The connection detail that the variable gets.', databaseKeys),
   },
 };

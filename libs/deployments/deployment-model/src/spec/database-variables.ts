@@ -1,7 +1,7 @@
 /**
  * Variables that name a database instead of a value. The API fills in `value` or `secretKeyRef`, and
- * keeps `database` beside it. So workers need to know nothing about databases, and a spec can be sent
- * again, also to a region where the database has another address.
+ * keeps `database` beside it. So a spec can be sent again, also to a namespace or region where the
+ * database has another address.
  */
 import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
 import { type DatabaseKey, type EnvironmentVariable, listOtherContainers } from '../pod/index.ts';
