@@ -183,7 +183,7 @@ export function startWorker(givenDeps: WorkerDeps): void {
 }
 
 function consumeRevisions(
-  { settings, bus, revisions, recovery, teams, kube, log }: WorkerDeps,
+  { settings, bus, revisions, databases, recovery, teams, kube, log }: WorkerDeps,
   deadLetterWriter: DeadLetterWriter,
   syncDeps: Omit<SyncDeps, 'signal'>,
 ): Consumption {
@@ -223,6 +223,7 @@ function consumeRevisions(
                 signal,
                 holdsClaim,
                 backupSecret: settings.backupEncryptionSecret,
+                databases,
                 teams,
                 findSpec: revisions.findSpec,
                 recordFound: (object) => recordFound(sync, claim, object),

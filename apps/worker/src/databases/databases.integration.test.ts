@@ -2,7 +2,7 @@
 import { required } from '@windlass/base';
 import { getDriver, kubeStashKinds } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
-import { persistentVolumeClaims, secrets } from '@windlass/kube';
+import { findObject, persistentVolumeClaims, secrets } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type DatabaseFixture, databaseFixture } from '../testing/database-fixture.ts';
@@ -84,6 +84,50 @@ describe('a database', { timeout: 120_000 }, () => {
     });
     expect(await listDataObjects(database)).toEqual([]);
     expect(await fixture.databases.getDatabase(databases.scope, 'orders')).toBeNull();
+  });
+});
+
+describe('a variable with the URL of a database', { timeout: 120_000 }, () => {
+  const createUser = (name: string, { resourceName }: DatabaseRecord, database: string) => {
+    const secretKeyRef = { name: `${resourceName}-url`, key: 'url' };
+    const env = [{ name: 'URL', database: { name: database, key: 'url' }, secretKeyRef }] as const;
+    return fixture.create(name, { env });
+  };
+
+  it('has the escaped password of the last restart, and is deleted with the data', async () => {
+    const { namespace, kube } = fixture;
+    const database = await databases.healthy(`linked.${namespace}`);
+    const { labels } = (await fetchResource(database)).metadata;
+    expect(labels).toMatchObject({ 'app.kubernetes.io/name': 'linked' });
+    const key = { namespace, name: 'linked-abc12-url' };
+    const readUrl = async () => atob((await kube.get(secrets, key)).data?.['url'] ?? '');
+    expect(await findObject(kube, secrets, key)).toBeNull();
+    await fixture.finished(await createUser('client', database, 'linked'));
+    expect(await readUrl()).toMatch(/^postgresql:\/\/postgres:.+@linked-abc12\./);
+
+    const credentials = { namespace, name: 'linked-abc12-auth' };
+    const patch = { stringData: { password: 'a@b/c:%#?' } };
+    await kube.mergePatch(secrets, credentials, patch, { fieldManager: 'test' });
+    await fixture.finished(await fixture.change('client', 'RESTART'));
+    expect(await readUrl()).toBe(
+      `postgresql://postgres:a%40b%2Fc%3A%25%23%3F@linked-abc12.${namespace}.svc:5432/postgres`,
+    );
+
+    await kube.delete(secrets, credentials);
+    const scaled = await fixture.finished(await fixture.change('client', 'SCALE'));
+    expect(scaled.status).toBe('SUCCESS');
+    await kube.delete(secrets, key);
+    const early = await fixture.finished(await createUser('early', database, 'linked'));
+    expect(JSON.stringify(early)).toContain('linked has no credentials yet');
+    expect(await fixture.find('early')).toBeNull();
+    const stringData = { username: 'postgres', password: 'new' };
+    await kube.create(secrets, { metadata: credentials, stringData }, { fieldManager: 'test' });
+    await fixture.finished(await fixture.change('client', 'RESTART'));
+    expect(await readUrl()).toContain(':new@');
+
+    const deletion = await databases.start(database.name, 'delete', {}, { removesData: true });
+    await databases.finished(deletion);
+    expect(await findObject(kube, secrets, key)).toBeNull();
   });
 });
 

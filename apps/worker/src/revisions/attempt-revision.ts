@@ -38,6 +38,7 @@ import {
   toUserLabel,
 } from '@windlass/kube';
 import type { TeamStore } from '@windlass/postgres';
+import { type UrlSecretDeps, writeUrlSecrets } from '../databases/url-secrets.ts';
 import { checkRecords, type RecordChecks } from './check-records.ts';
 import {
   type AttemptOutcome,
@@ -50,6 +51,7 @@ import {
 
 export type AttemptDeps = RecordChecks & {
   readonly kube: KubeClient;
+  readonly databases: UrlSecretDeps['databases'];
   readonly teams: Pick<TeamStore, 'listNamespaces'>;
   readonly signal: AbortSignal;
   readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
@@ -89,7 +91,8 @@ export async function attemptRevision(
   }
   for (let reread = 0; reread < conflictRereadsMax; reread += 1) {
     try {
-      return await readAndWrite(deps, claim, reread);
+      const stopped = isRemoval ? null : await writeUrlSecrets(deps, claim);
+      return stopped ?? (await readAndWrite(deps, claim, reread));
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
       const kind = classifyKubeError(error);

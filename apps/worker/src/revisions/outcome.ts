@@ -31,6 +31,8 @@ export const FailureCode = {
   PolicyViolation: 'policy-violation',
   /** It was accepted on top of a change that has failed since, and is incomplete without it. */
   EarlierChangeFailed: 'earlier-change-failed',
+  /** It needs the URL of a database whose operator hasn't created the credentials. */
+  DatabaseNotReady: 'database-not-ready',
   /** Kubernetes rejected it: invalid, forbidden, or not possible. */
   Rejected: 'refused-by-kubernetes',
   /** Kubernetes is unavailable, or throttles requests. */

@@ -463,6 +463,7 @@ function attemptAs(
     isUnknown: async () => false,
     mayBeFromBackup: async () => false,
     backupSecret: `${claim.namespace}/backups`,
+    databases: fixture.databases,
     teams: fixture.teams,
   };
   return attemptRevision(deps, claim);

@@ -78,6 +78,7 @@ export const cloudNativePgDriver: Driver = {
     port: 5432,
     database: 'app',
     secret: { name: `${resourceName}-app`, usernameKey: 'username', passwordKey: 'password' },
+    urlSecret: { name: `${resourceName}-app`, key: 'uri' },
   }),
 };
 

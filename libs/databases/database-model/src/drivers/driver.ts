@@ -187,4 +187,6 @@ export type ConnectionInfo = {
     readonly usernameKey: string;
     readonly passwordKey: string;
   };
+  /** Where the URL with the credentials is. If it isn't in `secret`, the worker writes it. */
+  readonly urlSecret: { readonly name: string; readonly key: string };
 };

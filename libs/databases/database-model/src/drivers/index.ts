@@ -14,3 +14,4 @@ export type {
 } from './driver.ts';
 export { kubeStashKinds } from './kubestash.ts';
 export { drivers, findDrivers, getDriver, getRequestDriver } from './registry.ts';
+export { toUrl } from './url.ts';

@@ -103,6 +103,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
         usernameKey: 'username',
         passwordKey: 'password',
       },
+      urlSecret: { name: `${resourceName}-url`, key: 'url' },
     }),
   };
 }

@@ -44,7 +44,7 @@ export type EnvironmentVariable = kube.EnvVar &
     readonly database?: { readonly name: string; readonly key: DatabaseKey };
   };
 
-export const databaseKeys = ['host', 'port', 'database', 'username', 'password'] as const;
+export const databaseKeys = ['host', 'port', 'database', 'username', 'password', 'url'] as const;
 export type DatabaseKey = (typeof databaseKeys)[number];
 
 /** With `mountPath`, the main container mounts it. Items with the same name are mounts of one volume. */

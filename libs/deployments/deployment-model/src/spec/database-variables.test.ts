@@ -16,6 +16,7 @@ const orders = {
   port: 5432,
   database: 'app',
   secret,
+  urlSecret: { name: 'orders-x-url', key: 'uri' },
 };
 const connections = new Map<string, DatabaseConnection | null>([
   ['orders', orders],
@@ -36,6 +37,7 @@ it('fills in each key, in every container, and sends only that to the cluster', 
     { name: 'database', value: 'app' },
     { name: 'username', valueFrom: { secretKeyRef: { name: secret.name, key: 'user' } } },
     { name: 'password', valueFrom: { secretKeyRef: { name: secret.name, key: 'pass' } } },
+    { name: 'url', valueFrom: { secretKeyRef: orders.urlSecret } },
   ];
   const pod = toPod(filled, 'web').spec;
   const all = [...pod.containers, ...(pod.initContainers ?? [])];

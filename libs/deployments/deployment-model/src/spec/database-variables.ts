@@ -20,6 +20,7 @@ export type DatabaseConnection = {
     readonly usernameKey: string;
     readonly passwordKey: string;
   };
+  readonly urlSecret: { readonly name: string; readonly key: string };
 };
 
 /** The databases that the caller can see, by name. Null: its address isn't known yet. */
@@ -36,6 +37,15 @@ type Container = { readonly name: string; readonly env?: readonly EnvironmentVar
 export function databaseNames(spec: VariableUser): readonly string[] {
   const names = listVariables(spec).flatMap(({ variable }) => variable.database?.name ?? []);
   return [...new Set(names)].slice(0, databasesPerSpecMax);
+}
+
+/** Maps the Secrets of the variables with `key: url` to the names of their databases. */
+export function listUrlSecrets(spec: VariableUser): ReadonlyMap<string, string> {
+  return new Map(
+    listVariables(spec).flatMap(({ variable: { database, secretKeyRef } }) =>
+      database?.key === 'url' && secretKeyRef?.name ? [[secretKeyRef.name, database.name]] : [],
+    ),
+  );
 }
 
 /** Replaces what was filled in earlier. A variable that can't be filled in stays as it is, and is a problem. */
@@ -114,7 +124,7 @@ export function restoreDatabases<Spec extends VariableUser>(
 }
 
 function toSource(
-  { host, port, database, secret }: DatabaseConnection,
+  { host, port, database, secret, urlSecret }: DatabaseConnection,
   key: DatabaseKey,
 ): Result<Pick<EnvironmentVariable, 'value' | 'secretKeyRef'>, string> {
   switch (key) {
@@ -130,6 +140,8 @@ function toSource(
       return ok({ secretKeyRef: { name: secret.name, key: secret.usernameKey } });
     case 'password':
       return ok({ secretKeyRef: { name: secret.name, key: secret.passwordKey } });
+    case 'url':
+      return ok({ secretKeyRef: urlSecret });
     default:
       return key satisfies never;
   }

@@ -10,6 +10,7 @@ export {
   databaseNames,
   databaseProblems,
   fillFromDatabases,
+  listUrlSecrets,
   restoreDatabases,
   type VariableUser,
 } from './database-variables.ts';
