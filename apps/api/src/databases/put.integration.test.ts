@@ -4,7 +4,7 @@ import { createDatabaseStore, type DatabaseStatus } from '@windlass/database-sto
 import { connectPostgres, type Postgres } from '@windlass/postgres';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { eventually } from '@windlass/testkit';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type Response, startTestApi, type TestApi } from '../testing/test-api.ts';
 
 const path = '/api/v1/databases';
@@ -258,4 +258,59 @@ it('reads numbers and booleans as the text that was sent', async () => {
   expect((await put({ cpu: '.5', memory: 2 })).body.errors).toEqual([
     { field: 'memory', message: 'must be a quantity such as 1Gi' },
   ]);
+});
+
+describe('the long form of a name', () => {
+  const send = (user: string, name: string, more = {}, query = '') =>
+    api.call(user, 'PUT', `/api/v1/databases/${name}${query}`, {
+      body: { engine: 'postgres', ...more },
+    });
+  const listNames = async (user: string, query: string) =>
+    (await api.call(user, 'GET', `/api/v1/databases?${query}`)).body.items.map(
+      ({ name }: { name: string }) => name,
+    );
+  beforeAll(() =>
+    api.setTeams([
+      { namespace: 'shop', team: 'shop', users: ['ada', 'grace', 'joan'] },
+      { namespace: 'blog', team: 'blog', users: ['linus'] },
+    ]),
+  );
+
+  it('lets two teams have the same name, and hides it from each other (invariant 6)', async () => {
+    const probe = () =>
+      Promise.all(
+        [
+          send('linus', 'stock.shop'),
+          send('linus', 'stock.shop', {}, '?dryRun=server'),
+          send('linus', 'stock.shop', { namespace: 'blog' }),
+          api.call('linus', 'GET', '/api/v1/databases/stock.shop'),
+          api.call('linus', 'GET', '/api/v1/databases/stock.shop/backups'),
+        ].map(async (sent) => {
+          const { status, body } = await sent;
+          return [status, body.code, body.detail, body.problems];
+        }),
+      );
+    const before = await probe();
+    expect(before.map(([status]) => status)).toEqual([403, 200, 400, 404, 404]);
+    expect((await send('ada', 'stock.shop')).body.database).toMatchObject({
+      namespace: 'shop',
+      resourceName: expect.stringMatching(/^stock-[a-z0-9]{5}$/),
+    });
+    expect(await probe()).toEqual(before);
+    expect((await send('linus', 'stock', { namespace: 'blog' })).status).toBe(202);
+    expect(await listNames('ada', 'shortName=stock')).toEqual(['stock.shop']);
+    expect(await listNames('root', 'shortName=stock')).toEqual(['stock', 'stock.shop']);
+    expect(await listNames('root', 'shortName=stock&namespace=blog')).toEqual(['stock']);
+  });
+
+  it("can't exist beside the plain name in one namespace", async () => {
+    const sent = [send('grace', 'twin.shop'), send('joan', 'twin', { namespace: 'shop' })];
+    const codes = (await Promise.all(sent)).map(({ body }) => String(body.code));
+    expect(codes.toSorted()).toEqual(['identifier-taken', 'undefined']);
+  });
+
+  it('has the same rules for its short name', async () => {
+    for (const name of ['engines.shop', `${'a'.repeat(36)}.shop`, '1.shop', 'a.shop.b'])
+      expect((await send('ada', name)).status).toBe(400);
+  });
 });

@@ -96,3 +96,19 @@ it("restores into the original's namespace, and no other", async () => {
   const accepted = { status: 202, body: { database: { namespace } } };
   expect(await restore({})).toMatchObject([accepted, accepted]);
 }, 60_000);
+
+it('restores from the database of its own namespace', async () => {
+  const { namespace } = cluster;
+  await api.setTeams([{ namespace, team: 'shop', users: ['alice'] }]);
+  const put = (name: string, more = {}) =>
+    api.call('alice', 'PUT', `${path}/${name}`, { body: { engine: 'postgres', ...more } });
+  const { resourceName } = (await put(`stock.${namespace}`)).body.database;
+  await put('stock');
+  await addBackup(resourceName, 'weekly', '2020-01-01T00:00:00Z', namespace);
+  const restore = { database: 'stock', backup: 'weekly' };
+  expect(await put(`copy.${namespace}`, { restore })).toMatchObject({ status: 202 });
+  const elsewhere = { ...restore, database: `stock.${namespace}` };
+  expect(await put(`copy.${api.namespace}`, { restore: elsewhere })).toMatchObject({
+    body: { detail: 'The backup is in another namespace.' },
+  });
+});

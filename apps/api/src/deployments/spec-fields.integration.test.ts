@@ -123,6 +123,31 @@ describe('a variable that names a database', () => {
     });
   });
 
+  it("prefers the database of the deployment's namespace", async () => {
+    const places = ['red', 'green', 'blue'];
+    await api.setTeams(places.map((namespace) => ({ namespace, team: 'a', users: ['mallory'] })));
+    const put = (path: string, body: object) => api.call('mallory', 'PUT', path, { body });
+    for (const name of ['stock', 'stock.red', 'stock.green']) {
+      const made = await put(`/api/v1/databases/${name}`, { engine: 'postgres' });
+      await finishOldestOperation(api, made.body.database.resourceName);
+    }
+    const host = (name: string) => [{ name: 'HOST', database: { name, key: 'host' } }];
+    const findPlace = ({ body }: Awaited<ReturnType<typeof put>>) =>
+      body.spec.env[0].value.split('.')[1];
+    for (const [namespace, expected] of [
+      ['red', 'red'],
+      ['green', 'green'],
+      ['blue', api.namespace],
+    ]) {
+      const path = `${deployments}/in-${namespace}`;
+      const made = await put(path, { image, namespace, env: host('stock') });
+      expect(findPlace(made)).toBe(expected);
+      expect((await put(path, { image, env: host('stock') })).status).toBe(200);
+      expect(findPlace(await patch(made.body.id, { env: host('stock.red') }))).toBe('red');
+      expect(findPlace(await patch(made.body.id, { env: host('stock') }))).toBe(expected);
+    }
+  });
+
   it('is rejected for databases of others, and for Secrets in another namespace', async () => {
     const { env } = await createDatabase('refused');
     const listRejectedFields = async (user: string, identifier: string, namespace: string) => {
