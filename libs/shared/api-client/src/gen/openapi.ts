@@ -2877,13 +2877,13 @@ export interface components {
             configMapKeyRef?: components["schemas"]["KubeConfigMapKeySelector"];
             /** @description The API fills in value or secretKeyRef from this database, and replaces those sent. */
             database?: {
-                /** @description Name of a database that Windlass manages. */
+                /** @description Name of a database. One in the deployment's namespace comes first. */
                 name: string;
                 /**
                  * @description The connection detail that the variable gets.
                  * @enum {string}
                  */
-                key: "host" | "port" | "database" | "username" | "password";
+                key: "host" | "port" | "database" | "username" | "password" | "url";
             };
         };
         KubeEnvVarSource: {
@@ -3759,7 +3759,7 @@ export interface components {
          *     }
          */
         CreateDatabase: {
-            /** @description Name of the database, unique among all users. */
+            /** @description A name that is unique among all users, such as orders, or name.namespace, such as orders.shop. */
             name: string;
             /**
              * @description The kind of database.
@@ -3790,6 +3790,7 @@ export interface components {
             backupSchedule?: string | null;
             /** @description Restores a backup: the database that it belongs to, and the name of the backup. */
             restore?: {
+                /** @description Name or ID of the database. */
                 database: string;
                 backup: string;
             };
@@ -4104,6 +4105,7 @@ export interface components {
             backupSchedule?: string | null;
             /** @description Restores a backup: the database that it belongs to, and the name of the backup. */
             restore?: {
+                /** @description Name or ID of the database. */
                 database: string;
                 backup: string;
             };
@@ -7705,7 +7707,7 @@ export interface operations {
                 request?: string;
                 /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
                 deployment?: string;
-                /** @description Name of the database, unique among all users. */
+                /** @description A name that is unique among all users, such as orders, or name.namespace, such as orders.shop. */
                 database?: string;
                 /** @description Same as Last-Event-ID, for clients that can't set headers. */
                 lastEventId?: string;
@@ -8339,6 +8341,8 @@ export interface operations {
                 health?: ("healthy" | "degraded" | "unhealthy" | "provisioning" | "halted" | "unknown" | "missing")[];
                 /** @description Only names that contain this text, in any case. */
                 search?: string;
+                /** @description Only resources with this name, in either form: web finds web and web.shop. */
+                shortName?: string;
                 /** @description Only resources in the namespaces of this team. */
                 team?: string;
                 /** @description Only resources that this user has created. Only admins, viewers and members of teams can select other users. */
@@ -8654,7 +8658,7 @@ export interface operations {
                 "If-None-Match"?: string;
             };
             path: {
-                /** @description Name of the database, unique among all users. */
+                /** @description A name that is unique among all users, such as orders, or name.namespace, such as orders.shop. */
                 id: string;
             };
             cookie?: never;
