@@ -35,7 +35,7 @@ export async function checkDocuments(
   { wait }: WaitOptions,
 ) {
   try {
-    await Array.fromAsync(dryRunEach(session, documents, isAboutPermissions));
+    for await (const _view of dryRunEach(session, documents, isAboutPermissions));
   } catch (error) {
     if (!(error instanceof Failure) || error.exitCode !== ExitCode.TryAgain) throw error;
     // Dry runs need the cluster, but changes are accepted without it.
