@@ -141,23 +141,27 @@ describe.concurrent('windlass', () => {
     );
   });
 
-  it('moves init containers to the new image, and skips verification without pods', async () => {
+  it('moves init containers and sidecars to the new image, and skips verification without pods', async () => {
     const inits = '[{name: migrate, image: "api:1"}, {name: fetch, image: "curl:1"}]';
+    const sidecars = '[{name: queue, image: "api:1"}, {name: proxy, image: "envoy:1"}]';
     await windlass(
       'apply -f -',
-      `deployment: api\nimage: api:1\nreplicas: 0\ninitContainers: ${inits}`,
+      `deployment: api\nimage: api:1\nreplicas: 0\ninitContainers: ${inits}\ncontainers: ${sidecars}`,
     );
     expect(await windlass('deploy api --image api:2')).toContain('not verified (0 pods)');
-    expect(JSON.parse(await windlass('export api -o json')).items[0].initContainers).toEqual([
+    const [spec] = JSON.parse(await windlass('export api -o json')).items;
+    expect([...spec.initContainers, ...spec.containers]).toEqual([
       { name: 'migrate', image: 'api:2' },
       { name: 'fetch', image: 'curl:1' },
+      { name: 'queue', image: 'api:2' },
+      { name: 'proxy', image: 'envoy:1' },
     ]);
-    await kubectl('set image deployment/api fetch=curl:1-fixed');
+    await kubectl('set image deployment/api fetch=curl:1-fixed proxy=envoy:1-fixed');
     await eventually(async () =>
       expect(await windlass('get deployment api -o json')).toContain('kubectl-set'),
     );
     expect(await failing('deploy deploy/api --image api:3')).toMatch(
-      /^3 .*would undo.*name=fetch/s,
+      /^3 .*would undo(?=.*name=fetch)(?=.*name=proxy)(?!.*name=(?:api|queue))/s,
     );
     expect(await windlass('export api')).toContain('name: fetch\n    image: curl:1-fixed');
   });

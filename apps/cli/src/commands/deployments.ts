@@ -5,14 +5,16 @@ import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { changeLines, formatValue } from '../text/lines.ts';
+import { patchImage } from './image.ts';
 import { defined, fetchRequest, parseName, withId } from './names.ts';
 import { type Change, finish } from './rollout.ts';
+import { type SoakOptions, soak } from './soak.ts';
 import { confirm, type WaitOptions } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
 type ChangeResponse = Request | Schemas['DryRun'];
 
-export type DeployOptions = WaitOptions & {
+export type DeployOptions = SoakOptions & {
   readonly image: string;
   readonly namespace?: string;
   readonly create?: true;
@@ -41,7 +43,9 @@ export async function deploy(session: Session, text: string, options: DeployOpti
     if (isProblem(error, 'version-mismatch')) return setImage(session, name, body, options);
     throw error;
   });
-  session.out.print(await finish(session, change, options));
+  const view = await finish(session, change, options);
+  await soak(session, [change.request], options);
+  session.out.print(view);
 }
 
 async function setImage(
@@ -74,52 +78,6 @@ async function setImage(
     throw new Failure(error.code, `Deployment "${name}" not found, or you have read-only access.`);
   });
   return toChange(response);
-}
-
-/** Init containers with the same image, such as migrations, get the new one too. */
-async function patchImage({ api, out }: Session, known: Request, body: { readonly image: string }) {
-  const path = '/api/v1/deployments/requests/{id}';
-  if (!known.spec.initContainers?.some(({ image }) => image === known.spec.image)) {
-    return bodyOf(api.PATCH(path, { ...withId(known.id), body }));
-  }
-  // A patch replaces the whole list, so it must not change between the read and the write.
-  const read = api.GET(path, withId(known.id));
-  const { spec } = await bodyOf(read);
-  const header = { 'If-Match': (await read).response.headers.get('etag') ?? '*' };
-  const moved = spec.initContainers?.filter(({ image }) => image === spec.image) ?? [];
-  const initContainers = spec.initContainers?.map((each) =>
-    moved.includes(each) ? { ...each, image: body.image } : each,
-  );
-  const params = { path: { id: known.id }, header };
-  const patch = { ...body, ...defined({ initContainers }) };
-  const names = moved.map(({ name }) => name);
-  await rejectLostEdits(api, known, patch, names);
-  const response = await bodyOf(api.PATCH(path, { params, body: patch }));
-  for (const name of names) out.note(`Also updating init container ${name} to ${body.image}.`);
-  return response;
-}
-
-/** @throws Failure if the new list of init containers would undo changes made with kubectl */
-async function rejectLostEdits(
-  api: Session['api'],
-  { id, identifier }: Request,
-  body: Pick<Request['spec'], 'image' | 'initContainers'>,
-  moved: readonly string[],
-): Promise<void> {
-  const list = 'spec.template.spec.initContainers';
-  const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', withId(identifier))));
-  const edited = live?.outsideChanges.flatMap(({ fields }) => fields) ?? [];
-  if (!edited.some((field) => field.startsWith(list))) return;
-  const params = { path: { id }, query: { dryRun: 'server' } } as const;
-  const dryRun = await bodyOf(api.PATCH('/api/v1/deployments/requests/{id}', { params, body }));
-  const expected = moved.map((name) => `${list}[name=${name}].image`);
-  const lost = ('diff' in dryRun ? dryRun.diff : [])
-    .map(({ path }) => path)
-    .filter((path) => path.startsWith(list) && !expected.includes(path));
-  if (lost.length === 0) return;
-  const text = `Updating the init containers of ${identifier} would undo changes made with kubectl.`;
-  const advice = 'Add these changes and the new image to its YAML file, then run `windlass apply`.';
-  throw new Failure('conflict', text, { notes: [...lost, advice] });
 }
 
 /** A different live image alone isn't drift: an admission webhook may rewrite every image. */
