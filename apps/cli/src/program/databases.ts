@@ -2,11 +2,13 @@
 import type { Schemas } from '@windlass/api-client';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { DeleteOptions } from '../commands/databases.ts';
+import type { ShellOptions } from '../commands/shell.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import type { CommonOptions } from '../io.ts';
 import { define, defineChange, parseCount, type Run } from './define.ts';
 
 const load = () => import('../commands/databases.ts');
+const shell = () => import('../commands/shell.ts');
 
 const fields = {
   version: () => new Option('--version <version>', 'engine version; see `get engines`'),
@@ -49,6 +51,12 @@ function parseParameter(text: string, before: object | undefined): object {
   return { ...before, [name]: value };
 }
 
+function parsePort(text: string): number {
+  const port = parseCount(text);
+  if (port >= 1 && port <= 65_535) return port;
+  throw new InvalidArgumentError('Use a port from 1 to 65535.');
+}
+
 type Options<Body> = Body & WaitOptions & CommonOptions;
 
 /** The options that are fields of the body. */
@@ -64,6 +72,17 @@ export function addDatabases(program: Command, run: Run): void {
     .summary('Create, change, back up and delete databases')
     .description('Create, change, back up and delete databases\nTo list them, use `get`.');
   addCreateCommands(db, run);
+  define(
+    db,
+    'shell <name> [args...]',
+    'Open psql, mysql or redis-cli with the credentials of a database\nThe client must be installed, and gets the arguments after `--`. If the database is unreachable, the error shows how to forward a port. Access is audited.',
+    'db shell orders',
+    "db shell orders --port 15432 -- -c 'select 1'",
+  )
+    .option('--port <port>', 'connect through this port on localhost', parsePort)
+    .action((name: string, args: string[], options: ShellOptions) =>
+      run(shell, (cmd, session) => cmd.shell(session, name, args, options)),
+    );
   for (const type of Object.keys(operations).filter(isType)) {
     const [help, example = '', ...takes] = operations[type];
     const command = defineChange(db, `${type} <name>`, help, `db ${type} orders ${example}`.trim());

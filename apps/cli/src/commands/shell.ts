@@ -1,0 +1,129 @@
+/** `db shell`: runs the engine's own client with the credentials of a database. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { constants } from 'node:os';
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { Failure, getRootMessage } from '../failure.ts';
+import type { Session } from '../session.ts';
+import { commandLine } from '../text/next-steps.ts';
+import { parseName, withId } from './names.ts';
+
+export type ShellOptions = { readonly port?: number };
+
+type Address = { readonly host: string; readonly port: number };
+type Login = Address & { readonly username: string; readonly database: string | null };
+type Client = readonly [program: string, passwordVariable: string, ...args: string[]];
+
+/** A firewall drops packets silently. This leaves time for two retransmissions. */
+const CONNECT_DEADLINE_MS = 4_000;
+
+function toClient(engine: Schemas['Database']['engine'], login: Login): Client {
+  const { host, username, database } = login;
+  const port = String(login.port);
+  const clients: Record<typeof engine, Client> = {
+    postgres: [
+      'psql',
+      'PGPASSWORD',
+      '-h',
+      host,
+      '-p',
+      port,
+      '-U',
+      username,
+      '-d',
+      database ?? 'postgres',
+    ],
+    mysql: [
+      'mysql',
+      'MYSQL_PWD',
+      '-h',
+      host,
+      '-P',
+      port,
+      '-u',
+      username,
+      '-D',
+      database ?? 'mysql',
+    ],
+    redis: ['redis-cli', 'REDISCLI_AUTH', '-h', host, '-p', port],
+  };
+  return clients[engine];
+}
+
+/** Returns the client's exit code. */
+export async function shell(
+  session: Session,
+  text: string,
+  args: readonly string[],
+  options: ShellOptions,
+) {
+  const { api, endpoint, io } = session;
+  const id = parseName('database', text);
+  const { engine, namespace, healthStatus } = await bodyOf(
+    api.GET('/api/v1/databases/{id}', withId(id)),
+  );
+  if (healthStatus === 'halted') {
+    const notes = [`next: ${commandLine(endpoint, 'db', 'resume', text)}`];
+    throw new Failure('conflict', `Database ${text} is halted.`, { notes });
+  }
+  const connection = await bodyOf(api.GET('/api/v1/databases/{id}/connection', withId(id)));
+  const { host, port, external, database } = connection;
+  const known = external === null ? [{ host, port }] : [external, { host, port }];
+  const addresses =
+    options.port === undefined ? known : [{ host: '127.0.0.1', port: options.port }];
+  const address = await findReachable(addresses);
+  if (address === null) {
+    const tried = addresses.map((each) => `${each.host}:${each.port}`).join(' or ');
+    // The engine's own port may belong to a server on this machine, which must not get the password.
+    const local = options.port ?? port + 10_000;
+    const notes = [
+      'Forward a port from its cluster, and connect through it in another terminal:',
+      `kubectl port-forward -n ${namespace} service/${host.replace(/\..*/, '')} ${local}:${port}`,
+      commandLine(endpoint, 'db', 'shell', text, '--port', local),
+    ];
+    throw new Failure('unreachable', `Unable to connect to database ${text} at ${tried}.`, {
+      notes,
+    });
+  }
+  // Reading the credentials is audited, so it comes last.
+  const { username, password } = await bodyOf(
+    api.GET('/api/v1/databases/{id}/credentials', withId(id)),
+  );
+  const [program, variable, ...login] = toClient(engine, { ...address, username, database });
+  // Other users can see arguments, but not the environment. The PG variables would override the host.
+  const env = { ...io.env, PGHOSTADDR: undefined, PGSERVICE: undefined, [variable]: password };
+  return runClient(program, [...login, ...args], env);
+}
+
+async function findReachable(addresses: readonly Address[]): Promise<Address | null> {
+  for (const address of addresses) {
+    const socket = connect(address);
+    const signal = AbortSignal.timeout(CONNECT_DEADLINE_MS);
+    const isOpen = await once(socket, 'connect', { signal }).then(
+      () => true,
+      () => false,
+    );
+    socket.destroy();
+    if (isOpen) return address;
+  }
+  return null;
+}
+
+async function runClient(program: string, args: readonly string[], env: NodeJS.ProcessEnv) {
+  const child = spawn(program, args, { env, stdio: 'inherit' });
+  // The terminal also sends Ctrl+C to the client, where it only cancels a query.
+  const forward = (signal: NodeJS.Signals) => signal === 'SIGTERM' && child.kill(signal);
+  process.on('SIGINT', forward).on('SIGTERM', forward);
+  try {
+    await once(child, 'exit');
+    return child.signalCode === null
+      ? (child.exitCode ?? 1)
+      : 128 + constants.signals[child.signalCode];
+  } catch (error) {
+    const notes = [`Install ${program}, and add it to your PATH.`];
+    throw new Failure('usage', `Cannot run ${program}: ${getRootMessage(error)}.`, { notes });
+  } finally {
+    process.off('SIGINT', forward).off('SIGTERM', forward);
+  }
+}
