@@ -24,13 +24,27 @@ export type Sources = {
 const contextFields = ['name', 'url', 'user', 'tokenCommand'];
 const LOCAL = 'local';
 
-export function readTarget(env: Io['env'], contextName: string | undefined): Target {
+function getConfigPath(env: Io['env']): string {
   const folder = env['XDG_CONFIG_HOME'] || join(env['HOME'] || getHome(), '.config');
-  const file = join(folder, 'windlass', 'config.yaml');
+  return join(folder, 'windlass', 'config.yaml');
+}
+
+function readContexts(file: string): readonly Context[] {
+  return existsSync(file) ? parseContexts(file, () => decodeText(readFileSync(file))) : [];
+}
+
+export function listContexts(env: Io['env']): readonly string[] {
+  const file = getConfigPath(env);
+  const names = new Set(readContexts(file).map(({ name }) => name));
+  if (names.size === 0) throw new Failure('usage', `No contexts are configured in ${file}.`);
+  return [...names];
+}
+
+export function readTarget(env: Io['env'], contextName: string | undefined): Target {
+  const file = getConfigPath(env);
   const hasOwn = env['WINDLASS_URL'] && (env['WINDLASS_TOKEN'] || env['WINDLASS_USER']);
   // If the environment is complete, a broken config file must not fail a pipeline.
-  const isUsed = !(hasOwn && contextName === undefined) && existsSync(file);
-  const contexts = isUsed ? parseContexts(file, () => decodeText(readFileSync(file))) : [];
+  const contexts = hasOwn && contextName === undefined ? [] : readContexts(file);
   const checkout = env['WINDLASS_CHECKOUT'];
   const localUrl = checkout ? () => findLocalUrl(checkout, env) : null;
   return chooseTarget({ env, file, contexts, localUrl }, contextName);

@@ -85,3 +85,16 @@ export function defineChange(parent: Command, usage: string, help: string, ...ex
       timeout.argParser(parseTimeout).default(parseTimeout(TIMEOUT_DEFAULT), TIMEOUT_DEFAULT),
     );
 }
+
+/** A change that can go through several contexts, such as regions. */
+export function defineRollout(parent: Command, usage: string, help: string, ...examples: string[]) {
+  const several =
+    'With --context a,b,c, the contexts are changed in this order. Each must become healthy, and stay so for --soak. The first failure stops the command.';
+  const soak = new Option(
+    '--soak <duration>',
+    'how long the pods must stay healthy, without restarts',
+  );
+  return defineChange(parent, usage, `${help}\n\n${several}`, ...examples).addOption(
+    soak.argParser(parseTimeout).conflicts('wait'),
+  );
+}

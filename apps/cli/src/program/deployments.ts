@@ -4,7 +4,7 @@ import type { ApplyOptions } from '../commands/apply.ts';
 import type { AdoptOptions, DeleteOptions, DeployOptions } from '../commands/deployments.ts';
 import type { TakeoverOptions } from '../commands/takeover.ts';
 import type { WaitOptions } from '../commands/wait.ts';
-import { define, defineChange, parseCount, type Run } from './define.ts';
+import { define, defineChange, defineRollout, parseCount, type Run } from './define.ts';
 
 const load = () => import('../commands/deployments.ts');
 const files = () => import('../commands/apply.ts');
@@ -13,12 +13,13 @@ const takeover = () => import('../commands/takeover.ts');
 const DRY_RUN = 'show what would change, without applying it';
 
 export function addDeployCommands(program: Command, run: Run): void {
-  defineChange(
+  defineRollout(
     program,
     'deploy <name>',
-    'Set the image of a deployment, or create it\nInit containers that use the same image are updated too. All other fields are left unchanged. Exits with 1 if the rollout fails. To detect crashes after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
+    'Set the image of a deployment, or create it\nInit containers and sidecars that use the same image are updated too. All other fields are left unchanged. Exits with 1 if the rollout fails. To detect crashes after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
     'deploy checkout --image shop/co:1.9.3',
     'deploy hello --image nginx:1.27 --create',
+    'deploy checkout --image shop/co:1.9.3 --context us,eu,asia --soak 10m',
   )
     .requiredOption('--image <image>', 'the image to run')
     .option('--create', "create the deployment if it doesn't exist, without prompting")
@@ -26,7 +27,7 @@ export function addDeployCommands(program: Command, run: Run): void {
     .action((name: string, options: DeployOptions) =>
       run(load, (cmd, session) => cmd.deploy(session, name, options)),
     );
-  defineChange(
+  defineRollout(
     program,
     'apply',
     [

@@ -4,6 +4,7 @@
  */
 import { Command, CommanderError } from 'commander';
 import type { ReleaseOptions } from '../commands/locks.ts';
+import type { ContextOptions } from '../contexts.ts';
 import type { CommonOptions, Io } from '../io.ts';
 import { addLockRun } from '../lock-run/command.ts';
 import { addDatabases } from './databases.ts';
@@ -78,11 +79,17 @@ function addLocks(program: Command, run: Run, stdout: Io['stdout']): void {
 /** Returns the exit code. */
 export async function runProgram(args: readonly string[], io: Io): Promise<number> {
   let exitCode = 0;
-  let options: CommonOptions = {};
+  let options: ContextOptions = {};
   const terms = new Map<string, string>();
   const program = createProgram(io, async (load, task) => {
     const [{ runTask }, module] = await Promise.all([import('../session.ts'), load()]);
-    exitCode = await runTask(io, options, (session) => task(module, session), terms);
+    const runOne = (ownIo: Io, own: CommonOptions) =>
+      runTask(ownIo, own, (session) => task(module, session), terms);
+    // The commands with --soak are those that take a list of contexts.
+    const hasSeveral = options.allContexts || (terms.has('soak') && options.context?.includes(','));
+    exitCode = await (hasSeveral
+      ? (await import('../contexts.ts')).runInContexts(io, options, runOne)
+      : runOne(io, options));
   });
   program.hook('preAction', (root, command) => {
     options = { ...root.opts(), ...command.opts() };

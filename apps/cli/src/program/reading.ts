@@ -1,5 +1,5 @@
 /** The read-only commands. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { GetOptions } from '../commands/get.ts';
 import type { LogsOptions } from '../commands/logs.ts';
 import { define, parseCount, parseDuration, parseLimit, type Run, scopeOption } from './define.ts';
@@ -18,7 +18,11 @@ export function addReadCommands(program: Command, run: Run): void {
     'Show current problems and recent changes\nThe most severe problems come first. Exits with 1 if there are any.',
     'status',
     'status --watch --context eu',
+    'status --all-contexts',
   )
+    .addOption(
+      new Option('--all-contexts', 'show every context of the config file').conflicts('watch'),
+    )
     .option('-w, --watch', WATCH)
     .action((options: { watch?: true }) =>
       run(status, (cmd, session) => cmd.status(session, options)),
