@@ -8,7 +8,7 @@ export { Obstacle, obstacleCodes, type Plan, planDeletion } from './plan-change.
 export { findUnexpectedRevision } from './plan-deployment.ts';
 export { type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';
-export { predictPod } from './predict-pod.ts';
+export { predictPods } from './predict-pod.ts';
 export {
   type AwaitedRevision,
   findReplacedFields,
