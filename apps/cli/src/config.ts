@@ -61,7 +61,11 @@ export function readTarget(env: Io['env'], contextName: string | undefined): Tar
 
 export function chooseNamespace(options: CommonOptions, env: Io['env'], target: Target) {
   const namespace = options.namespace ?? (env['WINDLASS_NAMESPACE'] || target.namespace) ?? null;
-  if (namespace === null || /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(namespace)) return namespace;
+  return namespace === null ? null : parseNamespace(namespace);
+}
+
+export function parseNamespace(namespace: string): string {
+  if (/^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(namespace)) return namespace;
   const rule = 'Use at most 63 lowercase letters, digits and hyphens.';
   throw new Failure('usage', `"${namespace}" is not a valid namespace. ${rule}`);
 }

@@ -27,28 +27,34 @@ const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 /** Returns the exit code, or nothing for 0. */
 export type Task = (session: Session) => Promise<number | void>;
 
-export async function runTask(
+/** @throws Failure with the advice for this context */
+export async function withSession<Result>(
   rawIo: Io,
   options: CommonOptions,
-  task: Task,
-  terms: Terms,
-): Promise<number> {
+  task: (session: Session) => Promise<Result>,
+): Promise<Result> {
   const io = protectTerminal(rawIo);
   const clearScreen = () => rawIo.stdout(CLEAR_SCREEN);
   const out = createOutput(io, options.output);
-  let advice: Advice | null = null;
+  const target = readTarget(io.env, options.context);
   try {
-    const target = readTarget(io.env, options.context);
-    advice = target;
     const namespace = chooseNamespace(options, io.env, target);
     const api = await connect(target, io);
     api.use({ onResponse: requireConfirmation });
     const endpoint = { url: target.url, context: options.context ?? null, namespace };
     const scope = { namespace, hasNamespaceOption: options.namespace !== undefined };
-    return (await task({ api, io, out, endpoint, advice, clearScreen, ...scope })) ?? 0;
+    return await task({ api, io, out, endpoint, advice: target, clearScreen, ...scope });
   } catch (error) {
-    const failure = inTermsOfCommand(toFailure(error, advice), terms, options);
-    out.fail(failure);
+    throw toFailure(error, target);
+  }
+}
+
+export async function runTask(io: Io, options: CommonOptions, task: Task, terms: Terms) {
+  try {
+    return (await withSession(io, options, task)) ?? 0;
+  } catch (error) {
+    const failure = inTermsOfCommand(toFailure(error, null), terms, options);
+    createOutput(protectTerminal(io), options.output).fail(failure);
     return failure.exitCode;
   }
 }

@@ -171,6 +171,33 @@ it('runs the tokenCommand once, and again when the token expires in a watch', as
   await expect(runTokenCommand('exec sleep 60', io, 10)).rejects.toThrow('timed out after');
 });
 
+it('gives the password only to the client of a reachable database, and not as an argument', async () => {
+  const database = { name: 'orders.shop', namespace: 'shop', engine: 'postgres' };
+  const connection = {
+    host: 'orders-rw.shop.invalid',
+    port: 5432,
+    database: 'app',
+    external: null,
+  };
+  const lookups: StubResponse[] = [
+    [200, { items: [database] }],
+    [200, database],
+    [200, connection],
+  ];
+  const api = await standIn([...lookups, ...lookups, [200, { username: 'u', password: 'p w' }]]);
+  const { code, stderr } = await api.run('db shell orders -n shop');
+  expect([code, api.calls.length]).toEqual([4, 3]);
+  expect(stderr).toContain('kubectl port-forward -n shop service/orders-rw 15432:5432');
+  expect(stderr).toContain('windlass db shell orders --port 15432 -n shop');
+  const script = '#!/bin/sh\necho "$PGPASSWORD: $*" > "$0.log"; exit 7';
+  writeFileSync(join(folder.path, 'psql'), script, { mode: 0o755 });
+  const { port } = new URL(api.url);
+  const line = `db shell orders -n shop --port ${port} -- -c x`;
+  expect((await runWindlass(line, { ...api.env, PATH: folder.path })).code).toBe(7);
+  const log = readFileSync(join(folder.path, 'psql.log'), 'utf8');
+  expect(log).toBe(`p w: -h 127.0.0.1 -p ${port} -U u -d app -c x\n`);
+});
+
 function start(args: readonly string[], env: object) {
   const child = spawn(process.execPath, [mainFile, ...args], { env: { ...plainEnv(), ...env } });
   const seen = { stderr: '' };

@@ -6,8 +6,9 @@ import { constants } from 'node:os';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure, getRootMessage } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { formatName } from '../text/names.ts';
 import { commandLine } from '../text/next-steps.ts';
-import { parseName, withId } from './names.ts';
+import { resolveName, withId } from './names.ts';
 
 export type ShellOptions = { readonly port?: number };
 
@@ -59,13 +60,13 @@ export async function shell(
   options: ShellOptions,
 ) {
   const { api, endpoint, io } = session;
-  const id = parseName('database', text);
-  const { engine, namespace, healthStatus } = await bodyOf(
+  const id = await resolveName(session, 'database', text);
+  const { name, engine, namespace, healthStatus } = await bodyOf(
     api.GET('/api/v1/databases/{id}', withId(id)),
   );
   if (healthStatus === 'halted') {
-    const notes = [`next: ${commandLine(endpoint, 'db', 'resume', text)}`];
-    throw new Failure('conflict', `Database ${text} is halted.`, { notes });
+    const notes = [`next: ${commandLine(endpoint, 'db', 'resume', { name })}`];
+    throw new Failure('conflict', `Database ${formatName(name)} is halted.`, { notes });
   }
   const connection = await bodyOf(api.GET('/api/v1/databases/{id}/connection', withId(id)));
   const { host, port, external, database } = connection;
@@ -80,11 +81,15 @@ export async function shell(
     const notes = [
       'Forward a port from its cluster, and connect through it in another terminal:',
       `kubectl port-forward -n ${namespace} service/${host.replace(/\..*/, '')} ${local}:${port}`,
-      commandLine(endpoint, 'db', 'shell', text, '--port', local),
+      commandLine(endpoint, 'db', 'shell', { name }, '--port', local),
     ];
-    throw new Failure('unreachable', `Unable to connect to database ${text} at ${tried}.`, {
-      notes,
-    });
+    throw new Failure(
+      'unreachable',
+      `Unable to connect to database ${formatName(name)} at ${tried}.`,
+      {
+        notes,
+      },
+    );
   }
   // Reading the credentials is audited, so it comes last.
   const { username, password } = await bodyOf(

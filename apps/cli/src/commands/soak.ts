@@ -50,7 +50,7 @@ async function checkRestarts(
   for (const pod of items) {
     const key = `${name}/${pod.name}`;
     if (pod.deletedAt === null && pod.restarts > (seen.get(key) ?? pod.restarts)) {
-      const next = commandLine(endpoint, 'logs', name, '--pod', pod.name, '--previous');
+      const next = commandLine(endpoint, 'logs', { name }, '--pod', pod.name, '--previous');
       const text = `A container of pod ${pod.name} restarted during the soak.`;
       throw new Failure('change-failed', text, { notes: [`next: ${next}`] });
     }

@@ -2,12 +2,14 @@
 import { type Command, Option } from 'commander';
 import type { ApplyOptions } from '../commands/apply.ts';
 import type { AdoptOptions, DeleteOptions, DeployOptions } from '../commands/deployments.ts';
+import type { PromoteOptions, Source } from '../commands/promote.ts';
 import type { TakeoverOptions } from '../commands/takeover.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import { define, defineChange, defineRollout, parseCount, type Run } from './define.ts';
 
 const load = () => import('../commands/deployments.ts');
 const files = () => import('../commands/apply.ts');
+const promote = () => import('../commands/promote.ts');
 const takeover = () => import('../commands/takeover.ts');
 
 const DRY_RUN = 'show what would change, without applying it';
@@ -49,6 +51,7 @@ export function addDeployCommands(program: Command, run: Run): void {
     .requiredOption('-f, --file <file...>', 'files or directories; use - for stdin')
     .option('--dry-run', DRY_RUN)
     .action((options: ApplyOptions) => run(files, (cmd, session) => cmd.apply(session, options)));
+  addPromote(program, run);
   define(
     program,
     'export <name...>',
@@ -56,6 +59,27 @@ export function addDeployCommands(program: Command, run: Run): void {
     'export orders checkout > shop.yaml',
     'export checkout | windlass apply -f - --context eu',
   ).action((names: string[]) => run(files, (cmd, session) => cmd.exportAll(session, names)));
+}
+
+function addPromote(program: Command, run: Run): void {
+  defineRollout(
+    program,
+    'promote <name>',
+    'Deploy the image that runs in one namespace or context to another\nThe source must be healthy, and the target must exist. Only the image changes, as with `deploy`.',
+    'promote web --from shop-staging --to shop-prod',
+    'promote web -n shop --from-context staging --context us,eu',
+  )
+    .option('--from <namespace>', 'namespace of the source (default: as for -n)')
+    .option('--to <namespace>', 'namespace of the target (default: as for -n)')
+    .option('--from-context <name>', 'context of the source (default: the first of --context)')
+    .action((name: string, options: PromoteOptions) => {
+      // All contexts get the same image, even if the source changes in the meantime.
+      let source: Source | undefined;
+      return run(promote, async (cmd, session) => {
+        source ??= await cmd.findSource(session, name, options);
+        await cmd.promote(session, name, source, options);
+      });
+    });
 }
 
 export function addOperations(program: Command, run: Run): void {

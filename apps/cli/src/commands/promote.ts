@@ -1,0 +1,72 @@
+/** `promote`: deploys the image that runs in one namespace or context to another. */
+import { bodyOf } from '@windlass/api-client';
+import { parseNamespace } from '../config.ts';
+import { Failure, orNull, toFailure } from '../failure.ts';
+import { type Session, withSession } from '../session.ts';
+import { formatName } from '../text/names.ts';
+import { commandLine } from '../text/next-steps.ts';
+import { deploy } from './deployments.ts';
+import { defined, fetchRequest, inNamespace, notFound, resolveName, withId } from './names.ts';
+import type { SoakOptions } from './soak.ts';
+
+export type PromoteOptions = SoakOptions & {
+  readonly from?: string;
+  readonly fromContext?: string;
+  readonly to?: string;
+};
+
+export type Source = { readonly url: string; readonly name: string; readonly image: string };
+
+/** Unlike a default namespace, --from and --to can't be overridden by the name. */
+function select(session: Session, namespace: string | undefined): Session {
+  if (namespace === undefined) return session;
+  return { ...inNamespace(session, parseNamespace(namespace)), hasNamespaceOption: true };
+}
+
+export function findSource(session: Session, text: string, options: PromoteOptions) {
+  const { from, fromContext: context } = options;
+  if (context === undefined) return readSource(select(session, from), text);
+  const namespace = session.hasNamespaceOption ? (session.namespace ?? undefined) : undefined;
+  return withSession(session.io, { context, ...defined({ namespace }) }, (source) =>
+    readSource(select(source, from), text),
+  ).catch((error: unknown) => {
+    throw toFailure(error, null).at(`context ${context}`);
+  });
+}
+
+/** During or after a failed rollout, the newest image is not the one that serves requests. */
+async function readSource(session: Session, text: string): Promise<Source> {
+  const { api, endpoint } = session;
+  const name = await resolveName(session, 'deployment', text, 'read');
+  const request = await fetchRequest(session, name);
+  if (request === null) throw notFound('deployment', text, session.namespace);
+  const live = await orNull(bodyOf(api.GET('/api/v1/deployments/{id}', withId(name))));
+  const isCurrent = live !== null && live.revision >= request.revision;
+  if (isCurrent && live.health === 'Healthy') return { url: endpoint.url, name, image: live.image };
+  const state = isCurrent
+    ? `its health is ${live.health}`
+    : `revision ${request.revision} is not applied`;
+  const notes = [`next: ${commandLine(endpoint, 'why', { kind: 'deployment', name })}`];
+  throw new Failure('conflict', `Cannot promote ${formatName(name)}: ${state}.`, { notes });
+}
+
+export async function promote(
+  session: Session,
+  text: string,
+  source: Source,
+  options: PromoteOptions,
+) {
+  const target = select(session, options.to);
+  const name = await resolveName(target, 'deployment', text);
+  if (name === source.name && target.endpoint.url === source.url) {
+    const detail = `The source and the target are both ${formatName(name)}. Use --from and --to.`;
+    throw new Failure('usage', detail);
+  }
+  // A new deployment would have the image, but none of its variables or ports.
+  if ((await fetchRequest(target, name)) === null) {
+    const detail = `Deployment ${formatName(name)} not found. Create it with \`windlass apply\` first.`;
+    throw new Failure('not-found', detail);
+  }
+  target.out.note(`Promoting ${source.image} to ${formatName(name)}.`);
+  await deploy(target, text, { ...options, image: source.image });
+}
