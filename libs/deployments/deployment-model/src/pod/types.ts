@@ -44,13 +44,13 @@ export type EnvironmentVariable = kube.EnvVar &
     readonly database?: { readonly name: string; readonly key: DatabaseKey };
   };
 
-export const databaseKeys = ['host', 'port', 'database', 'username', 'password'] as const;
+export const databaseKeys = ['host', 'port', 'database', 'username', 'password', 'url'] as const;
 export type DatabaseKey = (typeof databaseKeys)[number];
 
 /** With `mountPath`, the main container mounts it. Items with the same name are mounts of one volume. */
 export type Volume = kube.Volume & Partial<kube.VolumeMount>;
 
 export type SecurityContext = kube.PodSecurityContext & kube.SecurityContext;
-export type Resources = NonNullable<kube.Container['resources']>;
+type Resources = NonNullable<kube.Container['resources']>;
 /** By resource name, such as {"cpu": "250m", "memory": "128Mi"}. */
 export type Quantities = Readonly<Record<string, string>>;

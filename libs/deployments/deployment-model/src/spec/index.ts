@@ -4,12 +4,12 @@
  */
 export { checkIdentifier, checkSpec } from './check-spec.ts';
 export { dependencyProblems } from './checks/dependencies.ts';
-export { descriptiveNames } from './checks/metadata.ts';
 export {
   type DatabaseConnections,
   databaseNames,
   databaseProblems,
   fillFromDatabases,
+  listUrlSecrets,
   restoreDatabases,
   type VariableUser,
 } from './database-variables.ts';
@@ -49,5 +49,5 @@ export {
 export { readRolloutFields, readRunningFields } from './running-fields.ts';
 export { isEquivalent, isSameSpec, runsTheSame, toNormalForm } from './same-spec.ts';
 export { ingressAddress, ingressUrl, toIngress, toService } from './service-manifest.ts';
-export { memberPath, within } from './spec-problem.ts';
+export { memberPath } from './spec-problem.ts';
 export * from './types.ts';
