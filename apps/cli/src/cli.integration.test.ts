@@ -198,6 +198,63 @@ describe.concurrent('windlass', () => {
     expect(await failing('db delete shop')).toMatch(/^2 warning: .* use database shop: shop\n/);
   });
 
+  it('applies one file to two namespaces, undoes a failed rollout, and deletes it', async () => {
+    const [staging, prod] = ['staging', 'prod'].map((each) => `${servers[2].namespace}-${each}`);
+    await kubectl(`create namespace ${staging}`);
+    await kubectl(`create namespace ${prod}`);
+    await kubectl(`label namespace ${staging} ${prod} windlass.dev/team=shop`);
+    await eventually(async () => expect(await windlass('whoami')).toContain(staging));
+    const file = (front = '', back = '') => `
+shared: &app
+  image: shop:\${TAG}
+  env: [{name: HOST, database: {name: stock, key: host}}]
+items:
+  - {database: stock, engine: postgres}
+  - {deployment: front, <<: *app, ${front}}
+  - {deployment: back, <<: *app, ${back}}`;
+    const apply = (tag: number) => `apply -f - -n ${staging} --set TAG=${tag}`;
+    for (const [back, problem] of [
+      ['hostNetwork: true', 'hostNetwork'],
+      ['env: [{name: A, database: {name: stock, key: pasword}}]', 'key must be one of'],
+    ]) {
+      expect(await failing(apply(1), file('', back))).toMatch(
+        new RegExp(`^[23] error: .*item 3 \\(deployment back\\).*${problem}`, 's'),
+      );
+    }
+    expect(await windlass(`get databases -n ${staging}`)).toBe('');
+    const [output] = await Promise.all([
+      windlass(apply(1), file()),
+      windlass(`apply -f - -n ${prod} --set TAG=1`, file()),
+    ]);
+    expect(output).toContain(`deployment front in ${staging} created`);
+    expect((await windlass(apply(1), file())).match(/unchanged/g)).toHaveLength(3);
+    expect(await failing('restart front')).toMatch(/^2 .*several namespaces/);
+    const inProd = async (line: string) =>
+      (await runWindlass(line, { ...env, WINDLASS_NAMESPACE: prod })).stdout;
+    expect(await inProd('get deployments')).toMatch(/^NAME.*\n((back|front) +\S+-prod .*\n){2}$/);
+    expect(await inProd('why front -o name')).toBe(`deployment/front.${prod}\n`);
+    const exported = await inProd('export front');
+    expect(await windlass('apply -f -', exported)).toContain('unchanged');
+    expect(await failing(`apply -f - -n ${staging}`, exported)).toMatch(/^2 .*doesn't match -n/);
+
+    const stuck = 'nodeSelector: {pool: none}, progressDeadlineSeconds: 1';
+    expect(await failing(`${apply(2)} --rollback-on-failure`, file('replicas: 2', stuck))).toMatch(
+      /^1 .*front in \S+ was rolled back to revision 1.*back in \S+ was rolled back to revision 1/s,
+    );
+    expect(
+      (await windlass(`${apply(1)} --dry-run`, file('replicas: 1'))).match(/unchanged/g),
+    ).toHaveLength(3);
+
+    const remove = `delete -f - -n ${staging} --yes`;
+    expect(await windlass(remove, file())).toMatch(/back.*deleted.*front.*deleted.*delete done/s);
+    expect(await windlass(remove, file())).toBe('');
+    expect(await windlass(`get db stock -n ${staging}`)).toContain('deleted');
+    // Only production is left.
+    expect(await failing('restart front')).toMatch(/^0 .*restarted/s);
+    expect(await failing('delete -f - --yes', file())).toMatch(/^2 .*Add -n/);
+    await kubectl(`delete namespace ${staging} ${prod} --wait=false`);
+  });
+
   it('operates a database', async () => {
     await windlass('db create orders --engine postgres');
     for (const line of [
@@ -237,9 +294,10 @@ describe.concurrent('windlass', () => {
 
   it('adopts a Deployment, and unadopts it', async () => {
     await kubectl('create deployment cart --image cart:1');
+    const cart = `deployment cart in ${servers[2].namespace}`;
     const adopt = `adopt ${servers[2].namespace}/cart`;
     expect(await windlass(`${adopt} --dry-run`)).toBe(
-      'deployment cart would be adopted: nothing changes, and no pod restarts\n',
+      `${cart} would be adopted: nothing changes, and no pod restarts\n`,
     );
     await kubectl('annotate deployment cart meta.helm.sh/release-name=cart');
     const dryRunFromHelm = () => failing(`${adopt} --from helm --dry-run`);
@@ -249,8 +307,8 @@ describe.concurrent('windlass', () => {
     await kubectl('create secret generic sh.helm.release.v1.cart.v1');
     await kubectl('label secret sh.helm.release.v1.cart.v1 owner=helm name=cart');
     expect(await dryRunFromHelm()).toMatch(/^0 .*warning: The Helm release cart still exists/s);
-    expect(await windlass(`${adopt} --from helm`)).toBe('deployment cart adopted\n');
-    expect(await windlass('unadopt cart')).toBe('deployment cart unadopted\n');
+    expect(await windlass(`${adopt} --from helm`)).toBe(`${cart} adopted\n`);
+    expect(await windlass('unadopt cart')).toBe(`${cart} unadopted\n`);
   });
 
   it('shows and releases locks', async () => {

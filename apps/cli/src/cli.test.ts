@@ -10,7 +10,7 @@ import { referenceDocument } from './testing/reference.ts';
 import { runWindlass } from './testing/run.ts';
 import { orderDocuments, parseDocuments } from './text/documents.ts';
 import { aligned } from './text/lines.ts';
-import { commandLine, nextSteps } from './text/next-steps.ts';
+import { addContext, commandLine, nextSteps } from './text/next-steps.ts';
 
 /** Throws unless the program accepts the command. */
 async function parse(line: string): Promise<void> {
@@ -45,6 +45,8 @@ describe('the program', () => {
     ['scale web many', 'Use a whole number.'],
     ['restart web --timeout 5', 'such as 90s'],
     ['logs web --tail 0', 'Use at least 1.'],
+    ['delete', 'either a name or --file'],
+    ['apply -f a --rollback-on-failure --no-wait', 'cannot be used with'],
     ['status', 'No API is configured'],
   ])('rejects "%s"', async (line, text) => {
     const { code, stdout, stderr } = await runWindlass(`${line} -o json`, {});
@@ -78,6 +80,16 @@ describe('next steps', () => {
     expect(steps).toHaveLength(next.length);
     expect(steps).toContain('windlass logs database/orders --context eu');
     for (const step of steps) await parse(step);
+  });
+
+  it.each([
+    ['`windlass db resume orders.shop`', '`windlass db resume orders -n shop --context eu`'],
+    ['`windlass db resume orders`', '`windlass db resume orders -n blog --context eu`'],
+    ['`windlass deploy a --image b.c -n d`', '`windlass deploy a --image b.c -n d --context eu`'],
+    ['There is no deployment web.shop.', 'There is no deployment web in shop.'],
+    ['The database db.example.com is down', 'The database db.example.com is down'],
+  ])('have names and namespaces in %s', (text, expected) => {
+    expect(addContext(text, { ...endpoint, namespace: 'blog' })).toBe(expected);
   });
 
   it('use absolute URLs and shell quoting, and skip unknown actions', () => {
@@ -160,6 +172,11 @@ it.each([
     'database: a\n---\ndatabase: a',
     'document 2: database a is already defined in a.yaml, document 1',
   ],
+  ['namespace: a\nitems: []', 'only "shared" can be next to "items", not "namespace"'],
+  [
+    'items: [{deployment: a, ingress: &i {host: h}}, {deployment: b, ingress: *i}]',
+    'item 2: the address h/ is already defined in a.yaml, document 1, item 1',
+  ],
   ['# nothing', 'no documents'],
 ])('rejects the file %j', (text, message) => {
   expect(() => orderDocuments(parseDocuments('a.yaml', text))).toThrow(message);
@@ -173,6 +190,7 @@ it('reads a duration as kubectl and Helm write it', () => {
     expect(() => parseDuration(text)).toThrow('90s');
 });
 
+// biome-ignore-start lint/suspicious/noTemplateCurlyInString: --set replaces them
 describe('the values of a file', () => {
   const read = (text: string, kind = 'deployment') =>
     parseDocuments('a.yaml', `${kind}: 1\n${text}`)[0]?.body;
@@ -210,9 +228,19 @@ describe('the values of a file', () => {
     expect(Object.keys(found)).toEqual(Object.keys(body));
   });
 
+  it('get only the keys of --set, with the type of their field', () => {
+    const values = new Map(Object.entries({ N: '07', ON: 'true', TEXT: 'a: [$&, ${N}]\n' }));
+    const text = `shared: &a {replicas: "\${N}", tty: "\${ON}"}
+items: [{<<: *a, deployment: "\${N}", args: ["\${ON}", "\${TEXT}\${HOME}"]}]`;
+    expect(parseDocuments('a.yaml', text, (key) => values.get(key))).toMatchObject([
+      { name: '07', body: { replicas: 7, tty: true, args: ['true', 'a: [$&, ${N}]\n${HOME}'] } },
+    ]);
+  });
+
   it('are null only where null is a value', () => {
     const text = 'version: ~\nconfig: {a: 1, save: }\nbackupSchedule: null\r\n---\r\n';
     const body = { config: { a: '1', save: '' }, backupSchedule: null };
     expect(read(text, 'database')).toStrictEqual(body);
   });
 });
+// biome-ignore-end lint/suspicious/noTemplateCurlyInString: see above
