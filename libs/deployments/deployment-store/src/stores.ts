@@ -35,6 +35,12 @@ import { countUsage } from './requests/quotas.ts';
 import { getDeployment, listDeployments } from './requests/read-deployments.ts';
 import { getRequest, listRequests, listRevisions } from './requests/read-requests.ts';
 import type { RequestStore } from './requests/requests.ts';
+import {
+  findSecretUsers,
+  readTime,
+  restartSecretUsers,
+  type SecretUserStore,
+} from './requests/secret-users.ts';
 import { createClaimRevision } from './revisions/claim-revision.ts';
 import { createFinishRevision } from './revisions/finish-revision.ts';
 import { findNamespace, findSpec, findStalled } from './revisions/read-queue.ts';
@@ -47,6 +53,7 @@ import type { StatusStore } from './status/status.ts';
 
 export type DeploymentStores = {
   readonly requests: RequestStore;
+  readonly secretUsers: SecretUserStore;
   readonly revisions: RevisionQueue;
   readonly observed: ObservedStore;
   readonly deadLetters: DeadLetterStore;
@@ -74,6 +81,11 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       findManaging: withErrorConversion((...args) => findManaging(postgres.prisma, ...args)),
       checkAddress: withErrorConversion((...args) => checkAddress(postgres.prisma, ...args)),
       countUsage: bound(countUsage),
+    },
+    secretUsers: {
+      readTime: bound(readTime),
+      find: bound(findSecretUsers),
+      restart: bound(restartSecretUsers),
     },
     revisions: {
       claimRevision: withErrorConversion(createClaimRevision(postgres)),

@@ -22,6 +22,7 @@ export { pause, raceDeadline, startTimer } from './pause.ts';
 export { parseQuantityNanos } from './quantity.ts';
 export { type Random, seededRandom, systemRandom } from './random.ts';
 export { fail, ok, type Result } from './result.ts';
+export { secretBytesMax, secretKeyForm, secretKeyPattern } from './secrets.ts';
 export type { SpecProblem } from './spec-problem.ts';
 export { escapeControls, keepOnlyColours } from './terminal.ts';
 export {
@@ -29,6 +30,7 @@ export {
   formatAge,
   formatCount,
   formatDuration,
+  formatNames,
   formatNumber,
   formatTable,
   getErrorMessage,

@@ -57,3 +57,14 @@ export function compareText(left: string, right: string): number {
 export function getErrorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
+
+/** More would make a message hard to read. */
+const namesListedMax = 20;
+
+/** Such as `web, worker`, or `none`. A long list ends with `and 3 more`. */
+export function formatNames(names: readonly string[]): string {
+  if (names.length === 0) return 'none';
+  const listed = names.slice(0, namesListedMax).join(', ');
+  const more = names.length - namesListedMax;
+  return more > 0 ? `${listed} and ${more} more` : listed;
+}

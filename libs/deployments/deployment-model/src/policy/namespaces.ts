@@ -1,4 +1,5 @@
 /** Checks whether a namespace is allowed. */
+import { formatNames } from '@windlass/base';
 import type { SafetyPolicy, Violation } from './policy.ts';
 import { matchesAny } from './wildcard.ts';
 
@@ -12,9 +13,6 @@ export type NamespaceContext = {
 
 /** Namespaces of Kubernetes. With pods in them, a user could take over the cluster. */
 const reservedNamespaces: readonly string[] = ['kube-node-lease', 'kube-public', 'kube-system'];
-
-/** More would make a rejection hard to read. */
-const namespacesListedMax = 20;
 
 /** Allowed are the namespaces of the caller's teams, and those in the allow-list without a team. */
 export function checkNamespace(
@@ -52,11 +50,4 @@ function findOwner(
 ): string | null {
   if (reservedNamespaces.includes(namespace)) return 'Kubernetes';
   return namespace === ownNamespace ? 'Windlass' : null;
-}
-
-function formatNames(names: readonly string[]): string {
-  if (names.length === 0) return 'none';
-  const listed = names.slice(0, namespacesListedMax).join(', ');
-  const more = names.length - namespacesListedMax;
-  return more > 0 ? `${listed} and ${more} more` : listed;
 }

@@ -16,11 +16,19 @@ export type SecretReference = Found & {
   readonly name: string;
   /** The keys that containers can read. An empty string stands for all. None if only the node uses the Secret. */
   readonly keys: readonly string[];
+  readonly isOptional: boolean;
 };
 
 /** The Secrets that a spec or a patch names, wherever they are. */
 export function secretNames(fields: object): readonly string[] {
   return listSecrets(render({ ...fields })).map(({ name }) => name);
+}
+
+/** The keys of a Secret without which the pods of a spec can't start. */
+export function listRequiredKeys(fields: object, secret: string): readonly string[] {
+  return listSecrets(render({ ...fields }))
+    .filter(({ name, isOptional }) => name === secret && !isOptional)
+    .flatMap(({ keys }) => keys);
 }
 
 /** The names by which the Secrets, the account and the claims of a spec may belong to a database. */
@@ -49,7 +57,8 @@ export function listSecrets({ spec, containers, volumes }: Pod): readonly Secret
       if (typeof name !== 'string') return search(found);
       const isName = getName(found) === 'name' && /secret(?:Key)?(?:Ref)?$/i.test(getName(parent));
       if (!isName && getName(found) !== 'secretName') return [];
-      return [{ ...found, name, keys: listReadableKeys(parent) }];
+      const isOptional = toFields(parent.value)['optional'] === true;
+      return [{ ...found, name, keys: listReadableKeys(parent), isOptional }];
     });
   return [
     ...[...containers, ...volumes].flatMap(search),
@@ -57,6 +66,7 @@ export function listSecrets({ spec, containers, volumes }: Pod): readonly Secret
       ...found,
       name: String(found.value),
       keys: [],
+      isOptional: true,
     })),
   ];
 }

@@ -1,0 +1,148 @@
+/** Finds the deployments that use a Secret, and restarts them after it has changed. */
+import { required } from '@windlass/base';
+import {
+  isDeleted,
+  listRequiredKeys,
+  nextRequestState,
+  Operation,
+  operationChange,
+  secretNames,
+} from '@windlass/deployment-model';
+import type { Actor, Postgres } from '@windlass/postgres';
+import { type Queryable, queryOne, retryRaces } from '@windlass/postgres/sql';
+import { system } from '../observed/reopen-revision.ts';
+import { type LockedRequest, lockRequest } from './locked-request.ts';
+import { openRevision } from './open-revision.ts';
+
+export type SecretUserStore = {
+  /** PostgreSQL's clock, which also dates the revisions. */
+  readonly readTime: () => Promise<Date>;
+  readonly find: (namespace: string, secret: string) => Promise<readonly SecretUser[]>;
+  /** One transaction per deployment. After a crash, the same call restarts the remaining ones. */
+  readonly restart: (input: RestartInput) => Promise<readonly Restart[]>;
+};
+
+type SecretUser = {
+  readonly identifier: string;
+  /** Its pods can't start without these keys. */
+  readonly requiredKeys: readonly string[];
+};
+
+type RestartInput = {
+  readonly namespace: string;
+  readonly secrets: readonly string[];
+  /** Skips deployments that were created or restarted since this time, or restarted for this ID. */
+  readonly unless: { readonly since: Date } | { readonly id: string };
+  /** Null: Windlass itself. */
+  readonly actor: Actor | null;
+  readonly openRevisionsMax: number;
+  readonly nowMs: number;
+  readonly traceparent: string | null;
+};
+
+type Restart = {
+  readonly identifier: string;
+  /** The ID of its request. */
+  readonly request: string;
+  readonly outcome: 'restarted' | 'up-to-date' | 'queue-full';
+  /** The revision that creates or restarts its pods. Null with `queue-full`. */
+  readonly revision: number | null;
+};
+
+export async function readTime({ prisma }: Postgres): Promise<Date> {
+  return required(await queryOne<{ now: Date }>(prisma, 'SELECT now()'), 'the time').now;
+}
+
+export function findSecretUsers(postgres: Postgres, namespace: string, secret: string) {
+  return visitUsers(postgres, namespace, [secret], async (_tx, { current }) => ({
+    identifier: current.identifier,
+    requiredKeys: [current.spec, current.running].flatMap((each) => listRequiredKeys(each, secret)),
+  }));
+}
+
+export function restartSecretUsers(postgres: Postgres, input: RestartInput) {
+  return visitUsers(postgres, input.namespace, input.secrets, async (tx, locked) => {
+    // A revision would create the Deployment, and must therefore pass the policy.
+    if (!locked.current.isDeployed) return null;
+    const { identifier, id: request } = locked.record;
+    return { identifier, request, ...(await restart(tx, locked, input)) };
+  });
+}
+
+async function restart(
+  tx: Queryable,
+  { record, state, current }: LockedRequest,
+  { unless, actor, openRevisionsMax, nowMs, traceparent }: RestartInput,
+): Promise<Pick<Restart, 'outcome' | 'revision'>> {
+  const { identifier, id: requestId } = record;
+  const { userId } = actor ?? system;
+  const findEarlier = (key: string) =>
+    tx.idempotencyKey.findFirst({ where: { userId, key, requestId } });
+  const key = 'id' in unless ? `${unless.id}/${requestId}` : '';
+  const earlier = await ('id' in unless
+    ? findEarlier(key)
+    : tx.revision.findFirst({
+        where: {
+          identifier,
+          requestId,
+          operation: { in: [Operation.Create, Operation.Restart] },
+          status: { not: 'FAILURE' },
+          createdAt: { gte: unless.since },
+        },
+        orderBy: { revision: 'desc' },
+      }));
+  if (earlier !== null) return { outcome: 'up-to-date', revision: Number(earlier.revision) };
+  const operation = Operation.Restart;
+  const next = nextRequestState(state, { kind: 'accepted', operation, openRevisionsMax });
+  if (!next.ok) return { outcome: 'queue-full', revision: null };
+  const opened = await openRevision(tx, {
+    request: record,
+    type: next.value.type,
+    operation,
+    ...operationChange(operation, current.spec, { nowMs }),
+    actor: actor ?? system,
+    action: 'request.restart',
+    outcome: 'accepted',
+    key: key === '' ? null : { key, payloadHash: '' },
+    traceparent,
+  });
+  return { outcome: 'restarted', revision: required(opened, 'a live request').revision };
+}
+
+/** Locks each deployment whose spec or pods name one of the Secrets. Omits null results. */
+async function visitUsers<Result>(
+  { prisma }: Postgres,
+  namespace: string,
+  secrets: readonly string[],
+  visit: (tx: Queryable, locked: LockedRequest) => Promise<Result | null>,
+): Promise<readonly Result[]> {
+  const patterns = secrets.map((name) => `%"${name}"%`);
+  const rows = await prisma.$queryRawUnsafe<{ id: string }[]>(candidates, namespace, patterns);
+  const results: Result[] = [];
+  for (const { id } of rows) {
+    const result = await retryRaces(() =>
+      prisma.$transaction(async (tx) => {
+        const locked = await lockRequest(tx, { userId: null }, { request: id });
+        if (locked === null || isDeleted(locked.state)) return null;
+        const used = [locked.current.spec, locked.current.running].flatMap(secretNames);
+        return secrets.some((name) => used.includes(name)) ? visit(tx, locked) : null;
+      }),
+    );
+    if (result !== null) results.push(result);
+  }
+  return results;
+}
+
+/** Only searches the text. `secretNames` decides whether a match is a reference to a Secret. */
+const candidates = `
+SELECT q.id
+  FROM deployment_requests q
+  JOIN identifiers x ON x.identifier = q.identifier AND x.request_id = q.id
+  LEFT JOIN deployments d ON d.identifier = q.identifier
+ WHERE q.namespace = $1 AND x.released_at IS NULL
+   AND (d.running::text LIKE ANY($2::text[])
+        OR (SELECT r.spec::text FROM revisions r
+             WHERE r.identifier = q.identifier AND r.request_id = q.id AND r.status <> 'FAILURE'
+             ORDER BY r.revision DESC
+             LIMIT 1) LIKE ANY($2::text[]))
+ ORDER BY q.identifier`;
