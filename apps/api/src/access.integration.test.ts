@@ -356,6 +356,10 @@ const withoutRows = [
   'GET /api/v1/locks/cluster',
   'POST /api/v1/locks/force-release',
   'GET /api/v1/streams',
+  // These need a cluster: see deployments/cluster.integration.test.ts.
+  'GET /api/v1/secrets/{namespace}',
+  'PATCH /api/v1/secrets/{namespace}/{name}',
+  'DELETE /api/v1/secrets/{namespace}/{name}',
 ];
 const replayAll = 'POST /api/v1/dead-letters/replay';
 

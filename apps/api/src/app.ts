@@ -7,7 +7,12 @@
 import { systemClock } from '@windlass/base';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { SafetyPolicy } from '@windlass/deployment-model';
-import type { DeadLetterStore, RequestStore, StatusStore } from '@windlass/deployment-store';
+import type {
+  DeadLetterStore,
+  RequestStore,
+  SecretUserStore,
+  StatusStore,
+} from '@windlass/deployment-store';
 import {
   closeHttpServer,
   createHttpServer,
@@ -31,7 +36,11 @@ import { createLogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
 import { rewriteConsoleUrl } from './console/route.ts';
 import { toConsoleOptions } from './console/settings.ts';
-import { readConnections, readObjectOwners } from './databases/for-deployments.ts';
+import {
+  belongsToDatabase,
+  readConnections,
+  readObjectOwners,
+} from './databases/for-deployments.ts';
 import { createDatabaseReports } from './databases/report.ts';
 import { dryRunLimits } from './deployments/cluster-dry-run.ts';
 import type { DeploymentDeps } from './deployments/dependencies.ts';
@@ -59,6 +68,7 @@ export type ApiDeps = {
   readonly log: Log;
   readonly metrics: Metrics;
   readonly requests: RequestStore;
+  readonly secretUsers: SecretUserStore;
   readonly deadLetters: DeadLetterStore;
   readonly status: StatusStore;
   /** The ID of this installation, which the worker writes to the objects that it creates. */
@@ -196,9 +206,19 @@ function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInsta
 
 /** Deployment and database routes are linked only by the two `readDatabase…` functions. */
 function buildRouteDeps(
-  { settings, requests, deadLetters, installation, databases, journal, recovery, kube }: ApiDeps,
+  {
+    settings,
+    requests,
+    secretUsers,
+    deadLetters,
+    installation,
+    databases,
+    journal,
+    recovery,
+    kube,
+  }: ApiDeps,
   running: Pick<DeploymentDeps, 'waits' | 'logStreams' | 'onCommitted'>,
-): Pick<ApiServerOptions, 'deployments' | 'databases'> {
+): Pick<ApiServerOptions, 'deployments' | 'databases' | 'secrets'> {
   const policy = toSafetyPolicy(settings);
   const { defaultNamespace } = settings;
   const shared = { ...running, journal, recovery, kube, defaultNamespace };
@@ -217,6 +237,13 @@ function buildRouteDeps(
         deploymentsMax: settings.quotaDeploymentsMax,
         replicasMax: settings.quotaReplicasMax,
       },
+      openRevisionsMax: settings.openRevisionsMax,
+      nowMs,
+    },
+    secrets: {
+      ...shared,
+      secretUsers,
+      belongsToDatabase: (namespace, name) => belongsToDatabase(databases, namespace, name),
       openRevisionsMax: settings.openRevisionsMax,
       nowMs,
     },

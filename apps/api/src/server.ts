@@ -35,6 +35,8 @@ import { overviewRoutes } from './overview/routes.ts';
 import { overviewSchemas } from './overview/schemas.ts';
 import type { OverviewReader } from './overview/sources.ts';
 import { serveRunbooks } from './runbooks/route.ts';
+import { secretRoutes, secretSchemas } from './secrets/routes.ts';
+import type { SecretDeps } from './secrets/secrets.ts';
 import type { StreamDeps } from './streams/monitor.ts';
 import { getStreamsRoute } from './streams/route.ts';
 import { streamSchemas } from './streams/schemas.ts';
@@ -44,6 +46,7 @@ import { meRoute, meSchema, type NamespaceSettings } from './teams/route.ts';
 export type ApiServerOptions = {
   readonly deployments: DeploymentDeps;
   readonly databases: DatabaseDeps;
+  readonly secrets: SecretDeps;
   readonly locks: LockDeps;
   readonly streams: StreamDeps;
   readonly events: EventStreams;
@@ -69,6 +72,7 @@ const namedSchemas = new Set([
   ...schemasOfDeployments,
   ...auditSchemas,
   ...schemasOfDatabases,
+  ...secretSchemas,
   ...lockSchemas,
   ...streamSchemas,
   meSchema,
@@ -113,6 +117,7 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   for (const addRoute of deadLetterRoutes) addRoute(server, deployments);
   listAuditRoute(server, options.journal);
   for (const addRoute of databaseRoutes) addRoute(server, databases);
+  secretRoutes(server, options.secrets);
   for (const addRoute of lockRoutes) addRoute(server, options.locks);
   getStreamsRoute(server, options.streams);
   meRoute(server, options.namespaces, options.overview.connectedJobs);

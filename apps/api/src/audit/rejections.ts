@@ -119,6 +119,8 @@ export function auditRejections(server: FastifyInstance, rejections: RejectionAu
 
 /** The target of the change: from the path, the identifier of a creation, or the key of a lock. */
 function getAuditTarget({ params, body }: FastifyRequest): string {
+  const path = [getString(params, 'namespace'), getString(params, 'name')];
+  if (path[0] !== null) return path.filter((part) => part !== null).join('/');
   return getString(params, 'id') ?? getString(body, 'identifier') ?? getString(body, 'key') ?? '';
 }
 

@@ -80,7 +80,9 @@ const auditEntrySchema = Type.Object(
     revision: nullableInteger('The revision that the action created.'),
     outcome: Type.String({ description: '`accepted`, or the error code of the rejection.' }),
     remoteAddress: nullableText('The address of the client.'),
-    detail: nullableText('For a force-release: scope, token and reason.'),
+    detail: nullableText(
+      'For a force-release: scope, token and reason. For a secret: the changed keys.',
+    ),
   },
   { $id: 'AuditEntry', description: 'An entry of the audit trail. Entries are never changed.' },
 );

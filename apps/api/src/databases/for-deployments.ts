@@ -40,3 +40,16 @@ export async function readConnections(
   }
   return connections;
 }
+
+/** Whether a database in this namespace has, or may later get, an object with this name. */
+export async function belongsToDatabase(
+  databases: Pick<DatabaseStore, 'readResourceOwners' | 'findNamespace'>,
+  namespace: string,
+  name: string,
+): Promise<boolean> {
+  const owners = await databases.readResourceOwners(possibleResourceNames(name));
+  const resources = [...owners.keys()];
+  return (await Promise.all(resources.map((each) => databases.findNamespace(each)))).includes(
+    namespace,
+  );
+}

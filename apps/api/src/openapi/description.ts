@@ -47,6 +47,7 @@ export const openapiOptions: FastifyDynamicSwaggerOptions = {
         description: 'Operations on running deployments. Each one creates a new revision.',
       },
       { name: 'databases', description: 'Databases, and the operations on them.' },
+      { name: 'secrets', description: 'API keys and passwords for the deployments of a team.' },
       { name: 'locks', description: 'Who holds which lock, and the nodes of the lock manager.' },
       { name: 'streams', description: 'Lease consumers, their shards, and the lag.' },
       { name: 'events', description: 'Live updates.' },

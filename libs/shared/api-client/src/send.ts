@@ -2,7 +2,8 @@
  * Sends an HTTP request, and retries it until its deadline, if that is safe and may help.
  *
  * Retries are safe for calls that change nothing, and for those with a request ID: the API makes
- * only one request per ID. After a 429, the API has done nothing, so any call can be retried.
+ * only one request per ID. Repeating a secret's patch completes it. After a 429,
+ * the API has done nothing, so any call can be retried.
  */
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
 import type { Deps } from './deps.ts';
@@ -116,7 +117,11 @@ function delayBeforeNextMs(outcome: Outcome, nowMs: number): number | null {
 }
 
 function mayRetry(request: Request, outcome: Outcome): boolean {
-  const safe = request.method === 'GET' || keyHeaders.some((name) => request.headers.has(name));
+  const isSecretPatch = request.method === 'PATCH' && request.url.includes('/api/v1/secrets/');
+  const safe =
+    request.method === 'GET' ||
+    isSecretPatch ||
+    keyHeaders.some((name) => request.headers.has(name));
   if (outcome.kind === 'no-response') return safe;
   const { status } = outcome.response;
   // 502: a proxy couldn't reach the API.

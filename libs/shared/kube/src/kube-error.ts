@@ -140,7 +140,7 @@ export function isDenied(error: unknown): error is KubeError & { readonly status
 
 function withAdvice(message: string): string {
   return denial.test(message)
-    ? `${message}. An admin must grant Windlass this permission: check rbac.databases and rbac.namespaces in its charts.`
+    ? `${message}. An admin must grant Windlass this permission: check rbac.databases, rbac.secrets and rbac.namespaces in its charts.`
     : message;
 }
 

@@ -1,0 +1,59 @@
+/** What a patch changes in a Secret, and which marks Windlass keeps on it. Pure. */
+import { secretBytesMax } from '@windlass/base';
+import { WindlassError } from '@windlass/errors';
+import type { Secret } from '@windlass/kube';
+
+/** Windlass only lists, changes and deletes Secrets that have this label with the value `true`. */
+export const secretLabel = 'windlass.dev/secret';
+export const changedAtName = 'windlass.dev/changed-at';
+export const changedByName = 'windlass.dev/changed-by';
+
+export type Values = Readonly<Record<string, string | { readonly base64: string } | null>>;
+
+/**
+ * The keys that differ, with their values in base64. Null removes a key.
+ *
+ * @throws WindlassError `validation-failed` if the Secret would grow too large
+ */
+export function planSecret(live: Secret | null, values: Values): Map<string, string | null> {
+  const data = new Map<string, string | null>(Object.entries(live?.data ?? {}));
+  const changes = Object.entries(values)
+    .map(([key, value]) => [key, toBase64(value)] as const)
+    .filter(([key, value]) => value !== (data.get(key) ?? null));
+  const bytes = countBytes(new Map([...data, ...changes]));
+  if (bytes <= Math.max(secretBytesMax, countBytes(data))) return new Map(changes);
+  const [[key = ''] = []] = changes.toSorted((a, b) => countBytes([b]) - countBytes([a]));
+  const message = `would grow the secret to ${bytes} bytes, but the limit is ${secretBytesMax}`;
+  throw new WindlassError('validation-failed', 'The secret would be too large.', {
+    fields: [{ field: `values.${key}`, message, limit: secretBytesMax }],
+  });
+}
+
+function toBase64(value: Values[string]): string | null {
+  if (value === null) return null;
+  const bytes =
+    typeof value === 'string' ? Buffer.from(value) : Buffer.from(value.base64, 'base64');
+  return bytes.toString('base64');
+}
+
+function countBytes(data: Iterable<readonly [string, string | null]>): number {
+  return [...data].reduce(
+    (sum, [key, value]) =>
+      sum + (value === null ? 0 : key.length + Buffer.byteLength(value, 'base64')),
+    0,
+  );
+}
+
+/** All that users may see of a Secret. */
+export function presentSecret({ metadata, data = {} }: Secret) {
+  const { name = '', namespace = '', annotations = {}, creationTimestamp = '' } = metadata;
+  // A Secret that was labelled with kubectl has no annotations.
+  const changedAtMs = Date.parse(annotations[changedAtName] ?? '') || Date.parse(creationTimestamp);
+  return {
+    name,
+    namespace,
+    keys: Object.keys(data).sort(),
+    changedAt: new Date(changedAtMs).toISOString(),
+    changedBy: annotations[changedByName] ?? null,
+  };
+}

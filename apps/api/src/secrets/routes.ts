@@ -1,0 +1,150 @@
+/** The endpoints for secrets, and their schemas. Read next: secrets.ts. */
+import { secretKeyForm, secretKeyPattern } from '@windlass/base';
+import { type Static, Type } from 'typebox';
+import { clusterRateLimit } from '../cluster/connection.ts';
+import type { ApiServer } from '../http/api-server.ts';
+import { listQuery, pageSchema, readPage } from '../http/page.ts';
+import { namespaceSchema, noQuery } from '../http/schemas/parameters.ts';
+import {
+  nullableInteger,
+  nullableText,
+  oneOf,
+  subdomain,
+  timestamp,
+} from '../http/schemas/primitives.ts';
+import { emptyResponse, jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+import type { Values } from './plan-secret.ts';
+import {
+  deleteSecret,
+  listSecrets,
+  patchSecret,
+  type SecretDeps,
+  secretNameLengthMax,
+} from './secrets.ts';
+
+const secretSchema = Type.Object(
+  {
+    name: Type.String(),
+    namespace: Type.String(),
+    keys: Type.Array(Type.String()),
+    changedAt: timestamp('When a value was last changed through Windlass.'),
+    changedBy: nullableText('Who changed it.'),
+  },
+  { $id: 'Secret', description: 'A secret, without its values.' },
+);
+
+const restartSchema = Type.Object({
+  identifier: Type.String(),
+  request: Type.String({ description: 'The ID of its request.' }),
+  outcome: oneOf('After `queue-full`, repeat the call.', ['restarted', 'up-to-date', 'queue-full']),
+  revision: nullableInteger('The revision whose pods get the new values.'),
+});
+
+const changedSchema = Type.Object(
+  {
+    ...secretSchema.properties,
+    changedKeys: Type.Array(Type.String(), { description: 'The keys that were set or removed.' }),
+    deployments: Type.Array(restartSchema, {
+      description: 'Those that use it. Empty with `restart=false`.',
+    }),
+  },
+  { $id: 'ChangedSecret', description: 'A secret after a change.' },
+);
+
+const base64 = Type.String({
+  pattern: '^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$',
+  'x-form': 'base64',
+});
+const patchBody = Type.Object(
+  {
+    values: Type.Unsafe<Values>({
+      type: 'object',
+      description: 'Text, `{"base64": …}` for binary data, or null to remove the key.',
+      propertyNames: { pattern: secretKeyPattern.source, 'x-form': secretKeyForm },
+      additionalProperties: {
+        anyOf: [
+          Type.String(),
+          Type.Null(),
+          Type.Object({ base64 }, { additionalProperties: false }),
+        ],
+      },
+    }),
+  },
+  { additionalProperties: false, examples: [{ values: { API_KEY: 'example', OLD_KEY: null } }] },
+);
+
+export const secretSchemas = [
+  secretSchema,
+  pageSchema<Static<typeof secretSchema>>('SecretList', 'Secret'),
+  changedSchema,
+];
+
+const url = '/api/v1/secrets/:namespace/:name';
+const params = Type.Object({
+  namespace: namespaceSchema,
+  name: Type.String({ ...subdomain('Name of the secret.'), maxLength: secretNameLengthMax }),
+});
+const problems = problemResponses('not-found', 'conflict');
+
+export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
+  server.route({
+    method: 'GET',
+    url: '/api/v1/secrets/:namespace',
+    config: { action: 'secret.list', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'listSecrets',
+      summary: "List the secrets of a team's namespace",
+      description: 'Sorted by name. No endpoint returns their values.',
+      tags: ['secrets'],
+      params: Type.Object({ namespace: namespaceSchema }),
+      querystring: listQuery({}),
+      response: { 200: jsonResponse('A page of secrets.', 'SecretList'), ...problems },
+    },
+    handler: ({ caller, query, params: { namespace } }) =>
+      readPage(
+        { caller, query },
+        `secrets/${namespace}`,
+        (_scope, _filters, page) => listSecrets(deps, caller, namespace, page),
+        (secret) => secret,
+      ),
+  });
+  server.route({
+    method: 'PATCH',
+    url,
+    config: { action: 'secret.update', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'patchSecret',
+      summary: 'Set or remove keys of a secret',
+      description:
+        'Creates the secret if necessary, and keeps its other keys. Restarts the deployments that use it, unless they were created or restarted since its last change. So it is safe to retry.',
+      tags: ['secrets'],
+      params,
+      querystring: Type.Object(
+        { restart: Type.Optional(Type.Boolean({ description: 'False: restarts nothing.' })) },
+        { additionalProperties: false },
+      ),
+      body: patchBody,
+      response: { 200: jsonResponse('The secret.', 'ChangedSecret'), ...problems },
+    },
+    handler: ({ caller, params: key, body, query }) =>
+      patchSecret(deps, caller, key, body.values, query.restart ?? true),
+  });
+  server.route({
+    method: 'DELETE',
+    url,
+    config: { action: 'secret.delete', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'deleteSecret',
+      summary: 'Delete a secret',
+      description: 'Rejected while a deployment uses it.',
+      tags: ['secrets'],
+      params,
+      querystring: noQuery,
+      response: { 204: emptyResponse('The secret is deleted.'), ...problems },
+    },
+    handler: async (request, reply) => {
+      await deleteSecret(deps, request.caller, request.params);
+      return reply.code(204).send(null);
+    },
+  });
+}

@@ -1,0 +1,214 @@
+/**
+ * The use cases for secrets. Values go straight to Kubernetes, and are never stored, hashed, logged
+ * or returned. Read next: plan-secret.ts.
+ */
+import { formatNames, shortName } from '@windlass/base';
+import type { SecretUserStore } from '@windlass/deployment-store';
+import { WindlassError } from '@windlass/errors';
+import {
+  classifyKubeError,
+  fieldManager,
+  type KubeClient,
+  KubeError,
+  type Secret,
+  secrets,
+} from '@windlass/kube';
+import type { Journal, Page, PageInput } from '@windlass/postgres';
+import { currentTraceparent } from '@windlass/telemetry';
+import {
+  clusterFailure,
+  clusterDeadlineMs as deadlineMs,
+  fromCluster,
+  orNull,
+  requireKube,
+} from '../cluster/connection.ts';
+import { type Caller, toActor } from '../http/caller.ts';
+import {
+  changedAtName,
+  changedByName,
+  planSecret,
+  presentSecret,
+  secretLabel,
+  type Values,
+} from './plan-secret.ts';
+
+export type SecretDeps = {
+  readonly kube: KubeClient | null;
+  readonly secretUsers: SecretUserStore;
+  readonly journal: Pick<Journal, 'audit'>;
+  readonly belongsToDatabase: (namespace: string, name: string) => Promise<boolean>;
+  /** Call after a revision was added. */
+  readonly onCommitted: (identifier: string) => void;
+  readonly openRevisionsMax: number;
+  readonly nowMs: () => number;
+};
+
+type Key = { readonly namespace: string; readonly name: string };
+
+/** Like all names in Windlass. A cursor has room for it. */
+export const secretNameLengthMax = 63;
+/** One of the concurrent writers wins each round. The others then get 503, and retry. */
+const attemptsMax = 10;
+
+export async function listSecrets(
+  deps: SecretDeps,
+  caller: Caller,
+  namespace: string,
+  { after, limit }: PageInput,
+): Promise<Page<ReturnType<typeof presentSecret>>> {
+  const kube = connect(deps, caller, namespace);
+  const options = { namespace, labelSelector: `${secretLabel}=true`, deadlineMs };
+  const names = (await fromCluster(kube.listMetadata(secrets, options)))
+    .map(({ metadata }) => metadata.name ?? '')
+    .filter((name) => name > (after?.after ?? '') && name.length <= secretNameLengthMax)
+    .sort();
+  const items = [];
+  // One at a time, so that the values of a whole page are never in memory.
+  for (const name of names.slice(0, limit)) {
+    const secret = await orNull(kube.get(secrets, { namespace, name, deadlineMs }));
+    if (secret !== null) items.push(presentSecret(secret));
+  }
+  return { items, next: names.length > limit ? { after: names[limit - 1] ?? '', id: '0' } : null };
+}
+
+/** Merges the values, then restarts the deployments whose pods are older than the last change. */
+export async function patchSecret(
+  deps: SecretDeps,
+  caller: Caller,
+  key: Key,
+  values: Values,
+  restart: boolean,
+) {
+  const { secretUsers, openRevisionsMax } = deps;
+  const { secret, changedKeys } = await writeSecret(deps, caller, key, values);
+  const shown = presentSecret(secret);
+  if (!restart) return { ...shown, changedKeys, deployments: [] };
+  // The annotation is dated before the write. A restart in between may have read the old values.
+  const since = changedKeys.length > 0 ? await secretUsers.readTime() : new Date(shown.changedAt);
+  const deployments = await secretUsers.restart({
+    namespace: key.namespace,
+    secrets: [key.name],
+    unless: { since },
+    actor: toActor(caller),
+    openRevisionsMax,
+    nowMs: deps.nowMs(),
+    traceparent: currentTraceparent(),
+  });
+  for (const { identifier, outcome } of deployments) {
+    if (outcome === 'restarted') deps.onCommitted(identifier);
+  }
+  return { ...shown, changedKeys, deployments: [...deployments] };
+}
+
+async function writeSecret(deps: SecretDeps, caller: Caller, key: Key, values: Values) {
+  const kube = connect(deps, caller, key.namespace);
+  for (let attempt = 1; ; attempt += 1) {
+    const live = await readOwnSecret(deps, kube, key);
+    const changes = planSecret(live, values);
+    const changedKeys = [...changes.keys()].sort();
+    if (live === null && changes.size === 0) throw notFound(key);
+    const removed = changedKeys.filter((each) => changes.get(each) === null);
+    if (removed.length > 0) await rejectIfUsed(deps, key, removed);
+    // Also if nothing changes: the response confirms a guessed value.
+    const detail = `Changed keys: ${formatNames(changedKeys)}`;
+    if (attempt === 1) await audit(deps, caller, key, { action: 'secret.update', detail });
+    if (live !== null && changes.size === 0) return { secret: live, changedKeys };
+    const changedAt = (await deps.secretUsers.readTime()).toISOString();
+    const metadata = {
+      ...key,
+      labels: { [secretLabel]: 'true' },
+      annotations: { [changedAtName]: changedAt, [changedByName]: caller.userId },
+      ...(live !== null && { resourceVersion: live.metadata.resourceVersion ?? '' }),
+    };
+    const object = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata,
+      data: Object.fromEntries(changes),
+    };
+    const options = { fieldManager, deadlineMs };
+    try {
+      const secret = await (live === null
+        ? kube.create(secrets, object, options)
+        : kube.mergePatch(secrets, key, object, options));
+      return { secret, changedKeys };
+    } catch (error) {
+      const kind = error instanceof KubeError ? classifyKubeError(error) : null;
+      const isStale = kind === 'conflict' || kind === 'already-exists' || kind === 'not-found';
+      if (!isStale || attempt === attemptsMax) throw clusterFailure(error);
+    }
+  }
+}
+
+export async function deleteSecret(deps: SecretDeps, caller: Caller, key: Key): Promise<void> {
+  const kube = connect(deps, caller, key.namespace);
+  const live = await readOwnSecret(deps, kube, key);
+  if (live === null) throw notFound(key);
+  await rejectIfUsed(deps, key, null);
+  await audit(deps, caller, key, { action: 'secret.delete' });
+  const preconditions = { uid: live.metadata.uid ?? '' };
+  await orNull(kube.delete(secrets, key, { preconditions, deadlineMs }));
+}
+
+/** @throws WindlassError `not-found`, the same for every namespace that the caller has no access to */
+function connect({ kube }: SecretDeps, { role, teams }: Caller, namespace: string): KubeClient {
+  if ((role === 'user' ? teams.own : teams.all).includes(namespace)) return requireKube(kube);
+  const detail = `Secrets are only available in the namespaces of your teams, and ${namespace} is not one of them.`;
+  throw new WindlassError('not-found', detail);
+}
+
+/** Null if the name is free. @throws WindlassError `conflict` if it belongs to something else */
+async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Promise<Secret | null> {
+  if (await deps.belongsToDatabase(key.namespace, key.name)) {
+    const detail = `The name ${key.name} belongs to a database. To change its password, use the operation rotate-credentials.`;
+    throw new WindlassError('conflict', detail);
+  }
+  const live = await orNull(kube.get(secrets, { ...key, deadlineMs }));
+  if (live === null || live.metadata.labels?.[secretLabel] === 'true') return live;
+  const detail = `The Secret ${key.name} is not managed by Windlass. Choose another name, or hand it over with \`kubectl label secret ${key.name} -n ${key.namespace} ${secretLabel}=true\`.`;
+  throw new WindlassError('conflict', detail);
+}
+
+/** New pods couldn't start without it. @param removedKeys null: the whole secret */
+async function rejectIfUsed(
+  { secretUsers }: SecretDeps,
+  { namespace, name }: Key,
+  removedKeys: readonly string[] | null,
+): Promise<void> {
+  const users = await secretUsers.find(namespace, name);
+  for (const key of removedKeys ?? [null]) {
+    const using = users.filter(({ requiredKeys }) => key === null || requiredKeys.includes(key));
+    if (using.length === 0) continue;
+    const what = key === null ? `The secret ${name}` : `The key ${key}`;
+    const names = formatNames(using.map(({ identifier }) => shortName(identifier)));
+    throw new WindlassError(
+      'conflict',
+      `${what} is used by ${names}. Remove it from these deployments first.`,
+    );
+  }
+}
+
+/** Called before the write, so that every change is in the audit trail. */
+function audit(
+  { journal }: SecretDeps,
+  caller: Caller,
+  { namespace, name }: Key,
+  entry: { readonly action: string; readonly detail?: string },
+) {
+  const target = `${namespace}/${name}`;
+  return journal.audit({
+    ...toActor(caller),
+    ...entry,
+    target,
+    namespace,
+    revision: null,
+    outcome: 'accepted',
+  });
+}
+
+function notFound({ namespace, name }: Key): WindlassError {
+  return new WindlassError(
+    'not-found',
+    `There is no secret ${name} in the namespace ${namespace}.`,
+  );
+}
