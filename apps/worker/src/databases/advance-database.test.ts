@@ -130,6 +130,7 @@ async function check(
         return { canStartNext: false };
       },
     },
+    secretUsers: { restart: async () => [] },
     kube,
     log,
     signal: new AbortController().signal,

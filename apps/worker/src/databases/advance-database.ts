@@ -13,17 +13,29 @@
  * Usually, `nextStep` decides when an operation is finished. The worker's README lists all other
  * cases, under "How an operation finishes".
  */
-import { namespaceDeletedReason } from '@windlass/base';
-import { type Driver, nextStep, type SecretReference } from '@windlass/database-model';
+import { formatNames, namespaceDeletedReason, shortName } from '@windlass/base';
+import {
+  type Driver,
+  nextStep,
+  OperationType,
+  type SecretReference,
+} from '@windlass/database-model';
 import type { DatabaseLease, DatabaseStore, DatabaseUpdate } from '@windlass/database-store';
+import type { SecretUserStore } from '@windlass/deployment-store';
 import { classifyKubeError, KubeError, type KubeObject } from '@windlass/kube';
 import type { Verdict } from '@windlass/nats';
-import type { Log } from '@windlass/telemetry';
+import { currentTraceparent, type Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
-import { applyStep, deleteResource } from './apply.ts';
+import { applyStep, deleteResource, type StepOutcome } from './apply.ts';
 import { chooseOperator } from './choose-operator.ts';
 import { catchUpIfNewer, markResource } from './marks.ts';
-import { type Cluster, findResource, isPastDeadline, observeOperation } from './observe.ts';
+import {
+  type Cluster,
+  findResource,
+  isPastDeadline,
+  type OperationContext,
+  observeOperation,
+} from './observe.ts';
 import {
   logProgress,
   updateAfterError,
@@ -42,6 +54,7 @@ export type AdvanceDeps = Cluster & {
     | 'getOperation'
     | 'catchUp'
   >;
+  readonly secretUsers: Pick<SecretUserStore, 'restart'>;
   readonly log: Log;
   /** Wakes the readers of the activity feed. */
   readonly wakeActivity: (name: string) => void;
@@ -101,7 +114,31 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
   const outcome = await applyStep({ ...deps, leaseMs }, { ...context, operation: started }, step);
   const isSubmitted = outcome.kind === 'pending' || outcome.kind === 'progressing';
   if (isSubmitted || observation.wasSubmitted) await markResource(deps, context);
-  return updateAfterStep(context, outcome);
+  return updateAfterStep(context, await restartAfterRotation(deps, context, outcome));
+}
+
+/** Pods read the password when they start. Runs before the result is recorded, so a crash repeats it. */
+async function restartAfterRotation(
+  { secretUsers }: AdvanceDeps,
+  { database, operation, driver }: OperationContext,
+  outcome: StepOutcome,
+): Promise<StepOutcome> {
+  const isDone = outcome.kind === 'end' && outcome.status === 'done';
+  if (!isDone || operation.type !== OperationType.RotateCredentials) return outcome;
+  const { secret } = driver.connection(database);
+  const restarts = await secretUsers.restart({
+    namespace: database.namespace,
+    secrets: [secret.name],
+    unless: { id: operation.id },
+    actor: null,
+    // The old password no longer works, so a full queue must not drop the restart.
+    openRevisionsMax: Number.POSITIVE_INFINITY,
+    nowMs: Date.now(),
+    traceparent: currentTraceparent(),
+  });
+  if (restarts.length === 0) return outcome;
+  const names = formatNames(restarts.map(({ identifier }) => shortName(identifier)));
+  return { ...outcome, reason: `Restarting the deployments that use it: ${names}.` };
 }
 
 /** A database can't be recreated if it is missing because its namespace was deleted. */

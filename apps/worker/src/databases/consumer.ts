@@ -8,6 +8,7 @@
 import { labelNames, managerName, newUuid, pause, systemClock } from '@windlass/base';
 import { drivers } from '@windlass/database-model';
 import type { DatabaseStore, KnownResource } from '@windlass/database-store';
+import type { SecretUserStore } from '@windlass/deployment-store';
 import { isDenied, type KubeClient, KubeError } from '@windlass/kube';
 import { type Scope, superviseLoop } from '@windlass/lifecycle';
 import {
@@ -40,6 +41,7 @@ export type ConsumerDeps = {
     | 'backupEncryptionSecret'
   >;
   readonly store: DatabaseStore;
+  readonly secretUsers: SecretUserStore;
   readonly bus: Bus;
   readonly kube: KubeClient;
   readonly log: Log;
@@ -65,7 +67,7 @@ const loopBackoff = { initialMs: 500, maxMs: 30_000 };
 
 /** The caller stops this consumer, together with the worker's other consumers. */
 export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
-  const { settings, store, bus, kube, log, scope, wakeActivity } = deps;
+  const { settings, store, bus, log, scope } = deps;
   const { natsSubjectPrefix: prefix, backupEncryptionSecret } = settings;
   const [namespace = '', name = ''] = backupEncryptionSecret?.split('/') ?? [];
   const backupSecret = name === '' ? null : { namespace, name };
@@ -82,7 +84,7 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
     backoff: redeliveryBackoff,
     handle: typedHandler(DatabaseWakeSchema, ({ resourceName }, message, { signal }) => {
       const wakeIfReplaced = () => wakeAgainIfReplaced(deps, resourceName, message);
-      const check = { store, kube, log, signal, wakeActivity, wakeIfReplaced, backupSecret };
+      const check = { ...deps, signal, wakeIfReplaced, backupSecret };
       return bulkhead(resourceName, message.deliveries, (attempting) =>
         advanceDatabase(check, resourceName, attempting),
       );

@@ -44,7 +44,9 @@ async function work({ resourceName }: DatabaseRecord, signal: AbortSignal): Prom
   const wakeIfReplaced = async () => undefined;
   const deps = { store, kube, log, signal, wakeActivity, wakeIfReplaced, backupSecret: null };
   while (!signal.aborted) {
-    await advanceDatabase(deps, resourceName).catch(() => undefined);
+    await advanceDatabase({ ...deps, secretUsers: fixture.secretUsers }, resourceName).catch(
+      () => undefined,
+    );
     await sleep(pauseMs);
   }
 }
