@@ -66,10 +66,10 @@ rules:
   - apiGroups: [storage.kubestash.com]
     resources: [snapshots]
     verbs: [get, list]
-  # The API shows credentials to their owner. The worker deletes them with the data of a database.
+  # For the credentials of databases, and for /secrets.
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [get, list, delete]
+    verbs: [get, list, create, patch, delete]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [list, patch, delete]

@@ -16,14 +16,15 @@ describe('permissions', () => {
   );
   /** Secrets, pods and volumes are in the core group, which has no name. */
   const harmless = /^\* ((get|list|watch) \S+ \S+|list namespaces )$/;
+  const secrets = ['rbac.secrets=true'];
 
   it('to change something or read Secrets are limited to the namespace `default`', async () => {
     const databases = ['rbac.databases=true'];
     const installations = [
       plain,
-      await render('single-pod'),
-      await render('api', { set: databases }),
-      await render('worker', { set: databases }),
+      await render('single-pod', { set: secrets }),
+      await render('api', { set: [...databases, ...secrets] }),
+      await render('worker', { set: [...databases, ...secrets] }),
       await render('watcher', { set: databases }),
       await render('reconciler'),
     ];
@@ -43,7 +44,12 @@ describe('permissions', () => {
     );
     const expected = listPermissions(parts.flat());
     expect(listPermissions(await render('single-pod'))).toEqual(expected);
-    expect(listPermissions(plain)).toEqual(expected);
+    const all = listPermissions(await render('single-pod', { set: secrets }));
+    expect(listPermissions(plain)).toEqual(all);
+    expect(all.filter((each) => !expected.includes(each))).toEqual([
+      'default create secrets ',
+      'default patch secrets ',
+    ]);
     // For the teams, also if rbac.namespaces limits the rest.
     expect(expected).toContain('* list namespaces ');
   });

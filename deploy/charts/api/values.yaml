@@ -82,6 +82,8 @@ rbac:
   create: true
   # Databases, on KubeDB or CloudNativePG. The API then needs permission to read Secrets, for /credentials.
   databases: false
+  # `windlass secret`. The API can then read and write all Secrets in `namespaces`, so list only those of your teams.
+  secrets: false
   # Namespaces with the users' deployments and databases. ["*"]: all. []: none; create the RoleBindings yourself. List
   # them in the worker's chart too, and those without a team in settings.NAMESPACE_ALLOW_LIST.
   namespaces: [default]

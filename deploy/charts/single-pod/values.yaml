@@ -83,6 +83,8 @@ rbac:
   # Databases, on KubeDB or CloudNativePG. The pods then need permission to read Secrets, for /credentials, and to
   # delete volumes and Secrets, for databases that users delete with their data.
   databases: true
+  # `windlass secret`, and `key: url` of KubeDB databases. The pods can then read and write all Secrets in `namespaces`.
+  secrets: false
   # Namespaces with the users' deployments and databases. ["*"]: all. []: none; create the RoleBindings yourself. List
   # those without a team in settings.NAMESPACE_ALLOW_LIST too.
   namespaces: [default]

@@ -73,6 +73,8 @@ rbac:
   # Databases, on KubeDB or CloudNativePG. The worker then needs permission to delete volumes and Secrets, for databases
   # that users delete with their data.
   databases: false
+  # Variables with `key: url` of KubeDB databases. The worker can then read and write all Secrets in `namespaces`.
+  secrets: false
   # Namespaces with the users' deployments and databases. ["*"]: all. []: none; create the RoleBindings yourself. Use the
   # same namespaces as in the API's chart, otherwise deployments fail.
   namespaces: [default]

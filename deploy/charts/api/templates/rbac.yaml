@@ -51,6 +51,12 @@ rules:
     resources: [services]
     verbs: [get]
   {{- end }}
+  {{- if .Values.rbac.secrets }}
+  # For /secrets. Windlass only changes those with its own label.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [get, list, create, patch, delete]
+  {{- end }}
 {{- include "windlass.bindings" . }}
 {{- if .Values.rbac.databases }}
 {{- include "windlass.lists" . }}

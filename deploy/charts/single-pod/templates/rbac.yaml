@@ -55,6 +55,12 @@ rules:
     resources: [persistentvolumeclaims]
     verbs: [list, patch, delete]
   {{- end }}
+  {{- if .Values.rbac.secrets }}
+  # For /secrets, and for the Secret with the URL of a KubeDB database.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [get, list, create, patch, delete]
+  {{- end }}
 {{- include "windlass.bindings" . }}
 {{- include "windlass.lists" . }}
 {{- end }}

@@ -53,6 +53,12 @@ rules:
     resources: [persistentvolumeclaims]
     verbs: [patch]
   {{- end }}
+  {{- if .Values.rbac.secrets }}
+  # For the Secret with the URL of a KubeDB database.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [get, list, create, patch, delete]
+  {{- end }}
 {{- include "windlass.bindings" . }}
 {{- include "windlass.lists" . }}
 {{- end }}
