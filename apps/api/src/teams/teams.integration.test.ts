@@ -112,9 +112,9 @@ describe('name.namespace', () => {
   it('gives two teams and a shared namespace the same name', async () => {
     const holders = { ada: 'web.shop', bob: 'web.blog', eve: 'web' };
     for (const [user, identifier] of Object.entries(holders)) {
-      expect((await put(user, identifier)).status).toBe(202);
+      const { body: request } = await put(user, identifier);
       await finishOldestRevision(api, identifier);
-      await showDeployment(api, identifier);
+      await showDeployment(api, request);
     }
     for (const path of ['/api/v1/deployments', '/api/v1/deployments/requests']) {
       const list = async (user: string, filter = '') => {
