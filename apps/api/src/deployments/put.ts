@@ -18,7 +18,7 @@ import { chooseNamespace } from '../use-cases/names.ts';
 import { immutableProblem, invalidChange } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { acceptCreation, checkCreation } from './create.ts';
-import { type Filled, fillVariables } from './database-variables.ts';
+import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { dryRunCreation } from './dry-run.ts';
 import { identifierTaken, type Outcome } from './errors.ts';
@@ -33,7 +33,6 @@ export async function putDeployment(
 ): Promise<ChangeResult> {
   chooseNamespace(identifier, body.namespace);
   if (command.isDryRun) requireKube(deps.kube);
-  const variables = await fillVariables(deps, command.caller, body);
   const input = {
     ...toWriteContext(command, `PUT ${identifier}`, body),
     operation: Operation.Update,
@@ -42,7 +41,7 @@ export async function putDeployment(
     isDryRun: command.isDryRun,
   };
   using slot = deps.waits.reserve(command);
-  let outcome = await updateExisting(deps, command, input, identifier, variables);
+  let outcome = await updateExisting(deps, command, input, identifier, body);
   if (outcome === null) {
     checkPrecondition(command, 'deployment', null);
     const creation = await checkCreation(deps, command.caller, { ...body, identifier });
@@ -51,7 +50,7 @@ export async function putDeployment(
     outcome = await acceptCreation(deps, input, creation);
     if (outcome.kind === 'identifier-taken') {
       // Either a concurrent request has just created it, or it is outside the caller's scope.
-      outcome = await updateExisting(deps, command, input, identifier, variables);
+      outcome = await updateExisting(deps, command, input, identifier, body);
       if (outcome === null) throw identifierTaken(null);
     }
   }
@@ -69,7 +68,7 @@ function updateExisting(
   command: Command,
   input: ChangeInput,
   identifier: string,
-  { filled: { namespace, ...spec }, checkNamespace }: Filled<PutBody>,
+  { namespace, ...spec }: PutBody,
 ): Promise<Outcome | null> {
   return deps.requests.transaction(async (tx): Promise<Outcome | null> => {
     const locked = await lockRequest(tx, input.scope, { identifier });
@@ -83,16 +82,15 @@ function updateExisting(
     if (namespace !== undefined && namespace !== record.namespace) {
       throw invalidChange([immutableProblem('namespace', record.namespace)]);
     }
-    const change = planPut(spec, await readPutState(tx, locked));
+    const variables = await fillVariables(deps, command.caller, spec, record.namespace, tx);
+    const change = planPut(variables.filled, await readPutState(tx, locked));
     if (change === null) {
       await recordPutKey(tx, locked, input);
       return { kind: 'unchanged', request: record };
     }
     const blocked = checkRequestState(locked, input);
     if (blocked !== null) return blocked;
-    const error =
-      checkNamespace(record.namespace) ??
-      (await admitChange(deps, tx, command.caller, current, change));
+    const error = variables.error ?? (await admitChange(deps, tx, command.caller, current, change));
     if (error !== null) return { kind: 'rejected', error };
     return addRevision(tx, locked, input, change);
   });
