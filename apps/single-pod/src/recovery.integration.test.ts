@@ -81,6 +81,7 @@ beforeAll(async () => {
     remove('replaced').then(() => deploy('replaced', { image: 'nginx:2' })),
     deploy('deleted', { image: 'nginx:2' }).then(() => remove('deleted')),
     deploy('later', { ...exposed, ingress: { host: 'later.example.com' } }),
+    deploy(`long.${cluster.namespace}`, { image: 'nginx:2', service: exposed.service }),
     putDatabase('orders', resized),
     putDatabase('waiting', { memory: '2Gi' }).then(() => putDatabase('waiting', { memory: '3Gi' })),
     putDatabase('kept', {}),
@@ -253,6 +254,16 @@ describe.concurrent('after a restore', { timeout: 120_000 }, () => {
     await kube.delete(deployments, key('later'));
     await eventually(async () => (await findObject(kube, services, key('later'))) === null);
     await eventually(async () => (await deploy('later', spec)).revision > 1);
+  });
+
+  it('takes over a deployment under its long identifier', async () => {
+    const identifier = `long.${servers.cluster.namespace}`;
+    await becomesUnknown(identifier);
+    const { spec } = await takeOver(identifier, 'admin');
+    expect(spec.service).toMatchObject(exposed.service);
+    await kube.delete(deployments, key('long'));
+    await eventually(async () => (await findObject(kube, services, key('long'))) === null);
+    await eventually(async () => (await deploy(identifier, spec)).revision > 1);
   });
 
   it("keeps a database's newer spec, and still repairs later drift", async () => {
