@@ -291,7 +291,7 @@ describe('the long form of a name', () => {
         }),
       );
     const before = await probe();
-    expect(before.map(([status]) => status)).toEqual([403, 200, 400, 404, 404]);
+    expect(before.map(([status]) => status)).toEqual([422, 200, 400, 404, 404]);
     expect((await send('ada', 'stock.shop')).body.database).toMatchObject({
       namespace: 'shop',
       resourceName: expect.stringMatching(/^stock-[a-z0-9]{5}$/),

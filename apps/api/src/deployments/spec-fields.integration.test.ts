@@ -188,7 +188,7 @@ describe('a variable that names a database', () => {
         }),
       );
     expect(await send()).toEqual([202, 202, 202]);
-    const gone = vi.spyOn(api.databases, 'getDatabase').mockResolvedValue(null);
+    const gone = vi.spyOn(api.databases, 'resolveDatabase').mockResolvedValue(null);
     onTestFinished(() => gone.mockRestore());
     expect(await send()).toEqual([200, 200, 200]);
     // A request's server-generated ID doesn't count as a used idempotency key.
