@@ -59,13 +59,11 @@ export function scopeOption(): Option {
 
 export function withCommonOptions(command: Command): Command {
   const output = new Option('-o, --output <format>', 'output format').choices(formats);
-  return command
-    .addOption(output.helpGroup('Common options:'))
-    .addOption(
-      new Option('--context <name>', 'context to use from the config file').helpGroup(
-        'Common options:',
-      ),
-    );
+  const namespace = new Option('-n, --namespace <name>', 'namespace of the names');
+  const context = new Option('--context <name>', 'context to use from the config file');
+  for (const each of [namespace, output, context])
+    command.addOption(each.helpGroup('Common options:'));
+  return command;
 }
 
 /** A command that calls the API. The first line of `help` is its summary. */
@@ -84,4 +82,17 @@ export function defineChange(parent: Command, usage: string, help: string, ...ex
     .addOption(
       timeout.argParser(parseTimeout).default(parseTimeout(TIMEOUT_DEFAULT), TIMEOUT_DEFAULT),
     );
+}
+
+/** A change that can go through several contexts, such as regions. */
+export function defineRollout(parent: Command, usage: string, help: string, ...examples: string[]) {
+  const several =
+    'With --context a,b,c, the contexts are changed in this order. Each must become healthy, and stay so for --soak. The first failure stops the command.';
+  const soak = new Option(
+    '--soak <duration>',
+    'how long the pods must stay healthy, without restarts',
+  );
+  return defineChange(parent, usage, `${help}\n\n${several}`, ...examples).addOption(
+    soak.argParser(parseTimeout).conflicts('wait'),
+  );
 }

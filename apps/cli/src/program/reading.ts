@@ -1,5 +1,5 @@
 /** The read-only commands. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { GetOptions } from '../commands/get.ts';
 import type { LogsOptions } from '../commands/logs.ts';
 import { define, parseCount, parseDuration, parseLimit, type Run, scopeOption } from './define.ts';
@@ -18,7 +18,11 @@ export function addReadCommands(program: Command, run: Run): void {
     'Show current problems and recent changes\nThe most severe problems come first. Exits with 1 if there are any.',
     'status',
     'status --watch --context eu',
+    'status --all-contexts',
   )
+    .addOption(
+      new Option('--all-contexts', 'show every context of the config file').conflicts('watch'),
+    )
     .option('-w, --watch', WATCH)
     .action((options: { watch?: true }) =>
       run(status, (cmd, session) => cmd.status(session, options)),
@@ -78,7 +82,7 @@ function addGet(program: Command, run: Run): void {
     .argument('[name]')
     .argument('[revision]', '', parseCount)
     .option('-w, --watch', WATCH)
-    .option('-n, --namespace <name>', 'filter by namespace')
+    .option('-A, --all-namespaces', 'ignore the default namespace')
     .option('--team <name>', 'filter by team')
     .option('--user <id>', 'filter by user')
     .option('--health <list>', 'filter by health, such as degraded')
@@ -91,9 +95,9 @@ function addGet(program: Command, run: Run): void {
     .option('--limit <count>', 'maximum number of results (default for histories: 50)', parseLimit)
     .action(
       (kind: KindName, name: string | undefined, revision: number | undefined, all: GetOptions) => {
-        const filters = Object.keys(all).filter(
-          (option) => !['watch', 'output', 'context'].includes(option),
-        );
+        const filters = Object.keys(all)
+          .filter((option) => !['watch', 'output', 'context', 'namespace'].includes(option))
+          .map((option) => (option === 'allNamespaces' ? 'all-namespaces' : option));
         const misuse =
           name === ''
             ? 'the name is empty'
