@@ -219,6 +219,35 @@ describe.concurrent('windlass', () => {
     expect(await windlass('db delete copy --delete-data --yes')).toContain('delete done');
   });
 
+  it('manages secrets, and restarts the deployments that use them', async () => {
+    const team = `${servers[2].namespace}-vault`;
+    const file = join(folder.path, 'vault.json');
+    const metadata = { name: team, labels: { 'windlass.dev/team': 'vault' } };
+    writeFileSync(file, JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata }));
+    await kubectl(`create -f ${file}`);
+    await eventually(() => windlass(`secret list -n ${team}`), { deadlineMs: 30_000 });
+    const set = `secret set keys -n ${team}`;
+    expect(await windlass(`${set} --from-env-file -`, 'A=1\nB=2')).toMatch(/updated: A, B\n$/);
+    await windlass(
+      `apply -f - -n ${team}`,
+      'deployment: safe\nimage: a:1\nenvFrom: [secretRef: {name: keys}]',
+    );
+    expect(await windlass(`${set} A`, 'new\n')).toMatch(
+      /: A\n.*safe .*restarted: revision 2 is healthy\n$/,
+    );
+    expect(await windlass(`${set} A`, 'new')).toMatch(/unchanged\n$/);
+    expect(await kubectl(`get secret keys -n ${team} -o jsonpath={.data.A}`)).toBe(btoa('new'));
+    expect(await failing(`${set} A=hunter2`)).toMatch(
+      /^2 (?!.*hunter2).*not accepted as arguments/,
+    );
+    expect(await failing(`${set} --from-env-file -`, 'C=1\nD/E=2')).toMatch(/^2 error: stdin:2: /);
+    expect(await failing(`${set} C`, 'c'.repeat(300_000))).toMatch(/^2 error: C: .* 131072/);
+    await windlass(`secret unset keys B --no-restart -n ${team}`);
+    expect(await windlass(`secret list -n ${team}`)).toMatch(/keys .* admin +A\n$/);
+    expect(await failing(`secret delete keys -y -n ${team}`)).toMatch(/^3 .* used by safe/);
+    await kubectl(`delete --wait=false -f ${file}`);
+  });
+
   it('retries and cancels operations', async () => {
     await windlass('db create bad --engine postgres');
     const { resourceName } = JSON.parse(await windlass('get db bad -o json'));

@@ -8,7 +8,7 @@ export type Io = {
   /** Whether stdout is a terminal. */
   readonly isTerminal: boolean;
   /** Prompts on stderr, and returns the user's input. Null without a terminal. */
-  readonly prompt: ((question: string) => Promise<string>) | null;
+  readonly prompt: ((question: string, options?: { isHidden: true }) => Promise<string>) | null;
   /** Prints the text if Ctrl+C terminates the process. Returns a function that cancels this. */
   readonly onInterrupt: (text: string) => () => void;
 };

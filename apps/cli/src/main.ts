@@ -20,13 +20,15 @@ stdout.on('error', (error: NodeJS.ErrnoException) => {
 // A closed stderr must not abort a change, or a command that holds a lock.
 stderr.on('error', () => undefined);
 
-async function prompt(question: string): Promise<string> {
+async function prompt(question: string, { isHidden = false } = {}): Promise<string> {
   const { createInterface } = await import('node:readline');
+  // Without `terminal`, the terminal itself handles typing and Ctrl+C. With it, nothing is echoed.
+  const lines = createInterface({ input: stdin, terminal: isHidden });
+  lines.on('SIGINT', () => process.kill(process.pid, 'SIGINT'));
   stderr.write(question);
-  // Without `output`, the terminal itself handles typing and Ctrl+C.
-  const lines = createInterface({ input: stdin });
   const { value = '' } = await lines[Symbol.asyncIterator]().next();
   lines.close();
+  if (isHidden) stderr.write('\n');
   return value;
 }
 

@@ -30,7 +30,7 @@ export function protectTerminal(io: Io): Io {
     ...io,
     stdout: (text) => io.stdout(io.isTerminal ? keepOnlyColours(text) : text),
     stderr: (text) => io.stderr(keepOnlyColours(text)),
-    prompt: prompt && ((question) => prompt(keepOnlyColours(question))),
+    prompt: prompt && ((question, options) => prompt(keepOnlyColours(question), options)),
     onInterrupt: (text) => io.onInterrupt(keepOnlyColours(text)),
   };
 }

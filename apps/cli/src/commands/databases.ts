@@ -34,6 +34,7 @@ export async function finishOperation(
       return now.reason || now.status;
     },
   );
+  if (last.status === 'done' && last.reason !== '') out.note(last.reason);
   if (last.status === 'done') return last;
   if (last.endedAt === null) throw timedOut(session, owner, options);
   const text = `Operation ${type} on database ${formatName(name)} did not succeed (${last.status}): ${last.reason}`;

@@ -32,7 +32,7 @@ const operations: Readonly<Record<Type, Operation>> = {
   update: ['Upgrade the engine (irreversible)', '--version 17.2', 'version'],
   restart: ['Restart the pods'],
   reconfigure: ['Replace all engine parameters', '--config max_connections=200', 'config'],
-  'rotate-credentials': ['Set a new password\nAfterwards, restart the deployments that use it.'],
+  'rotate-credentials': ['Set a new password, and restart the deployments that use it'],
   backup: ['Create a backup now'],
   'schedule-backups': ['Schedule backups', "--backup-schedule '0 3 * * *'", 'backupSchedule'],
   halt: ['Stop the pods and keep the data'],

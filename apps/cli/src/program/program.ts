@@ -10,6 +10,7 @@ import { addDatabases } from './databases.ts';
 import { define, parseCount, type Run, scopeOption, withCommonOptions } from './define.ts';
 import { addDeadLetters, addDeployCommands, addOperations } from './deployments.ts';
 import { addReadCommands } from './reading.ts';
+import { addSecrets } from './secrets.ts';
 
 const locks = () => import('../commands/locks.ts');
 
@@ -55,6 +56,7 @@ export function createProgram(io: Pick<Io, 'stdout' | 'stderr' | 'version'>, run
   addDeployCommands(program.commandsGroup('Deploy:'), run);
   addOperations(program.commandsGroup('Manage deployments:'), run);
   addDatabases(program.commandsGroup('Other commands:'), run);
+  addSecrets(program, run);
   addLocks(program, run, io.stdout);
   addDeadLetters(program, run);
   return program.helpCommand('help [command]', 'Show help for a command');

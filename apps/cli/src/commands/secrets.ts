@@ -1,0 +1,214 @@
+/** The commands for secrets. No message contains a value, or text that might be one. */
+import { readFile } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import {
+  decodeText,
+  formatNames,
+  secretBytesMax,
+  secretKeyForm,
+  secretKeyPattern,
+} from '@windlass/base';
+import { Failure, getRootMessage } from '../failure.ts';
+import type { Session } from '../session.ts';
+import { parseEnvFile } from '../text/env-file.ts';
+import { ago, toTableLines } from '../text/lines.ts';
+import { formatName } from '../text/names.ts';
+import { withId } from './names.ts';
+import { finish } from './rollout.ts';
+import { confirm, type WaitOptions } from './wait.ts';
+
+export type ChangeOptions = WaitOptions & { readonly restart: boolean };
+export type SetOptions = ChangeOptions & {
+  readonly fromEnvFile?: readonly string[];
+  readonly fromFile?: readonly string[];
+};
+
+type Path = { readonly namespace: string; readonly name: string };
+type Entry = { readonly key: string; readonly value: string | Uint8Array; readonly place: string };
+
+const url = '/api/v1/secrets/{namespace}/{name}';
+
+export async function set(
+  session: Session,
+  name: string,
+  key: string | undefined,
+  options: SetOptions,
+) {
+  const path = { namespace: requireNamespace(session), name };
+  const entries: Entry[] = [];
+  for (const file of options.fromEnvFile ?? []) {
+    entries.push(...parseEnvFile(await readText(session, file), file === '-' ? 'stdin' : file));
+  }
+  for (const text of options.fromFile ?? []) {
+    const [, named, file = text] = /^([^=]*)=(.*)$/s.exec(text) ?? [];
+    entries.push({
+      key: named ?? basename(file),
+      value: await readBytes(session, file),
+      place: file,
+    });
+  }
+  if (key !== undefined) entries.push({ key, value: await readValue(session, key), place: key });
+  if (entries.length === 0) {
+    throw new Failure(
+      'usage',
+      `Nothing to set. Name a key, as in \`secret set shop API_KEY\`, or a file that has keys.`,
+    );
+  }
+  await change(session, path, toValues(entries), options);
+}
+
+export function unset(
+  session: Session,
+  name: string,
+  keys: readonly string[],
+  options: ChangeOptions,
+) {
+  const values = Object.fromEntries(keys.map((key) => [key, null]));
+  return change(session, { namespace: requireNamespace(session), name }, values, options);
+}
+
+export async function list(session: Session) {
+  const namespace = requireNamespace(session);
+  const items: Schemas['Secret'][] = [];
+  for await (const item of session.api.list('/api/v1/secrets/{namespace}', { path: { namespace } }))
+    items.push(item);
+  const lines = toTableLines(
+    items,
+    {
+      NAME: ({ name }) => name,
+      CHANGED: ({ changedAt }, nowMs) => ago(changedAt, nowMs),
+      BY: ({ changedBy }) => changedBy,
+      KEYS: ({ keys }) => keys.join(', '),
+    },
+    Date.now(),
+  );
+  const note = items.length === 0 ? `No secrets found in ${namespace}.` : null;
+  session.out.print({
+    data: { items },
+    names: items.map(({ name }) => `secret/${name}`),
+    lines,
+    note,
+  });
+}
+
+export async function remove(session: Session, name: string, yes: boolean | undefined) {
+  const path = { namespace: requireNamespace(session), name };
+  const secret = `secret ${name} in ${path.namespace}`;
+  await confirm(session, `delete ${secret}`, yes);
+  await session.api.DELETE(url, { params: { path } });
+  session.out.print({ data: path, names: [`secret/${name}`], lines: [`${secret} deleted`] });
+}
+
+async function change(
+  session: Session,
+  path: Path,
+  values: Record<string, { base64: string } | null>,
+  options: ChangeOptions,
+) {
+  const { api, out } = session;
+  const params = { path, query: { restart: options.restart } };
+  const secret = await bodyOf(api.PATCH(url, { params, body: { values } }));
+  const { changedKeys, deployments } = secret;
+  const result = changedKeys.length === 0 ? 'unchanged' : `updated: ${formatNames(changedKeys)}`;
+  const restarts = deployments.filter(({ outcome }) => outcome !== 'up-to-date');
+  const lines = [`secret ${path.name} in ${path.namespace} ${result}`];
+  // With -o json, a failure must be the only document.
+  if (!out.isData) out.print({ data: secret, names: [`secret/${path.name}`], lines });
+  for (const [key, value] of Object.entries(values)) {
+    if (value === null && !changedKeys.includes(key)) out.note(`warning: It has no key ${key}.`);
+  }
+  if (!options.restart) out.note('Running pods keep their values until they restart.');
+  else if (deployments.length === 0) out.note('No deployment uses it.');
+  const failures: Failure[] = [];
+  // All restarts are under way, so one failure must not hide the others.
+  for (const restart of restarts) {
+    await awaitRestart(session, restart, options).catch((error: unknown) => {
+      if (!(error instanceof Failure)) throw error;
+      failures.push(error);
+    });
+  }
+  const [first] = failures;
+  if (first !== undefined) {
+    const notes = failures.flatMap((each) => [each.message, ...each.notes]);
+    throw new Failure(first.code, 'The secret is saved, but not all deployments have restarted.', {
+      notes,
+    });
+  }
+  if (out.isData) out.print({ data: secret, names: [], lines });
+}
+
+async function awaitRestart(
+  session: Session,
+  { identifier, request: id, revision }: Schemas['ChangedSecret']['deployments'][number],
+  options: WaitOptions,
+) {
+  if (revision === null) {
+    const text = `Too many changes to ${formatName(identifier)} are waiting. Run this command again later.`;
+    throw new Failure('queue-full', text);
+  }
+  const newest = await bodyOf(session.api.GET('/api/v1/deployments/requests/{id}', withId(id)));
+  const request = { ...newest, revision, operation: 'RESTART' } as const;
+  const view = await finish(session, { request, changed: true }, options);
+  const lines = options.wait
+    ? view.lines
+    : [`deployment ${formatName(identifier)} is restarting: revision ${revision}`];
+  if (!session.out.isData) session.out.print({ ...view, lines });
+}
+
+/** A later entry replaces an earlier one. */
+function toValues(entries: readonly Entry[]) {
+  let bytes = 0;
+  const unique = new Map(entries.map((entry) => [entry.key, entry]));
+  const values = [...unique.values()].map(({ key, value, place }) => {
+    checkKey(key, place);
+    bytes += key.length + Buffer.byteLength(value);
+    if (bytes <= secretBytesMax)
+      return [key, { base64: Buffer.from(value).toString('base64') }] as const;
+    const text = `The secret would have ${bytes} bytes, but the limit is ${secretBytesMax}.`;
+    throw new Failure('usage', text).at(place);
+  });
+  return Object.fromEntries(values);
+}
+
+function checkKey(key: string, place: string): void {
+  if (secretKeyPattern.test(key)) return;
+  throw new Failure('usage', `The key must be ${secretKeyForm}.`).at(place);
+}
+
+async function readValue(session: Session, key: string): Promise<string> {
+  if (key.includes('=')) {
+    const text =
+      'Values are not accepted as arguments, because others could see them. Give only the key, and enter its value at the prompt or on stdin.';
+    throw new Failure('usage', text);
+  }
+  checkKey(key, '[key]');
+  const typed = await session.io.prompt?.(`Value of ${key} (hidden): `, { isHidden: true });
+  // `echo` adds a newline.
+  const value = typed ?? (await readText(session, '-')).replace(/\r?\n$/, '');
+  // In a pipeline, this is usually a variable that wasn't set.
+  if (value === '')
+    throw new Failure('usage', `The value of ${key} is empty. Nothing was changed.`);
+  return value;
+}
+
+async function readText(session: Session, file: string): Promise<string> {
+  const bytes = await readBytes(session, file);
+  try {
+    return decodeText(bytes, { fatal: true });
+  } catch {
+    throw new Failure('usage', 'The input is not UTF-8 text. For binary data, use --from-file.');
+  }
+}
+
+function readBytes({ io }: Session, file: string): Promise<Uint8Array> {
+  if (file === '-') return io.readStdin();
+  return readFile(file).catch((error: unknown) => {
+    throw new Failure('usage', `Cannot read ${file}: ${getRootMessage(error)}`);
+  });
+}
+
+function requireNamespace({ namespace }: Session): string {
+  if (namespace !== null) return namespace;
+  throw new Failure('usage', "Secrets belong to a team's namespace. Add -n NAMESPACE.");
+}

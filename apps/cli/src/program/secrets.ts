@@ -1,0 +1,43 @@
+/** Defines `windlass secret`. No argument or option takes a value: others could see it in `ps`. */
+import type { Command } from 'commander';
+import type { ChangeOptions, SetOptions } from '../commands/secrets.ts';
+import { define, defineChange, type Run } from './define.ts';
+
+const load = () => import('../commands/secrets.ts');
+const restartHelp = "don't restart the deployments that use the secret";
+const append = (text: string, before: readonly string[] = []) => [...before, text];
+
+export function addSecrets(program: Command, run: Run): void {
+  const secret = program.command('secret').alias('secrets').description("Manage a team's secrets");
+  defineChange(
+    secret,
+    'set <name> [key]',
+    'Set keys of a secret, and restart the deployments that use it\nThe value of [key] is read from a prompt or from stdin. Other keys are kept.',
+    'secret set shop API_KEY -n shop-staging',
+    'secret set shop --from-env-file .env --from-file tls.key=./key.pem',
+  )
+    .option('--from-env-file <file>', 'file with lines of KEY=value; - for stdin', append)
+    .option('--from-file <[key=]file>', 'file with one value; the default key is its name', append)
+    .option('--no-restart', restartHelp)
+    .action((name: string, key: string | undefined, options: SetOptions) =>
+      run(load, (cmd, session) => cmd.set(session, name, key, options)),
+    );
+  defineChange(
+    secret,
+    'unset <name> <key...>',
+    'Remove keys of a secret',
+    'secret unset shop API_KEY',
+  )
+    .option('--no-restart', restartHelp)
+    .action((name: string, keys: string[], options: ChangeOptions) =>
+      run(load, (cmd, session) => cmd.unset(session, name, keys, options)),
+    );
+  define(secret, 'list', 'List secrets and their keys', 'secret list -n shop-staging').action(() =>
+    run(load, (cmd, session) => cmd.list(session)),
+  );
+  define(secret, 'delete <name>', 'Delete a secret that no deployment uses', 'secret delete shop')
+    .option('-y, --yes', 'skip the confirmation prompt; required in scripts')
+    .action((name: string, { yes }: { yes?: true }) =>
+      run(load, (cmd, session) => cmd.remove(session, name, yes)),
+    );
+}
