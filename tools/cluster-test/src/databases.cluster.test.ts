@@ -1,7 +1,8 @@
 /**
  * Databases on CloudNativePG, with the separate charts. When an operation is done, the server must
- * have the change. So nothing here retries after an operation.
+ * have the change. So nothing here retries after an operation, except to wait for a restart.
  */
+import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { installOperator } from './cloudnative-pg.ts';
 import { apply, kubectl } from './cluster.ts';
@@ -105,9 +106,10 @@ describe('one replica', { concurrent: true }, () => {
 
   it('rotates the credentials', inOrder, async () => {
     await db('rotate-credentials', 'orders');
-    await expect(fromShop('SELECT 1')).rejects.toThrow('password authentication failed');
-    await windlass.succeed('restart', 'shop');
-    expect(await fromShop('TABLE kept')).toBe('row');
+    // Windlass restarts `shop`. Until then, its pod has the old password.
+    await eventually(async () => expect(await fromShop('TABLE kept')).toBe('row'), {
+      deadlineMs: 120_000,
+    });
   });
 });
 

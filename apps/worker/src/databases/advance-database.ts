@@ -125,10 +125,10 @@ async function restartAfterRotation(
 ): Promise<StepOutcome> {
   const isDone = outcome.kind === 'end' && outcome.status === 'done';
   if (!isDone || operation.type !== OperationType.RotateCredentials) return outcome;
-  const { secret } = driver.connection(database);
+  const { secret, urlSecret } = driver.connection(database);
   const restarts = await secretUsers.restart({
     namespace: database.namespace,
-    secrets: [secret.name],
+    secrets: [secret.name, urlSecret.name],
     unless: { id: operation.id },
     actor: null,
     // The old password no longer works, so a full queue must not drop the restart.

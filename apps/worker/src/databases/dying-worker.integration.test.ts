@@ -58,6 +58,19 @@ it('repeats no step that has an effect, and completes every operation (invariant
   expect(await databases.finished(await databases.lastOperation(database))).toMatchObject({
     status: 'done',
   });
+  const { secret, urlSecret } = driver.connection(database);
+  const names = [secret.name, urlSecret.name, `${database.resourceName}-ca`];
+  for (const [index, name] of names.entries()) {
+    await fixture.create(`user-${index}`, { envFrom: [{ secretRef: { name } }] });
+  }
+  const rotated = await databases.finished(await databases.start('fragile', 'rotate-credentials'));
+  expect(rotated.reason).toBe('Restarting the deployments that use it: user-0, user-1.');
+  const users = await fixture.requests.listRequests(
+    { userId: null },
+    {},
+    { limit: 9, after: null },
+  );
+  expect(users.items.map(({ revision }) => revision)).toEqual([1, 2, 2]);
   for (const [type, change] of [
     ['restart', {}],
     ['halt', { halted: true }],
@@ -69,7 +82,7 @@ it('repeats no step that has an effect, and completes every operation (invariant
   }
   const { kind, getTargetName } = getRequestDriver(driver, 'restart');
   const { items } = await fixture.kube.listAll(kind, { namespace: fixture.namespace });
-  expect(items.map(getTargetName)).toEqual([database.resourceName]);
+  expect(items.map(getTargetName)).toEqual([database.resourceName, database.resourceName]);
   controller.abort();
   await working;
 }, 120_000);
