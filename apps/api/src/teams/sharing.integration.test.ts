@@ -1,5 +1,8 @@
 /** What the members of a team can do together. ../access.integration.test.ts covers non-members. */
 
+import { hash } from 'node:crypto';
+import { shortName } from '@windlass/base';
+import { secrets } from '@windlass/kube';
 import { connectForTest } from '@windlass/postgres/testing';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -18,7 +21,14 @@ const teams = [
 
 let api: TestApi;
 beforeAll(async () => {
-  api = await startTestApi({ env: { QUOTA_DATABASES_MAX: '1', QUOTA_DATABASE_STORAGE_MAX: '0' } });
+  api = await startTestApi({
+    kubernetes: true,
+    env: {
+      DEFAULT_NAMESPACE: 'default',
+      QUOTA_DATABASES_MAX: '1',
+      QUOTA_DATABASE_STORAGE_MAX: '0',
+    },
+  });
   await api.setTeams(teams);
 });
 afterAll(() => api.stop());
@@ -122,5 +132,121 @@ describe('lists', () => {
       'drafts',
     ]);
     expect(await fetchItems('alice', `${databases}?team=shop`, 'name')).toEqual([]);
+  });
+});
+
+describe('secrets', () => {
+  const getPath = (name = '') => `/api/v1/secrets/${api.namespace}${name && '/'}${name}`;
+  const patch = (name: string, values: object, user = 'erin') =>
+    api.call(user, 'PATCH', getPath(name), { body: { values } });
+  const read = async (name: string) =>
+    (await api.kube().get(secrets, { namespace: api.namespace, name })).data;
+  const use = (name: string, spec: object) =>
+    api.call('erin', 'PUT', `${deployments}/${name}.${api.namespace}`, {
+      body: { image: 'a:1', ...spec },
+    });
+  const listOutcomes = async (name: string, values: object) =>
+    (await patch(name, values)).body.deployments.map(
+      (each: { identifier: string; outcome: string }) =>
+        `${shortName(each.identifier)} ${each.outcome}`,
+    );
+  const join = (users: string[]) =>
+    api.setTeams([...teams, { namespace: api.namespace, team: 'vault', users }]);
+  beforeAll(() => join(['erin', 'frank']));
+
+  it('are merged, also concurrently, and their values are in no table, log or response', async () => {
+    const value = 'hunter2-hunter2';
+    const responses = await Promise.all([
+      ...['A', 'B', 'constructor'].map((key) => patch('merged', { [key]: value })),
+      patch('merged', { 'bad key': value }),
+      patch('merged', { A: { base64: value } }),
+      api.call('erin', 'PATCH', getPath('merged'), { body: `{"values": ${value}` }),
+    ]);
+    expect(responses.map(({ status }) => status)).toEqual([200, 200, 200, 400, 400, 400]);
+    const changed = await patch('merged', { A: value, B: null, C: { base64: '/wA=' } }, 'frank');
+    expect(changed.body).toMatchObject({ changedKeys: ['B', 'C'], changedBy: 'frank' });
+    expect(await read('merged')).toEqual({ A: btoa(value), constructor: btoa(value), C: '/wA=' });
+    const { changedAt } = changed.body;
+    expect((await patch('merged', { A: value })).body).toMatchObject({
+      changedAt,
+      changedBy: 'frank',
+    });
+    expect(await fetchItems('frank', getPath(), 'name', 'keys')).toEqual([
+      'merged A,C,constructor',
+    ]);
+    const trail = `/api/v1/audit?target=${api.namespace}/merged&user=frank`;
+    expect(await fetchItems('erin', trail, 'action', 'detail')).toEqual([
+      'secret.update Changed keys: B, C',
+    ]);
+    const postgres = await connectForTest(api.databaseUrl);
+    const tables = await postgres.prisma.$queryRawUnsafe(
+      `SELECT query_to_xml('TABLE ' || quote_ident(tablename), false, false, '')::text
+         FROM pg_tables WHERE schemaname = 'public'`,
+    );
+    await postgres.close();
+    const seen = JSON.stringify([responses, changed, api.logLines, tables]);
+    expect(seen).toContain('Changed keys: B, C');
+    for (const text of ['hunter2', btoa(value), hash('sha256', value)])
+      expect(seen).not.toContain(text);
+  });
+
+  it('restart their users once per change, and a retry catches up', async () => {
+    await patch('used', { A: '1' });
+    await use('all', { envFrom: [{ secretRef: { name: 'used' } }] });
+    await use('one', { env: [{ name: 'A', secretKeyRef: { name: 'used', key: 'A' } }] });
+    await use('text', { env: [{ name: 'A', value: 'used' }] });
+    expect(await listOutcomes('used', { A: '1' })).toEqual(['all up-to-date', 'one up-to-date']);
+    expect(await listOutcomes('used', { A: '2' })).toEqual(['all restarted', 'one restarted']);
+    // Like a crash after the write.
+    expect(await listOutcomes('used?restart=false', { A: '3', B: '1' })).toEqual([]);
+    await api.call('erin', 'POST', `${deployments}/all.${api.namespace}/restart`);
+    expect(await listOutcomes('used', { A: '3' })).toEqual(['all up-to-date', 'one restarted']);
+    expect(await listOutcomes('used', { A: '3' })).toEqual(['all up-to-date', 'one up-to-date']);
+
+    expect((await patch('used', { A: null })).body.detail).toMatch(/^The key A is used by one\./);
+    expect((await patch('used', { B: null })).status).toBe(200);
+    const remove = () => api.call('erin', 'DELETE', getPath('used'));
+    expect((await remove()).body.detail).toMatch(/^The secret used is used by all, one\./);
+    await use('all', {});
+    await api.call('erin', 'DELETE', `${deployments}/one.${api.namespace}`);
+    expect([(await remove()).status, (await remove()).status]).toEqual([204, 404]);
+  });
+
+  it('have a size limit, and never replace those of databases or kubectl', async () => {
+    await patch('full', { A: 'é'.repeat(60_000) });
+    const tooLarge = await patch('full', { B: 'b', C: 'c'.repeat(20_000) });
+    expect(tooLarge.body.errors).toMatchObject([{ field: 'values.C', limit: 131_072 }]);
+    expect((await patch('full', { '..A': '1' })).body.errors[0].message).toContain(
+      'such as API_KEY',
+    );
+    expect(Object.keys((await read('full')) ?? {})).toEqual(['A']);
+    const metadata = { namespace: api.namespace, name: 'foreign' };
+    await api.kube().create(secrets, { metadata }, { fieldManager: 'kubectl' });
+    const body = { name: 'vault', namespace: api.namespace, engine: 'postgres' };
+    const { database } = (await api.call('erin', 'POST', databases, { body })).body;
+    for (const name of ['foreign', `${database.resourceName}-auth`]) {
+      expect((await patch(name, { A: '1' })).status).toBe(409);
+      expect((await api.call('erin', 'DELETE', getPath(name))).status).toBe(409);
+    }
+    const first = (await api.call('erin', 'GET', `${getPath()}?limit=1`)).body;
+    const rest = await fetchItems('erin', `${getPath()}?cursor=${first.nextCursor}`, 'name');
+    expect([first.items[0].name, ...rest]).toEqual(['full', 'merged']);
+  });
+
+  it('are closed to other teams, former members and shared namespaces; viewers see keys', async () => {
+    await join(['erin']);
+    const listStatuses = async (user: string) => [
+      (await api.call(user, 'GET', getPath())).status,
+      (await patch('merged', { A: 'guess' }, user)).status,
+      (await api.call(user, 'DELETE', getPath('merged'))).status,
+    ];
+    expect(await listStatuses('carol')).toEqual([404, 404, 404]);
+    expect(await listStatuses('frank')).toEqual([404, 404, 404]);
+    expect(await listStatuses('viewer')).toEqual([200, 404, 404]);
+    expect(await listStatuses('root')).toEqual([200, 200, 204]);
+    const shared = await api.call('root', 'PATCH', '/api/v1/secrets/default/a', {
+      body: { values: { A: '1' } },
+    });
+    expect(shared.status).toBe(404);
   });
 });
