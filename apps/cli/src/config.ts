@@ -33,13 +33,27 @@ export type Sources = {
 const contextFields = ['name', 'url', 'user', 'tokenCommand', 'namespace'];
 const LOCAL = 'local';
 
-export function readTarget(env: Io['env'], contextName: string | undefined): Target {
+function getConfigPath(env: Io['env']): string {
   const folder = env['XDG_CONFIG_HOME'] || join(env['HOME'] || getHome(), '.config');
-  const file = join(folder, 'windlass', 'config.yaml');
+  return join(folder, 'windlass', 'config.yaml');
+}
+
+function readContexts(file: string): readonly Context[] {
+  return existsSync(file) ? parseContexts(file, () => decodeText(readFileSync(file))) : [];
+}
+
+export function listContexts(env: Io['env']): readonly string[] {
+  const file = getConfigPath(env);
+  const names = new Set(readContexts(file).map(({ name }) => name));
+  if (names.size === 0) throw new Failure('usage', `No contexts are configured in ${file}.`);
+  return [...names];
+}
+
+export function readTarget(env: Io['env'], contextName: string | undefined): Target {
+  const file = getConfigPath(env);
   const hasOwn = env['WINDLASS_URL'] && (env['WINDLASS_TOKEN'] || env['WINDLASS_USER']);
   // If the environment is complete, a broken config file must not fail a pipeline.
-  const isUsed = !(hasOwn && contextName === undefined) && existsSync(file);
-  const contexts = isUsed ? parseContexts(file, () => decodeText(readFileSync(file))) : [];
+  const contexts = hasOwn && contextName === undefined ? [] : readContexts(file);
   const checkout = env['WINDLASS_CHECKOUT'];
   const localUrl = checkout ? () => findLocalUrl(checkout, env) : null;
   return chooseTarget({ env, file, contexts, localUrl }, contextName);
@@ -47,7 +61,11 @@ export function readTarget(env: Io['env'], contextName: string | undefined): Tar
 
 export function chooseNamespace(options: CommonOptions, env: Io['env'], target: Target) {
   const namespace = options.namespace ?? (env['WINDLASS_NAMESPACE'] || target.namespace) ?? null;
-  if (namespace === null || /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(namespace)) return namespace;
+  return namespace === null ? null : parseNamespace(namespace);
+}
+
+export function parseNamespace(namespace: string): string {
+  if (/^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/.test(namespace)) return namespace;
   const rule = 'Use at most 63 lowercase letters, digits and hyphens.';
   throw new Failure('usage', `"${namespace}" is not a valid namespace. ${rule}`);
 }

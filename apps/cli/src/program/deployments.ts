@@ -4,12 +4,14 @@ import type { ApplyOptions } from '../commands/apply.ts';
 import type { DeleteOptions } from '../commands/databases.ts';
 import type { AdoptOptions, DeployOptions } from '../commands/deployments.ts';
 import type { FileOptions } from '../commands/files.ts';
+import type { PromoteOptions, Source } from '../commands/promote.ts';
 import type { TakeoverOptions } from '../commands/takeover.ts';
 import type { WaitOptions } from '../commands/wait.ts';
-import { define, defineChange, parseCount, type Run } from './define.ts';
+import { define, defineChange, defineRollout, parseCount, type Run } from './define.ts';
 
 const load = () => import('../commands/deployments.ts');
 const files = () => import('../commands/apply.ts');
+const promote = () => import('../commands/promote.ts');
 const exporting = () => import('../commands/export.ts');
 const deleting = () => import('../commands/delete.ts');
 const takeover = () => import('../commands/takeover.ts');
@@ -28,19 +30,20 @@ function setOption(): Option {
 }
 
 export function addDeployCommands(program: Command, run: Run): void {
-  defineChange(
+  defineRollout(
     program,
     'deploy <name>',
-    'Set the image of a deployment, or create it\nInit containers that use the same image are updated too. All other fields are left unchanged. Exits with 1 if the rollout fails. To detect crashes after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
+    'Set the image of a deployment, or create it\nInit containers and sidecars that use the same image are updated too. All other fields are left unchanged. Exits with 1 if the rollout fails. To detect crashes after the first 3 seconds, set a readinessProbe or minReadySeconds with `apply`.',
     'deploy checkout --image shop/co:1.9.3',
     'deploy hello --image nginx:1.27 --create',
+    'deploy checkout --image shop/co:1.9.3 --context us,eu,asia --soak 10m',
   )
     .requiredOption('--image <image>', 'the image to run')
     .option('--create', "create the deployment if it doesn't exist, without prompting")
     .action((name: string, options: DeployOptions) =>
       run(load, (cmd, session) => cmd.deploy(session, name, options)),
     );
-  defineChange(
+  defineRollout(
     program,
     'apply',
     [
@@ -72,6 +75,7 @@ export function addDeployCommands(program: Command, run: Run): void {
     )
     .option('--dry-run', DRY_RUN)
     .action((options: ApplyOptions) => run(files, (cmd, session) => cmd.apply(session, options)));
+  addPromote(program, run);
   define(
     program,
     'export <name...>',
@@ -79,6 +83,27 @@ export function addDeployCommands(program: Command, run: Run): void {
     'export orders checkout > shop.yaml',
     'export checkout | windlass apply -f - --context eu',
   ).action((names: string[]) => run(exporting, (cmd, session) => cmd.exportAll(session, names)));
+}
+
+function addPromote(program: Command, run: Run): void {
+  defineRollout(
+    program,
+    'promote <name>',
+    'Deploy the image that runs in one namespace or context to another\nThe source must be healthy, and the target must exist. Only the image changes, as with `deploy`.',
+    'promote web --from shop-staging --to shop-prod',
+    'promote web -n shop --from-context staging --context us,eu',
+  )
+    .option('--from <namespace>', 'namespace of the source (default: as for -n)')
+    .option('--to <namespace>', 'namespace of the target (default: as for -n)')
+    .option('--from-context <name>', 'context of the source (default: the first of --context)')
+    .action((name: string, options: PromoteOptions) => {
+      // All contexts get the same image, even if the source changes in the meantime.
+      let source: Source | undefined;
+      return run(promote, async (cmd, session) => {
+        source ??= await cmd.findSource(session, name, options);
+        await cmd.promote(session, name, source, options);
+      });
+    });
 }
 
 export function addOperations(program: Command, run: Run): void {
