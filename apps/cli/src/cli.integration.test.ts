@@ -23,12 +23,14 @@ const hasScript = spawnSync('script', ['-qec', 'true', '/dev/null']).status === 
 const adminToken = 'the-admin-token-of-this-lock-manager';
 const folder = temporaryFolder();
 const env = { WINDLASS_CHECKOUT: folder.path, STACK: 'b', XDG_CONFIG_HOME: folder.path };
+const regions = { XDG_CONFIG_HOME: join(folder.path, 'regions') };
 const startServers = () =>
   Promise.all([
     testPostgres(),
     testNats(),
     testKubernetes({ kubedb: true }),
     startLockmgr({ nodes: 1, env: { ADMIN_TOKEN: adminToken } }),
+    testKubernetes(),
   ]);
 let servers: Awaited<ReturnType<typeof startServers>>;
 let pod: ChildProcess;
@@ -46,6 +48,7 @@ beforeAll(async () => {
       NATS_SUBJECT_PREFIX: nats.prefix,
       KUBECONFIG: cluster.kubeconfigPath,
       DEFAULT_NAMESPACE: cluster.namespace,
+      NAMESPACE_ALLOW_LIST: `${cluster.namespace},${servers[4].namespace}`,
       BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
       LOCKS_ADDRESS: lockmgr.addresses.join(','),
       LOCKS_TOKEN: adminToken,
@@ -69,12 +72,29 @@ beforeAll(async () => {
   mkdirSync(join(folder.path, '.windlass/b'), { recursive: true });
   const state = JSON.stringify({ plan: { ports: { api } } });
   writeFileSync(join(folder.path, '.windlass/b/state.json'), state);
+  const url = `http://127.0.0.1:${api}`;
+  const contexts = [
+    { name: 'us', url, user: 'admin', namespace: cluster.namespace },
+    { name: 'down', url: 'http://127.0.0.1:1' },
+    { name: 'eu', url, user: 'admin', namespace: servers[4].namespace },
+  ];
+  mkdirSync(join(regions.XDG_CONFIG_HOME, 'windlass'), { recursive: true });
+  writeFileSync(
+    join(regions.XDG_CONFIG_HOME, 'windlass/config.yaml'),
+    JSON.stringify({ contexts }),
+  );
 }, 240_000);
 
 afterAll(async () => {
   if (pod.kill()) await once(pod, 'exit');
   const [database, nats, cluster, lockmgr] = servers;
-  await Promise.all([database.drop(), nats.drop(), cluster.drop(), lockmgr.stop()]);
+  await Promise.all([
+    database.drop(),
+    nats.drop(),
+    cluster.drop(),
+    servers[4].drop(),
+    lockmgr.stop(),
+  ]);
   folder.remove();
 });
 
@@ -164,6 +184,55 @@ describe.concurrent('windlass', () => {
       /^3 .*would undo(?=.*name=fetch)(?=.*name=proxy)(?!.*name=(?:api|queue))/s,
     );
     expect(await windlass('export api')).toContain('name: fetch\n    image: curl:1-fixed');
+  });
+
+  it('goes through contexts in order, stops at a failure, and promotes between them', async () => {
+    const run = (line: string) => runWindlass(line, regions, 'deployment: geo\nimage: geo:1');
+    const runJson = async (line: string) => JSON.parse((await run(`${line} -o json`)).stdout);
+    for (const wrong of ['us,typo', 'us,us', 'us,', 'us,eu --no-wait', 'us --no-wait --soak 1s'])
+      expect(await run(`apply -f - --context ${wrong}`)).toMatchObject({ code: 2, stdout: '' });
+    expect((await runJson('apply -f - --context us,eu')).items).toMatchObject([
+      { context: 'us', items: [{ changed: true, waited: { outcome: 'healthy' } }] },
+      { context: 'eu', items: [{ changed: true, namespace: servers[4].namespace }] },
+    ]);
+    expect(await run('deploy geo --image geo:2 --context us,down,eu --soak 0.1s')).toMatchObject({
+      code: 4,
+      stderr: expect.stringMatching(/Still healthy.*Completed: us. Not started: eu/s),
+    });
+    expect(await runJson('promote geo --from-context us --context eu')).toMatchObject({
+      revision: 2,
+      changed: true,
+      spec: { image: 'geo:2' },
+    });
+    const back = `promote geo --from ${servers[4].namespace} --to ${servers[2].namespace}`;
+    expect((await run(back)).stdout).toContain('unchanged');
+    await run('pause geo --context eu');
+    expect(await run(back)).toMatchObject({ code: 3, stdout: '' });
+    expect((await runJson('status --all-contexts')).items).toMatchObject([
+      { context: 'us', problems: expect.any(Array) },
+      { context: 'down', error: { code: 'unreachable' } },
+      { context: 'eu', problems: expect.any(Array) },
+    ]);
+  });
+
+  it('rolls back and stops if a container restarts during the soak', async () => {
+    await windlass('deploy flaky --image flaky:1 --create');
+    let stderr = '';
+    const line = 'apply -f - --context us,eu --soak 1m --rollback-on-failure';
+    const applying = runWindlass(line, regions, 'deployment: flaky\nimage: flaky:2', {
+      stderr: (text) => void (stderr += text),
+    });
+    await eventually(() => expect(stderr).toContain('Soaking'), { deadlineMs: 60_000 });
+    const { items } = JSON.parse(await windlass('get pods flaky -o json'));
+    const { name } = items.find(({ image }: { image: string }) => image === 'flaky:2');
+    const path = '/status/containerStatuses/0/restartCount';
+    await kubectl(
+      `patch pod ${name} --subresource=status --type=json -p '[{"op": "replace", "path": "${path}", "value": 1}]'`,
+    );
+    expect((await applying).code).toBe(1);
+    expect(stderr).toMatch(
+      /restarted during the soak.*rolled back to revision 1.*Not started: eu/s,
+    );
   });
 
   it('applies files, and exports them again', async () => {

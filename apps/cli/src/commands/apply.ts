@@ -12,16 +12,22 @@ import { checkDocuments, dryRunEach } from './dry-run.ts';
 import { atDocument, type FileOptions, readFiles, resolveDocuments } from './files.ts';
 import { fetchDatabase } from './names.ts';
 import { type Change, finish } from './rollout.ts';
+import { type SoakOptions, soak } from './soak.ts';
 import { undoChanges } from './undo.ts';
 import { timedOut, type WaitOptions } from './wait.ts';
 
-export type ApplyOptions = WaitOptions &
+export type ApplyOptions = SoakOptions &
   FileOptions & { readonly dryRun?: true; readonly rollbackOnFailure?: true };
 
 const READY_INTERVAL_MS = 1_000;
 
+/** By command. All contexts get the same documents, even if a file changes during a soak. */
+const documentsRead = new WeakMap<ApplyOptions, readonly Document[]>();
+
 export async function apply(session: Session, options: ApplyOptions): Promise<void> {
-  const documents = await resolveDocuments(session, await readFiles(session, options));
+  const read = documentsRead.get(options) ?? (await readFiles(session, options));
+  documentsRead.set(options, read);
+  const documents = await resolveDocuments(session, read);
   if (options.dryRun) return session.out.printEach(dryRunEach(session, documents));
   await checkDocuments(session, documents, options);
   await session.out.printEach(applyEach(session, documents, options));
@@ -47,6 +53,7 @@ async function* applyEach(session: Session, documents: readonly Document[], opti
   };
   try {
     for (const each of documents) yield await atDocument(session, each, () => applyDocument(each));
+    await soak(session, changes, options);
   } catch (error) {
     const isUndone = options.rollbackOnFailure && error instanceof Failure && error.isDegraded;
     throw isUndone ? await undoChanges(session, changes, error, options) : error;

@@ -51,7 +51,7 @@ export async function deploy(session: Session, text: string, options: DeployOpti
     throw error;
   });
   const view = await finish(session, change, options);
-  await soak(session, [change.request], options);
+  await soak(session, [change], options);
   session.out.print(view);
 }
 
