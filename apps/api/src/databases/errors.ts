@@ -29,7 +29,7 @@ export function toError(outcome: Rejection, name: string): WindlassError {
       });
     }
     case 'name-taken':
-      return new WindlassError('identifier-taken', describeNameTaken(outcome.own), {
+      return new WindlassError('identifier-taken', describeNameTaken(name, outcome.own), {
         fields: [{ field: 'name', message: 'is taken' }],
       });
     case 'busy': {
@@ -58,8 +58,11 @@ export function adviseCreateAgain({ name, engine, namespace }: DatabaseRecord): 
   return `To use its data, run \`windlass db create ${shortName(name)} --engine ${engine} --namespace ${namespace}\`.`;
 }
 
-function describeNameTaken(own: DatabaseRecord | null): string {
+function describeNameTaken(name: string, own: DatabaseRecord | null): string {
   if (own === null) return 'The name is taken.';
+  if (own.name !== name) {
+    return `In the namespace ${own.namespace}, this name belongs to the database ${own.name}. Use that form of the name, or choose another one.`;
+  }
   if (own.status === DatabaseStatus.Present) {
     const present = `The database ${shortName(own.name)} already exists.`;
     return own.health === 'missing'
