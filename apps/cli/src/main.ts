@@ -26,10 +26,13 @@ async function prompt(question: string, { isHidden = false } = {}): Promise<stri
   const lines = createInterface({ input: stdin, terminal: isHidden });
   lines.on('SIGINT', () => process.kill(process.pid, 'SIGINT'));
   stderr.write(question);
+  const pasted: string[] = [];
+  lines.on('line', (line) => pasted.push(line));
   const { value = '' } = await lines[Symbol.asyncIterator]().next();
   lines.close();
-  if (isHidden) stderr.write('\n');
-  return value;
+  if (!isHidden) return value;
+  stderr.write('\n');
+  return [...pasted, lines.line].join('\n').replace(/\n+$/, '');
 }
 
 const exitCode = await runProgram(process.argv.slice(2), {

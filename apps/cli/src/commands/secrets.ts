@@ -52,7 +52,7 @@ export async function set(
   if (entries.length === 0) {
     throw new Failure(
       'usage',
-      `Nothing to set. Name a key, as in \`secret set shop API_KEY\`, or a file that has keys.`,
+      'Nothing to set. Add a key, as in `secret set shop API_KEY`, or a file that has keys.',
     );
   }
   await change(session, path, toValues(entries), options);
@@ -184,6 +184,10 @@ async function readValue(session: Session, key: string): Promise<string> {
   }
   checkKey(key, '[key]');
   const typed = await session.io.prompt?.(`Value of ${key} (hidden): `, { isHidden: true });
+  // Only a part of a long paste may have arrived.
+  if (typed?.includes('\n')) {
+    throw new Failure('usage', 'For a value with several lines, use stdin or --from-file.');
+  }
   // `echo` adds a newline.
   const value = typed ?? (await readText(session, '-')).replace(/\r?\n$/, '');
   // In a pipeline, this is usually a variable that wasn't set.
