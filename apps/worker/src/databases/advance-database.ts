@@ -130,7 +130,6 @@ async function restartAfterRotation(
     namespace: database.namespace,
     secrets: [secret.name, urlSecret.name],
     unless: { id: operation.id },
-    actor: null,
     // The old password no longer works, so a full queue must not drop the restart.
     openRevisionsMax: Number.POSITIVE_INFINITY,
     nowMs: Date.now(),

@@ -6,11 +6,13 @@ import {
   nextRequestState,
   Operation,
   operationChange,
+  RevisionStatus,
   secretNames,
 } from '@windlass/deployment-model';
 import type { Actor, Postgres } from '@windlass/postgres';
 import { type Queryable, queryOne, retryRaces } from '@windlass/postgres/sql';
 import { system } from '../observed/reopen-revision.ts';
+import { findKey } from './change-request.ts';
 import { type LockedRequest, lockRequest } from './locked-request.ts';
 import { openRevision } from './open-revision.ts';
 
@@ -33,8 +35,8 @@ type RestartInput = {
   readonly secrets: readonly string[];
   /** Skips deployments that were created or restarted since this time, or restarted for this ID. */
   readonly unless: { readonly since: Date } | { readonly id: string };
-  /** Null: Windlass itself. */
-  readonly actor: Actor | null;
+  /** Default: Windlass itself. */
+  readonly actor?: Actor;
   readonly openRevisionsMax: number;
   readonly nowMs: number;
   readonly traceparent: string | null;
@@ -72,25 +74,12 @@ export function restartSecretUsers(postgres: Postgres, input: RestartInput) {
 async function restart(
   tx: Queryable,
   { record, state, current }: LockedRequest,
-  { unless, actor, openRevisionsMax, nowMs, traceparent }: RestartInput,
+  { unless, actor = system, openRevisionsMax, nowMs, traceparent }: RestartInput,
 ): Promise<Pick<Restart, 'outcome' | 'revision'>> {
-  const { identifier, id: requestId } = record;
-  const { userId } = actor ?? system;
-  const findEarlier = (key: string) =>
-    tx.idempotencyKey.findFirst({ where: { userId, key, requestId } });
-  const key = 'id' in unless ? `${unless.id}/${requestId}` : '';
+  const key = 'id' in unless ? `${unless.id}/${record.id}` : null;
   const earlier = await ('id' in unless
-    ? findEarlier(key)
-    : tx.revision.findFirst({
-        where: {
-          identifier,
-          requestId,
-          operation: { in: [Operation.Create, Operation.Restart] },
-          status: { not: 'FAILURE' },
-          createdAt: { gte: unless.since },
-        },
-        orderBy: { revision: 'desc' },
-      }));
+    ? findKey(tx, { actor, key })
+    : findRestart(tx, record, unless.since));
   if (earlier !== null) return { outcome: 'up-to-date', revision: Number(earlier.revision) };
   const operation = Operation.Restart;
   const next = nextRequestState(state, { kind: 'accepted', operation, openRevisionsMax });
@@ -100,13 +89,21 @@ async function restart(
     type: next.value.type,
     operation,
     ...operationChange(operation, current.spec, { nowMs }),
-    actor: actor ?? system,
+    actor,
     action: 'request.restart',
     outcome: 'accepted',
-    key: key === '' ? null : { key, payloadHash: '' },
+    key: key === null ? null : { key, payloadHash: '' },
     traceparent,
   });
   return { outcome: 'restarted', revision: required(opened, 'a live request').revision };
+}
+
+/** The newest revision since this time that has started new pods, or will do so. */
+function findRestart(tx: Queryable, { identifier, id }: LockedRequest['record'], since: Date) {
+  const operation = { in: [Operation.Create, Operation.Restart] };
+  const status = { not: RevisionStatus.Failure };
+  const where = { identifier, requestId: id, operation, status, createdAt: { gte: since } };
+  return tx.revision.findFirst({ where, orderBy: { revision: 'desc' } });
 }
 
 /** Locks each deployment whose spec or pods name one of the Secrets. Omits null results. */
