@@ -104,6 +104,9 @@ describe('a variable with the URL of a database', { timeout: 120_000 }, () => {
     expect(await findObject(kube, secrets, key)).toBeNull();
     await fixture.finished(await createUser('client', database, 'linked'));
     expect(await readUrl()).toMatch(/^postgresql:\/\/postgres:.+@linked-abc12\./);
+    const first = await readUrl();
+    await databases.finished(await databases.start(database.name, 'rotate-credentials'));
+    await eventually(async () => expect(await readUrl()).not.toBe(first));
 
     const credentials = { namespace, name: 'linked-abc12-auth' };
     const patch = { stringData: { password: 'a@b/c:%#?' } };
