@@ -185,8 +185,8 @@ async function readValue(session: Session, key: string): Promise<string> {
   checkKey(key, '[key]');
   const typed = await session.io.prompt?.(`Value of ${key} (hidden): `, { isHidden: true });
   // Only a part of a long paste may have arrived.
-  if (typed?.includes('\n')) {
-    throw new Failure('usage', 'For a value with several lines, use stdin or --from-file.');
+  if (/\p{Cc}/u.test(typed ?? '')) {
+    throw new Failure('usage', 'For several lines or control characters, use stdin or a file.');
   }
   // `echo` adds a newline.
   const value = typed ?? (await readText(session, '-')).replace(/\r?\n$/, '');
