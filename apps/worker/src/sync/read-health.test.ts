@@ -89,3 +89,14 @@ it("doesn't trust a complete rollout without its pods", async () => {
     recheckInMs: expect.any(Number),
   });
 });
+
+it("doesn't blame a rollback for the deadline of the replica set that it replaces", async () => {
+  const kube = createFakeCluster({ replicasets: [owned('web-1', 'web')], pods: [] });
+  const message = 'ReplicaSet "web-2" has timed out progressing.';
+  const conditions = [
+    { type: 'Progressing', status: 'False', reason: 'ProgressDeadlineExceeded', message },
+  ];
+  const returning = { ...stuck('web'), status: { ...stuck('web').status, conditions } };
+  const { health } = await readHealthQuickly(kube, returning, new AbortController().signal);
+  expect(health.health).toBe('Progressing');
+});

@@ -50,15 +50,16 @@ export type HealthAssessment = {
   readonly recheckInMs: number | undefined;
 };
 
-/** The health without a reason from the pods. They are only read to confirm a complete rollout. */
+/** The health without a reason from the pods. They are only read to confirm a rollout's result. */
 export async function readHealthQuickly(
   kube: KubeClient,
   deployment: Deployment,
   signal: AbortSignal,
 ): Promise<HealthAssessment> {
-  return isComplete(deployment)
-    ? readHealth(kube, deployment, signal)
-    : assessWithoutPods(deployment);
+  const quick = assessWithoutPods(deployment);
+  // After a rollback, only the replica sets show that the exceeded deadline is an old one.
+  const isDoubtful = isComplete(deployment) || quick.health.reason === 'ProgressDeadlineExceeded';
+  return isDoubtful ? readHealth(kube, deployment, signal) : quick;
 }
 
 function assessWithoutPods(deployment: Deployment): HealthAssessment {
