@@ -162,6 +162,7 @@ async function run(user: string, line: string, stdin?: string): Promise<string> 
   expect(stderr).not.toMatch(
     /\b(GET|PUT|POST|PATCH|DELETE)\b|\/api\/|\?\w+=|\b(query|path|header)\.|X-[A-Z]|"\w+":/,
   );
+  if (!line.includes(' -o ')) expect(stdout + stderr).not.toContain(`.${shop}`);
   return stdout + stderr;
 }
 
@@ -216,7 +217,7 @@ describe.concurrent('advice about deployments', () => {
     await deploy('web');
     await kubectl('create deployment other --image a:1');
     const moved = await run('ada', `deploy web --image a:1 -n ${doomed}`);
-    expect(moved).toMatch(/--namespace can't be changed.*another name/);
+    expect(moved).toContain(`web in ${doomed} not found`);
     const adopted = await run('ada', `adopt ${shop}/other --as web`);
     expect(adopted).toContain('Use --as');
     expect(moved + adopted).not.toContain('delete');
@@ -230,10 +231,10 @@ describe.concurrent('advice about deployments', () => {
     await deploy(name);
     const labels = 'labels: {pod-crash-loop.stage.kwok.x-k8s.io: "true"}';
     const file = `deployment: ${name}\nimage: a:2\nreplicas: ${replicas}\nminReadySeconds: 300\n${labels}`;
-    await succeed('ada', 'apply -f - --no-wait', file);
+    await succeed('ada', `apply -f - -n ${shop} --no-wait`, file);
     await eventually(async () => {
       await sql(
-        `UPDATE deployments SET health_since = now() - interval '5 min' WHERE identifier = '${name}'`,
+        `UPDATE deployments SET health_since = now() - interval '5 min' WHERE identifier = '${name}.${shop}'`,
       );
       expect(await run('ada', `why ${name}`)).toContain('--previous');
     }, waitOptions);
@@ -247,7 +248,7 @@ describe.concurrent('advice about deployments', () => {
     await succeed('ada', 'pause paused');
     await followWhy('paused', /windlass resume/);
     await kubectl('delete deployment paused');
-    expect(await followWhy('paused', /Missing/)).toEqual(['restart paused']);
+    expect(await followWhy('paused', /Missing/)).toEqual([`restart paused -n ${shop}`]);
   });
 
   it('does not restart an adopted deployment that was deleted', async () => {
@@ -263,10 +264,13 @@ describe.concurrent('advice about deployments', () => {
   it('replays and drops dead letters, and forgets obsolete ones', async () => {
     const names = ['replayed', 'dropped', 'obsolete'];
     await kubectl(...names.map((name) => `create deployment ${name} --image a:1`));
-    for (const name of names) await expect(deploy(name)).rejects.toThrow('already exists');
+    for (const name of names)
+      expect(await run('ada', `deploy ${name} --image a:1 --create -n ${shop}`)).toContain(
+        'already exists',
+      );
     await kubectl(`delete deployment ${names.join(' ')}`);
     await sql(`
-      WITH failed AS (UPDATE deployment_requests SET dead_lettered = true WHERE identifier IN ('${names.join("', '")}') RETURNING *)
+      WITH failed AS (UPDATE deployment_requests SET dead_lettered = true WHERE split_part(identifier, '.', 1) IN ('${names.join("', '")}') RETURNING *)
       INSERT INTO dead_letters (id, deduplication_id, user_id, identifier, request_id, revision, stream, subject, payload, reason, attempts)
       SELECT id, id, user_id, identifier, id, revision, '', '', '', 'timeout', 5 FROM failed`);
     await followWhy('dead-letters', /3 changes failed after all retries/);
@@ -310,7 +314,7 @@ describe.concurrent('advice about databases', () => {
     await kubectl(`${annotate}-`);
     await succeed('ada', 'db halt failing');
     expect(await followWhy('failing', /restart operation failed/)).toEqual([
-      'get events database/failing',
+      `get events database/failing -n ${shop}`,
     ]);
     await follow('ada', await run('ada', 'db restart failing'));
     await follow('ada', failure);
@@ -320,11 +324,13 @@ describe.concurrent('advice about databases', () => {
     const resource = await createDatabase('lost');
     await kubectl(`delete postgres ${resource}`);
     await why('ada', 'lost', /Missing/);
-    expect(await run('ada', 'get drift lost')).toContain('`windlass db recreate lost`');
+    expect(await run('ada', 'get drift lost')).toContain(
+      `\`windlass db recreate lost -n ${shop}\``,
+    );
     await followWhy('lost', /windlass db recreate/);
     await eventually(async () => {
       await sql(`UPDATE databases SET spec = spec || '{"backupSchedule": "0 3 * * *"}', backups_read_at = now(),
-                   backup_schedule_since = now() - interval '5 days' WHERE name = 'lost'`);
+                   backup_schedule_since = now() - interval '5 days' WHERE name = 'lost.${shop}'`);
       expect(await run('ada', 'why lost')).toContain('windlass db backup');
     }, waitOptions);
     await followWhy('lost', /backups are missing/);
@@ -335,7 +341,7 @@ describe.concurrent('advice about databases', () => {
     await succeed('ada', 'db protect kept');
     await follow('ada', await run('ada', 'db delete kept --yes'));
     await succeed('ada', 'db delete kept --yes');
-    const taken = await run('ada', `db create kept --engine mysql -n ${doomed}`);
+    const taken = await run('ada', `db create kept --engine mysql -n ${shop}`);
     expect(taken).not.toContain('--delete-data');
     expect(await follow('ada', taken, /^$/)).toEqual(await followWhy('kept', /Deleted/));
   });
@@ -344,7 +350,7 @@ describe.concurrent('advice about databases', () => {
     await createDatabase('volatile');
     const setOperator = (name: string, leaseHours: number) =>
       sql(`UPDATE databases SET operator = '${name}', leases = leases + 1,
-             leased_until = now() + ${leaseHours} * interval '1 h' WHERE name = 'volatile'`);
+             leased_until = now() + ${leaseHours} * interval '1 h' WHERE name = 'volatile.${shop}'`);
     // The cluster only simulates KubeDB. The lease stops workers from resetting the operator.
     await setOperator('cloudnative-pg', 1);
     const rejection = await run('ada', 'db delete volatile --yes');
@@ -358,7 +364,7 @@ describe.concurrent('advice about databases', () => {
     await follow('ada', await run('ada', 'db restart leaving --timeout 1s'));
     // No worker can begin the deletion while it seems to be leased.
     await sql(
-      `UPDATE databases SET leases = leases + 1, leased_until = now() + interval '1 h' WHERE name = 'leaving'`,
+      `UPDATE databases SET leases = leases + 1, leased_until = now() + interval '1 h' WHERE name = 'leaving.${shop}'`,
     );
     await succeed('ada', 'db delete leaving --yes --no-wait');
     expect(await follow('ada', await run('ada', 'db protect leaving'))).toHaveLength(1);
@@ -377,10 +383,10 @@ describe.concurrent('other advice', () => {
       'gone',
       /namespace \S+ was deleted.*namespace \S+ was deleted/s,
     );
-    expect(await run('viewer', 'status')).toMatch(/^! {2}deployment gone: /m);
-    await sql(`UPDATE deployments SET health_since = now() - interval '1 h' WHERE identifier = 'gone';
-               UPDATE databases SET health_since = now() - interval '1 h' WHERE name = 'gone'`);
-    expect(await run('viewer', 'status')).not.toMatch(/ gone: /);
+    expect(await run('viewer', 'status')).toMatch(/^! {2}deployment gone in \S+: /m);
+    await sql(`UPDATE deployments SET health_since = now() - interval '1 h' WHERE identifier = 'gone.${doomed}';
+               UPDATE databases SET health_since = now() - interval '1 h' WHERE name = 'gone.${doomed}'`);
+    expect(await run('viewer', 'status')).not.toMatch(/ gone in \S+: /);
     expect(await follow('viewer', await run('viewer', 'why gone'))).toEqual([]);
     await follow('admin', output);
   });

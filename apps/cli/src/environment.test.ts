@@ -25,9 +25,9 @@ async function serve(listener: RequestListener) {
 
 /** An API that has a log with this line. */
 function withLog(line: string): RequestListener {
-  return ({ headers }, response) => {
+  return ({ headers, url }, response) => {
     if (headers.accept !== 'text/event-stream') {
-      response.end(`${line}\n`);
+      response.end(url?.includes('shortName=') ? '{"items": [], "nextCursor": null}' : `${line}\n`);
       return;
     }
     response.writeHead(200, { 'content-type': headers.accept });

@@ -8,6 +8,7 @@ import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
 import { aligned, changeLines, type Line, toTableLines } from '../text/lines.ts';
 import { formatName } from '../text/names.ts';
+import { addContext } from '../text/next-steps.ts';
 import { findLock } from './locks.ts';
 import {
   defined,
@@ -175,9 +176,12 @@ const readers: Readonly<Record<KindName, Reader>> = {
     const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(name)));
     return list(tables.backups, items);
   },
-  drift: async ({ api }, { name }) => {
+  drift: async ({ api, endpoint }, { name }) => {
     const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/drift', withId(name)));
-    return list(tables.drift, items);
+    return list(
+      tables.drift,
+      items.map((each) => ({ ...each, reason: addContext(each.reason, endpoint) })),
+    );
   },
   connection: async ({ api }, { name }) => {
     const data = await bodyOf(api.GET('/api/v1/databases/{id}/connection', withId(name)));

@@ -65,6 +65,7 @@ export function inNamespace(session: Session, namespace: string): Session {
 }
 
 type Match = Pick<Schemas['Database'], 'name' | 'namespace' | 'userId' | 'team'> & {
+  /** A deleted database doesn't count as deleted while its data is kept. */
   readonly isDeleted: boolean;
 };
 
@@ -79,7 +80,7 @@ async function* listMatches(
   const options = { query: { ...filter, limit: 200 } };
   if (kind === 'database') {
     for await (const each of api.list('/api/v1/databases', options))
-      yield { ...each, isDeleted: each.status === 'deleted' };
+      yield { ...each, isDeleted: false };
   } else {
     for await (const each of api.list('/api/v1/deployments/requests', options))
       yield { ...each, name: each.identifier, isDeleted: isDeleted(each) };
@@ -87,7 +88,7 @@ async function* listMatches(
 }
 
 /**
- * Finds either form of the name. A deleted resource only counts if no other has the name.
+ * Finds either form of the name. A deleted deployment only counts if no other has the name.
  *
  * @throws Failure if the name exists in several namespaces, and the session has none
  */
@@ -105,7 +106,7 @@ export async function findMatch(session: Session, kind: Owner['kind'], text: str
     if (!isProblem(error, 'validation-failed')) throw error;
     const found = await (kind === 'database' ? fetchDatabase : fetchRequest)(session, name);
     if (found === null || found.namespace !== (namespace ?? found.namespace)) return null;
-    return { ...found, name, isDeleted: found.status === 'deleted' };
+    return { ...found, name, isDeleted: false };
   }
   const live = all.filter((each) => !each.isDeleted);
   const namespaces = [...new Set(live.map((each) => each.namespace))].sort();
@@ -113,8 +114,7 @@ export async function findMatch(session: Session, kind: Owner['kind'], text: str
     const detail = `The ${kind} "${name}" exists in several namespaces. Choose one with -n.`;
     throw new Failure('usage', detail, { notes: [`namespaces: ${namespaces.join(', ')}`] });
   }
-  // Without a namespace, a deleted resource must not decide where a new one is created.
-  return live[0] ?? all.find((each) => namespace !== undefined || each.name === name) ?? null;
+  return live[0] ?? all[0] ?? null;
 }
 
 /** As in kubectl, a name or a file can override the default namespace, but not -n. */
@@ -134,8 +134,8 @@ export async function resolveName(
   const name = parseName(kind, text);
   if (kind === 'database' && isUuid(name)) return name;
   const match = await findMatch(session, kind, name);
-  // A deleted deployment still has its history, and a deleted database its data.
-  if (match === null || (match.isDeleted && kind === 'deployment' && access === 'change'))
+  // A deleted deployment still has its history.
+  if (match === null || (match.isDeleted && access === 'change'))
     return toNewIdentifier(session, name);
   if (access === 'change' && session.namespace === null && match.name.startsWith(`${name}.`)) {
     const me = await session.api.me();
@@ -161,7 +161,7 @@ export async function resolveOwner(session: Session, text: string): Promise<Owne
   }
   for (const kind of ['deployment', 'database'] as const) {
     const match = await findMatch(session, kind, name);
-    if (match && (kind === 'database' || !match.isDeleted)) return { kind, name: match.name };
+    if (match?.isDeleted === false) return { kind, name: match.name };
   }
   throw notFound('deployment or database', name, session.namespace);
 }

@@ -22,7 +22,7 @@ it('prints the title, followed by the details', () => {
   expect(diagnosisLines(diagnosis, endpoint)).toEqual([
     toned('deployment web: New pods are not ready', 'critical'),
     '  Degraded for 14 min (NotReady)',
-    '  next: windlass logs web',
+    '  next: windlass logs web -n shop',
   ]);
 });
 
@@ -30,6 +30,6 @@ it('uses the summary as the title if an older API sends none', () => {
   const older = JSON.parse(JSON.stringify({ ...diagnosis, title: undefined }));
   expect(diagnosisLines(older, endpoint)).toEqual([
     toned('deployment web: Degraded for 14 min (NotReady)', 'critical'),
-    '  next: windlass logs web',
+    '  next: windlass logs web -n shop',
   ]);
 });
