@@ -2,9 +2,7 @@
  * Runs each command that Windlass suggests, in the state that suggests it, as the user who sees it.
  * The last test fails if the product has a suggestion that no case has run.
  */
-import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createLockClient } from '@windlass/lock-client';
@@ -12,7 +10,6 @@ import {
   eventually,
   locateServers,
   ownServer,
-  plainEnv,
   queryOnce,
   runExample,
   startDynamodb,
@@ -25,12 +22,12 @@ import {
 } from '@windlass/testkit';
 import { standInEnv, startLeaseConsumer } from '@windlass/testkit/streams';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { type Pod, startPod } from './testing/pod.ts';
 import { runWindlass } from './testing/run.ts';
 import { listSuggestions } from './testing/suggestions.ts';
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 240_000 });
 
-const root = new URL('../../..', import.meta.url).pathname;
 const waitOptions = { deadlineMs: 120_000 };
 const folder = temporaryFolder();
 const lostInstallation = randomUUID();
@@ -42,7 +39,7 @@ const startServers = () =>
     startLockmgr({ nodes: 3 }),
   ]);
 let servers: Awaited<ReturnType<typeof startServers>>;
-let pod: ChildProcess | undefined;
+let pod: Pod | undefined;
 let url = '';
 /** Two namespaces of ada's team. Neither is the default one. */
 let [shop, doomed] = ['', ''];
@@ -115,35 +112,18 @@ async function setUpCluster(): Promise<string> {
 beforeAll(async () => {
   servers = await startServers();
   const [database, nats, , lockmgr] = servers;
-  const env = {
-    ...plainEnv(),
-    LOG_FORMAT: 'text',
-    HTTP_PORT: '0',
-    DATABASE_URL: database.url,
-    NATS_URL: nats.url,
-    NATS_SUBJECT_PREFIX: nats.prefix,
+  pod = await startPod(database, nats, {
     KUBECONFIG: await setUpCluster(),
-    BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
     LOCKS_ADDRESS: lockmgr.addresses.join(','),
-    ADMIN_USERS: 'admin',
     VIEWER_USERS: 'viewer',
     RATE_LIMIT_MAX: '0',
-  };
-  pod = spawn(process.execPath, [join(root, 'apps/single-pod/src/main.ts')], { env });
-  let log = '';
-  for (const stream of [pod.stdout, pod.stderr]) {
-    stream?.on('data', (text: Buffer) => {
-      log += text.toString();
-    });
-  }
-  await eventually(async () => {
-    url = /api_listening url=(\S+)\s/.exec(log)?.[1] ?? '';
-    if (!(await run('ada', 'whoami')).includes(doomed)) throw new Error(`no teams yet: ${log}`);
-  }, waitOptions);
+  });
+  ({ url } = pod);
+  await eventually(async () => expect(await run('ada', 'whoami')).toContain(doomed), waitOptions);
 });
 
 afterAll(async () => {
-  if (pod?.kill()) await once(pod, 'exit');
+  await pod?.stop();
   const [database, nats, cluster, lockmgr] = servers;
   await kubectl(
     `delete --ignore-not-found --wait=false clusterrole/${shop} clusterrolebinding/${shop} namespace/${doomed}`,

@@ -1,5 +1,5 @@
 /** Each command against a real single pod, cluster and lock manager. */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,9 +16,9 @@ import {
   testPostgres,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { type Pod, startPod } from './testing/pod.ts';
 import { mainFile, runWindlass } from './testing/run.ts';
 
-const podFile = new URL('../../single-pod/src/main.ts', import.meta.url).pathname;
 const hasScript = spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0;
 const adminToken = 'the-admin-token-of-this-lock-manager';
 const folder = temporaryFolder();
@@ -31,48 +31,26 @@ const startServers = () =>
     startLockmgr({ nodes: 1, env: { ADMIN_TOKEN: adminToken } }),
   ]);
 let servers: Awaited<ReturnType<typeof startServers>>;
-let pod: ChildProcess;
+let pod: Pod;
 
 beforeAll(async () => {
   servers = await startServers();
   const [database, nats, cluster, lockmgr] = servers;
-  pod = spawn(process.execPath, [podFile], {
-    env: {
-      ...plainEnv(),
-      LOG_FORMAT: 'text',
-      HTTP_PORT: '0',
-      DATABASE_URL: database.url,
-      NATS_URL: nats.url,
-      NATS_SUBJECT_PREFIX: nats.prefix,
-      KUBECONFIG: cluster.kubeconfigPath,
-      DEFAULT_NAMESPACE: cluster.namespace,
-      BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
-      LOCKS_ADDRESS: lockmgr.addresses.join(','),
-      LOCKS_TOKEN: adminToken,
-      ADMIN_USERS: 'admin',
-    },
+  pod = await startPod(database, nats, {
+    KUBECONFIG: cluster.kubeconfigPath,
+    DEFAULT_NAMESPACE: cluster.namespace,
+    LOCKS_ADDRESS: lockmgr.addresses.join(','),
+    LOCKS_TOKEN: adminToken,
   });
-  let log = '';
-  for (const stream of [pod.stdout, pod.stderr]) {
-    stream?.on('data', (text: Buffer) => {
-      log += text.toString();
-    });
-  }
-  await eventually(
-    () => {
-      if (!/api_listening url=\S+\s/.test(log)) throw new Error(`no API yet: ${log}`);
-    },
-    { deadlineMs: 90_000 },
-  );
   // As the local stack leaves it.
-  const api = Number(/api_listening url=\S+:(\d+)/.exec(log)?.[1]);
+  const api = Number(new URL(pod.url).port);
   mkdirSync(join(folder.path, '.windlass/b'), { recursive: true });
   const state = JSON.stringify({ plan: { ports: { api } } });
   writeFileSync(join(folder.path, '.windlass/b/state.json'), state);
 }, 240_000);
 
 afterAll(async () => {
-  if (pod.kill()) await once(pod, 'exit');
+  await pod.stop();
   const [database, nats, cluster, lockmgr] = servers;
   await Promise.all([database.drop(), nats.drop(), cluster.drop(), lockmgr.stop()]);
   folder.remove();

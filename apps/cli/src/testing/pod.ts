@@ -1,0 +1,45 @@
+/** A single pod as a process, for the command line to talk to. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { eventually, plainEnv, type TestNats, type TestPostgres } from '@windlass/testkit';
+
+const podFile = new URL('../../../single-pod/src/main.ts', import.meta.url).pathname;
+/** Node loads all four apps, which can take 30 s on an overloaded machine. */
+const startDeadline = { deadlineMs: 90_000 };
+
+export type Pod = { readonly url: string; readonly stop: () => Promise<void> };
+
+/** The user `admin` is an admin. `settings` must have `KUBECONFIG`. */
+export async function startPod(
+  database: TestPostgres,
+  nats: TestNats,
+  settings: Readonly<Record<string, string>>,
+): Promise<Pod> {
+  const env = {
+    ...plainEnv(),
+    LOG_FORMAT: 'text',
+    HTTP_PORT: '0',
+    DATABASE_URL: database.url,
+    NATS_URL: nats.url,
+    NATS_SUBJECT_PREFIX: nats.prefix,
+    BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
+    ADMIN_USERS: 'admin',
+    ...settings,
+  };
+  const child = spawn(process.execPath, [podFile], { env });
+  const stop = async () => {
+    if (child.kill()) await once(child, 'exit');
+  };
+  let log = '';
+  for (const stream of [child.stdout, child.stderr]) {
+    stream.on('data', (text: Buffer) => {
+      log += text.toString();
+    });
+  }
+  const findUrl = () => /api_listening url=(\S+)\s/.exec(log)?.[1] ?? false;
+  const url = await eventually(findUrl, startDeadline).catch(async (cause: unknown) => {
+    await stop();
+    throw new Error(`the API has not started: ${log}`, { cause });
+  });
+  return { url: String(url), stop };
+}
