@@ -16,6 +16,7 @@ export { eventually } from './eventually.ts';
 export { findChromium, findRedis, isMissing } from './installed-programs.ts';
 export { movingName } from './moving-name.ts';
 export { installCommit, isCommit } from './other-commit.ts';
+export { type PublicDeployment, readPublicDeployments } from './public-manifests.ts';
 export { bundleProgram } from './run/bundle-program.ts';
 export { type TemporaryFolder, temporaryFolder } from './run/folder.ts';
 export { type OwnServer, ownServer } from './run/own-server.ts';
