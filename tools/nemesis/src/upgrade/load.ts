@@ -1,7 +1,7 @@
 /** The clients of all four jobs. */
 import { appendFileSync } from 'node:fs';
 import { seededRandom } from '@windlass/base';
-import { connectKube } from '@windlass/kube';
+import { connectKube, type KubeClient } from '@windlass/kube';
 import { connectNats } from '@windlass/nats';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
 import { createDatabasesWorkload } from '../workloads/databases/databases.ts';
@@ -21,7 +21,7 @@ export async function createLoad(
   servers: Servers,
   { apiUrls, lockAddresses }: Fleet,
   logFile: string,
-): Promise<readonly CountedWorkload[]> {
+): Promise<{ readonly kube: KubeClient; readonly workloads: readonly CountedWorkload[] }> {
   const { databaseUrl, kubeconfigPath, natsUrl } = servers;
   const destination = { write: (line: string) => appendFileSync(logFile, line) };
   const log = createLog({ app: 'nemesis', level: LogLevel.Info, format: 'json', destination });
@@ -31,7 +31,7 @@ export async function createLoad(
   const bus = await connectNats({ ...connection, name: 'nemesis', log, metrics });
   const random = seededRandom(seed);
   const shared = { apiUrls, databaseUrl, kube, runId };
-  return [
+  const workloads = [
     createDeploymentsWorkload({
       ...shared,
       bus,
@@ -54,4 +54,5 @@ export async function createLoad(
     }),
     await createRecordsWorkload(servers),
   ];
+  return { kube, workloads };
 }

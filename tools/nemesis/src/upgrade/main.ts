@@ -58,9 +58,8 @@ async function upgradeFrom(from: string, data: string, logs: string) {
   await migrate(versions.old, databaseUrl);
   const fleet = await createFleet(servers, data, logs);
   await Promise.all(members.map((member) => fleet.replace(member, versions.old)));
-  const workloads = await createLoad(servers, fleet, join(logs, 'nemesis.log'));
-  log('requests that were accepted and completed after each step:');
-  const violations = await runUpgrade({ versions, databaseUrl, fleet, workloads, log });
+  const { kube, workloads } = await createLoad(servers, fleet, join(logs, 'nemesis.log'));
+  const violations = await runUpgrade({ versions, databaseUrl, kube, fleet, workloads, log });
   // After an early failure, the summary would be incomplete.
   if (violations.length > 0) return violations;
   const rows = await combineWorkloads(workloads).summary();

@@ -1,17 +1,21 @@
 /** Runs the steps of the plan while the clients work, and then runs the checks of the nemesis. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { required } from '@windlass/base';
+import type { KubeClient } from '@windlass/kube';
 import { settle } from '../nemesis.ts';
 import { combineWorkloads } from '../workloads/combine.ts';
 import { queryOnce } from '../workloads/query.ts';
 import type { CountedWorkload, Violation } from '../workloads/workload.ts';
 import { checkVersions, type Version } from './check-versions.ts';
 import type { Fleet } from './fleet.ts';
-import { type Age, planSteps, type Step } from './plan.ts';
+import { checkOldDeployment, createOldDeployments } from './old-deployments.ts';
+import { type Age, members, planSteps, type Step } from './plan.ts';
 import { migrate } from './versions.ts';
 
 export type Upgrade = {
   readonly versions: Readonly<Record<Age, Version>>;
   readonly databaseUrl: string;
+  readonly kube: KubeClient;
   /** All members run the old version. */
   readonly fleet: Fleet;
   readonly workloads: readonly CountedWorkload[];
@@ -29,13 +33,21 @@ SELECT migration_name AS name FROM _prisma_migrations
 
 /** Stops at the first step that fails. */
 export async function runUpgrade(upgrade: Upgrade): Promise<readonly Violation[]> {
-  const { fleet, log, workloads } = upgrade;
+  const { fleet, kube, log, workloads } = upgrade;
+  const deps = { kube, apiUrl: required(fleet.apiUrls[0], 'an API') };
+  const oldDeployments = await createOldDeployments(deps);
+  log(`the old version has adopted or created ${oldDeployments.length} deployments`);
+  log('requests that were accepted and completed after each step:');
   const workload = combineWorkloads(workloads);
   await workload.start();
   for (const step of planSteps()) {
     await act(step, upgrade);
     const stalled = await awaitRequests(step, upgrade);
     const violations = [...fleet.crashes(), ...stalled, ...(await wrongVersions(step, upgrade))];
+    if (step.upgraded.length === members.length) {
+      for (const each of oldDeployments) violations.push(...(await checkOldDeployment(deps, each)));
+      log(`the new version has changed the ${oldDeployments.length} deployments of the old one`);
+    }
     if (violations.length > 0) return violations;
   }
   await workload.stop();
