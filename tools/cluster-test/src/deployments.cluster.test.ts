@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@windlass/testkit';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { createClientPod } from './client-pod.ts';
-import { kubectl } from './cluster.ts';
+import { apply, createNamespace, kubectl } from './cluster.ts';
 import { installSinglePod, installTables } from './install.ts';
 import { images } from './settings.ts';
 import { connectWindlass, type Windlass } from './windlass.ts';
@@ -20,7 +20,10 @@ let windlass: Windlass;
 
 beforeAll(async () => {
   await installTables();
-  await installSinglePod();
+  // Only teams can use claims.
+  await createNamespace('shop');
+  await kubectl('label', 'namespace', 'shop', 'windlass.dev/team=shop');
+  await installSinglePod('--set', 'rbac.namespaces={default,shop}');
   windlass = await connectWindlass();
 });
 
@@ -138,6 +141,45 @@ describe.concurrent('a deployment', () => {
     expect(await fetchPage()).toContain('nginx');
     expect(await windlass.succeed('rollback', 'web')).toContain('revision 3 is healthy');
     expect(await fetchPage()).toContain('nginx');
+  });
+
+  it('has a sidecar, a claim and a preStop hook, also after a rollout and a rollback', async () => {
+    const document = (version: string) => ({
+      ...shell(`echo start ${version} >> /data/log; sleep 3600`),
+      namespace: 'shop',
+      terminationGracePeriodSeconds: 5,
+      strategy: { type: 'Recreate' },
+      lifecycle: {
+        preStop: { exec: { command: ['sh', '-c', `echo stop ${version} >> /data/log`] } },
+      },
+      volumes: [{ name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName: 'data' } }],
+      containers: [
+        {
+          name: 'reader',
+          image: images.busybox,
+          command: ['sleep', '3600'],
+          env: [{ name: 'VERSION', value: version }],
+          volumeMounts: [{ name: 'data', mountPath: '/in', readOnly: true }],
+        },
+      ],
+    });
+    const exec = ['-n', 'shop', 'exec', 'deployment/diary', '-c', 'reader', '--', 'sh', '-c'];
+    const expectSidecar = (text: string) =>
+      poll(async () => expect(await kubectl(...exec, 'echo $VERSION: $(cat /in/log)')).toBe(text));
+    await apply({
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { namespace: 'shop', name: 'data' },
+      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
+    });
+    await poll(async () => expect(await get('me')).toContain('"shop"'));
+
+    await deploy('diary', document('a'), 0);
+    await expectSidecar('a: start a\n');
+    await deploy('diary', document('b'), 0);
+    await expectSidecar('b: start a stop a start b\n');
+    await windlass.succeed('rollback', 'diary');
+    await expectSidecar('a: start a stop a start b stop b start a\n');
   });
 
   it('is degraded if its pods keep being evicted', async () => {
