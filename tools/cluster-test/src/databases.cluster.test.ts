@@ -28,7 +28,7 @@ it('creates databases as soon as the operator is installed', async () => {
   const created = ['orders', 'pair'].map((name) => windlass.run('db', 'create', name, ...small));
   await expect
     .poll(() => windlass.run('why', 'database/orders'), { timeout: 60_000 })
-    .toMatchObject({ stdout: expect.stringContaining('has no operator') });
+    .toMatchObject({ stdout: expect.stringContaining('No operator for') });
   removeOperator = await installOperator();
   expect(await Promise.all(created)).toMatchObject([{ exitCode: 0 }, { exitCode: 0 }]);
   expect(await onEachServer('orders', 'SELECT 1')).toEqual(['1']);
