@@ -47,7 +47,7 @@ function findUnknown(names: string): Promise<string> {
   return eventually(async () => {
     const { stdout } = await admin.run('status');
     expect(stdout).toContain(names);
-    return /windlass takeover (\S+)/.exec(stdout)?.[1] ?? '';
+    return /windlass takeover ([\w-]+)/.exec(stdout)?.[1] ?? '';
   }, longWait);
 }
 
