@@ -3,6 +3,8 @@
  * replicas of its StatefulSet. Read next: @windlass/kinesis-consumer, then
  * output/jetstream-log.ts.
  */
+
+import { once } from 'node:events';
 import { hostname } from 'node:os';
 import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
@@ -102,7 +104,11 @@ async function startWorker(
     version: metrics.build.version,
     processorOf: (shardId) =>
       fencedProcessor(jetstreamLog(output, shardId), systemClock, consumerMetrics.output),
-    reachesOutput: () => isReachable(bus.ping),
+    reachesOutput: () =>
+      bus.ping().then(
+        () => true,
+        () => false,
+      ),
     replicas,
     hints,
     observe: (event) => {
@@ -133,7 +139,8 @@ async function startWorker(
   scope.onStop('consumer', () => consumer.stop());
   // Waits if the stream doesn't exist yet. Until then, the worker isn't ready, and logs the reason.
   // A shutdown cancels the wait.
-  await Promise.race([consumer.start(), aborted(scope.signal)]);
+  const aborted = scope.signal.aborted || once(scope.signal, 'abort');
+  await Promise.race([consumer.start(), aborted]);
   return consumer;
 }
 
@@ -171,22 +178,6 @@ function warnAboutLargeRecords(bus: Bus, bucket: string, log: Log): void {
   if (max_payload >= messageBytesMax) return;
   const hint = `Larger records are stored in the object store (bucket ${bucket}), with a reference in the stream.`;
   log.warn('nats_max_payload_small', { max_payload, record_bytes_max: messageBytesMax, hint });
-}
-
-async function isReachable(ping: () => Promise<void>): Promise<boolean> {
-  try {
-    await ping();
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }
 
 async function followReplicas(deps: LeaseConsumerDeps): Promise<Replicas> {

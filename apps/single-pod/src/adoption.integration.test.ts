@@ -56,6 +56,8 @@ function shell(script: string): Promise<string> {
   const env = {
     KUBECONFIG: kubeconfigPath,
     KUBECACHEDIR: folder.path,
+    WINDLASS_URL: new URL(api).origin,
+    WINDLASS_USER: 'admin',
     api,
     as: 'X-User-ID: admin',
     json: 'Content-Type: application/json',
@@ -216,7 +218,7 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     const scaled = { ...original, spec: { ...original.spec, replicas: 2 } };
     await rollOut('POST', 'web/scale', { replicas: 2 });
     expect(await podUids(selector, 2)).toEqual(expect.arrayContaining([...pods]));
-    await rollOut('PATCH', `requests/${saved('adopted.json').id}`, { image: 'shop:2' });
+    await shell(`sed 's/^image:.*/image: shop:2/; /^replicas:/d' web.yaml | windlass apply -f -`);
     expect((await deployment()).spec).toEqual(withImage(scaled, 0, 'shop:2').spec);
     await rollOut('POST', 'web/rollback');
     expect((await deployment()).spec).toEqual(scaled.spec);
@@ -230,7 +232,7 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     expect((await call('POST', 'web/adopt', { namespace })).detail).toContain('"from": "helm"');
     await step('get values');
     await step('delete secret');
-    await step('"from": "helm"');
+    await step('--from helm');
     await operate(selector, original, pods);
 
     const last = await podUids(selector, 2);
@@ -247,7 +249,7 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
     const pods = await podUids('app=web', 1);
     const original = await deployment();
     const rejected = await call('POST', 'web/adopt', { namespace, from: 'helm' });
-    expect(rejected.detail).toContain('"from": "argocd"');
+    expect(rejected.detail).toContain('--from argocd');
     await step('"from": "argocd"');
     await operate('app=web', original, pods);
 

@@ -1,7 +1,7 @@
 /** `npm run nemesis`: injects faults in the running stack, and checks its guarantees. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { seededRandom } from '@windlass/base';
+import { getErrorMessage, seededRandom } from '@windlass/base';
 import { connectKube } from '@windlass/kube';
 import { connectNats } from '@windlass/nats';
 import { createLog, createMetrics, LogLevel } from '@windlass/telemetry';
@@ -44,7 +44,7 @@ async function main(): Promise<number> {
     }
     folder = stackFolder(options.stack);
   } catch (error) {
-    print(error instanceof Error ? error.message : String(error));
+    print(getErrorMessage(error));
     print(usage);
     return exitCodes.usage;
   }

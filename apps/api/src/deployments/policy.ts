@@ -6,12 +6,16 @@
 import {
   checkIdentifier,
   checkPolicy,
+  checkSelectorLabels,
   checkSpec,
+  containerName,
+  type DeploymentNames,
   type DeploymentSpec,
+  listObjectNames,
   type PolicyContext,
+  predictPod,
   type SafetyPolicy,
   type SpecChange,
-  selectorLabelProblems,
 } from '@windlass/deployment-model';
 import type { CurrentRequest } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
@@ -24,15 +28,15 @@ import type { DeploymentDeps } from './dependencies.ts';
 
 export type Admission = (
   spec: DeploymentSpec,
-  identifier: string,
+  names: DeploymentNames,
   context: PolicyContext,
 ) => WindlassError | null;
 
 /** Null if accepted, `policy-violation` if only the policy is broken, else `validation-failed`. */
 export function createAdmission(policy: SafetyPolicy): Admission {
-  return (spec, identifier, context) => {
+  return (spec, names, context) => {
     const problems: readonly FieldProblem[] = [
-      ...checkIdentifier(identifier, spec),
+      ...checkIdentifier(names.identifier, spec, containerName(names)),
       ...checkSpec(spec),
       ...strategyProblems(spec),
     ];
@@ -50,26 +54,23 @@ export function createAdmission(policy: SafetyPolicy): Admission {
   };
 }
 
-/**
- * Checks a change of an existing deployment. Null if it is accepted.
- *
- * @param secrets the Secrets and accounts that the change names
- */
+/** Checks a change of an existing deployment. Null if it is accepted. */
 export async function admitChange(
   deps: DeploymentDeps,
   tx: Transaction,
   caller: Caller,
   current: CurrentRequest,
   { spec, patch }: SpecChange,
-  secrets: readonly string[],
 ): Promise<WindlassError | null> {
-  const problems = current.adopted === null ? [] : selectorLabelProblems(current.adopted, spec);
+  const problems = current.adopted === null ? [] : checkSelectorLabels(current.adopted, spec);
   if (problems.length > 0) return invalidChange(problems);
-  const owners = await deps.readDatabaseOwners(secrets, tx);
-  return deps.admission(spec, current.identifier, {
+  const names = new Set([spec, current.running].flatMap(listObjectNames));
+  const owners = await deps.readDatabaseOwners([...names], tx);
+  return deps.admission(spec, current, {
     ...buildNamespaceContext(caller, current.namespace),
     databaseOwners: classifyOwners(current.userId, owners),
-    present: findPresent(current, patch),
+    // A rollback sets all fields of the pod again.
+    ...findPresent(current, { spec, patch: patch !== null && 'restores' in patch ? null : patch }),
   });
 }
 
@@ -78,17 +79,21 @@ export async function admitChange(
  * may never have been applied, or a field may have been removed with kubectl.
  */
 function findPresent(
-  { spec, running, isDeployed }: CurrentRequest,
-  patch: SpecChange['patch'],
-): readonly Partial<DeploymentSpec>[] {
-  if (!isDeployed) return [];
+  { spec, running, isDeployed, adopted }: CurrentRequest,
+  change: SpecChange,
+): Pick<PolicyContext, 'present' | 'pods'> {
+  if (!isDeployed) return { present: [] };
   // The pods haven't been read yet.
-  if (running.image === undefined) return [spec];
-  const unchanged = Object.entries(spec).filter(
-    ([field]) =>
-      field === 'service' || field === 'ingress' || (patch !== null && !(field in patch)),
-  );
-  return [Object.fromEntries(unchanged), running];
+  if (running.image === undefined) return { present: [spec] };
+  const predicted = predictPod({ spec, running, isAdopted: adopted !== null }, change);
+  // The predicted pod has no metadata. So if the change sets it, only that of the pods counts.
+  const isSet = (field: string) => change.patch === null || field in change.patch;
+  const kept = {
+    ...spec,
+    ...(isSet('labels') && { labels: {} }),
+    ...(isSet('annotations') && { annotations: {} }),
+  };
+  return { present: [kept, running], pods: { running, predicted } };
 }
 
 /**

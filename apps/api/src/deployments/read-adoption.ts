@@ -2,13 +2,15 @@
 import { fail, isManaged, ok, type Result, required } from '@windlass/base';
 import {
   type Adopted,
-  type AdoptionRefusal,
-  adoptionNamespaceViolations,
+  type AdoptionRejection,
+  checkAdopter,
   checkAdoption,
   type DeploymentSpec,
+  listObjectNames,
   listOmissions,
   type Ownership,
   readOwnership,
+  readPod,
 } from '@windlass/deployment-model';
 import { type CurrentRequest, computePodHash, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
@@ -22,6 +24,7 @@ import { findAdoptionWarning } from './adoption-warning.ts';
 import { listSchemaProblems, type SpecValidator } from './apply-patch.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { identifierTaken } from './errors.ts';
+import { classifyOwners } from './policy.ts';
 import type { AdoptBody } from './schemas/adoption.ts';
 
 export type AdoptInput = {
@@ -63,14 +66,15 @@ export async function readAdoption(
   const title = `Deployment ${namespace}/${name}`;
   if (live === null) throw new WindlassError('not-found', `The cluster has no ${title}.`);
   const installation = await deps.installation();
-  const { podSecurity } = deps.policy;
-  const isAdmin = caller.role === 'admin';
+  const pod = readPod(live.spec?.template ?? {}, '');
+  const owners = await deps.readDatabaseOwners([...listObjectNames(pod), identifier]);
   const checked = checkAdoption(live, {
     container,
     from,
     installation,
-    podSecurity,
-    isAdmin,
+    policy: deps.policy,
+    databaseOwners: classifyOwners(caller.userId, owners),
+    isAdmin: caller.role === 'admin',
     ...takeover,
   });
   if (!checked.ok) return fail(toError(checked.error, title));
@@ -88,9 +92,12 @@ export async function readAdoption(
     const detail = `The ${title} has values that Windlass does not support. Change them with kubectl first.`;
     return fail(invalid(detail, listSchemaProblems(validateSpec)));
   }
-  const owners = await deps.readDatabaseOwners([identifier]);
   const rejection =
-    deps.admission(spec, identifier, { ...context, databaseOwners: new Map(), present: [spec] }) ??
+    deps.admission(
+      spec,
+      { identifier, adopted },
+      { ...context, databaseOwners: new Map(), present: [spec] },
+    ) ??
     // As for a creation: a later Service would have this name.
     (owners.has(identifier) ? identifierTaken(null) : null);
   if (rejection !== null) return fail(rejection);
@@ -121,7 +128,7 @@ export function checkAdoptionNamespace(
   namespace: string,
 ): WindlassError | null {
   const context = buildNamespaceContext(caller, namespace);
-  const violations = adoptionNamespaceViolations(context, caller.role === 'admin', policy);
+  const violations = checkAdopter(context, caller.role === 'admin', policy);
   return toPolicyError(violations.map(violationProblem));
 }
 
@@ -140,7 +147,7 @@ export async function readServiceRequest(
   return readOwnership(service.metadata).requestId;
 }
 
-function toError(rejection: AdoptionRefusal, title: string): WindlassError {
+function toError(rejection: AdoptionRejection, title: string): WindlassError {
   switch (rejection.kind) {
     case 'conflict':
       return new WindlassError('conflict', `The ${title} ${rejection.message}`);

@@ -1,15 +1,14 @@
 /** Unary calls between nodes, with deadlines. Failures are values, because peers can be offline. */
-import { create } from '@bufbuild/protobuf';
+import type { MessageInitShape } from '@bufbuild/protobuf';
 import { status } from '@grpc/grpc-js';
 import { fail, ok, type Result } from '@windlass/base';
 import { type GrpcClient, type GrpcClientOptions, GrpcError, grpcClient } from '@windlass/grpc';
 import {
   type FormRequest,
   type FormResponse,
-  type JoinRequest,
+  type JoinRequestSchema,
   type JoinResponse,
-  type ProbeRequest,
-  ProbeRequestSchema,
+  type ProbeRequestSchema,
   type ProbeResponse,
   RaftService,
 } from '@windlass/proto/lock/internal/v1/raft';
@@ -32,7 +31,7 @@ type CallResult<Response> = Promise<Result<Response, GrpcError>>;
 export type PeerCalls = {
   readonly probe: (
     address: string,
-    request: ProbeRequest,
+    request: MessageInitShape<typeof ProbeRequestSchema>,
     deadlineMs: number,
   ) => CallResult<ProbeResponse>;
   readonly form: (
@@ -43,7 +42,7 @@ export type PeerCalls = {
   ) => CallResult<FormResponse>;
   readonly join: (
     address: string,
-    request: JoinRequest,
+    request: MessageInitShape<typeof JoinRequestSchema>,
     deadlineMs: number,
     signal: AbortSignal,
   ) => CallResult<JoinResponse>;
@@ -106,6 +105,6 @@ export async function isReachableAt(
   address: string,
   id: number,
 ): Promise<boolean> {
-  const probed = await calls.probe(address, create(ProbeRequestSchema), probeDeadlineMs);
+  const probed = await calls.probe(address, {}, probeDeadlineMs);
   return probed.ok && Number(probed.value.memberId) === id;
 }

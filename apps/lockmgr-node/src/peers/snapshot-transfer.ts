@@ -4,8 +4,8 @@
  * anything fails before that, the receiver stays unchanged.
  */
 
-import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
-import type { ClientWritableStream } from '@grpc/grpc-js';
+import { once } from 'node:events';
+import { create, fromBinary, type MessageInitShape, toBinary } from '@bufbuild/protobuf';
 import { raceDeadline } from '@windlass/base';
 import { asBuffer, getMethodPath } from '@windlass/grpc';
 import { LockMachine, UnknownVersionError } from '@windlass/lock-machine';
@@ -20,7 +20,7 @@ import {
 import { decodeMessage, encodeMessage, type Message } from '@windlass/raft';
 import type { Log } from '@windlass/telemetry';
 import type { SavedSnapshot } from '@windlass/wal';
-import { LockFailure } from '../base/lock-failure.ts';
+import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import type { PeerLink } from './peer-link.ts';
 
@@ -57,9 +57,11 @@ export async function sendSnapshot(
   stream.on('error', reject);
   const description = { ...message, snapshot: snapshot.description };
   try {
-    stream.write(encodeHeader(clusterId, description));
+    const header = fromBinary(RaftMessageSchema, encodeMessage(description));
+    stream.write(encodeRequest({ clusterId: BigInt(clusterId), message: header }));
     for await (const chunk of snapshot.chunks) {
-      if (!stream.write(encodeChunk(chunk))) await Promise.race([waitForDrain(stream), promise]);
+      const hasRoom = stream.write(encodeRequest({ chunk }));
+      if (!hasRoom) await Promise.race([once(stream, 'drain'), promise]);
     }
     stream.end();
     await promise;
@@ -116,20 +118,18 @@ async function storeExclusively(
 async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promise<Message> {
   const requests = call[Symbol.asyncIterator]();
   const first = await readNextChunk(requests);
-  if (first.done === true) throw new LockFailure(LockCode.Invalid, 'message: is missing');
+  if (first.done === true) throw invalidArgument('message: is missing');
   const message = decodeHeader(first.value, runner);
   const { snapshot } = message;
-  if (snapshot === null) throw new LockFailure(LockCode.Invalid, 'snapshot: is missing');
+  if (snapshot === null) throw invalidArgument('snapshot: is missing');
   if (runner.replica.awaitsSnapshot) {
     throw new LockFailure(LockCode.Unavailable, 'another snapshot is being installed');
   }
   const restore = LockMachine.restore();
   async function* chunks(): AsyncGenerator<Uint8Array> {
-    for (
-      let next = await readNextChunk(requests);
-      next.done !== true;
-      next = await readNextChunk(requests)
-    ) {
+    for (;;) {
+      const next = await readNextChunk(requests);
+      if (next.done === true) return;
       const { chunk } = decodeRequest(next.value);
       restore.push(chunk);
       yield chunk;
@@ -139,11 +139,11 @@ async function store(runner: ReplicaRunner, call: AsyncIterable<Buffer>): Promis
   const restored = restore.finish();
   if (!restored.ok) {
     if (restored.error.kind === 'unknown-version') throw restored.error;
-    throw new LockFailure(LockCode.Invalid, `snapshot: ${restored.error.message}`);
+    throw invalidArgument(`snapshot: ${restored.error.message}`);
   }
   const machine = restored.value;
   if (machine.appliedIndex !== snapshot.index) {
-    throw new LockFailure(LockCode.Invalid, 'snapshot: the state does not match the index');
+    throw invalidArgument('snapshot: the state does not match the index');
   }
   runner.replica.receivedSnapshot({ message, machine });
   runner.wake();
@@ -159,16 +159,12 @@ function readNextChunk(requests: AsyncIterator<Buffer>): Promise<IteratorResult<
 function decodeHeader(bytes: Buffer, { clusterId, nodeId }: ReplicaRunner): Message {
   const request = decodeRequest(bytes);
   if (Number(request.clusterId) !== clusterId) {
-    throw new LockFailure(
-      LockCode.Invalid,
-      `cluster_id: this node belongs to cluster ${clusterId}`,
-    );
+    throw invalidArgument(`cluster_id: this node belongs to cluster ${clusterId}`);
   }
-  if (request.message === undefined) throw new LockFailure(LockCode.Invalid, 'message: is missing');
+  if (request.message === undefined) throw invalidArgument('message: is missing');
   const decoded = decodeMessage(toBinary(RaftMessageSchema, request.message));
-  if (!decoded.ok) throw new LockFailure(LockCode.Invalid, `message: ${decoded.error.message}`);
-  if (decoded.value.to !== nodeId)
-    throw new LockFailure(LockCode.Invalid, 'to: the snapshot is for another node');
+  if (!decoded.ok) throw invalidArgument(`message: ${decoded.error.message}`);
+  if (decoded.value.to !== nodeId) throw invalidArgument('to: the snapshot is for another node');
   return decoded.value;
 }
 
@@ -176,26 +172,10 @@ function decodeRequest(bytes: Uint8Array): InstallSnapshotRequest {
   try {
     return fromBinary(InstallSnapshotRequestSchema, bytes);
   } catch (cause) {
-    throw new LockFailure(LockCode.Invalid, `cannot decode the snapshot chunk: ${String(cause)}`);
+    throw invalidArgument(`cannot decode the snapshot chunk: ${String(cause)}`);
   }
 }
 
-function encodeHeader(clusterId: number, message: Message): Uint8Array {
-  return toBinary(
-    InstallSnapshotRequestSchema,
-    create(InstallSnapshotRequestSchema, {
-      clusterId: BigInt(clusterId),
-      message: fromBinary(RaftMessageSchema, encodeMessage(message)),
-    }),
-  );
-}
-
-function encodeChunk(chunk: Uint8Array): Uint8Array {
-  return toBinary(InstallSnapshotRequestSchema, create(InstallSnapshotRequestSchema, { chunk }));
-}
-
-function waitForDrain(stream: ClientWritableStream<Uint8Array>): Promise<void> {
-  return new Promise((resolve) => {
-    stream.once('drain', resolve);
-  });
+function encodeRequest(request: MessageInitShape<typeof InstallSnapshotRequestSchema>): Uint8Array {
+  return toBinary(InstallSnapshotRequestSchema, create(InstallSnapshotRequestSchema, request));
 }

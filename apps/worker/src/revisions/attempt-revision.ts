@@ -8,13 +8,15 @@
  * read.
  */
 import {
+  checkHost,
   type DeploymentIdentity,
+  type DeploymentSpec,
   dependencyProblems,
-  hostViolations,
+  findUnexpectedRevision,
   type PlannedCall,
   planDeletion,
   planRevision,
-  podSecretNames,
+  readPod,
   secretNames,
   type WantedChange,
 } from '@windlass/deployment-model';
@@ -27,6 +29,7 @@ import {
   type KubeClient,
   KubeError,
   type KubeObject,
+  type PodTemplate,
   toUserLabel,
 } from '@windlass/kube';
 import type { TeamStore } from '@windlass/postgres';
@@ -43,6 +46,7 @@ export type AttemptDeps = RecordChecks & {
   readonly kube: KubeClient;
   readonly teams: Pick<TeamStore, 'listNamespaces'>;
   readonly signal: AbortSignal;
+  readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
   /** Confirms that this worker still has the claim. */
   readonly holdsClaim: () => Promise<boolean>;
   /**
@@ -109,24 +113,24 @@ function addsBackupSecret(
   return secretNames(changed).some((name) => `${namespace}/${name}` === backupSecret);
 }
 
-/** Adoptions and rollbacks take whole pod templates, which have more ways to read a Secret. */
+/** Adoptions and rollbacks take whole pod templates from the cluster, so the change doesn't show their Secrets. */
 function takesOverBackupSecret(
   { namespace, operation }: ClaimedRevision,
   { deployment, formerTemplate }: DeploymentState,
   backupSecret: string | null,
 ): boolean {
-  const readsSecret = (pod: unknown) =>
-    podSecretNames(pod).some((name) => `${namespace}/${name}` === backupSecret);
-  const present = deployment?.spec?.template?.spec;
+  const readsSecret = (pod?: PodTemplate | null) =>
+    secretNames(readPod(pod ?? {}, '')).some((name) => `${namespace}/${name}` === backupSecret);
+  const present = deployment?.spec?.template;
   if (operation === 'ADOPT') return readsSecret(present);
-  return readsSecret(formerTemplate?.spec) && !readsSecret(present);
+  return readsSecret(formerTemplate) && !readsSecret(present);
 }
 
 /**
  * The team may have lost the host while the change was queued. And the API lets a deployment keep
  * its host, but can't know whether the Ingress was deleted or edited.
  */
-async function checkHost(
+async function checkLostHost(
   { teams }: AttemptDeps,
   { namespace, spec }: ClaimedRevision,
   { ingress: live }: DeploymentState,
@@ -141,7 +145,7 @@ async function checkHost(
     (http?.paths ?? []).map(({ path = '/' }) => ({ ingress: { host, path } })),
   );
   const team = { isOpen: true, hosts: found.hosts };
-  const [violation] = hostViolations(spec, { namespace, team, present });
+  const [violation] = checkHost(spec, { namespace, team, present });
   if (violation === undefined) return null;
   const message = `The Ingress is no longer allowed: ${violation.field} ${violation.message}.`;
   return { kind: 'permanent', error: { code: FailureCode.PolicyViolation, message } };
@@ -171,7 +175,11 @@ async function readAndWrite(
 ): Promise<AttemptOutcome> {
   const { kube, signal } = deps;
   const { operation, spec } = claim;
-  const change = { ...claim, identity: toIdentity(claim) };
+  const namespaces = operation === 'ROLLBACK' ? await deps.teams.listNamespaces() : [];
+  const isTeam = namespaces.some(
+    ({ namespace, team }) => namespace === claim.namespace && team !== null,
+  );
+  const change = { ...claim, identity: toIdentity(claim), isTeam };
   const isFirstAttempt = claim.attempt === 1 && reread === 0;
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
   const state =
@@ -180,10 +188,12 @@ async function readAndWrite(
       : await readDeploymentState(kube, change, { signal });
   const stopped = await checkRecords(deps, claim, state, isFirstAttempt);
   if (stopped !== null) return stopped;
-  const plan = planRevision(change, state);
+  const shown = findUnexpectedRevision(change, state);
+  const unexpectedSpec = shown === null ? null : await deps.findSpec(claim.identifier, shown);
+  const plan = planRevision(change, unexpectedSpec === null ? state : { ...state, unexpectedSpec });
   if (plan.kind === 'obstacle') return toObstacleOutcome(plan);
   if (takesOverBackupSecret(claim, state, deps.backupSecret)) return rejectBackupSecret(deps);
-  const lostHost = await checkHost(deps, claim, state, plan.calls);
+  const lostHost = await checkLostHost(deps, claim, state, plan.calls);
   if (lostHost !== null) return lostHost;
   if (operation !== 'ADOPT' && state.deployment !== null) await deps.recordFound(state.deployment);
   if (!(await deps.holdsClaim())) return nothingToDo;

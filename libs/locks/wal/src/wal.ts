@@ -88,7 +88,6 @@ export class WriteAheadLog implements Wal {
   #buffer = Buffer.allocUnsafeSlow(initialBufferBytes);
   #writing: Promise<void> | null = null;
   #isClosed = false;
-  #lastSyncMs = 0;
   #syncs = 0;
   #writes = 0;
 
@@ -169,7 +168,6 @@ export class WriteAheadLog implements Wal {
       segments: inUse.length,
       spareSegments: pool.spareCount,
       bytes: inUseBytes + pool.spareCount * segmentBytes,
-      lastSyncMs: this.#lastSyncMs,
       syncs: this.#syncs,
       writes: this.#writes,
       markSyncs: mark.syncs,
@@ -321,10 +319,9 @@ export class WriteAheadLog implements Wal {
           reject(error);
           return;
         }
-        this.#lastSyncMs = performance.now() - begunMs;
         this.#syncs += 1;
         this.#writes += 1;
-        observer.synced?.(this.#lastSyncMs, lengthBytes);
+        observer.synced?.(performance.now() - begunMs, lengthBytes);
         segment.offset += lengthBytes;
         const { number, offset } = segment;
         mark.set(end.sequence, number, offset, end.checksum, (failure) => {

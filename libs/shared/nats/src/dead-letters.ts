@@ -74,12 +74,7 @@ export async function publishDeadLetter(
     ...encodeMessage(DeadLetterSchema, letter),
   });
   if (!outcome.ok) {
-    throw new WindlassError(
-      'unavailable',
-      `the dead letter was not stored: ${outcome.error.reason}`,
-      {
-        cause: outcome.error.cause,
-      },
-    );
+    const { cause, reason } = outcome.error;
+    throw new WindlassError('unavailable', `the dead letter was not stored: ${reason}`, { cause });
   }
 }

@@ -7,10 +7,12 @@ export {
   type Plan,
   planDeletion,
 } from './plan-change.ts';
-export { type PutSpec, type PutState, planPut } from './plan-put.ts';
+export { findUnexpectedRevision } from './plan-deployment.ts';
+export { type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';
 export { podRevision } from './pod-revision.ts';
 export { podSelector } from './pod-selector.ts';
+export { predictPod } from './predict-pod.ts';
 export {
   type AwaitedRevision,
   findReplacedFields,

@@ -14,10 +14,10 @@ const before: DeploymentSpec = { ...spec, ...fields };
 /** The pods after a change. `edit` is what others have done to them before. */
 function podAfter(patch: object | null, edit: object = {}, names = identity) {
   const deployment = live(toDeployment(before, identity), { spec: { template: { spec: edit } } });
-  const wanted = mergeSpec(before, patch ?? {}) as DeploymentSpec;
+  const desired = mergeSpec(before, patch ?? {}) as DeploymentSpec;
   const applied = { revision: 1, spec: before };
   const planned = plan(
-    { patch, spec: wanted, applied, identity: { ...names, revision: 2 } },
+    { patch, spec: desired, applied, identity: { ...names, revision: 2 } },
     { deployment },
   );
   const [call] = planned.kind === 'calls' ? planned.calls : [];
@@ -42,7 +42,7 @@ describe('envFrom, initContainers, nodeSelector and tolerations', () => {
   it('are set if a change names them, even to their previous values', () => {
     const pod = podAfter(fields, edit);
     expect(pod.containers[0].envFrom).toEqual(fields.envFrom);
-    expect(pod.initContainers).toEqual([migrate]);
+    expect(pod.initContainers).toEqual(edited.initContainers);
     expect(pod.tolerations).toEqual(fields.tolerations);
     expect(pod.nodeSelector).toEqual({ disk: 'ssd', zone: 'a' });
   });
@@ -50,8 +50,8 @@ describe('envFrom, initContainers, nodeSelector and tolerations', () => {
   it('are removed by null', () => {
     const patch = { envFrom: null, initContainers: null, nodeSelector: null, tolerations: null };
     const { containers, initContainers, tolerations, nodeSelector } = podAfter(patch, edit);
-    expect(containers[0].envFrom ?? initContainers ?? tolerations).toBeUndefined();
-    expect(nodeSelector).toEqual({});
+    expect(containers[0].envFrom ?? nodeSelector ?? tolerations).toBeUndefined();
+    expect(initContainers).toEqual([edited.initContainers[0]]);
     expect(podAfter({ nodeSelector: { disk: null } }, edit).nodeSelector).toEqual({ zone: 'a' });
   });
 
@@ -81,7 +81,7 @@ describe('envFrom, initContainers, nodeSelector and tolerations', () => {
 describe('a new list of init containers', () => {
   const newer = { ...migrate, image: 'migrate:2' };
 
-  it('has the wanted order, and keeps sidecars in their places', () => {
+  it('has the desired order, and keeps sidecars in their places', () => {
     const proxy = { name: 'proxy', image: 'theirs', restartPolicy: 'Always' };
     const first = { name: 'first', image: 'a' };
     const pod = podAfter(
@@ -91,18 +91,11 @@ describe('a new list of init containers', () => {
     expect(pod.initContainers).toEqual([proxy, first, migrate]);
   });
 
-  it("of adopted pods keeps what a spec can't have, and removes the rest", () => {
+  it("of adopted pods keeps what the spec doesn't have", () => {
     const podIp = { name: 'POD_IP', valueFrom: { fieldRef: { fieldPath: 'status.podIP' } } };
     const foreign = { workingDir: '/app', volumeMounts: [{ name: 'claim', mountPath: '/data' }] };
     const edit = {
-      initContainers: [
-        {
-          ...migrate,
-          ...foreign,
-          env: [podIp, { name: 'OLD' }],
-          securityContext: { privileged: true },
-        },
-      ],
+      initContainers: [{ ...migrate, ...foreign, env: [podIp] }],
       volumes: [{ name: 'claim', persistentVolumeClaim: { claimName: 'data' } }],
     };
     const env = [{ name: 'ADDRESS', value: '$(POD_IP):80' }];
@@ -141,5 +134,34 @@ describe('a new list of init containers', () => {
     const volumes = [{ name: 'host', hostPath: { path: '/' } }];
     const edit = { initContainers: [{ ...migrate, ...rights }], volumes };
     expect(podAfter({ initContainers: [newer] }, edit).initContainers).toEqual([newer]);
+  });
+});
+
+describe('a field that needs no code', () => {
+  const lifecycle = { preStop: { sleep: { seconds: 5 } } };
+  const web = { name: 'web', image: spec.image };
+
+  it('is set, replaced if its kind changes, and removed', () => {
+    const edit = {
+      containers: [{ ...web, lifecycle: { preStop: { exec: { command: ['a'] } } } }],
+      dnsPolicy: 'None',
+    };
+    const pod = podAfter({ lifecycle, dnsPolicy: null, podResources: spec.resources }, edit);
+    expect(pod.containers).toEqual([{ ...web, lifecycle }]);
+    expect([pod.dnsPolicy, pod.resources]).toEqual([undefined, spec.resources]);
+  });
+
+  it("doesn't give a new sidecar the rights of one with the same name", () => {
+    const proxy = { name: 'proxy', image: 'proxy:1' };
+    const edit = { containers: [web, { ...proxy, securityContext: { privileged: true } }] };
+    expect(podAfter({ containers: [proxy] }, edit, adoptedIdentity).containers).toEqual([
+      web,
+      proxy,
+    ]);
+  });
+
+  it('is not confused with a label of the same name', () => {
+    const nodeSelector = { env: 'a', exec: 'b', strategy: 'c', value: '', ports: 'd' };
+    expect(podAfter({ nodeSelector }).nodeSelector).toEqual({ disk: 'ssd', ...nodeSelector });
   });
 });

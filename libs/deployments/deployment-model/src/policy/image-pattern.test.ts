@@ -1,6 +1,6 @@
 import { required } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
-import { imagePatternProblem, matchesImage } from './image-pattern.ts';
+import { checkImagePattern, matchesImage } from './image-pattern.ts';
 import { parseImageReference } from './image-reference.ts';
 
 const digest = `sha256:${'0'.repeat(64)}`;
@@ -61,16 +61,16 @@ const table: readonly (readonly [string, readonly string[], readonly string[]])[
 ];
 
 describe('matchesImage', () => {
-  for (const [pattern, allowed, refused] of table) {
+  for (const [pattern, allowed, rejected] of table) {
     it(`matches ${pattern} as documented`, () => {
-      expect(imagePatternProblem(pattern)).toBeNull();
+      expect(checkImagePattern(pattern)).toBeNull();
       expect(allowed.filter((image) => !matches(pattern, image))).toEqual([]);
-      expect(refused.filter((image) => matches(pattern, image))).toEqual([]);
+      expect(rejected.filter((image) => matches(pattern, image))).toEqual([]);
     });
   }
 });
 
-describe('imagePatternProblem', () => {
+describe('checkImagePattern', () => {
   it.each([
     '',
     '/',
@@ -83,8 +83,8 @@ describe('imagePatternProblem', () => {
     'a/b**',
     'a b',
     'ghcr.io/acme/',
-  ])('refuses %j', (pattern) => {
-    expect(imagePatternProblem(pattern)).not.toBeNull();
+  ])('rejects %j', (pattern) => {
+    expect(checkImagePattern(pattern)).not.toBeNull();
   });
 });
 
@@ -108,7 +108,7 @@ describe('parseImageReference', () => {
     'http://a/b',
     'a\n',
     `${'a/'.repeat(128)}a`,
-  ])('refuses %j', (text) => {
+  ])('rejects %j', (text) => {
     expect(parseImageReference(text)).toBeNull();
   });
 

@@ -1,6 +1,6 @@
 import { type Directive, runScripts } from '@windlass/testkit';
+import { predictPod } from '../changes/index.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
-import type { DatabaseOwner } from './allow-lists.ts';
 import { checkPolicy } from './check-policy.ts';
 import { PodSecurityLevel, type SafetyPolicy } from './policy.ts';
 
@@ -8,21 +8,41 @@ await runScripts(new URL('./testdata/', import.meta.url), () => createRun());
 
 /**
  * - `had` remembers a spec that the deployment of the next check already has.
+ * - `live` remembers its pods, with what others have added. Both last until the next `check`, or with `again`, the one after.
+ *   `patch` limits the fields that the change names.
  * - `check` takes the policy as arguments, and a spec's fields as JSON. Only the allow-lists have defaults
- *   that refuse something.
+ *   that reject something.
  */
 function createRun(): (directive: Directive) => string {
   let present: readonly DeploymentSpec[] = [];
+  let live: DeploymentSpec | null = null;
   return (directive) => {
     const spec = { image: 'nginx:1.27', replicas: 1, ...JSON.parse(directive.input || '{}') };
     if (directive.name === 'had') {
       present = [spec];
       return '';
     }
+    if (directive.name === 'live') {
+      live = spec;
+      return '';
+    }
     if (directive.name !== 'check') throw new Error(`${directive.location}: no such directive`);
     const { named } = directive;
-    const owned = (name: string, owner: DatabaseOwner) =>
+    const owned = (name: string, owner: 'self' | 'other') =>
       (named.get(name) ?? []).map((secret) => [secret, owner] as const);
+    const isAdopted = directive.positional.includes('adopted');
+    const predict = (running: DeploymentSpec) =>
+      predictPod(
+        { spec: present[0] ?? {}, running, isAdopted },
+        {
+          spec,
+          patch: named.has('patch')
+            ? Object.fromEntries(
+                (named.get('patch') ?? []).map((field) => [field, spec[field] ?? null]),
+              )
+            : null,
+        },
+      );
     const context = {
       namespace: named.get('namespace')?.[0] ?? 'default',
       team: named.has('team')
@@ -31,8 +51,9 @@ function createRun(): (directive: Directive) => string {
       callerNamespaces: named.get('member-of') ?? [],
       databaseOwners: new Map([...owned('mine', 'self'), ...owned('theirs', 'other')]),
       present,
+      ...(live && { pods: { running: live, predicted: predict(live) } }),
     };
-    present = [];
+    if (!directive.positional.includes('again')) [present, live] = [[], null];
     return checkPolicy(spec, context, readPolicy(directive))
       .map(({ rule, field, message }) => `${rule}: ${field} ${message}`)
       .join('\n');
@@ -50,6 +71,7 @@ function readPolicy({ named, positional }: Directive): SafetyPolicy {
     namespacesAllowed: named.get('namespaces') ?? ['default'],
     ownNamespace: named.get('own')?.[0] ?? null,
     secretsShared: named.get('shared') ?? [],
+    podFieldsAllowed: named.get('fields') ?? [],
     metadataAllowed: named.get('metadata') ?? [],
     serviceTypesAllowed: named.get('services') ?? [],
   };

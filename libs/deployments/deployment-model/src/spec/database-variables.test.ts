@@ -1,16 +1,13 @@
 import { expect, it } from 'vitest';
-import type { DatabaseKey } from '../pod/index.ts';
-import { databaseKeys } from '../pod/index.ts';
+import { type DatabaseKey, databaseKeys, type PodFields, toPod } from '../pod/index.ts';
 import {
   type DatabaseConnection,
   databaseNames,
   databaseProblems,
   databasesPerSpecMax,
   fillFromDatabases,
-  withDatabasesOf,
+  restoreDatabases,
 } from './database-variables.ts';
-import { toDeployment } from './deployment-manifest.ts';
-import { nobody } from './runs-the-same.ts';
 
 const secret = { name: 'orders-x-auth', usernameKey: 'user', passwordKey: 'pass' };
 const orders = {
@@ -27,9 +24,10 @@ const connections = new Map<string, DatabaseConnection | null>([
 ]);
 const from = (name: string, key: DatabaseKey) => ({ name: key, database: { name, key } });
 
-it('fills in each key, also in init containers, and sends only that to the cluster', () => {
+it('fills in each key, in every container, and sends only that to the cluster', () => {
   const env = databaseKeys.map((key) => from('orders', key));
-  const spec = { image: 'a', replicas: 1, env, initContainers: [{ name: 'i', image: 'a', env }] };
+  const others = [{ name: 'i', image: 'a', env }];
+  const spec: PodFields = { image: 'a', env, initContainers: others, containers: others };
   const filled = fillFromDatabases(spec, connections);
   expect(filled.env).toMatchObject(env);
   const expected = [
@@ -39,8 +37,9 @@ it('fills in each key, also in init containers, and sends only that to the clust
     { name: 'username', valueFrom: { secretKeyRef: { name: secret.name, key: 'user' } } },
     { name: 'password', valueFrom: { secretKeyRef: { name: secret.name, key: 'pass' } } },
   ];
-  const pod = toDeployment(filled, nobody).spec.template.spec;
-  expect([pod.containers[0]?.env, pod.initContainers?.[0]?.env]).toEqual([expected, expected]);
+  const pod = toPod(filled, 'web').spec;
+  const all = [...pod.containers, ...(pod.initContainers ?? [])];
+  expect(all.map((each) => each.env)).toEqual([expected, expected, expected]);
 });
 
 it('replaces what another region has filled in, and leaves the rest of a change alone', () => {
@@ -87,6 +86,6 @@ it('restores the databases from the closest earlier spec', () => {
     ],
   };
   // Both databases have the same port.
-  expect(withDatabasesOf(read, [{}, using('cache'), using('orders')])).toEqual(using('orders'));
-  expect(withDatabasesOf(read, [read, using('orders')])).toEqual(read);
+  expect(restoreDatabases(read, [{}, using('cache'), using('orders')])).toEqual(using('orders'));
+  expect(restoreDatabases(read, [read, using('orders')])).toEqual(read);
 });

@@ -7,9 +7,9 @@ import {
   Operation,
   type Restored,
   type RunningSpec,
+  restoreDatabases,
   rollbackTarget,
   type VariableUser,
-  withDatabasesOf,
 } from '@windlass/deployment-model';
 import { fromJson, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { hasCrashed, selectVersionSpec, workingSpecsMax } from '../observed/working-specs.ts';
@@ -47,7 +47,7 @@ export async function findRollbackSpec(
   );
   if (target === null) return null;
   const earlier = await tx.$queryRawUnsafe<VariableUser[]>(variablesStatement, identifier, id);
-  return { spec: withDatabasesOf(target.spec, earlier), podHash: target.podHash, isNamed: false };
+  return { spec: restoreDatabases(target.spec, earlier), podHash: target.podHash, isNamed: false };
 }
 
 type Version = RunningSpec & { readonly revisions: number[]; readonly hasCrashed: boolean };
@@ -81,8 +81,10 @@ SELECT spec, pod_hash AS "podHash", to_jsonb(revisions) AS revisions, ${hasCrash
 
 /** Earlier versions of Windlass read working specs from the cluster, so their variables don't name their databases. */
 const variablesStatement = `
-SELECT spec -> 'env' AS env, spec -> 'initContainers' AS "initContainers" FROM revisions
+SELECT spec -> 'env' AS env, spec -> 'initContainers' AS "initContainers",
+       spec -> 'containers' AS containers
+  FROM revisions
  WHERE identifier = $1 AND request_id = $2 AND status = 'SUCCESS'
- GROUP BY 1, 2
+ GROUP BY 1, 2, 3
  ORDER BY max(revision) DESC
  LIMIT ${workingSpecsMax}`;

@@ -1,12 +1,11 @@
 /** The metadata table: the coordinator row with its conditional writes, and the worker rows. */
-import { type Result } from '@windlass/base';
-import { WindlassError } from '@windlass/errors';
 import type { CoordinatorRow, FleetCounts, WorkerRow } from '@windlass/stream-model';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
-import { describeRowProblem, ofInteger, ofText, type RowProblem } from '../rows/attributes.ts';
+import { type RowProblem, unwrapDecoded } from '../rows/attributes.ts';
 import {
+  type Conflict,
+  decodeConflict,
   decodeWritten,
   deleteRow,
   scanRows,
@@ -15,7 +14,9 @@ import {
 } from '../rows/row-store.ts';
 import {
   type Condition,
+  equalNumber,
   equalOrAbsent,
+  equalText,
   type RowAddress,
   type RowUpdate,
 } from '../rows/row-update.ts';
@@ -37,19 +38,16 @@ import {
 /** A conflict contains the row of the worker that was faster. */
 type CoordinatorWritten =
   | { readonly kind: 'done'; readonly coordinator: CoordinatorRow }
-  | { readonly kind: 'conflict'; readonly current: CoordinatorRow | null }
+  | Conflict<CoordinatorRow>
   | DynamodbFailure;
 
 /** A conflict contains the row of the other process, or null if the row was deleted. */
 type WorkerWritten =
   | { readonly kind: 'done'; readonly worker: WorkerRow }
-  | { readonly kind: 'conflict'; readonly current: WorkerRow | null }
+  | Conflict<WorkerRow>
   | DynamodbFailure;
 
-type WorkerDeleted =
-  | { readonly kind: 'done' }
-  | { readonly kind: 'conflict'; readonly current: WorkerRow | null }
-  | DynamodbFailure;
+type WorkerDeleted = { readonly kind: 'done' } | Conflict<WorkerRow> | DynamodbFailure;
 
 type MetadataScanned =
   | {
@@ -77,36 +75,30 @@ export type MetadataTable = {
    */
   readonly claim: (
     claim: StreamIdentity & Pick<CoordinatorRow, 'createdAt'>,
-    options?: CallOptions,
   ) => Promise<StreamClaimed>;
   /** Condition: there is no coordinator row, or it can't be read. Then its `created_at` is kept. */
-  readonly createCoordinator: (
-    row: CoordinatorRow,
-    options?: CallOptions,
-  ) => Promise<CoordinatorWritten>;
+  readonly createCoordinator: (row: CoordinatorRow) => Promise<CoordinatorWritten>;
   /** Condition: the numbers of shards and workers are still those of `seen`. */
   readonly updateCoordinator: (
     row: CoordinatorRow,
     seen: Pick<FleetCounts, 'shardCount' | 'workerCount'>,
-    options?: CallOptions,
   ) => Promise<CoordinatorWritten>;
   /** Writes the whole row of a worker, and replaces that of an earlier process. No condition. */
-  readonly saveWorker: (row: WorkerRow, options?: CallOptions) => Promise<WorkerWritten>;
+  readonly saveWorker: (row: WorkerRow) => Promise<WorkerWritten>;
   /**
    * Condition: the row belongs to this process. A conflict with null means that the row was deleted
    * or can't be read: save it again. A conflict with a row means that another process has the same
    * worker ID: this one must stop.
    */
-  readonly beat: (beat: Heartbeat, options?: CallOptions) => Promise<WorkerWritten>;
+  readonly beat: (beat: Heartbeat) => Promise<WorkerWritten>;
   /** Reads the coordinator row and all worker rows in one consistent scan. */
-  readonly scan: (options?: CallOptions) => Promise<MetadataScanned>;
+  readonly scan: () => Promise<MetadataScanned>;
   /**
    * For a graceful shutdown, or for a worker that died long ago. Condition: process and heartbeat
    * are still those of `seen`, so that a worker which is alive again keeps its row.
    */
   readonly deleteWorker: (
     seen: Pick<WorkerRow, 'workerId' | 'instanceId' | 'heartbeat'>,
-    options?: CallOptions,
   ) => Promise<WorkerDeleted>;
 };
 
@@ -115,68 +107,58 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
   const coordinator = address(coordinatorKey);
   return {
     tableName,
-    claim: async (claim, options) => {
+    claim: async (claim) => {
       const when: readonly Condition[] = [{ attribute: 'stream', is: 'absent' }];
       const update = { set: { ...encodeStream(claim), ...encodeCreation(claim) }, when };
-      const result = await updateRow(dynamodb, 'claim', coordinator, update, options);
+      const result = await updateRow(dynamodb, 'claim', coordinator, update);
       if (result.kind === 'done') return { kind: 'done' };
       if (result.kind !== 'conflict') return result;
       return { kind: 'conflict', current: decodeStream(result.row ?? {}) };
     },
-    createCoordinator: async (row, options) => {
+    createCoordinator: async (row) => {
       const when: readonly Condition[] = [{ attribute: workerIdName, is: 'absent' }];
       const set = { ...encodeCoordinator(row), ...encodeCreation(row) };
-      const created = await updateRow(
-        dynamodb,
-        'create-coordinator',
-        coordinator,
-        { set, when },
-        options,
-      );
-      if (created.kind !== 'conflict' || created.row === null) return coordinatorWritten(created);
-      if (decodeCoordinator(created.row).ok) return coordinatorWritten(created);
+      const created = await updateRow(dynamodb, 'create-coordinator', coordinator, { set, when });
+      if (created.kind !== 'conflict' || created.row === null) return toCoordinatorWritten(created);
+      if (decodeCoordinator(created.row).ok) return toCoordinatorWritten(created);
       const update = repairUpdate(created.row, set);
-      return coordinatorWritten(
-        await updateRow(dynamodb, 'mend-coordinator', coordinator, update, options),
+      return toCoordinatorWritten(
+        await updateRow(dynamodb, 'mend-coordinator', coordinator, update),
       );
     },
-    updateCoordinator: async (row, seen, options) => {
+    updateCoordinator: async (row, seen) => {
       const when = [
         equalNumber('shard_count', seen.shardCount),
         equalNumber('worker_count', seen.workerCount),
       ];
       const update = { set: encodeCoordinator(row), when };
-      return coordinatorWritten(
-        await updateRow(dynamodb, 'update-coordinator', coordinator, update, options),
+      return toCoordinatorWritten(
+        await updateRow(dynamodb, 'update-coordinator', coordinator, update),
       );
     },
-    saveWorker: async (row, options) => {
+    saveWorker: async (row) => {
       const update = { set: encodeWorker(row), remove: absentNames(row), when: [] };
       const at = address(row.workerId);
-      return workerWritten(await updateRow(dynamodb, 'save-worker', at, update, options));
+      return toWorkerWritten(await updateRow(dynamodb, 'save-worker', at, update));
     },
-    beat: async (beat, options) => {
+    beat: async (beat) => {
       const when = [equalText('instance_id', beat.instanceId)];
       const update = { set: encodeHeartbeat(beat), when };
       const at = address(beat.workerId);
-      const result = await updateRow(dynamodb, 'beat', at, update, options);
+      const result = await updateRow(dynamodb, 'beat', at, update);
       const row = result.kind === 'done' || result.kind === 'conflict' ? result.row : null;
       if (row !== null && !decodeWorker(row).ok) return { kind: 'conflict', current: null };
-      return workerWritten(result);
+      return toWorkerWritten(result);
     },
-    scan: async (options) => scanMetadata(dynamodb, tableName, options),
-    deleteWorker: async (seen, options) => {
+    scan: () => scanMetadata(dynamodb, tableName),
+    deleteWorker: async (seen) => {
       const when = [
         equalText('instance_id', seen.instanceId),
         equalNumber('heartbeat', seen.heartbeat),
       ];
       const at = address(seen.workerId);
-      const result = await deleteRow(dynamodb, 'delete-worker', at, when, options);
-      if (result.kind !== 'conflict') return result;
-      return {
-        kind: 'conflict',
-        current: result.row === null ? null : decodeWorkerOrThrow(result.row),
-      };
+      const result = await deleteRow(dynamodb, 'delete-worker', at, when);
+      return result.kind === 'conflict' ? decodeConflict(result, decodeWorkerOrThrow) : result;
     },
   };
 }
@@ -196,13 +178,9 @@ function absentNames(row: WorkerRow): string[] {
   return names.filter((name) => row[name] === null);
 }
 
-async function scanMetadata(
-  dynamodb: Dynamodb,
-  tableName: string,
-  options?: CallOptions,
-): Promise<MetadataScanned> {
+async function scanMetadata(dynamodb: Dynamodb, tableName: string): Promise<MetadataScanned> {
   const table = { tableName, keyName: workerIdName };
-  const result = await scanRows(dynamodb, 'scan-metadata', table, options);
+  const result = await scanRows(dynamodb, 'scan-metadata', table);
   if (result.kind !== 'read') return result;
   const workers: WorkerRow[] = [];
   const problems: RowProblem[] = [];
@@ -221,20 +199,12 @@ async function scanMetadata(
   return { kind: 'read', coordinator, workers, problems };
 }
 
-function equalNumber(attribute: string, value: number): Condition {
-  return { attribute, is: 'equal', value: ofInteger(value) };
-}
-
-function equalText(attribute: string, value: string): Condition {
-  return { attribute, is: 'equal', value: ofText(value) };
-}
-
-function coordinatorWritten(result: WrittenRow): CoordinatorWritten {
+function toCoordinatorWritten(result: WrittenRow): CoordinatorWritten {
   const outcome = decodeWritten(result, decodeCoordinatorOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', coordinator: outcome.value } : outcome;
 }
 
-function workerWritten(result: WrittenRow): WorkerWritten {
+function toWorkerWritten(result: WrittenRow): WorkerWritten {
   const outcome = decodeWritten(result, decodeWorkerOrThrow);
   return outcome.kind === 'done' ? { kind: 'done', worker: outcome.value } : outcome;
 }
@@ -245,10 +215,4 @@ function decodeCoordinatorOrThrow(row: DynamodbRow): CoordinatorRow {
 
 function decodeWorkerOrThrow(row: DynamodbRow): WorkerRow {
   return unwrapDecoded(decodeWorker(row));
-}
-
-/** @throws WindlassError `conflict` if the row can't be read */
-function unwrapDecoded<Row>(decoded: Result<Row, RowProblem>): Row {
-  if (decoded.ok) return decoded.value;
-  throw new WindlassError('conflict', describeRowProblem(decoded.error));
 }

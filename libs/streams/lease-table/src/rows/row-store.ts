@@ -5,9 +5,8 @@ import {
   ScanCommand,
   UpdateItemCommand,
 } from '@aws-sdk/client-dynamodb';
-import { required, unreachable } from '@windlass/base';
+import { required } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import type { CallOptions } from '../client/calls.ts';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { pagesMax } from '../client/limits.ts';
@@ -30,15 +29,18 @@ type RowConflict = {
   readonly mayHaveHappened?: true;
 };
 
+/** The same with the decoded row. */
+export type Conflict<Value> = Omit<RowConflict, 'row'> & { readonly current: Value | null };
+
 export type WrittenRow =
   | { readonly kind: 'done'; readonly row: DynamodbRow }
   | RowConflict
   | DynamodbFailure;
 
 /** The same with the decoded row. */
-export type Written<Value> =
+type Written<Value> =
   | { readonly kind: 'done'; readonly value: Value }
-  | (Omit<RowConflict, 'row'> & { readonly current: Value | null })
+  | Conflict<Value>
   | DynamodbFailure;
 
 export type DeletedRow = { readonly kind: 'done' } | RowConflict | DynamodbFailure;
@@ -52,7 +54,6 @@ export async function readRow(
   dynamodb: Dynamodb,
   operation: string,
   { tableName, keyName, key }: RowAddress,
-  options?: CallOptions,
 ): Promise<ReadRow> {
   const command = new GetItemCommand({
     TableName: tableName,
@@ -60,10 +61,8 @@ export async function readRow(
     ConsistentRead: true,
     ReturnConsumedCapacity: 'TOTAL',
   });
-  const result = await dynamodb.call(
-    { operation, tableName, access: 'read' },
-    (abortSignal) => dynamodb.client.send(command, { abortSignal }),
-    options,
+  const result = await dynamodb.call({ operation, tableName, access: 'read' }, (abortSignal) =>
+    dynamodb.client.send(command, { abortSignal }),
   );
   if (result.kind === 'done') return { kind: 'read', row: result.output.Item ?? null };
   return unconditional(result);
@@ -75,7 +74,6 @@ export async function updateRow(
   operation: string,
   address: RowAddress,
   update: RowUpdate,
-  options?: CallOptions,
 ): Promise<WrittenRow> {
   const command = new UpdateItemCommand({
     ...updateRequest(address, update),
@@ -86,13 +84,12 @@ export async function updateRow(
   const result = await dynamodb.call(
     { operation, tableName: address.tableName, access: 'write' },
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
-    options,
   );
   if (result.kind === 'done') {
     return { kind: 'done', row: required(result.output.Attributes, 'the row after the update') };
   }
   if (result.kind !== 'condition-failed') return unconditional(result);
-  const current = await getCurrentRow(dynamodb, operation, address, result.item, options);
+  const current = await getCurrentRow(dynamodb, operation, address, result.item);
   if (current.kind !== 'read') return current;
   const { row } = current;
   if (!result.mayHaveHappened) return { kind: 'conflict', row };
@@ -106,7 +103,6 @@ export async function deleteRow(
   operation: string,
   address: RowAddress,
   when: readonly Condition[],
-  options?: CallOptions,
 ): Promise<DeletedRow> {
   const command = new DeleteItemCommand({
     TableName: address.tableName,
@@ -118,11 +114,10 @@ export async function deleteRow(
   const result = await dynamodb.call(
     { operation, tableName: address.tableName, access: 'write' },
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
-    options,
   );
   if (result.kind === 'done') return { kind: 'done' };
   if (result.kind !== 'condition-failed') return unconditional(result);
-  const current = await getCurrentRow(dynamodb, operation, address, result.item, options);
+  const current = await getCurrentRow(dynamodb, operation, address, result.item);
   if (current.kind !== 'read') return current;
   return current.row === null && result.mayHaveHappened
     ? { kind: 'done' }
@@ -134,7 +129,6 @@ export async function scanRows(
   dynamodb: Dynamodb,
   operation: string,
   { keyName, tableName }: Omit<RowAddress, 'key'>,
-  options?: CallOptions,
 ): Promise<ScannedRows> {
   const rows: DynamodbRow[] = [];
   let start: DynamodbRow | undefined;
@@ -143,12 +137,10 @@ export async function scanRows(
       TableName: tableName,
       ConsistentRead: true,
       ReturnConsumedCapacity: 'TOTAL',
-      ...(start === undefined ? {} : { ExclusiveStartKey: start }),
+      ExclusiveStartKey: start,
     });
-    const result = await dynamodb.call(
-      { operation, tableName, access: 'read' },
-      (abortSignal) => dynamodb.client.send(command, { abortSignal }),
-      options,
+    const result = await dynamodb.call({ operation, tableName, access: 'read' }, (abortSignal) =>
+      dynamodb.client.send(command, { abortSignal }),
     );
     if (result.kind !== 'done') return unconditional(result);
     rows.push(...(result.output.Items ?? []));
@@ -166,11 +158,10 @@ async function getCurrentRow(
   operation: string,
   address: RowAddress,
   item: DynamodbRow | null,
-  options: CallOptions | undefined,
 ): Promise<ReadRow> {
   if (item !== null) return { kind: 'read', row: item };
   // dynalite doesn't return the row, and neither does DynamoDB if the row doesn't exist.
-  return readRow(dynamodb, `${operation}-conflict`, address, options);
+  return readRow(dynamodb, `${operation}-conflict`, address);
 }
 
 type Unexpected = { readonly kind: 'condition-failed' } | { readonly kind: 'table-busy' };
@@ -187,18 +178,13 @@ export function decodeWritten<Value>(
   result: WrittenRow,
   decode: (row: DynamodbRow) => Value,
 ): Written<Value> {
-  switch (result.kind) {
-    case 'done':
-      return { kind: 'done', value: decode(result.row) };
-    case 'conflict': {
-      const { row, ...conflict } = result;
-      return { ...conflict, current: row === null ? null : decode(row) };
-    }
-    case 'throttled':
-    case 'table-missing':
-    case 'access-denied':
-      return result;
-    default:
-      return unreachable(result);
-  }
+  if (result.kind === 'done') return { kind: 'done', value: decode(result.row) };
+  return result.kind === 'conflict' ? decodeConflict(result, decode) : result;
+}
+
+export function decodeConflict<Value>(
+  { row, ...conflict }: RowConflict,
+  decode: (row: DynamodbRow) => Value,
+): Conflict<Value> {
+  return { ...conflict, current: row === null ? null : decode(row) };
 }
