@@ -42,7 +42,7 @@ beforeAll(async () => {
     LOCKS_ADDRESS: lockmgr.addresses.join(','),
     LOCKS_TOKEN: adminToken,
   });
-  // As the local stack leaves it.
+  // Writes the same state file as the local stack.
   const api = Number(new URL(pod.url).port);
   mkdirSync(join(folder.path, '.windlass/b'), { recursive: true });
   const state = JSON.stringify({ plan: { ports: { api } } });
@@ -119,7 +119,7 @@ describe.concurrent('windlass', () => {
     );
   });
 
-  it('moves init containers to the new image, and verifies nothing without pods', async () => {
+  it('moves init containers to the new image, and skips verification without pods', async () => {
     const inits = '[{name: migrate, image: "api:1"}, {name: fetch, image: "curl:1"}]';
     await windlass(
       'apply -f -',

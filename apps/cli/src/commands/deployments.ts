@@ -70,7 +70,7 @@ async function setImage(
   if (isSame && !(await needsRepair(session, request))) return { request, changed: false };
   const response = await patchImage(session, request, body).catch((error: unknown) => {
     if (!isProblem(error, 'not-found')) throw error;
-    // Viewers get this error. It names the ID of the request, which they don't know.
+    // Viewers get this error too. The API's message names a request ID that they don't know.
     throw new Failure(error.code, `Deployment "${name}" not found, or you have read-only access.`);
   });
   return toChange(response);
@@ -198,6 +198,8 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
   const call = session.api.POST('/api/v1/deployments/{id}/adopt', { params, body });
   const response = await bodyOf(call).catch((error: unknown) => {
+    if (isProblem(error, 'conflict'))
+      throw new Failure(error.code, error.detail.replace(/send "from": "(\w+)"/, 'add --from $1'));
     if (!isProblem(error, 'identifier-taken')) throw error;
     throw new Failure(error.code, error.detail, { notes: ['Use --as to choose another name.'] });
   });
