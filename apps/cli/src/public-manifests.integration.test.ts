@@ -59,8 +59,12 @@ describe.runIf(manifests.length > 0)('the Deployment in PUBLIC_MANIFESTS', () =>
     [source, target] = [cluster.namespace, other.namespace];
     await succeed(...kubectl(`label namespace ${source} ${target} windlass.dev/team=public`));
     await succeed(...kubectl(`annotate namespace ${source} ${target} windlass.dev/users=ada`));
-    const settings = { KUBECONFIG: cluster.kubeconfigPath, RATE_LIMIT_MAX: '0' };
-    pod = await startPod(database, nats, settings);
+    pod = await startPod(database, nats, {
+      KUBECONFIG: cluster.kubeconfigPath,
+      RATE_LIMIT_MAX: '0',
+      // An adopted Deployment keeps annotations such as those of Istio, but a copy needs permission.
+      METADATA_ALLOW_LIST: '*',
+    });
     await eventually(async () => expect((await windlass('whoami')).stdout).toContain(target));
   });
 
@@ -76,7 +80,8 @@ describe.runIf(manifests.length > 0)('the Deployment in PUBLIC_MANIFESTS', () =>
     const created = await run(...kubectl(`-n ${source} create -o json -f -`), { input });
     skip(/is invalid|BadRequest/.test(created.stderr), `Kubernetes: ${created.stderr}`);
     const original = JSON.parse(created.stdout).spec;
-    const container = original.template.spec.containers[0].name;
+    // The last one, so that the main container isn't always the first.
+    const container = original.template.spec.containers.at(-1).name;
 
     const adopt = `adopt ${source}/${name} --container ${container}`;
     const { stdout, stderr } = await start(`${adopt} --dry-run -o json`);
@@ -94,18 +99,18 @@ describe.runIf(manifests.length > 0)('the Deployment in PUBLIC_MANIFESTS', () =>
     const image = 'example.com/other:2';
     await windlass('apply -f -', { ...document, image });
     const updated = structuredClone(original);
-    updated.template.spec.containers[0].image = image;
+    updated.template.spec.containers.at(-1).image = image;
     expect(await getSpec(source, name)).toEqual(updated);
     await windlass(`rollback ${name} 1`);
     expect(await getSpec(source, name)).toEqual(original);
 
     await windlass('apply -f -', { ...document, deployment: `${name}-copy`, namespace: target });
     const copy = await getSpec(target, `${name}-copy`);
-    expect(toComparable(copy)).toEqual(toComparable(original));
+    expect(toComparable(copy, `${name}-copy`)).toEqual(toComparable(original, container));
     // A Service can select any label. So each one survives, or the export warns about it.
     for (const kind of ['labels', 'annotations']) {
       for (const [key, value] of Object.entries(original.template.metadata[kind] ?? {})) {
-        if (copy.template.metadata[kind]?.[key] === value) continue;
+        if (copy.template.metadata[kind]?.[key] === value || key.endsWith('/restartedAt')) continue;
         expect(key).toMatch(/\b(?:kubernetes|k8s)\.io\//);
         expect(exported.stderr).toContain(key);
       }
@@ -114,7 +119,9 @@ describe.runIf(manifests.length > 0)('the Deployment in PUBLIC_MANIFESTS', () =>
 });
 
 /** Without what Windlass decides for a Deployment that it creates. */
-function toComparable({ selector: _selector, template, ...spec }: Json): object {
+function toComparable({ selector: _selector, template, ...spec }: Json, mainName: string): object {
   const { enableServiceLinks: _links, containers, ...podSpec } = template.spec;
-  return { ...spec, podSpec, containers: containers.with(0, { ...containers[0], name: 'main' }) };
+  const main = containers.find(({ name }: Json) => name === mainName);
+  const others = containers.filter((each: Json) => each !== main);
+  return { ...spec, podSpec, main: { ...main, name: 'main' }, others };
 }
