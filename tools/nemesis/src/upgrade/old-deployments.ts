@@ -21,6 +21,8 @@ export type OldDeployment = {
 
 const namespace = 'adopted';
 const user = 'ada';
+/** Few enough that no request times out while it waits for a worker. */
+const batchSize = 8;
 const write = { fieldManager: 'kubectl' };
 const labels = { app: 'shop' };
 const builtIn: PublicDeployment = {
@@ -68,10 +70,7 @@ export async function createOldDeployments(deps: Deps): Promise<readonly OldDepl
   const metadata = { name: namespace, ...team, annotations: { 'windlass.dev/users': user } };
   await deps.kube.create(namespaces, { apiVersion: 'v1', kind: 'Namespace', metadata }, write);
   // The API needs a few seconds to see the team.
-  await eventually(async () => {
-    const response = await fetch(`${deps.apiUrl}/api/v1/me`, { headers: { 'x-user-id': user } });
-    return (await response.text()).includes(namespace);
-  });
+  await eventually(async () => (await read(deps, 'me')).includes(namespace));
   const created: OldDeployment[] = [];
   for (const manifest of [builtIn, ...readPublicDeployments()]) {
     const { name } = manifest.metadata;
@@ -89,12 +88,25 @@ export async function createOldDeployments(deps: Deps): Promise<readonly OldDepl
   return created;
 }
 
-/** Changes it through the new version. Each change must only affect the field that it sets. */
-export async function checkOldDeployment(
+/** Changes them through the new version. Each change must only affect the field that it sets. */
+export async function checkOldDeployments(deps: Deps, all: readonly OldDeployment[]) {
+  const violations: Violation[] = [];
+  for (let first = 0; first < all.length; first += batchSize) {
+    const batch = all.slice(first, first + batchSize).map((each) => check(deps, each));
+    violations.push(...(await Promise.all(batch)).flat());
+  }
+  return violations;
+}
+
+async function check(
   deps: Deps,
   { name, spec, live }: OldDeployment,
 ): Promise<readonly Violation[]> {
   const put = (fields: object) => () => send(deps, 'PUT', name, { ...spec, ...fields });
+  const putExport = async () => {
+    const exported = await read(deps, `deployments/${name}/export`);
+    return send(deps, 'PUT', name, getField(JSON.parse(exported), 'spec'));
+  };
   const [main, ...others] = live.pod.containers;
   const withMain = (fields: object) => ({
     ...live,
@@ -110,6 +122,7 @@ export async function checkOldDeployment(
     ['a new image', put({ image }), withMain({ image })],
     ['a new variable', put({ env }), withMain({ env: [...(main?.env ?? []), added] })],
     ['a rollback', () => send(deps, 'POST', `${name}/rollback`, { revision: 1 }), live],
+    ['a PUT of the export', putExport, live],
   ] as const;
   for (const [step, change, expected] of steps) {
     const response = await change();
@@ -139,7 +152,11 @@ async function readLive({ kube }: Deps, name: string) {
   return { metadata: spec?.template.metadata, pod: required(spec?.template.spec, 'a pod') };
 }
 
-async function send({ apiUrl }: Deps, method: string, path: string, body: object) {
+async function read({ apiUrl }: Deps, path: string): Promise<string> {
+  return (await fetch(`${apiUrl}/api/v1/${path}`, { headers: { 'x-user-id': user } })).text();
+}
+
+async function send({ apiUrl }: Deps, method: string, path: string, body: unknown) {
   const response = await fetch(`${apiUrl}/api/v1/deployments/${path}?wait=applied`, {
     method,
     headers: { 'x-user-id': user, 'content-type': 'application/json' },

@@ -8,7 +8,7 @@ import { queryOnce } from '../workloads/query.ts';
 import type { CountedWorkload, Violation } from '../workloads/workload.ts';
 import { checkVersions, type Version } from './check-versions.ts';
 import type { Fleet } from './fleet.ts';
-import { checkOldDeployment, createOldDeployments } from './old-deployments.ts';
+import { checkOldDeployments, createOldDeployments } from './old-deployments.ts';
 import { type Age, members, planSteps, type Step } from './plan.ts';
 import { migrate } from './versions.ts';
 
@@ -45,7 +45,7 @@ export async function runUpgrade(upgrade: Upgrade): Promise<readonly Violation[]
     const stalled = await awaitRequests(step, upgrade);
     const violations = [...fleet.crashes(), ...stalled, ...(await wrongVersions(step, upgrade))];
     if (step.upgraded.length === members.length) {
-      for (const each of oldDeployments) violations.push(...(await checkOldDeployment(deps, each)));
+      violations.push(...(await checkOldDeployments(deps, oldDeployments)));
       log(`the new version has changed the ${oldDeployments.length} deployments of the old one`);
     }
     if (violations.length > 0) return violations;
