@@ -5,8 +5,9 @@
  */
 import {
   type DeploymentIdentity,
+  type DesiredChange,
   diffManifests,
-  Obstacle,
+  obstacleCodes,
   type PlannedCall,
   type PlannedKind,
   planRevision,
@@ -15,7 +16,6 @@ import {
   toDeployment,
   toIngress,
   toService,
-  type WantedChange,
 } from '@windlass/deployment-model';
 import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
@@ -33,16 +33,7 @@ import type { DryRun } from './schemas/dry-run.ts';
 export type DryRunProblem = DryRun['problems'][number];
 type ClusterDryRun = Omit<DryRun, 'valid' | 'changes'>;
 
-const obstacleCodes: Readonly<Record<Obstacle, string>> = {
-  [Obstacle.Foreign]: 'foreign-object',
-  [Obstacle.Autoscaled]: 'autoscaled',
-  [Obstacle.NodeAccess]: 'policy-violation',
-  [Obstacle.Missing]: 'object-missing',
-  [Obstacle.Unchecked]: 'object-changed',
-  [Obstacle.Terminating]: 'object-terminating',
-};
-
-type DryRunChange = Omit<WantedChange, 'identity'> & {
+type DryRunChange = Omit<DesiredChange, 'identity'> & {
   readonly identity: Omit<DeploymentIdentity, 'userLabel'>;
 };
 
