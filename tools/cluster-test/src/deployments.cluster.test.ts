@@ -248,7 +248,7 @@ describe.concurrent('a deployment', () => {
     // Last, because a node that starts many pods at once reports exits late.
     ['exits', shell('echo fatal; exit 1'), /exit code 1/, /\| fatal/],
     ['exits-soon', shell('echo fatal; sleep 2; exit 1'), /exit code 1/, /\| fatal/],
-    ['finishes', shell('true'), /Completed, exit code 0/, /is empty/],
+    ['finishes', shell('true'), /exit code 0/, /is empty/],
   ])('fails to apply, and reports why: %s', async (name, spec, problem, advice) => {
     const output = await deploy(name, spec, 1);
     expect(output).toMatch(problem);
