@@ -216,11 +216,11 @@ describe('a Deployment managed by another tool', { timeout: 240_000 }, () => {
   /** Scales it from 1 to 2 pods, then updates it and rolls it back. */
   async function operate(selector: string, original: Json, pods: readonly string[]): Promise<void> {
     const scaled = { ...original, spec: { ...original.spec, replicas: 2 } };
-    await rollOut('POST', 'web/scale', { replicas: 2 });
+    await rollOut('POST', `web.${namespace}/scale`, { replicas: 2 });
     expect(await podUids(selector, 2)).toEqual(expect.arrayContaining([...pods]));
     await shell(`sed 's/^image:.*/image: shop:2/; /^replicas:/d' web.yaml | windlass apply -f -`);
     expect((await deployment()).spec).toEqual(withImage(scaled, 0, 'shop:2').spec);
-    await rollOut('POST', 'web/rollback');
+    await rollOut('POST', `web.${namespace}/rollback`);
     expect((await deployment()).spec).toEqual(scaled.spec);
   }
 
