@@ -298,7 +298,7 @@ items:
     expect(await windlass(`get db stock -n ${staging}`)).toContain('deleted');
     // Only production is left.
     expect(await failing('restart front')).toMatch(/^0 .*restarted/s);
-    expect(await failing('delete -f - --yes', file())).toMatch(/^2 .*Add -n/);
+    expect(await failing('delete -f - --yes', 'deployment: front')).toMatch(/^2 .*Add -n/);
     await kubectl(`delete namespace ${staging} ${prod} --wait=false`);
   });
 

@@ -23,14 +23,16 @@ afterAll(() => {
   folder.remove();
 });
 
-/** Responds to pings with `ping`, and to other requests in order. The last response is repeated. */
-async function standIn(responses: readonly StubResponse[], ping: StubResponse = [200, {}]) {
+/** Pings and lookups of names have fixed responses. The others come in order, and the last one is repeated. */
+async function standIn(
+  responses: readonly StubResponse[],
+  ping: StubResponse = [200, {}],
+  lookup: StubResponse = [200, { items: [], nextCursor: null }],
+) {
   const calls: IncomingMessage[] = [];
   const server = createServer((call, response) => {
-    const stub =
-      call.url === '/api/v1/ping'
-        ? ping
-        : responses[Math.min(calls.push(call), responses.length) - 1];
+    const fixed = call.url === '/api/v1/ping' ? ping : call.url?.includes('shortName=') && lookup;
+    const stub = fixed || responses[Math.min(calls.push(call), responses.length) - 1];
     if (stub === 'cut') call.socket.destroy();
     if (typeof stub !== 'object') return;
     response.writeHead(stub[0], { 'retry-after': '0' }).end(JSON.stringify(stub[1]));
@@ -61,7 +63,7 @@ it('names the deployment, and not its request, if a viewer tries to deploy', asy
     [200, { items: [request] }],
     [404, { code: 'not-found', detail: 'There is no request r.' }],
   ]);
-  const stderr = 'error: Deployment "web" not found, or you have read-only access.\n';
+  const stderr = 'error: Deployment web not found, or you have read-only access.\n';
   expect(await api.run('deploy web --image a:2')).toEqual({ code: 3, stdout: '', stderr });
 });
 
@@ -123,11 +125,40 @@ it("detects a superseded revision with an older API, which can't compare revisio
 
 it('does not succeed with a database that is unchanged, but unhealthy', async () => {
   const api = await standIn([
+    [200, { valid: true, problems: [], operations: [], settings: {} }],
     [200, { database: { id: 'd-1' }, changed: false, operations: [] }],
     [200, { healthStatus: 'unhealthy' }],
   ]);
   const file = 'database: orders\nengine: postgres';
   expect(await runWindlass('apply -f - --timeout 1s', api.env, file)).toMatchObject({ code: 4 });
+});
+
+it("stays in the namespace with an older API, which can't look up names", async () => {
+  const items = [{ ...request, namespace: 'prod' }];
+  const old: StubResponse = [400, { code: 'validation-failed' }];
+  for (const [namespace, identifier] of [
+    ['prod', 'web'],
+    ['staging', 'web.staging'],
+  ]) {
+    const api = await standIn(
+      [
+        [200, { items }],
+        [202, request],
+      ],
+      undefined,
+      old,
+    );
+    await api.run(`delete web -n ${namespace} --yes --no-wait`);
+    expect(api.calls[1]?.url).toBe(`/api/v1/deployments/${identifier}`);
+  }
+});
+
+it("requires the namespace before an admin changes a team's deployment", async () => {
+  const items = [{ identifier: 'web.shop', namespace: 'shop', team: 'shop', userId: 'ada' }];
+  const me = { userId: 'root', role: 'admin', teams: [] };
+  const api = await standIn([[200, me]], undefined, [200, { items, nextCursor: null }]);
+  const stderr = expect.stringContaining('add -n shop');
+  expect(await api.run('restart web')).toMatchObject({ code: 2, stderr });
 });
 
 it('replays and drops dead letters', async () => {
@@ -180,13 +211,12 @@ it('gives the password only to the client of a reachable database, and not as an
     external: null,
   };
   const lookups: StubResponse[] = [
-    [200, { items: [database] }],
     [200, database],
     [200, connection],
   ];
   const api = await standIn([...lookups, ...lookups, [200, { username: 'u', password: 'p w' }]]);
   const { code, stderr } = await api.run('db shell orders -n shop');
-  expect([code, api.calls.length]).toEqual([4, 3]);
+  expect([code, api.calls.length]).toEqual([4, 2]);
   expect(stderr).toContain('kubectl port-forward -n shop service/orders-rw 15432:5432');
   expect(stderr).toContain('windlass db shell orders --port 15432 -n shop');
   const script = '#!/bin/sh\necho "$PGPASSWORD: $*" > "$0.log"; exit 7';
