@@ -5,30 +5,51 @@ import { getMember, toFields } from '../pod/fields.ts';
 export type Path = readonly (string | number)[];
 export type Found = { readonly path: Path; readonly value: unknown };
 
-/** The values at a path such as `ports.*.hostPort`. `*` stands for all children, and `a|b` for two of them. */
+/** The patterns are constants of the rules. */
+const parsedPatterns = new Map<string, readonly (readonly string[])[]>();
+
+/**
+ * The values at a path such as `ports.*.hostPort`. `*` stands for all children, and `a|b` for two of them.
+ * Each request makes about 50 searches, and most find nothing. So these loops allocate only for a match.
+ */
 export function find(start: Found, pattern: string): readonly Found[] {
-  const step = ({ path, value }: Found, names: string) =>
-    names.split('|').map((name) => ({ path: [...path, name], value: getMember(value, name) }));
-  return pattern
-    .split('.')
-    .reduce<readonly Found[]>(
-      (parents, names) =>
-        parents
-          .flatMap((each) => (names === '*' ? listChildren(each) : step(each, names)))
-          .filter(isSet),
-      [start],
-    );
+  const steps = parsedPatterns.get(pattern) ?? pattern.split('.').map((step) => step.split('|'));
+  parsedPatterns.set(pattern, steps);
+  const matches: Found[] = [];
+  collect(start, steps, 0, matches);
+  return matches;
+}
+
+function collect(
+  found: Found,
+  steps: readonly (readonly string[])[],
+  depth: number,
+  matches: Found[],
+): void {
+  const names = steps[depth];
+  if (names === undefined) matches.push(found);
+  else if (names[0] === '*') {
+    for (const child of listChildren(found)) collect(child, steps, depth + 1, matches);
+  } else {
+    for (const name of names) {
+      const value = getMember(found.value, name);
+      if (isSet(value)) collect({ path: [...found.path, name], value }, steps, depth + 1, matches);
+    }
+  }
 }
 
 export function listChildren({ path, value }: Found): readonly Found[] {
-  const entries = Array.isArray(value)
-    ? [...value.entries()]
-    : Object.entries(toFields(value)).sort(([left], [right]) => (left < right ? -1 : 1));
-  return entries.map(([step, child]) => ({ path: [...path, step], value: child })).filter(isSet);
+  const fields = toFields(value);
+  const children = Array.isArray(value)
+    ? value.map((item: unknown, index) => ({ path: [...path, index], value: item }))
+    : Object.keys(fields)
+        .sort()
+        .map((name) => ({ path: [...path, name], value: fields[name] }));
+  return children.filter((child) => isSet(child.value));
 }
 
 /** Kubernetes treats null and an empty string like a missing field. */
-function isSet({ value }: Found): boolean {
+function isSet(value: unknown): boolean {
   return value !== undefined && value !== null && value !== '';
 }
 
