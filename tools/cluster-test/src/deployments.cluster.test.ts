@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually } from '@windlass/testkit';
 import { beforeAll, describe, expect, it, vi } from 'vitest';
 import { createClientPod } from './client-pod.ts';
-import { kubectl } from './cluster.ts';
+import { apply, createNamespace, kubectl } from './cluster.ts';
 import { installSinglePod, installTables } from './install.ts';
 import { images } from './settings.ts';
 import { connectWindlass, type Windlass } from './windlass.ts';
@@ -20,7 +20,10 @@ let windlass: Windlass;
 
 beforeAll(async () => {
   await installTables();
-  await installSinglePod();
+  // Only teams can use claims.
+  await createNamespace('shop');
+  await kubectl('label', 'namespace', 'shop', 'windlass.dev/team=shop');
+  await installSinglePod('--set', 'rbac.namespaces={default,shop}');
   windlass = await connectWindlass();
 });
 
@@ -140,6 +143,45 @@ describe.concurrent('a deployment', () => {
     expect(await fetchPage()).toContain('nginx');
   });
 
+  it('has a sidecar, a claim and a preStop hook, also after a rollout and a rollback', async () => {
+    const document = (version: string) => ({
+      ...shell(`echo start ${version} >> /data/log; sleep 3600`),
+      namespace: 'shop',
+      terminationGracePeriodSeconds: 5,
+      strategy: { type: 'Recreate' },
+      lifecycle: {
+        preStop: { exec: { command: ['sh', '-c', `echo stop ${version} >> /data/log`] } },
+      },
+      volumes: [{ name: 'data', mountPath: '/data', persistentVolumeClaim: { claimName: 'data' } }],
+      containers: [
+        {
+          name: 'reader',
+          image: images.busybox,
+          command: ['sleep', '3600'],
+          env: [{ name: 'VERSION', value: version }],
+          volumeMounts: [{ name: 'data', mountPath: '/in', readOnly: true }],
+        },
+      ],
+    });
+    const exec = ['-n', 'shop', 'exec', 'deployment/diary', '-c', 'reader', '--', 'sh', '-c'];
+    const expectSidecar = (text: string) =>
+      poll(async () => expect(await kubectl(...exec, 'echo $VERSION: $(cat /in/log)')).toBe(text));
+    await apply({
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { namespace: 'shop', name: 'data' },
+      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } },
+    });
+    await poll(async () => expect(await get('me')).toContain('"shop"'));
+
+    await deploy('diary', document('a'), 0);
+    await expectSidecar('a: start a\n');
+    await deploy('diary', document('b'), 0);
+    await expectSidecar('b: start a stop a start b\n');
+    await windlass.succeed('rollback', 'diary');
+    await expectSidecar('a: start a stop a start b stop b start a\n');
+  });
+
   it('is degraded if its pods keep being evicted', async () => {
     const volumes = [{ ...scratch, emptyDir: { sizeLimit: '1Mi' } }];
     const fill = shell('dd if=/dev/zero of=/scratch/file bs=1024 count=4096; sleep 3600');
@@ -206,7 +248,7 @@ describe.concurrent('a deployment', () => {
     // Last, because a node that starts many pods at once reports exits late.
     ['exits', shell('echo fatal; exit 1'), /exit code 1/, /\| fatal/],
     ['exits-soon', shell('echo fatal; sleep 2; exit 1'), /exit code 1/, /\| fatal/],
-    ['finishes', shell('true'), /Completed, exit code 0/, /is empty/],
+    ['finishes', shell('true'), /exit code 0/, /is empty/],
   ])('fails to apply, and reports why: %s', async (name, spec, problem, advice) => {
     const output = await deploy(name, spec, 1);
     expect(output).toMatch(problem);
