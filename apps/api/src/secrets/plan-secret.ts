@@ -22,10 +22,10 @@ export function planSecret(live: Secret | null, values: Values): Map<string, str
     .filter(([key, value]) => value !== (data.get(key) ?? null));
   const bytes = countBytes(new Map([...data, ...changes]));
   if (bytes <= Math.max(secretBytesMax, countBytes(data))) return new Map(changes);
-  const [[key = ''] = []] = changes.toSorted((a, b) => countBytes([b]) - countBytes([a]));
+  const [largest] = changes.toSorted((a, b) => countBytes([b]) - countBytes([a]));
   const message = `would grow the secret to ${bytes} bytes, but the limit is ${secretBytesMax}`;
   throw new WindlassError('validation-failed', 'The secret would be too large.', {
-    fields: [{ field: `values.${key}`, message, limit: secretBytesMax }],
+    fields: [{ field: `values.${largest?.[0]}`, message, limit: secretBytesMax }],
   });
 }
 
