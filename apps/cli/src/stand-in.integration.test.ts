@@ -172,6 +172,7 @@ it('runs the tokenCommand once, and again when the token expires in a watch', as
 });
 
 it('gives the password only to the client of a reachable database, and not as an argument', async () => {
+  const id = '01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e';
   const database = { name: 'orders.shop', namespace: 'shop', engine: 'postgres' };
   const connection = {
     host: 'orders-rw.shop.invalid',
@@ -180,19 +181,18 @@ it('gives the password only to the client of a reachable database, and not as an
     external: null,
   };
   const lookups: StubResponse[] = [
-    [200, { items: [database] }],
     [200, database],
     [200, connection],
   ];
   const api = await standIn([...lookups, ...lookups, [200, { username: 'u', password: 'p w' }]]);
-  const { code, stderr } = await api.run('db shell orders -n shop');
-  expect([code, api.calls.length]).toEqual([4, 3]);
+  const { code, stderr } = await api.run(`db shell ${id}`);
+  expect([code, api.calls.length]).toEqual([4, 2]);
   expect(stderr).toContain('kubectl port-forward -n shop service/orders-rw 15432:5432');
   expect(stderr).toContain('windlass db shell orders --port 15432 -n shop');
   const script = '#!/bin/sh\necho "$PGPASSWORD: $*" > "$0.log"; exit 7';
   writeFileSync(join(folder.path, 'psql'), script, { mode: 0o755 });
   const { port } = new URL(api.url);
-  const line = `db shell orders -n shop --port ${port} -- -c x`;
+  const line = `db shell ${id} --port ${port} -- -c x`;
   expect((await runWindlass(line, { ...api.env, PATH: folder.path })).code).toBe(7);
   const log = readFileSync(join(folder.path, 'psql.log'), 'utf8');
   expect(log).toBe(`p w: -h 127.0.0.1 -p ${port} -U u -d app -c x\n`);
