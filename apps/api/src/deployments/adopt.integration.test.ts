@@ -200,7 +200,13 @@ it.each([
     { containers: ['a', 'b'].map((name) => ({ name, image: 'shop:1' })) },
     {},
   ],
-  ['history', 400, 'revisionHistoryLimit', {}, { revisionHistoryLimit: 101 }],
+  [
+    'slow',
+    400,
+    'minReadySeconds',
+    {},
+    { minReadySeconds: 86_401, progressDeadlineSeconds: 90_000 },
+  ],
 ])('rejects %s with %i, even for an admin', async (name, status, field, pod, more) => {
   await deploy(name, pod, more);
   expect(await adopt('root', `${name}/adopt`)).toMatchObject({
