@@ -17,12 +17,12 @@ export type Values = Readonly<Record<string, string | { readonly base64: string 
  */
 export function planSecret(live: Secret | null, values: Values): Map<string, string | null> {
   const data = new Map<string, string | null>(Object.entries(live?.data ?? {}));
-  const changes = Object.entries(values)
-    .map(([key, value]) => [key, toBase64(value)] as const)
-    .filter(([key, value]) => value !== (data.get(key) ?? null));
+  const sent = Object.entries(values).map(([key, value]) => [key, toBase64(value)] as const);
+  const changes = sent.filter(([key, value]) => value !== (data.get(key) ?? null));
   const bytes = countBytes(new Map([...data, ...changes]));
   if (bytes <= Math.max(secretBytesMax, countBytes(data))) return new Map(changes);
-  const [largest] = changes.toSorted((a, b) => countBytes([b]) - countBytes([a]));
+  // Not of `changes`: this error isn't audited, so it must not confirm a guessed value.
+  const [largest] = sent.toSorted((a, b) => countBytes([b]) - countBytes([a]));
   const message = `would grow the secret to ${bytes} bytes, but the limit is ${secretBytesMax}`;
   throw new WindlassError('validation-failed', 'The secret would be too large.', {
     fields: [{ field: `values.${largest?.[0]}`, message, limit: secretBytesMax }],

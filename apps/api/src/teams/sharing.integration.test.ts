@@ -216,6 +216,9 @@ describe('secrets', () => {
     await patch('full', { A: 'é'.repeat(60_000) });
     const tooLarge = await patch('full', { B: 'b', C: 'c'.repeat(20_000) });
     expect(tooLarge.body.errors).toMatchObject([{ field: 'values.C', limit: 131_072 }]);
+    const guess = (letter: string) =>
+      patch('full', { A: letter.repeat(60_000), C: 'c'.repeat(20_000) });
+    expect((await guess('é')).body.errors).toEqual((await guess('è')).body.errors);
     expect((await patch('full', { '..A': '1' })).body.errors[0].message).toContain(
       'such as API_KEY',
     );
