@@ -119,7 +119,7 @@ beforeAll(async () => {
     RATE_LIMIT_MAX: '0',
   });
   ({ url } = pod);
-  await eventually(async () => expect(await run('ada', 'whoami')).toContain(doomed), waitOptions);
+  await eventually(async () => (await run('ada', 'whoami')).includes(doomed), waitOptions);
 });
 
 afterAll(async () => {
@@ -142,7 +142,7 @@ async function run(user: string, line: string, stdin?: string): Promise<string> 
   expect(stderr).not.toMatch(
     /\b(GET|PUT|POST|PATCH|DELETE)\b|\/api\/|\?\w+=|\b(query|path|header)\.|X-[A-Z]|"\w+":/,
   );
-  if (!line.includes(' -o ')) expect(stdout + stderr).not.toContain(`.${shop}`);
+  expect(line.includes(' -o ') ? '' : stdout + stderr).not.toContain(`.${shop}`);
   return stdout + stderr;
 }
 

@@ -65,7 +65,7 @@ describe.runIf(manifests.length > 0)('the Deployment in PUBLIC_MANIFESTS', () =>
       // An adopted Deployment keeps annotations such as those of Istio, but a copy needs permission.
       METADATA_ALLOW_LIST: '*',
     });
-    await eventually(async () => expect((await windlass('whoami')).stdout).toContain(target));
+    await eventually(async () => (await windlass('whoami')).stdout.includes(target));
   });
 
   afterAll(async () => {

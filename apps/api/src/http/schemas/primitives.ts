@@ -24,9 +24,12 @@ export function label(description: string) {
   });
 }
 
+function toLabel(lengthMax: number): string {
+  return `[a-z0-9](?:[a-z0-9-]{0,${lengthMax - 2}}[a-z0-9])?`;
+}
+
 /** A label, or the long form `name.namespace`. @param nameLengthMax limits the part before the dot */
 export function qualifiedName(description: string, nameLengthMax = 63) {
-  const toLabel = (lengthMax: number) => `[a-z0-9](?:[a-z0-9-]{0,${lengthMax - 2}}[a-z0-9])?`;
   return Type.String({
     description,
     minLength: 1,
