@@ -142,7 +142,8 @@ async function run(user: string, line: string, stdin?: string): Promise<string> 
   expect(stderr).not.toMatch(
     /\b(GET|PUT|POST|PATCH|DELETE)\b|\/api\/|\?\w+=|\b(query|path|header)\.|X-[A-Z]|"\w+":/,
   );
-  if (!line.includes(' -o ')) expect(stdout + stderr).not.toContain(`.${shop}`);
+  // Only -o shows identifiers.
+  expect(line.includes(' -o ') ? stderr : stdout + stderr).not.toContain(`.${shop}`);
   return stdout + stderr;
 }
 

@@ -115,7 +115,9 @@ function checkDeadLetters({ deadLetters }: ControlPlaneFacts, nowMs: number) {
       since: oldestAt,
       title: `${formatCount(open, 'change')} failed after all retries`,
       summary: `${open === 1 ? 'It' : 'The oldest'} failed ${formatSince(oldestAt, nowMs)} ago`,
-      causes: [`Last error (${newest.identifier ?? 'unknown message'}): ${newest.reason}`],
+      causes: [
+        `Last error (${newest.identifier === null ? 'unknown message' : `deployment ${newest.identifier}`}): ${newest.reason}`,
+      ],
       next: [{ action: 'dead-letters', label: 'View dead letters' }, runbook('dead-letters')],
     },
   );

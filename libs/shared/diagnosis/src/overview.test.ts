@@ -116,7 +116,7 @@ it('shows the age of a part that does not respond, and ignores one that is not c
     { name: 'lock manager', severity: 'critical' },
     {
       causes: [
-        'Last error (cart): denied',
+        'Last error (deployment cart): denied',
         'This was last checked 45 s ago and may be out of date',
       ],
     },
