@@ -220,8 +220,11 @@ describe.concurrent('advice about deployments', () => {
       expect(await run('ada', `why ${name}`)).toContain('--previous');
     }, waitOptions);
     await followWhy(name, /--previous.*windlass rollback/s);
-    const spec = await run('ada', `export ${name} -o json`);
-    expect(JSON.parse(spec).items).toMatchObject([{ image: 'a:1', replicas }]);
+    // The rollback may not be applied yet.
+    await eventually(async () => {
+      const { stdout } = await start('ada', `export ${name} -o json`);
+      expect(JSON.parse(stdout).items).toMatchObject([{ image: 'a:1', replicas }]);
+    }, waitOptions);
   });
 
   it('resumes a paused deployment, and recreates a missing one', async () => {
