@@ -64,9 +64,11 @@ describe('removeUnused', () => {
 
   it('keeps a build while a process runs from it', async () => {
     const folder = build(other, 0);
-    cpSync('/bin/sleep', join(folder, 'bin/etcd'));
-    const server = spawn(join(folder, 'bin/etcd'), ['60']);
-    await once(server, 'spawn');
+    cpSync('/bin/cat', join(folder, 'bin/etcd'));
+    const server = spawn(join(folder, 'bin/etcd'));
+    // At the event `spawn`, Linux may not show the command line yet.
+    server.stdin.write('running');
+    await once(server.stdout, 'data');
     // Small Linux images have no `ps`.
     if (process.platform === 'linux') vi.stubEnv('PATH', '/nowhere');
     expect(removeUnused([build(current, 0)], nowMs)).toEqual([]);
