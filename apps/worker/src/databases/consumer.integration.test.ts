@@ -80,6 +80,7 @@ async function setUp(operator: Operator, kube: object, { isCreated = true } = {}
       onStop: (_name: string, stop: () => unknown) => loops.push(stop),
     },
     wakeActivity: () => undefined,
+    deadLetterWriter: { message: async () => undefined },
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is used
   const consumption = startDatabaseConsumer(deps as unknown as ConsumerDeps);

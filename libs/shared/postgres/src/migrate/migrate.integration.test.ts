@@ -66,7 +66,7 @@ describe('migrate', { timeout }, () => {
     expect(await run()).toEqual({ applied: names, known: names });
     expect(await run()).toEqual({ applied: [], known: names });
     const recorded = await rows(
-      `SELECT migration_name, finished_at IS NOT NULL AS finished FROM _prisma_migrations`,
+      `SELECT migration_name, finished_at IS NOT NULL AS finished FROM _prisma_migrations ORDER BY 1`,
     );
     expect(recorded).toEqual(names.map((name) => ({ migration_name: name, finished: true })));
     expect(await rows('SELECT * FROM audit_log')).toEqual([]);
