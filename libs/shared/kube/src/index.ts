@@ -14,17 +14,22 @@ export { fieldManager, listOutsideChanges, ownsField } from './managed-fields.ts
 export type { JsonPatchOperation, KubeInput, KubeList } from './objects.ts';
 export { compareResourceVersions } from './resource-version.ts';
 export {
+  configMaps,
+  cronJobs,
   deployments,
   events,
   horizontalPodAutoscalers,
   ingresses,
   isUnsafeName,
+  jobs,
   namespaces,
   persistentVolumeClaims,
+  podDisruptionBudgets,
   pods,
   type Resource,
   replicaSets,
   secrets,
+  serviceAccounts,
   services,
   statefulSets,
 } from './resources.ts';

@@ -1,9 +1,12 @@
 /** The kinds of objects that we use, as data, and their paths on the API server. */
 import { assert } from '@windlass/base';
 import type {
+  ConfigMap,
+  CronJob,
   Deployment,
   HorizontalPodAutoscaler,
   Ingress,
+  Job,
   KubeEvent,
   KubeObject,
   PersistentVolumeClaim,
@@ -37,6 +40,16 @@ export const replicaSets = defineResource<ReplicaSet>('apps', 'v1', 'replicasets
 export const pods = defineResource<Pod>('', 'v1', 'pods', 'Pod');
 export const services = defineResource<Service>('', 'v1', 'services', 'Service');
 export const ingresses = defineResource<Ingress>('networking.k8s.io', 'v1', 'ingresses', 'Ingress');
+export const jobs = defineResource<Job>('batch', 'v1', 'jobs', 'Job');
+export const cronJobs = defineResource<CronJob>('batch', 'v1', 'cronjobs', 'CronJob');
+export const podDisruptionBudgets = defineResource(
+  'policy',
+  'v1',
+  'poddisruptionbudgets',
+  'PodDisruptionBudget',
+);
+export const serviceAccounts = defineResource('', 'v1', 'serviceaccounts', 'ServiceAccount');
+export const configMaps = defineResource<ConfigMap>('', 'v1', 'configmaps', 'ConfigMap');
 export const secrets = defineResource<Secret>('', 'v1', 'secrets', 'Secret');
 export const persistentVolumeClaims = defineResource<PersistentVolumeClaim>(
   '',

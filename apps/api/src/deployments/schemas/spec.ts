@@ -2,14 +2,18 @@
  * The JSON Schema of a deployment's spec. @windlass/deployment-model then checks the rules that a
  * schema can't express, such as unique names and fields that exclude each other.
  */
+import type { JobCommand } from '@windlass/deployment-model';
 import { Type } from 'typebox';
-import { integer, label, oneOf, subdomain } from '../../http/schemas/primitives.ts';
+import { integer, label, oneOf, subdomain, text } from '../../http/schemas/primitives.ts';
 import { type JsonSchema, mapProperties, podProperties, podSchemas } from './pod.ts';
 
 const closed = { additionalProperties: false } as const;
 const portsMax = 64;
 const pathLengthMax = 1_024;
 const secondsMax = 86_400;
+const aliasesMax = 16;
+const filesMax = 32;
+const jobsMax = 16;
 export const replicasSchema = integer('Number of pods.', 0, 1_000);
 
 const protocol = oneOf('Transport protocol; TCP by default.', ['TCP', 'UDP', 'SCTP']);
@@ -69,6 +73,12 @@ const ingress = Type.Object(
     host: subdomain(
       "Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it.",
     ),
+    aliases: Type.Optional(
+      Type.Array(subdomain('Host name, with the same rules as `host`.'), {
+        description: 'Further hosts, with the same path.',
+        maxItems: aliasesMax,
+      }),
+    ),
     path: Type.Optional(
       Type.String({
         description: 'Matches this path and all below it; / by default.',
@@ -80,6 +90,71 @@ const ingress = Type.Object(
     ),
   },
   { ...closed, description: 'An Ingress of the same name, for the first port of `service`.' },
+);
+
+const autoscale = Type.Object(
+  {
+    min: integer('Minimum number of pods.', 1, 1_000),
+    max: integer('Maximum number of pods.', 1, 1_000),
+    cpu: integer("Target CPU usage, in percent of the pods' requests.", 1, 1_000),
+  },
+  { ...closed, description: 'An autoscaler of the same name. Excludes `replicas`.' },
+);
+
+const disruptionBudget = Type.Object(
+  { maxUnavailable: numberOrPercentage('Pods that may be evicted at a time; at least 1.') },
+  { ...closed, description: 'A PodDisruptionBudget of the same name.' },
+);
+
+const files = Type.Array(
+  Type.Object(
+    {
+      path: text('Absolute path in the main container.', pathLengthMax, 1),
+      content: Type.String({ description: 'The text of the file.' }),
+    },
+    closed,
+  ),
+  { maxItems: filesMax, description: 'Read-only text files; at most 64 KiB together.' },
+);
+
+/** The fields of a release, a job and a run. */
+export function jobCommand(timeoutDefault: string, timeoutSecondsMax: number) {
+  return {
+    command: Type.Array(Type.String(), {
+      description: "Replaces the main container's command and arguments.",
+      minItems: 1,
+      maxItems: 256,
+    }),
+    resources: Type.Optional(
+      Type.Unsafe<JobCommand['resources']>({ ...podProperties['resources'] }),
+    ),
+    timeoutSeconds: Type.Optional(
+      integer(
+        `Seconds until the command is stopped; ${timeoutDefault} by default.`,
+        1,
+        timeoutSecondsMax,
+      ),
+    ),
+  };
+}
+
+const release = Type.Object(jobCommand('10 minutes', 3_600), {
+  ...closed,
+  description: 'A command that must succeed before pods with a new image start.',
+});
+
+const jobs = Type.Array(
+  Type.Object(
+    {
+      name: label('Name of the job, unique within the deployment.'),
+      schedule: text('When it runs, in cron format, such as "0 3 * * *".', 200, 1),
+      timeZone: Type.Optional(text('Such as Europe/Berlin; UTC by default.', 64, 1)),
+      suspend: Type.Optional(Type.Boolean({ description: 'If true, no new runs start.' })),
+      ...jobCommand('one hour', secondsMax),
+    },
+    closed,
+  ),
+  { maxItems: jobsMax, description: "Commands that run on a schedule, in the deployment's pod." },
 );
 
 /** The fields that users can set. */
@@ -101,6 +176,15 @@ export const specProperties: Readonly<Record<string, object>> = {
   revisionHistoryLimit: integer('Old replica sets that are kept.', 0, 2 ** 31 - 1),
   service,
   ingress,
+  autoscale,
+  disruptionBudget,
+  files,
+  createServiceAccount: Type.Boolean({
+    description:
+      "Creates the account `serviceAccountName` if it is missing. Only in a team's namespace.",
+  }),
+  release,
+  jobs,
 };
 
 /** The spec must match this after a PATCH. */

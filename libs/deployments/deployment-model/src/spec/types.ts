@@ -12,10 +12,43 @@ export type DeploymentSpec = PodFields & {
   readonly service?: ServiceSpec;
   /** An Ingress of the same name, for the first port of the Service. */
   readonly ingress?: IngressSpec;
+  /** A HorizontalPodAutoscaler of the same name. It sets the replicas. */
+  readonly autoscale?: Autoscale;
+  /** A PodDisruptionBudget of the same name. */
+  readonly disruptionBudget?: { readonly maxUnavailable: number | string };
+  /** Text files in the main container, from a ConfigMap. */
+  readonly files?: readonly { readonly path: string; readonly content: string }[];
+  /** Whether to create the account that `serviceAccountName` names, if it is missing. */
+  readonly createServiceAccount?: boolean;
+  /** Must succeed before pods with a new image start, such as a schema migration. */
+  readonly release?: JobCommand;
+  /** A CronJob each. */
+  readonly jobs?: readonly ScheduledJob[];
   /** True while the rollout is paused: from the operation PAUSE until RESUME. */
   readonly paused?: boolean;
   /** RFC 3339; a new value restarts the pods (operation RESTART). Set by the server. */
   readonly restartedAt?: string;
+};
+
+/** `cpu` is the target in percent of the pods' CPU requests. */
+type Autoscale = { readonly min: number; readonly max: number; readonly cpu: number };
+
+/** A command that runs to its end, in a pod like those of the Deployment. */
+export type JobCommand = {
+  /** Replaces the main container's command and arguments. */
+  readonly command: readonly string[];
+  /** Replaces the main container's resources. */
+  readonly resources?: PodFields['resources'];
+  readonly timeoutSeconds?: number;
+};
+
+export type ScheduledJob = JobCommand & {
+  readonly name: string;
+  /** In cron format, such as `0 3 * * *`. */
+  readonly schedule: string;
+  /** A name of the IANA database; UTC by default. */
+  readonly timeZone?: string;
+  readonly suspend?: boolean;
 };
 
 /** Whole numbers or percentages such as "25%". */
@@ -39,6 +72,8 @@ type ServiceSpec = {
 
 export type IngressSpec = {
   readonly host: string;
+  /** Further hosts, with the same path. */
+  readonly aliases?: readonly string[];
   /** Matches this path and all below it; `/` by default. */
   readonly path?: string;
 };
