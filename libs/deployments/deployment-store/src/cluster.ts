@@ -125,7 +125,10 @@ export function computePodHash({ spec }: Deployment): string {
   return hash('sha256', canonicalJson(spec?.template ?? {}));
 }
 
-/** Identifies a version for rollbacks. Kubernetes sends the fields of a Deployment and a replica set in one order. */
+/**
+ * Identifies a version for rollbacks. Kubernetes serializes the pod spec of a Deployment and of a
+ * ReplicaSet in the same field order.
+ */
 export function hashPodSpec({ spec = { containers: [] } }: PodTemplate): string {
   return hash('sha1', JSON.stringify(spec));
 }

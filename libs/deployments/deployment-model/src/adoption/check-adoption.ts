@@ -1,4 +1,4 @@
-/** The checks of a running Deployment before its adoption. The caller then checks its spec like any other. */
+/** Checks whether a running Deployment can be adopted. The caller then validates its spec. */
 
 import {
   canonicalJson,
@@ -26,19 +26,19 @@ import { findManagingTool, type Tool, toolTitles } from './tools.ts';
 export type AdoptionInput = {
   /** Null: the only container, or the one that is marked as default. */
   readonly container: string | null;
-  /** The tool from which the caller takes the Deployment. */
+  /** The tool that currently manages the Deployment, as confirmed by the user. */
   readonly from: Tool | null;
   readonly installation: string;
-  /** Only for a takeover: the installation that the caller takes the Deployment from, and its identifier. */
+  /** Only for a takeover: the previous installation, and the deployment's identifier there. */
   readonly takeover?: { readonly installation: string; readonly identifier: string };
   readonly policy: PodPolicy;
   readonly databaseOwners: PolicyContext['databaseOwners'];
-  /** Others can only adopt in the namespaces of their teams. */
+  /** Non-admins can only adopt in the namespaces of their teams. */
   readonly isAdmin: boolean;
 };
 
 export type AdoptionRejection =
-  /** The message completes a sentence that starts with the Deployment. */
+  /** The message follows "The Deployment NAME", for example "is being deleted." */
   | { readonly kind: 'conflict'; readonly message: string }
   | { readonly kind: 'invalid'; readonly problem: SpecProblem }
   | { readonly kind: 'policy'; readonly violations: readonly Violation[] };
@@ -84,8 +84,9 @@ export function checkAdoption(
 }
 
 /**
- * Whoever can set the image gets the rights of the pods. So members only adopt what they could also create. Admins can
- * hand out more, except for a breach of Pod Security. A takeover recovers what already runs, whatever its images are.
+ * A user who can set the image gains the pod's privileges, so team members can only adopt pods that
+ * they could also create. Admins can grant more access, but can't violate Pod Security. A takeover
+ * skips the image rules, because it only recovers what is already running.
  */
 function checkTemplate(
   { metadata, spec }: Deployment,
@@ -95,7 +96,7 @@ function checkTemplate(
   const { namespace = '' } = metadata;
   const context = { namespace, isTeam: true, databaseOwners, main, present: [], isSpec: false };
   const template = spec?.template ?? {};
-  // The check of the spec reports this one, as `image`.
+  // The main container's image is validated with the spec, and reported there as `image`.
   const mainImage = `spec.containers[${template.spec?.containers.findIndex(({ name }) => name === main)}].image`;
   return checkPod(template, context, policy)
     .filter(({ kind }) => !(isAdmin && kind === 'access') && !(takeover && kind === 'image'))
@@ -104,7 +105,10 @@ function checkTemplate(
     .map((violation) => ({ ...violation, field: `spec.template.${violation.field}` }));
 }
 
-/** Our own marks prove nothing, because manifests get copied. The store knows whether we manage the object. */
+/**
+ * Windlass labels and annotations don't prove ownership, because manifests get copied. The store
+ * decides whether we already manage the object.
+ */
 function findConflict(
   live: Deployment,
   { from, installation, takeover }: AdoptionInput,
@@ -116,7 +120,7 @@ function findConflict(
     return `belongs to the ${owner.kind} ${owner.name}, which would undo changes.`;
   const maker = readOwnership(metadata).installation;
   if (takeover !== undefined) {
-    // The marks of a tool from which it was once adopted are still there.
+    // Skip the tool check: an adopted Deployment still has the labels of its previous tool.
     if (maker === takeover.installation && isManaged(metadata)) return null;
     return `isn't managed by the installation ${takeover.installation}.`;
   }

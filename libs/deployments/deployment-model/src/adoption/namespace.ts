@@ -5,14 +5,14 @@ import {
   type Violation,
 } from '../policy/index.ts';
 
-/** In a shared namespace, nothing shows whose a running Deployment is. So only admins adopt there. */
+/** Outside of a team's namespace, a Deployment has no known owner, so only admins can adopt it. */
 export function checkAdopter(
   context: NamespaceContext,
   isAdmin: boolean,
   { ownNamespace }: Pick<SafetyPolicy, 'ownNamespace'>,
 ): readonly Violation[] {
   if (isAdmin || context.team?.isOpen === true) {
-    // This leaves only the reserved namespaces.
+    // Treat the caller as a member, so that only reserved namespaces are rejected.
     const open = { ...context, team: { isOpen: true, hosts: [] } };
     return checkNamespace(open, { namespacesAllowed: [], ownNamespace });
   }

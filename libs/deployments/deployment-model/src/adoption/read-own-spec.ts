@@ -1,4 +1,4 @@
-/** Reads the whole spec of a deployment that Windlass has written, but has no record of. */
+/** Rebuilds the spec of a deployment that Windlass created, but no longer has a record of. */
 
 import { isObject } from '@windlass/base';
 import type { Deployment } from '@windlass/kube-types';
@@ -7,7 +7,7 @@ import { type Fields, toItems } from '../pod/fields.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
 import { readSpec } from './read-spec.ts';
 
-/** Unlike `readSpec`, it has the Service, the Ingress, and what operations have set. */
+/** Like `readSpec`, but also reads the Service, the Ingress, `paused` and `restartedAt`. */
 export function readOwnSpec(
   live: Deployment,
   container: string,
@@ -27,7 +27,7 @@ export function readOwnSpec(
   return spec as DeploymentSpec;
 }
 
-/** Without the defaults of Kubernetes. */
+/** Omits fields that have the Kubernetes default. */
 function readService({ type, ports }: Fields): object {
   return {
     ...(type !== 'ClusterIP' && { type }),

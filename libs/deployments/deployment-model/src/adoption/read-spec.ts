@@ -3,8 +3,8 @@ import { readPod } from '../pod/index.ts';
 import { type DeploymentSpec, readRolloutFields } from '../spec/index.ts';
 
 /**
- * What a Deployment runs, without the defaults of Kubernetes. It leaves out `paused`, which a PUT can't have. Kubernetes
- * allows more than a spec does, so the caller must validate the result like a new spec.
+ * Converts a live Deployment to a spec. Omits Kubernetes defaults, and `paused`, which a PUT can't
+ * set. Kubernetes allows more than a spec does, so the caller must validate the result.
  */
 export function readSpec(
   { spec = { selector: {}, template: {} } }: Deployment,

@@ -1,6 +1,6 @@
 /**
- * Nobody can change a selector, and Kubernetes rejects pods that don't match it. This only matters after an
- * adoption: Deployments that we create select by labels that a spec can't have.
+ * A selector is immutable, and Kubernetes rejects pod templates that don't match it. This only
+ * affects adopted Deployments: those that Windlass creates select on reserved labels.
  */
 
 import type { SpecProblem } from '@windlass/base';
@@ -14,7 +14,7 @@ export function readSelectorLabels({ spec }: Deployment): Adopted['selectorLabel
   return Object.fromEntries(keys.map((key) => [key, labels.get(key) ?? null]));
 }
 
-/** A spec may leave these labels out: they stay on the pods. */
+/** A spec can't change the selector's labels. If it omits them, they stay on the pods. */
 export function checkSelectorLabels(
   { selectorLabels }: Adopted,
   { labels = {} }: DeploymentSpec,

@@ -1,4 +1,4 @@
-/** Tools that would undo our changes, or delete the Deployment, and the marks that they leave on it. */
+/** Detects tools that would revert our changes or delete the Deployment, by their metadata. */
 
 import { labelNames } from '@windlass/base';
 import type { KubeObject } from '@windlass/kube-types';
@@ -12,7 +12,7 @@ export const toolTitles: Readonly<Record<Tool, string>> = {
   [Tool.Flux]: 'Flux',
 };
 
-/** Flux and Argo CD also install charts, which have the marks of Helm. So Helm comes last. */
+/** Helm is checked last, because charts that Flux or Argo CD install also have Helm's metadata. */
 export function findManagingTool({ metadata }: KubeObject): Tool | null {
   const { labels = {}, annotations = {}, managedFields = [] } = metadata;
   const has = (name: string) => name in labels || name in annotations;
@@ -20,7 +20,7 @@ export function findManagingTool({ metadata }: KubeObject): Tool | null {
     return Tool.Flux;
   if (has('argocd.argoproj.io/tracking-id') || has('argocd.argoproj.io/instance'))
     return Tool.ArgoCd;
-  // Before version 3, Argo CD only set this label, which many manifests have too.
+  // Argo CD before version 3 only sets the instance label, which many manifests set too.
   const isWrittenByArgo = managedFields.some(({ manager }) => manager?.startsWith('argocd-'));
   if (has('app.kubernetes.io/instance') && isWrittenByArgo) return Tool.ArgoCd;
   const isHelm = has('meta.helm.sh/release-name') || labels[labelNames.managedBy] === 'Helm';

@@ -1,4 +1,4 @@
-/** What the plans for the Deployment, the Service and the Ingress have in common. */
+/** Helpers for planning calls to the Deployment, the Service and the Ingress. */
 
 import { isObject } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
@@ -12,7 +12,10 @@ import {
 import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
 import { isOursHere } from './ownership.ts';
 
-/** Each change sets our marks again, because tools such as Helm overwrite them. */
+/**
+ * Adds the Windlass labels and annotations. Every change sets them, because Helm may overwrite
+ * them.
+ */
 export function nameMetadata(
   identity: DeploymentIdentity,
   { labels, annotations }: Fields,
@@ -38,7 +41,7 @@ export function deletion(kind: PlannedKind, { metadata }: KubeObject): PlannedCa
   return { kind, verb: 'delete', uid, resourceVersion };
 }
 
-/** The call for an object that the spec doesn't have. Objects of others stay. */
+/** Deletes an object that is no longer in the spec, but only if Windlass owns it. */
 export function removal(
   kind: PlannedKind,
   live: KubeObject | null,
@@ -48,7 +51,10 @@ export function removal(
   return live.metadata.deletionTimestamp === undefined ? deletion(kind, live) : null;
 }
 
-/** Null if somebody else has deleted the object, unless this change sets its field. */
+/**
+ * Creates a missing object. If it was deleted outside of Windlass, it is only recreated by a change
+ * that sets its field.
+ */
 export function creation(
   kind: 'Service' | 'Ingress',
   object: object,
@@ -66,8 +72,8 @@ export function creation(
 }
 
 /**
- * The labels by which a Deployment selects its pods. A Service can't have expressions, so for these it takes the values
- * of the pod template.
+ * The Deployment's selector as plain labels. A Service doesn't support `matchExpressions`, so their
+ * keys get the values from the pod template.
  */
 export function podSelector({ spec }: Deployment): Readonly<Record<string, string>> {
   const { matchLabels, matchExpressions = [] } = spec?.selector ?? {};

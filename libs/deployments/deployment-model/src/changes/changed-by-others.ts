@@ -1,12 +1,12 @@
 /**
- * Finds out whether others have changed fields of a spec in the cluster, for example with kubectl.
+ * Detects spec fields that were changed outside of Windlass, for example with kubectl.
  *
- * A field counts if another manager owns it, and its value differs. One of the two isn't enough, or
- * every PUT would add a revision: a webhook changes values without owning them, and the tool that
- * created an adopted Deployment still owns the values that we share with it.
+ * A field counts as changed if another field manager owns it and its value differs. Both are
+ * required, or every PUT would add a revision: webhooks change values without owning them, and the
+ * tool that created an adopted Deployment still co-owns its unchanged fields.
  *
- * Nobody owns a removed field. So a field also counts if it has changed since the last revision was
- * written. What a webhook did to that write is no such change.
+ * A removed field has no manager. So a field also counts if it has changed since the last revision
+ * was applied. Changes that a webhook made during that write don't count.
  */
 import { canonicalJson, isObject } from '@windlass/base';
 import { type Fields, getMember, toFields } from '../pod/fields.ts';
@@ -20,30 +20,30 @@ import {
 } from '../spec/index.ts';
 import { reapply } from './plan-deployment.ts';
 
-/** A Deployment as a worker has last read it. */
+/** The state of a Deployment when a worker last read it. */
 export type SeenDeployment = {
   readonly isMissing: boolean;
-  /** Name of our container. */
+  /** Name of the main container. */
   readonly container: string;
   /** See `readRunningFields`. Empty if it is unknown. */
   readonly running: object;
   /** `running` right after the last revision. Empty if it hasn't changed since. */
   readonly beforeEdits: object;
-  /** Of the Deployment itself. Empty if it is adopted: its spec only has the labels of the pods. */
+  /** The Deployment's own labels. Empty if it is adopted, because its spec only has pod labels. */
   readonly labels: Readonly<Record<string, string>>;
-  /** What other managers own, such as `spec.template.spec.containers[name=web].image`. */
+  /** Fields of other managers, such as `spec.template.spec.containers[name=web].image`. */
   readonly outsideFields: readonly string[];
 };
 
-/** Whether somebody has deleted the Deployment, or has restored an older revision of it. */
+/** Whether the Deployment was deleted or rolled back outside of Windlass. */
 export function wasLost({ isMissing, outsideFields }: SeenDeployment): boolean {
   return isMissing || outsideFields.includes(`metadata.annotations.${annotationNames.revision}`);
 }
 
 /**
- * Whether somebody has changed or removed one of these fields since the last revision.
+ * Whether one of these fields was changed or removed in the cluster since the last revision.
  *
- * @param last stands in for the fields that an earlier version hasn't read
+ * @param last supplies the fields that older Windlass versions didn't record
  */
 export function wasEdited(fields: Fields, last: DeploymentSpec, seen: SeenDeployment): boolean {
   if (Object.keys(seen.beforeEdits).length === 0) return false;
@@ -54,7 +54,7 @@ export function wasEdited(fields: Fields, last: DeploymentSpec, seen: SeenDeploy
   return hasMovedAway(next, seen.beforeEdits, now);
 }
 
-/** As in a merge patch, objects count member by member, and lists as a whole. */
+/** Whether the live value differs from both others. Compares objects by field, and lists whole. */
 function hasMovedAway(desired: unknown, before: unknown, now: unknown): boolean {
   if (!isObject(desired)) {
     return [desired, before].every((value) => canonicalJson(value) !== canonicalJson(now));
@@ -85,7 +85,7 @@ export function isChangedByOthers(
   );
 }
 
-/** The `spec` of the Deployment as it is, and as the planner would leave it. */
+/** Returns the Deployment's current `spec`, and its `spec` after applying the fields. */
 function predict(fields: Fields, last: DeploymentSpec, { container, running }: SeenDeployment) {
   const all = 'containers' in running ? running : { ...last, ...running };
   const known = Object.entries(all).filter(([, value]) => value !== null);
@@ -93,7 +93,7 @@ function predict(fields: Fields, last: DeploymentSpec, { container, running }: S
   return [now, reapply(now, fields, container)];
 }
 
-/** @param path of members and list items, such as `.ports[containerPort=80,protocol=TCP].name` */
+/** @param path such as `.ports[containerPort=80,protocol=TCP].name` */
 function valueAt(value: unknown, path: string): unknown {
   if (path === '') return value;
   if (Array.isArray(value)) {
@@ -103,7 +103,7 @@ function valueAt(value: unknown, path: string): unknown {
     return valueAt(item, path.slice(selector.length));
   }
   if (!isObject(value)) return undefined;
-  // The names of labels can contain dots, so the longest name that fits is the right one.
+  // Label keys can contain dots, so take the longest key that matches.
   const [name] = Object.keys(value)
     .filter(
       (each) => path.startsWith(`.${each}`) && /^(?:[.[]|$)/.test(path.slice(each.length + 1)),

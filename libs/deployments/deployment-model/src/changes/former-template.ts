@@ -1,4 +1,7 @@
-/** Finds the pod template that a rollback restores. Like `kubectl rollout undo`, that includes the changes of others. */
+/**
+ * Finds the pod template that a rollback restores. As with `kubectl rollout undo`, it includes
+ * changes made outside of Windlass.
+ */
 import { canonicalJson } from '@windlass/base';
 import type { PodTemplate, ReplicaSet } from '@windlass/kube-types';
 import { toFields } from '../pod/fields.ts';
@@ -15,9 +18,10 @@ import { reapply } from './plan-deployment.ts';
 const revisionName = 'deployment.kubernetes.io/revision';
 
 /**
- * From the newest replica set with the version's hash, labels and annotations. Null if Kubernetes no longer has one.
+ * Returns the template of the newest ReplicaSet that matches the rollback target's hash, labels and
+ * annotations. Null if that ReplicaSet no longer exists.
  *
- * @param replicaSets those of the Deployment
+ * @param replicaSets the Deployment's ReplicaSets
  */
 export function formerTemplate(
   { spec, patch, identity }: Pick<DesiredChange, 'spec' | 'patch' | 'identity'>,
@@ -32,7 +36,7 @@ export function formerTemplate(
     .filter((template) => hashPod(template) === restored?.podHash)
     .find((template) => toMetadataKey(readPod(template, '')) === toMetadataKey(spec));
   if (found === undefined || !restored?.isNamed) return found ?? null;
-  // The user has asked for this revision's spec, so it overrides what others had changed. A restart is no part of it.
+  // The user named this revision, so its spec overrides outside changes, except for `restartedAt`.
   const { restartedAt: _restartedAt, ...fields } = spec;
   return toFields(reapply({ template: found }, fields, containerName(identity))['template']);
 }
@@ -42,14 +46,14 @@ function toMetadataKey({ labels = {}, annotations = {} }): string {
 }
 
 /**
- * Nobody has checked such pods, so they may have rights that the adoption would reject. Kubernetes copies the annotations
- * of a Deployment to its current replica set, so the one that was checked and all later ones have ours.
+ * ReplicaSets from before the adoption were never checked against the policy. They lack our request
+ * ID, because Kubernetes only copies a Deployment's annotations to its current ReplicaSet.
  */
 function isBeforeAdoption({ metadata }: ReplicaSet, identity: DeploymentIdentity): boolean {
   return Boolean(identity.adopted) && readOwnership(metadata).requestId !== identity.requestId;
 }
 
-/** Without the label that tells apart the pods of two replica sets. */
+/** Returns the template without the `pod-template-hash` label. */
 function getTemplate({ spec }: ReplicaSet): PodTemplate {
   const { metadata, ...template } = spec?.template ?? {};
   const { 'pod-template-hash': _hash, ...labels } = metadata?.labels ?? {};

@@ -1,24 +1,29 @@
-/** Three-way merge: applies a change to an object that others change too. ADR 0062 has the rules. */
+/** Three-way merge: applies a change to an object that other tools also edit. See ADR 0062. */
 import { canonicalJson, isObject } from '@windlass/base';
 import { type Fields, getMember, toFields, toItems } from '../pod/fields.ts';
 import { isEquivalent } from '../spec/index.ts';
 
-/** What we wrote last, what we want, and what the change sets even if these two are equal. All look like the live value. */
+/**
+ * The inputs of a merge, each in the shape of the live value. `before`: last applied. `after`:
+ * desired. `named`: fields that the change sets explicitly, even if `before` equals `after`.
+ */
 type Sides = Readonly<Record<'before' | 'after' | 'named', unknown>>;
 
-/** Whether an item of this list keeps what others have added to it, even if we change it. */
+/** Whether a list item that we change keeps the fields that other tools added to it. */
 type IsMerged = (list: string, item: Fields) => boolean;
 
-/** Others can add items to these lists. All other lists are replaced. */
+/**
+ * Lists that are merged by key, so that other tools can add items. All other lists are replaced.
+ */
 const keyedList = /^(?:containers|initContainers|env|volumes|volumeMounts|imagePullSecrets)$/;
-/** A new order would only restart the pods. */
+/** Lists that keep their live order, because reordering would restart the pods for no reason. */
 const unorderedList = /^(?:containers|volumes|imagePullSecrets)$/;
-/** The members of these depend on each other. */
+/** Values that are replaced as a whole, because their fields depend on each other. */
 const indivisible = /^(?:strategy|seccompProfile|appArmorProfile|env)$/;
-/** Kubernetes rejects a probe or a hook of two kinds. */
+/** A probe or lifecycle hook can only have one of these handlers. */
 const handlerKinds = ['httpGet', 'tcpSocket', 'exec', 'grpc', 'sleep'];
 
-/** The live value after the change. @param name of the value in its parent */
+/** Returns the merged value. @param name the value's key in its parent */
 export function merge(
   live: unknown,
   sides: Sides,
@@ -33,7 +38,7 @@ export function merge(
     return items.length === 0 ? undefined : items;
   }
   if (name === 'ports' && isUnchanged) {
-    // Adoptions of earlier versions lack this field.
+    // Specs that older Windlass versions adopted have no `hostIP`.
     const ports = toItems(live).map(({ hostIP: _hostIP, ...port }) => port);
     if (Array.isArray(after) && isEquivalent(ports, after, name)) return live;
   }
@@ -44,7 +49,8 @@ export function merge(
     const present = getMember(live, member);
     const part = mapSides(sides, (side) => getMember(side, member));
     const merged = merge(present, part, isMerged, member);
-    // Another spelling would restart the pods. The default pull policy depends on the image.
+    // Keep an equivalent live value, to avoid a restart. The image is included because it
+    // determines the default pull policy.
     const wrap = (value: unknown) => ({ image: live['image'], [member]: value });
     const isKept = merged === present || isEquivalent(wrap(merged), wrap(present), name);
     const value = isKept ? present : merged;
@@ -60,24 +66,24 @@ function mergeList(live: readonly Fields[], sides: Sides, isMerged: IsMerged, na
   const ours = toItems(sides.after).flatMap((desired): readonly Fields[] => {
     const present = find(live, desired);
     const part = mapSides(sides, (list) => find(list, desired));
-    // A rendered patch always has the main container's name.
+    // A rendered patch always contains the main container's name, so the name alone doesn't count.
     const isNamed = name !== 'containers' || Object.keys(toFields(part.named)).length > 1;
     const merged = merge(present, isNamed ? part : { ...part, named: undefined }, isMerged, name);
     if (!isObject(merged)) return [];
-    // What others have added may be a right, which must not pass to another program.
+    // Fields that other tools added may grant privileges, so a changed item doesn't inherit them.
     const isAlike = isEquivalent({ ...merged, resources: {} }, { ...present, resources: {} }, name);
     return [part.before !== undefined && (isAlike || isMerged(name, desired)) ? merged : desired];
   });
   const theirs = live.filter((item) => !find(sides.before, item) && !find(sides.after, item));
   if (unorderedList.test(name)) return inLiveOrder([...theirs, ...ours], live);
-  // Each of theirs follows the items that it has followed: a variable can only refer to earlier ones.
+  // Keep each outside item after its predecessors: a variable can only refer to earlier variables.
   return theirs.reduce((items, item) => {
     const earlier = live.slice(0, live.indexOf(item));
     return items.toSpliced(items.findLastIndex((each) => find(earlier, each)) + 1, 0, item);
   }, ours);
 }
 
-/** New items come last. */
+/** Sorts items in their live order, with new items last. */
 export function inLiveOrder(items: readonly Fields[], live: readonly Fields[]): readonly Fields[] {
   const order = [...live, ...items].map(({ name }) => name);
   return items.toSorted(

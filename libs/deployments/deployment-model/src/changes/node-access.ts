@@ -1,6 +1,7 @@
 /**
- * A rollback restores a whole replica set, with what others had added to it. The API has only checked the spec, so the
- * worker checks the pod. It doesn't have the settings of the API, so it takes the strictest ones that the spec shows.
+ * Checks the pod that a rollback restores. It comes from a ReplicaSet, so it can contain outside
+ * changes that the API never validated. The worker doesn't have the API's policy settings, so it
+ * uses the strictest policy that the spec and the live pod satisfy.
  */
 import type { PodTemplate } from '@windlass/kube-types';
 import {
@@ -13,7 +14,9 @@ import {
 import { containerName, toDeployment } from '../spec/index.ts';
 import type { DesiredChange } from './objects.ts';
 
-/** What the policy rejects in the restored pods, unless the live pods or the spec have it too. */
+/**
+ * Policy violations of the restored pod, except those that the live pod or the spec already has.
+ */
 export function findRestoredAccess(
   { spec, identity, isTeam = false }: Pick<DesiredChange, 'spec' | 'identity' | 'isTeam'>,
   restored: PodTemplate,
@@ -27,7 +30,8 @@ export function findRestoredAccess(
   const context = {
     namespace,
     isTeam,
-    // A claim that the API has not seen may be that of a database.
+    // Assume that a PersistentVolumeClaim that isn't in the spec belongs to another user's
+    // database.
     databaseOwners: new Map(unknownClaims.map((name) => [name, 'other'] as const)),
     main: containerName(identity),
     isSpec: false,
@@ -35,7 +39,8 @@ export function findRestoredAccess(
   const policy = {
     imagesAllowed: [],
     imageVersionRequired: false,
-    // The spec may only have kept a Secret, for one container or one key.
+    // A Secret in the spec isn't necessarily shared: it may be allowed for one container or key
+    // only.
     secretsShared: [],
     podFieldsAllowed: [],
   };

@@ -1,4 +1,4 @@
-/** The change and the Kubernetes objects that a plan reads, and the calls that it consists of. */
+/** The inputs of a plan (the change and the cluster state) and its output (Kubernetes calls). */
 
 import type { Deployment, Ingress, PodTemplate, Service } from '@windlass/kube-types';
 import type { DeploymentIdentity, DeploymentSpec } from '../spec/index.ts';
@@ -11,7 +11,10 @@ export type DesiredChange = {
   readonly spec: DeploymentSpec;
   /** The change as a JSON Merge Patch of the spec; null: all fields. */
   readonly patch: object | null;
-  /** Whether the namespace belongs to a team, which shares its Secrets and claims. Only a rollback needs it. */
+  /**
+   * Whether the namespace belongs to a team, whose members share its Secrets. Only used by
+   * rollbacks.
+   */
   readonly isTeam?: boolean;
   /** UID of the Deployment when it was last seen; null if there was none. */
   readonly uid: string | null;
@@ -24,11 +27,16 @@ export type ClusterState = {
   readonly service: Service | null;
   /** Also null if it wasn't read, because the deployment can't have one. */
   readonly ingress: Ingress | null;
-  /** Whether Windlass wrote the Deployment's revision. False if somebody else has restored an older one. */
+  /** False if an older revision was restored outside of Windlass. */
   readonly isRevisionOurs: boolean;
-  /** Name of a HorizontalPodAutoscaler that sets the replicas. Also null if the cluster has the desired number. */
+  /**
+   * The HorizontalPodAutoscaler that controls the replicas. Null if there is none, or if the
+   * replica count wouldn't change.
+   */
   readonly autoscaler: string | null;
-  /** The pods that a rollback restores. Null for all other changes, and if Kubernetes no longer has them. */
+  /**
+   * The pod template that a rollback restores. Null for other changes, or if it no longer exists.
+   */
   readonly formerTemplate: PodTemplate | null;
   /** The spec of the revision that `findUnexpectedRevision` finds, if there is a record of it. */
   readonly unexpectedSpec?: DeploymentSpec;

@@ -3,7 +3,7 @@ import type { KubeObject, ReplicaSet } from '@windlass/kube-types';
 import { type DeploymentSpec, isOurs, readOwnership } from '../spec/index.ts';
 import type { DesiredChange, PlannedKind } from './objects.ts';
 
-/** Whether a change may write to this object. */
+/** Whether Windlass owns this object, and may write to it. */
 export function isOursHere(
   kind: PlannedKind,
   { metadata }: KubeObject,
@@ -11,13 +11,14 @@ export function isOursHere(
 ): boolean {
   const { identity, uid, applied, spec } = change;
   if (kind === 'Deployment') {
-    // `kubectl rollout undo` can bring our annotations back to an object that we have given up, but not our label.
+    // After an unadoption, `kubectl rollout undo` can restore our annotations, but not our label.
     const isGivenUp = applied === null && !isManaged(metadata);
     return !isGivenUp && isOurs(metadata, { ...identity, uid });
   }
   // `kubectl expose` copies the labels of the Deployment, but sets no owner.
   const owner = metadata.ownerReferences?.find((reference) => reference.kind === 'Deployment');
-  // An adoption only takes the Deployment. What it already owns, such as after an unadoption, stays until the spec has it.
+  // An adoption only covers the Deployment. An existing Service or Ingress, such as one left by an
+  // unadoption, isn't touched until the spec includes it.
   const isOlder = identity.adopted && readOwnership(metadata).requestId !== identity.requestId;
   const isDesired = spec?.[kind === 'Service' ? 'service' : 'ingress'] !== undefined;
   if (owner === undefined || (isOlder && !(isDesired && owner.controller))) return false;
@@ -35,10 +36,9 @@ export function createdFor<T extends KubeObject>(
 }
 
 /**
- * The revision of a replica set's pods: the last one that had them. Kubernetes copies the annotations of a Deployment
- * to its current replica set, and leaves the older ones alone. So the pods need no label, which would restart them.
- *
- * Null if the replica set is from before the adoption.
+ * The latest revision that used this ReplicaSet; null if it predates the adoption. Kubernetes
+ * copies a Deployment's annotations to its current ReplicaSet only, so the pods need no revision
+ * label, which would restart them.
  */
 export function podRevision(
   { metadata }: Pick<ReplicaSet, 'metadata'>,

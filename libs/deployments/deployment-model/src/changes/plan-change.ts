@@ -1,9 +1,10 @@
 /**
- * Plans the Kubernetes calls for one revision of a deployment: first the Deployment, then its Service and its Ingress,
- * even if they are deleted. The worker sends the calls, and a dry run tries them. Nothing else changes these objects.
+ * Plans the Kubernetes calls for one revision of a deployment: first the Deployment, then its
+ * Service and its Ingress, including their deletion. The worker sends the calls, and a dry run
+ * validates them. No other code changes these objects.
  *
- * A call only changes the fields that the revision contains. Edits by others stay, such as a rollback, a new number of
- * replicas or an environment variable that somebody set with kubectl.
+ * A call only changes the fields that the revision sets. Outside edits are preserved, such as a
+ * rollback, a replica count or an environment variable that was set with kubectl.
  */
 
 import { isManaged, isObject, shortName } from '@windlass/base';
@@ -29,11 +30,13 @@ export const Obstacle = {
   Autoscaled: 'autoscaled',
   /** An object is still being deleted. */
   Terminating: 'terminating',
-  /** A rollback would give the pods access to their node, which somebody has removed. */
+  /** A rollback would restore privileges that were removed outside of Windlass. */
   NodeAccess: 'node-access',
-  /** The adopted Deployment is gone. Its spec lacks the selector and what others have added, so we can't create it again. */
+  /**
+   * The adopted Deployment was deleted. It can't be recreated, because its spec has no selector.
+   */
   Missing: 'missing',
-  /** The Deployment has other pods than those that were checked for its adoption. */
+  /** The pod template has changed since it was checked for adoption. */
   Unchecked: 'unchecked',
 } as const;
 export type Obstacle = (typeof Obstacle)[keyof typeof Obstacle];
@@ -79,7 +82,10 @@ export function toPlan(calls: readonly (PlannedCall | null)[]): Plan {
   return { kind: 'calls', calls: calls.filter((call) => call !== null) };
 }
 
-/** Otherwise, the deployment's owner could get it back, and then run another image with it. */
+/**
+ * Blocks a rollback that would restore removed privileges, which the owner could then use with any
+ * image.
+ */
 function removedAccess(change: DesiredChange, state: ClusterState): Plan | null {
   const { deployment, formerTemplate } = state;
   if (formerTemplate === null) return null;
@@ -101,7 +107,7 @@ export function planDeletion(
   if (live === null) return toPlan([]);
   if (!isOursHere('Deployment', live, change)) {
     if (identity.adopted || !belongsTo(live.metadata, identity)) return toPlan([]);
-    // Nobody can change the selector, so it still shows who created the Deployment.
+    // The selector is immutable, so it still shows whether Windlass created the Deployment.
     const wasOurs = applied !== null && isManaged({ labels: live.spec?.selector?.matchLabels });
     if (!wasOurs || isMadeElsewhere(live.metadata, identity)) return toPlan([]);
     const message =
@@ -114,7 +120,10 @@ export function planDeletion(
   return toPlan([deletion('Deployment', live)]);
 }
 
-/** If somebody has deleted the Deployment, it only starts paused if this change pauses it, because it would get no pods. */
+/**
+ * A paused Deployment gets no pods, so a deleted one is recreated unpaused, unless this change
+ * pauses it.
+ */
 function planCreation({ identity, applied, patch, spec }: DesiredChange): PlannedCall {
   const keepsPause = applied === null || patch === null || 'paused' in patch;
   const object = toDeployment(keepsPause ? spec : { ...spec, paused: false }, identity);

@@ -15,7 +15,10 @@ import { nameMetadata, patchCall, podSelector } from './calls.ts';
 import { inLiveOrder, merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
 
-/** The spec that the cluster got last, and the fields that the change sets even if they are the same in both specs. */
+/**
+ * `before`: the last applied spec. `named`: the fields that the change sets explicitly (see
+ * merge.ts).
+ */
 export type Baseline = { readonly before: DeploymentSpec; readonly named: Fields };
 
 export function findBaseline(change: DesiredChange, state: ClusterState): Baseline {
@@ -25,14 +28,18 @@ export function findBaseline(change: DesiredChange, state: ClusterState): Baseli
     const named = { paused: null, strategy: null, ...patch, ...spec };
     return { before: state.unexpectedSpec ?? applied?.spec ?? spec, named };
   }
-  // An undo with kubectl stays. But the items that it has brought back are ours, so a new list removes them.
+  // Preserve a `kubectl rollout undo`. The list items that it restored came from our own spec, so a
+  // change that sets the list removes them.
   const lists = Object.entries(state.unexpectedSpec ?? {}).filter(
     ([name, value]) => Array.isArray(value) && name in patch,
   );
   return { before: { ...applied.spec, ...Object.fromEntries(lists) }, named: { ...patch } };
 }
 
-/** One that was given up but still arrived, or that somebody has restored with kubectl. */
+/**
+ * The revision in the cluster, if it is neither this one nor the last applied one. That happens if
+ * a write arrived after its revision had failed, or after `kubectl rollout undo`.
+ */
 export function findUnexpectedRevision(
   { identity, applied }: DesiredChange,
   { deployment }: ClusterState,
@@ -42,7 +49,7 @@ export function findUnexpectedRevision(
   return revision === applied?.revision || revision === identity.revision ? null : revision;
 }
 
-/** @param keepsReplicas an autoscaler has set the number */
+/** @param keepsReplicas whether an autoscaler controls the replica count */
 export function planDeployment(
   { identity, spec }: DesiredChange,
   { before, named }: Baseline,
@@ -53,7 +60,8 @@ export function planDeployment(
   }: Pick<ClusterState, 'formerTemplate'> & { readonly keepsReplicas: boolean },
 ): PlannedCall | null {
   const main = containerName(identity);
-  // In these cases, the spec's labels and annotations are those of the pods. The Deployment only gets their changes.
+  // After an adoption or a rollback, the spec's labels and annotations describe the pods. The
+  // Deployment's own metadata only gets the entries that changed.
   const isOfPods = Boolean(identity.adopted) || formerTemplate !== null;
   const sides = {
     before: toDeployment(before, identity, podSelector(live)),
@@ -63,7 +71,8 @@ export function planDeployment(
       spec: nameSpec(named, live.spec, main),
     },
   };
-  // Only teams and admins adopt, and earlier versions have left out many details of these containers.
+  // Adopted containers are merged, because older Windlass versions left many of their fields out of
+  // the spec. This is safe because only team members and admins can adopt.
   const isMerged = (list: string, { name }: Fields) =>
     isContainerList(list) && (Boolean(identity.adopted) || name === main);
   const merged = toFields(merge(live, sides, isMerged));
@@ -76,7 +85,7 @@ export function planDeployment(
   return patchCall('Deployment', live, toMergePatch(live, { ...merged, spec: desired }));
 }
 
-/** The `spec` of a Deployment, after a change that sets these fields to the values that they had before. */
+/** Returns a Deployment's `spec` after these unchanged fields have been applied again. */
 export function reapply(live: Fields, fields: Fields, main: string): Fields {
   const after = toDeploymentSpec({ ...specDefaults, ...fields }, main);
   const sides = { before: after, after, named: nameSpec(fields, live, main) };
@@ -89,7 +98,8 @@ function nameSpec(named: Fields, live: unknown, main: string): Fields {
     name,
     Array.isArray(value) && value.length === 0 ? null : value,
   ]);
-  // Earlier versions have adopted the container's own user and profile as `securityContext`. The pod must not get them.
+  // Older Windlass versions stored an adopted container's user and profile in `securityContext`.
+  // Don't copy them to the pod's security context.
   const containers = toItems(getPod(getMember(live, 'template'))['containers']);
   const own = containers.find(({ name }) => name === main)?.['securityContext'];
   const isOwn = ([name, value]: [string, unknown]) =>
@@ -103,7 +113,7 @@ function nameSpec(named: Fields, live: unknown, main: string): Fields {
   );
 }
 
-/** A removed volume stays as long as others mount it. */
+/** Keeps a removed volume while a container still mounts it. */
 function withMountedVolumes(template: unknown, live: Deployment): unknown {
   const { containers, initContainers, volumes } = getPod(template);
   const used = toItems([containers, initContainers].flat())

@@ -1,8 +1,8 @@
 /**
- * Decides what a PUT changes. Like `kubectl apply`, it compares the body with the last spec and with
- * the cluster:
+ * Decides what a PUT changes. Like `kubectl apply`, it compares the body with the last spec and
+ * with the cluster:
  *
- * - A field of the body is set, even if somebody has changed or removed it with kubectl.
+ * - A field of the body is set, even if it was changed or removed with kubectl.
  * - A field that only the last spec has is removed.
  * - All other fields stay.
  *
@@ -17,7 +17,7 @@ import { isChangedByOthers, type SeenDeployment, wasEdited, wasLost } from './ch
 
 /** The body of a PUT. Only operations set `paused` and `restartedAt`. */
 export type PutSpec = Omit<DeploymentSpec, 'replicas' | 'paused' | 'restartedAt'> & {
-  /** Without it, the number stays. */
+  /** If omitted, the replica count doesn't change. */
   readonly replicas?: number;
 };
 
@@ -36,17 +36,17 @@ export type PutState = {
 
 const operated: ReadonlySet<string> = new Set(['paused', 'restartedAt']);
 
-/** Null if the deployment already is as the body says, or will be after its open revisions. */
+/** Null if the deployment already matches the body, or will after its open revisions. */
 export function planPut(body: PutSpec, state: PutState): SpecChange | null {
   const { last, applied, open } = state;
   const { replicas = last.replicas, ...fields } = body;
   const spec = { ...fields, replicas, ...split(last, operated)[0] };
   const isSame = isSameSpec(spec, last);
   if (isSame && !state.hasFailed && !differsInCluster(fields, state)) return null;
-  // If an open revision fails, what it has removed is back. So this removes it too.
+  // An open revision may fail and leave its removed fields in place, so remove those here too.
   const earlier = [last, applied, ...open.map((each) => each.spec)];
   const [, patch] = split(withRemovals(fields, earlier), new Set(['replicas', ...operated]));
-  // A patch with the same number would overwrite that of an autoscaler.
+  // Omit an unchanged replica count, which would overwrite an autoscaler's.
   return { spec, patch: replicas === last.replicas ? patch : { ...patch, replicas } };
 }
 

@@ -1,4 +1,6 @@
-/** Chooses the plan for a revision, and plans adoptions and their end. Neither changes the pods. */
+/**
+ * Chooses the plan for a revision. Also plans adoptions and unadoptions, which don't change pods.
+ */
 
 import { isManaged, labelNames, managerName } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
@@ -48,7 +50,9 @@ export function planRevision(change: DesiredChange, state: ClusterState): Plan {
   return { kind: 'obstacle', obstacle: Obstacle.Unchecked, message };
 }
 
-/** After a restore of PostgreSQL, an unadopted Deployment has a record again. Deleting that must not delete it. */
+/**
+ * Blocks the deletion of an unadopted Deployment, whose record a PostgreSQL restore brought back.
+ */
 function findGivenBack({ identity }: DesiredChange, live: Deployment | null): Plan | null {
   if (!identity.adopted || live?.metadata.uid !== identity.adopted.uid) return null;
   if (isManaged(live.metadata) || readOwnership(live.metadata).installation !== null) return null;
@@ -58,7 +62,10 @@ function findGivenBack({ identity }: DesiredChange, live: Deployment | null): Pl
   return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
 }
 
-/** It is reported as missing, so whoever deletes it only expects the record to go. */
+/**
+ * Blocks the deletion of a Deployment that another tool now manages. It is shown as missing, so the
+ * user only expects its record to be deleted.
+ */
 function findTaken(change: DesiredChange, live: Deployment | null): Plan | null {
   if (live === null || !isOursHere('Deployment', live, change)) return null;
   const manager = live.metadata.labels?.[labelNames.managedBy] ?? managerName;
@@ -81,7 +88,7 @@ function planAdoption(change: DesiredChange, live: Deployment, state: ClusterSta
     const { requestId, revision } = readOwnership(metadata);
     return requestId === identity.requestId && revision === identity.revision;
   };
-  // If an earlier attempt has marked it, later edits are like any others.
+  // If an earlier attempt already annotated it, the adoption is done and later edits don't matter.
   if (!isChecked && !isMarked(live)) {
     const name = `${identity.namespace}/${objectName(identity)}`;
     const message = `The Deployment ${name} was changed after it was checked. Adopt it again.`;
@@ -97,7 +104,7 @@ function planAdoption(change: DesiredChange, live: Deployment, state: ClusterSta
   ]);
 }
 
-/** What we have created for the Deployment stays too, because it carries the traffic. */
+/** The Service and the Ingress are left in place too, because they carry traffic. */
 function planUnadoption(change: DesiredChange, state: ClusterState): Plan {
   const release = (kind: PlannedKind, live: KubeObject | null, managedBy: string | null) =>
     live !== null && isOursHere(kind, live, change)

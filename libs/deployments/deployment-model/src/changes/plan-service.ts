@@ -20,7 +20,7 @@ export function planService(
   if (desired === null) return removal('Service', live, change);
   if (live === null) return creation('Service', desired, change, state);
   const old = toService(before, identity, selector);
-  // The default type must not replace the type that somebody else has chosen.
+  // The default type must not overwrite a type that was set outside of Windlass.
   const { type } = toFields(named['service']);
   const sides = {
     before: old && withForeignPorts(old, live),
@@ -34,9 +34,9 @@ export function planService(
 }
 
 /**
- * The Service, with the fields of its live ports that a spec can't have. Without its `nodePort`, a port would get another
- * one, and a load balancer in front of the nodes would lose the application. So a port keeps it as long as its name, its
- * number or its target stays the same. If several ports could have it, the name decides.
+ * Copies fields that a spec can't set, such as `nodePort`, from the live ports. A new node port
+ * would break an external load balancer. Ports are matched by name, number or target port; the name
+ * takes precedence.
  */
 function withForeignPorts(manifest: ServiceManifest, { spec }: Service): ServiceManifest {
   const { ports = [] } = manifest.spec;
@@ -82,7 +82,7 @@ export function planIngress(
   return patchCall('Ingress', live, toMergePatch(live, merge(live, sides)));
 }
 
-/** A spec can't name a certificate, so the one that somebody else has chosen stays. */
+/** A spec can't set a TLS certificate, so keep the one that was set outside of Windlass. */
 function withCertificate(manifest: IngressManifest, { spec }: Ingress): IngressManifest {
   const [theirs] = spec?.tls ?? [];
   const [ours] = manifest.spec.tls ?? [];

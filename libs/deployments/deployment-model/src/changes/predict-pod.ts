@@ -1,6 +1,7 @@
 /**
- * A change leaves the containers and volumes of others in place. A spec that is harmless by itself could still reach
- * their rights, for example by replacing a volume that their sidecar mounts. So the policy also checks the merged pod.
+ * Predicts the pod after a change is merged, so that the policy can check it. A change preserves
+ * containers and volumes that other tools added, so a harmless spec could gain their privileges,
+ * for example by replacing a volume that an injected sidecar mounts.
  */
 import type { PodTemplate } from '@windlass/kube-types';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
@@ -11,8 +12,9 @@ import { inLiveOrder, merge } from './merge.ts';
 type Current = { readonly spec: Fields; readonly running: Fields; readonly isAdopted: boolean };
 
 /**
- * One pod if the open changes succeed, and one if they fail. Otherwise, a change that is bound to fail could claim the
- * sidecar of others, so that the next one only seems to remove it.
+ * Returns one pod for when the open revisions succeed, and one for when they fail. Otherwise, a
+ * user could list an injected sidecar in a revision that is certain to fail, and the next revision
+ * would appear to remove it.
  */
 export function predictPods(
   { fallbackSpec, ...current }: Current & { readonly fallbackSpec: DeploymentSpec | null },
@@ -24,7 +26,10 @@ export function predictPods(
   return [pod, predictPod({ ...current, spec: fallbackSpec }, rebased)];
 }
 
-/** The pod after a change, with `''` as the main container's name. The spec's items come first, so errors have their indexes. */
+/**
+ * The pod after a change. The main container is named `''`. List items from the spec come first, so
+ * that errors report the spec's indexes.
+ */
 function predictPod(current: Current, change: SpecChange): PodTemplate;
 function predictPod({ spec, running, isAdopted }: Current, change: SpecChange): object {
   const [live, after] = [render(running), render(change.spec)];
@@ -32,7 +37,7 @@ function predictPod({ spec, running, isAdopted }: Current, change: SpecChange): 
     /containers$/i.test(list) && (isAdopted || name === '');
   const sides = { before: render(spec), after, named: render(change.patch ?? change.spec) };
   const pod = toFields(merge(live, sides, isMerged, 'spec'));
-  // A removed volume stays as long as others mount it.
+  // Keep removed volumes, because other containers may still mount them.
   const names = new Set(toItems(pod['volumes']).map(({ name }) => name));
   const volumes = [
     ...toItems(pod['volumes']),

@@ -1,16 +1,18 @@
-/** Decides whether a revision is still in effect. Only then does the deployment's health say anything about it. */
+/**
+ * Decides whether a revision is still in effect. If not, the deployment's health isn't about it.
+ */
 import { type DeploymentSpec, type SpecChange, specDifferences } from '../spec/index.ts';
 import { isChangedByOthers, type SeenDeployment, wasEdited, wasLost } from './changed-by-others.ts';
 
 export type AwaitedRevision = SpecChange & {
   readonly operation: string;
-  /** Of the last revision before it that hasn't failed. Null if there is none. */
+  /** The spec of the last earlier revision that didn't fail. Null if there is none. */
   readonly previousSpec: DeploymentSpec | null;
 };
 
 /**
- * The fields of a revision that a later spec changes, removes, or brings back. Further fields don't
- * count. Neither does scaling, pausing or restarting, unless it undoes the revision.
+ * The fields of a revision that a later spec changes, removes or restores. Added fields don't
+ * count. Nor does scaling, pausing or restarting, unless it undoes the revision.
  */
 export function findReplacedFields(own: AwaitedRevision, later: DeploymentSpec): readonly string[] {
   const changed = specDifferences(own.previousSpec, own.spec).map(({ field }) => field);
@@ -29,7 +31,9 @@ export function isScaling({ operation, spec, previousSpec }: AwaitedRevision): b
   return operation === 'SCALE' || (previousSpec ?? spec).replicas !== spec.replicas;
 }
 
-/** Whether somebody has undone the revision in the cluster. Earlier edits of other fields don't count. */
+/**
+ * Whether the revision was undone outside of Windlass. Earlier edits of other fields don't count.
+ */
 export function isOverwritten({ spec, patch }: AwaitedRevision, seen: SeenDeployment): boolean {
   const { replicas: _replicas, paused: _paused, restartedAt: _restartedAt, ...fields } = spec;
   const written = Object.entries(fields).filter(([name]) => name in (patch ?? spec));

@@ -4,9 +4,9 @@ import { readPod, toPod } from '../pod/index.ts';
 import { type DeploymentSpec, isSameSpec, restoreDatabases } from '../spec/index.ts';
 
 /**
- * The stored spec if it describes the Deployment, because it has the form that the user chose.
- * Otherwise the live one: after an edit with kubectl, a failed change, or an adoption by a version
- * that couldn't read all fields.
+ * Exports the stored spec if it matches the Deployment, because it keeps the user's notation.
+ * Otherwise exports the live spec: after a kubectl edit, a failed change, or an adoption by an
+ * older Windlass version.
  */
 export function chooseExport(
   stored: DeploymentSpec,

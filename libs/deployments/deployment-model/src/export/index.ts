@@ -1,3 +1,3 @@
-/** What an export prints, and what it can't express. Pure. */
+/** Builds the spec for an export, and lists the fields that it can't express. Pure. */
 export { chooseExport } from './choose-export.ts';
 export { listOmissions } from './omissions.ts';

@@ -10,14 +10,11 @@ import {
   selectorLabels,
 } from '../spec/index.ts';
 
-/** Records of Windlass, kubectl and Kubernetes, which no copy needs. */
+/** Metadata that Windlass, kubectl and Kubernetes maintain. An export doesn't need it. */
 const bookkeeping =
   /^(?:windlass\.dev\/|deployment\.kubernetes\.io\/|kubectl\.kubernetes\.io\/(?:last-applied-configuration|restartedAt)$)/;
 
-/**
- * What the Deployment has, but a new one with this spec wouldn't have. Fields are paths in the
- * Deployment.
- */
+/** Paths of the Deployment's fields that would be lost if it were recreated from this spec. */
 export function listOmissions(
   live: Deployment,
   spec: DeploymentSpec,

@@ -27,7 +27,7 @@ export const longRunMs = 600_000;
  */
 const firstRunMs = 5_000;
 
-/** A status that is reported later than this isn't about the start. */
+/** A status that is reported later than this was caused by something other than the start. */
 const reportDelayMsMax = 30_000;
 
 /** Enough for the first liveness probe with default settings. A rollout doesn't wait for a later one. */

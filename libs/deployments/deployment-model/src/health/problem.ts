@@ -5,7 +5,10 @@ export type PodProblem = {
   readonly reason: string;
   readonly message: string;
   readonly exitCode?: number | undefined;
-  /** It probably needs action, so it is Degraded after a grace period, not only at the deadline. */
+  /**
+   * Probably needs action, so the rollout becomes Degraded after a grace period, before its
+   * deadline.
+   */
   readonly stuck: boolean;
   /** When it started (RFC 3339). If unknown, the grace period is over. */
   readonly since?: string | undefined;

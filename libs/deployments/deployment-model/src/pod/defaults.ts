@@ -1,4 +1,7 @@
-/** What Kubernetes fills in. If a default is missing here, exports get longer, and an equal PUT may add a revision. */
+/**
+ * Kubernetes defaults. A missing entry makes exports longer, and an unchanged PUT may add a
+ * revision.
+ */
 import { isObject } from '@windlass/base';
 import { type Fields, getMember } from './fields.ts';
 
@@ -9,16 +12,16 @@ const container = {
 const probe = { timeoutSeconds: 1, periodSeconds: 10, successThreshold: 1, failureThreshold: 3 };
 const files = { defaultMode: 0o644 };
 
-/** By the name of the object or list that has the field. */
+/** Keyed by the name of the parent object or list. */
 const defaults: Fields = {
   spec: {
     dnsPolicy: 'ClusterFirst',
     restartPolicy: 'Always',
     schedulerName: 'default-scheduler',
     terminationGracePeriodSeconds: 30,
-    // Of a claim's template.
+    // In a volumeClaimTemplate.
     volumeMode: 'Filesystem',
-    // Of a Deployment.
+    // In a Deployment's spec.
     minReadySeconds: 0,
     progressDeadlineSeconds: 600,
     revisionHistoryLimit: 10,
@@ -42,7 +45,7 @@ const defaults: Fields = {
   downwardAPI: files,
 };
 
-/** @param name of the value in its parent, such as `spec` */
+/** @param name the value's key in its parent, such as `spec` */
 export function withoutDefaults(value: unknown, name: string): unknown {
   if (Array.isArray(value)) return value.map((item) => withoutDefaults(item, name));
   if (!isObject(value)) return value;

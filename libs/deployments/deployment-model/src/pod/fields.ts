@@ -16,7 +16,7 @@ export function getMember(value: unknown, name: string): unknown {
   return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }
 
-/** The members with these names, and the others. */
+/** Splits an object into the fields with these names, and the rest. */
 export function split(value: unknown, names: ReadonlySet<string>): readonly [Fields, Fields] {
   const members = Object.entries(toFields(value));
   return [

@@ -1,4 +1,7 @@
-/** A pod as the flat fields of a spec. It knows no Deployment. Pure. Start with types.ts, then read to-pod.ts. */
+/**
+ * Converts between a pod template and the flat fields of a spec. Pure. Start with types.ts, then
+ * read to-pod.ts.
+ */
 export { listOtherContainers } from './containers.ts';
 export { podSchema } from './gen/schema.ts';
 export { readPod } from './read-pod.ts';

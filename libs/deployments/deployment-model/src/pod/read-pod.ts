@@ -1,4 +1,4 @@
-/** The reverse of to-pod.ts, for adoptions, exports and to show what runs. No change is planned from it. */
+/** The inverse of to-pod.ts, for adoptions, exports and status. Changes aren't planned from it. */
 import { canonicalJson, isObject } from '@windlass/base';
 import type { PodTemplate } from '@windlass/kube-types';
 import { withoutDefaults } from './defaults.ts';
@@ -9,10 +9,10 @@ import type { PodFields } from './types.ts';
 import { isUserName } from './user-names.ts';
 
 /**
- * Everything that the template has, without the defaults of Kubernetes. It only leaves out reserved labels and
- * annotations, and the name and position of the main container.
+ * Reads all fields of the template, except for Kubernetes defaults, reserved labels and
+ * annotations, and the main container's name and position.
  *
- * @param main the name of the main container; if there is none with this name, the first one
+ * @param main the main container's name; falls back to the first container
  */
 export function readPod(template: PodTemplate, main: string): PodFields;
 export function readPod({ metadata, spec }: PodTemplate, main: string): object {
@@ -32,7 +32,8 @@ export function readPod({ metadata, spec }: PodTemplate, main: string): object {
     containerSecurityContext: unlessEmpty(plain) ? unlessEmpty(own) : securityContext,
     containerRestartPolicy: restartPolicy,
     podResources: resources,
-    // False is our default. Unset means true, but writing that would restart the pods.
+    // Windlass defaults to false, and Kubernetes to true. Writing an explicit true would restart
+    // the pods.
     enableServiceLinks: pod['enableServiceLinks'] === true ? true : undefined,
     labels: readUserEntries(metadata?.labels),
     annotations: readUserEntries(metadata?.annotations),

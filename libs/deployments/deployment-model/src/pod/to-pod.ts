@@ -6,10 +6,10 @@ import { compact, type Fields, split, toFields, toItems, unlessEmpty } from './f
 import type { PodFields } from './types.ts';
 
 /**
- * Values stay as they are, so this also renders a patch. Its nulls pass through, except for the maps and lists that we
- * share with others: there, a null only removes our entries, which the merge finds by itself.
+ * Values are copied unchanged, so this also renders a patch. Nulls pass through, except for maps
+ * and lists that other tools also write to: the merge removes only our entries from those.
  *
- * @param main the name of the main container
+ * @param main the main container's name
  */
 export function toPod(fields: PodFields, main: string): WithFields<PodTemplate, 'spec'>;
 export function toPod(fields: Fields, main: string): Fields;
@@ -45,7 +45,7 @@ export function toPod(fields: Fields, main: string): object {
         : undefined,
       securityContext: unlessEmpty(podSecurity),
       resources: fields['podResources'],
-      // Kubernetes copies this old name of the field back, so both must be removed together.
+      // Kubernetes restores the field from this deprecated alias, so both must be removed together.
       serviceAccount: serviceAccountName,
     }),
   };

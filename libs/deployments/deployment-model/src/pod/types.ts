@@ -8,18 +8,21 @@ export type PodFields = Omit<ContainerFields, 'name' | 'restartPolicy' | 'securi
   Omit<kube.PodSpec, Reshaped | 'ephemeralContainers' | 'resources' | 'serviceAccount'> & {
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
-    /** Besides the main container. */
+    /** Containers other than the main one. */
     readonly containers?: readonly ContainerFields[];
     readonly initContainers?: readonly ContainerFields[];
     readonly volumes?: readonly Volume[];
     readonly imagePullSecrets?: readonly string[];
-    /** A member belongs to the pod if Kubernetes has it there, and to the main container otherwise. */
+    /**
+     * Each field applies to the pod if PodSecurityContext has it, and otherwise to the main
+     * container.
+     */
     readonly securityContext?: SecurityContext;
     /** Only for the main container. It overrides `securityContext`. */
     readonly containerSecurityContext?: kube.SecurityContext;
-    /** `restartPolicy` is the pod's. */
+    /** The main container's restart policy. `restartPolicy` applies to the pod. */
     readonly containerRestartPolicy?: string;
-    /** `resources` are the main container's. */
+    /** Pod-level resources. `resources` applies to the main container. */
     readonly podResources?: Resources;
   };
 
@@ -40,7 +43,9 @@ type VariableSource = NonNullable<kube.EnvVar['valueFrom']>;
 /** Exactly one of `value`, `valueFrom`, and its shorthands `secretKeyRef` and `configMapKeyRef`. */
 export type EnvironmentVariable = kube.EnvVar &
   Pick<VariableSource, 'configMapKeyRef' | 'secretKeyRef'> & {
-    /** Where the API took `value` or `secretKeyRef` from. It never reaches the cluster. */
+    /**
+     * The database from which the API resolved `value` or `secretKeyRef`. Not sent to Kubernetes.
+     */
     readonly database?: { readonly name: string; readonly key: DatabaseKey };
   };
 

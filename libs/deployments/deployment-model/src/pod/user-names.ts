@@ -1,4 +1,4 @@
-/** Which names of labels and annotations users can set. */
+/** The label and annotation keys that users can set. */
 
 /** Names under app.kubernetes.io by which Windlass, Helm and operators select pods. */
 const ownNames: ReadonlySet<string> = new Set([

@@ -6,7 +6,7 @@ import { matchesAny } from './wildcard.ts';
 
 type Present = readonly Partial<DeploymentSpec>[];
 
-/** Labels and annotations that have a domain, but give no rights. */
+/** Labels and annotations that have a domain prefix, but grant no privileges. */
 const harmlessMetadata = [
   'prometheus.io/*',
   'app.kubernetes.io/*',
@@ -17,7 +17,7 @@ const harmlessMetadata = [
 /** A label without a domain that gives pods an identity (Azure AD Pod Identity). */
 const identityLabel = 'aadpodidbinding';
 
-/** A deployment keeps the entries that it has, with their values. */
+/** Entries that a deployment already has stay allowed, as long as their values don't change. */
 export function checkMetadata(
   spec: DeploymentSpec,
   present: Present,

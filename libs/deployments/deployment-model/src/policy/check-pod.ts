@@ -1,4 +1,4 @@
-/** The policy for a pod. Specs, adoptions and rollbacks are all checked here, in the form of Kubernetes. */
+/** Checks a Kubernetes pod template against the policy. Used for specs, adoptions and rollbacks. */
 import type { PodTemplate } from '@windlass/kube-types';
 import { checkImages } from './images.ts';
 import { withoutKept } from './kept.ts';
@@ -13,9 +13,12 @@ export type PodContext = FieldContext &
   ReferenceContext & {
     /** The name of the main container. */
     readonly main: string;
-    /** The pods that the deployment has. It keeps their rights: see kept.ts. */
+    /** The deployment's current pods. Their existing privileges stay allowed (see kept.ts). */
     readonly present: readonly PodTemplate[];
-    /** In a spec, the main container must meet Pod Security and the rules for images, whatever it has. */
+    /**
+     * If true, the main container must satisfy Pod Security and the image rules, even if it
+     * violates them today.
+     */
     readonly isSpec: boolean;
   };
 

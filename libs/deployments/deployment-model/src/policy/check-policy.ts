@@ -13,11 +13,11 @@ import { toSpecField } from './spec-field.ts';
 export type PolicyContext = NamespaceContext &
   Pick<ReferenceContext, 'databaseOwners'> & {
     /**
-     * What the deployment has: its spec before the change, and what its pods run with. This stays allowed, even if somebody
-     * has set it with kubectl. Empty: a new deployment.
+     * The deployment's current spec and live fields. Their values stay allowed, even if they were
+     * set with kubectl. Empty for a new deployment.
      */
     readonly present: readonly Partial<DeploymentSpec>[];
-    /** Its pods now, and after the change, with what others have added. See `predictPods`. */
+    /** The pod before and after the change, including outside additions. See `predictPods`. */
     readonly pods?: { readonly running: Fields; readonly predicted: readonly PodTemplate[] };
   };
 

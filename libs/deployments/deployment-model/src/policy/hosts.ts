@@ -1,11 +1,14 @@
-/** Checks the host of an Ingress, so that nobody takes over the address of another team. */
+/** Checks the host of an Ingress, so that one team can't take over another team's address. */
 import { type DeploymentSpec, ingressAddress } from '../spec/index.ts';
 import type { NamespaceContext } from './namespaces.ts';
 import type { Violation } from './policy.ts';
 
 const annotation = 'windlass.dev/hosts';
 
-/** A deployment keeps the address that it has. Another path could take the traffic of the host's new team. */
+/**
+ * A deployment can keep its current address. It can't change the path if the host now belongs to
+ * another team, because it could capture that team's traffic.
+ */
 export function checkHost(
   { ingress }: DeploymentSpec,
   context: NamespaceContext & { readonly present: readonly Partial<DeploymentSpec>[] },
@@ -18,7 +21,7 @@ export function checkHost(
 }
 
 function describeRejection(host: string, { namespace, team }: NamespaceContext): string | null {
-  // Others must not learn of the team, or of its hosts.
+  // Don't reveal the team or its hosts to non-members.
   if (team?.isOpen !== true) {
     return `can only be set in a namespace of your team. Ask an admin for a namespace with the label windlass.dev/team, and with ${host} in the annotation ${annotation}`;
   }

@@ -17,7 +17,7 @@
 import { type ImageReference, splitName } from './image-reference.ts';
 import { matchesWildcard } from './wildcard.ts';
 
-/** Why a pattern isn't valid; null if it is. For the check of the configuration. */
+/** Validates a pattern from the settings. Returns the error, or null if it is valid. */
 export function checkImagePattern(pattern: string): string | null {
   const parts = pattern.split('/');
   if (parts.some((part) => part === '')) return 'must not have an empty part between slashes';

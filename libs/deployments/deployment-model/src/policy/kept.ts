@@ -1,10 +1,13 @@
 /**
- * A deployment keeps the rights that it has, even if they came from kubectl, or the policy has changed since. But its
- * owner only controls the main container, and must not get at the rights of the others:
+ * Decides which policy violations are grandfathered. A deployment keeps its existing privileges,
+ * even if they were set with kubectl or the policy has changed since. But its owner only controls
+ * the main container, and must not gain the privileges of other containers:
  *
- * - The pod and the main container keep the same values. Any container can use the Secrets that the main one can read.
- * - A volume is only kept as a whole, and for the mounts that it has.
- * - Another container only keeps its rights while it is unchanged, and so are its volumes and the `sharedFields`.
+ * - The pod and the main container keep a privilege while its value is unchanged. Any container can
+ *   use the Secrets that the main container can already read.
+ * - A volume stays allowed only if it is unchanged and gets no new mounts.
+ * - Another container keeps its privileges only while it, its volumes and the `sharedFields` are
+ *   unchanged.
  */
 import { getMember, toFields } from '../pod/fields.ts';
 import { toNormalForm } from '../spec/index.ts';
@@ -14,10 +17,10 @@ import { listSecrets } from './references.ts';
 
 type CheckedPod = Pod & { readonly findings: readonly Finding[] };
 
-/** With these, one container can enter another, or redirect its connections. */
+/** Pod fields that let one container access another's processes, or redirect its connections. */
 const sharedFields = 'shareProcessNamespace|hostAliases|dnsConfig|dnsPolicy';
 
-/** @param isSpec see `PodContext` */
+/** Returns the findings that aren't grandfathered. @param isSpec see `PodContext` */
 export function withoutKept(
   pod: CheckedPod,
   present: readonly CheckedPod[],
@@ -67,7 +70,10 @@ function withoutReadableSecrets(pod: CheckedPod, present: readonly Pod[]): reado
   return pod.findings.filter(({ path }) => !allowed.has(path.join()));
 }
 
-/** What the main container can read, as `name/key`. A mount with a sub-path only shows a part of its volume. */
+/**
+ * The Secret keys that the main container can read, as `name/key`. Mounts with a subPath don't
+ * count, because they only expose part of a volume.
+ */
 function listReadableSecrets(pod: Pod): readonly string[] {
   const isReadable = (item: Found | undefined) =>
     item === pod.main ||
@@ -103,7 +109,7 @@ function toFindingKeys(pod: Pod, finding: Finding, toId: ToId): readonly string[
     field === 'affinity' ? { ...finding, value: affinity } : finding,
     toId,
   );
-  // Pods that have an account without its token don't get the token.
+  // The token is a separate privilege: a pod that doesn't mount it today can't start mounting it.
   const hasToken = field === 'serviceAccountName' && automountServiceAccountToken !== false;
   return hasToken ? [key, `${key} token`] : [key];
 }
@@ -116,13 +122,16 @@ function toVolumeKeys(pod: Pod, volume: Found, toId: ToId): readonly string[] {
   return ['', ...mounts].map((mount) => `${toId(volume.value)} ${mount}`);
 }
 
-/** The same for the same value in the same container, wherever both are in their lists. */
+/** Identifies a value in a container, independent of list indexes. */
 function toKey(pod: Pod, container: Found | undefined, { path, value }: Found, toId: ToId): string {
   const owner = container === pod.main ? 'main' : toId(container?.value);
   return `${owner} ${path.filter((step) => typeof step === 'string').join()} ${toId(value)}`;
 }
 
-/** The same number for equivalent values. A container can be in thousands of keys, so they must not contain its text. */
+/**
+ * Maps equivalent values to the same number. Keys use it because a container can appear in
+ * thousands of them.
+ */
 type ToId = (value: unknown) => number;
 
 function createIds(): ToId {

@@ -5,7 +5,7 @@ import { matchesAny } from './wildcard.ts';
 
 export type NamespaceContext = {
   readonly namespace: string;
-  /** Null for a namespace without a team. `isOpen`: the caller is a member, or an admin. */
+  /** Null for a namespace without a team. `isOpen`: the caller is a member or an admin. */
   readonly team: { readonly isOpen: boolean; readonly hosts: readonly string[] } | null;
   /** The namespaces of the caller's teams, which a rejection lists. */
   readonly callerNamespaces?: readonly string[];
@@ -14,7 +14,7 @@ export type NamespaceContext = {
 /** Namespaces of Kubernetes. With pods in them, a user could take over the cluster. */
 const reservedNamespaces: readonly string[] = ['kube-node-lease', 'kube-public', 'kube-system'];
 
-/** Allowed are the namespaces of the caller's teams, and those in the allow-list without a team. */
+/** Allows the namespaces of the caller's teams, and allow-listed namespaces that have no team. */
 export function checkNamespace(
   { namespace, team, callerNamespaces = [] }: NamespaceContext,
   policy: Pick<SafetyPolicy, 'namespacesAllowed' | 'ownNamespace'>,
@@ -30,7 +30,7 @@ export function checkNamespace(
   if (team === null ? isListed : team.isOpen) return [];
   const shared = namespacesAllowed.filter((name) => name !== namespace);
   const allowed = formatNames([...new Set([...callerNamespaces, ...shared])]);
-  // Only mentions the team if the rejection makes no sense without it. Others needn't know of it.
+  // Only mention the team if the error would be confusing without it.
   const reason = isListed ? ', which belongs to a team that you are not in' : '';
   const message = `must be one of the allowed namespaces (${allowed}), not ${namespace}${reason}`;
   return [{ rule: 'Namespace Allow-List', field, message }];
@@ -43,7 +43,9 @@ export function isReservedNamespace(
   return findOwner(namespace, policy) !== null;
 }
 
-/** Pods can read all Secrets of their namespace. Those of Windlass contain its database password. */
+/**
+ * Pods can read all Secrets in their namespace, and Windlass's own include its database password.
+ */
 function findOwner(
   namespace: string,
   { ownNamespace }: Pick<SafetyPolicy, 'ownNamespace'>,

@@ -1,11 +1,11 @@
-/** Finds values in a pod template, and remembers where they are. */
+/** Finds values in a pod template, and returns them with their paths. */
 import { getMember, toFields } from '../pod/fields.ts';
 
-/** Names of members, and indexes of lists. */
+/** Object keys and list indexes. */
 export type Path = readonly (string | number)[];
 export type Found = { readonly path: Path; readonly value: unknown };
 
-/** The patterns are constants of the rules. */
+/** An unbounded cache is safe here, because all patterns are constants. */
 const parsedPatterns = new Map<string, readonly (readonly string[])[]>();
 
 /**

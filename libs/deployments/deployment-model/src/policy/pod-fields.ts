@@ -1,6 +1,7 @@
 /**
- * The fields of a pod that users can set. Any other needs POD_FIELDS_ALLOWED, so a new field of Kubernetes is rejected
- * until somebody adds it here. Other rules check the values: Pod Security decides about `hostPath`, for example.
+ * The pod fields that users can set. All others require POD_FIELDS_ALLOWED, so a new Kubernetes
+ * field is rejected until it is added here. Other rules check the values: Pod Security checks
+ * `hostPath`, for example.
  */
 import { type Found, getName, listChildren } from './paths.ts';
 import type { Finding, Pod } from './pod.ts';
@@ -16,7 +17,10 @@ const preferred = 'preferredDuringSchedulingIgnoredDuringExecution';
 const required = 'requiredDuringSchedulingIgnoredDuringExecution';
 const term = 'labelSelector matchLabelKeys mismatchLabelKeys topologyKey';
 
-/** By the name of the object or list that has the fields. The members of a field without an entry aren't checked. */
+/**
+ * Keyed by the name of the parent object or list. Children of a field without an entry aren't
+ * checked.
+ */
 const forEverybody = toTable({
   pod: `activeDeadlineSeconds affinity containers dnsConfig dnsPolicy enableServiceLinks hostAliases hostIPC hostNetwork
     hostPID hostUsers hostname imagePullSecrets initContainers nodeName nodeSelector os readinessGates resources
@@ -63,7 +67,7 @@ const forEverybody = toTable({
   ephemeral: 'volumeClaimTemplate',
   volumeClaimTemplate: 'metadata spec',
   metadata: 'labels',
-  // Not `volumeName`, `selector` and the data sources, which reach the data of others.
+  // Excludes `volumeName`, `selector` and data sources, which could expose other users' data.
   spec: 'accessModes resources storageClassName volumeAttributesClassName volumeMode',
   serviceAccountToken: 'audience expirationSeconds path',
   tolerations: 'effect key operator tolerationSeconds value',
@@ -73,11 +77,14 @@ const forEverybody = toTable({
   podAntiAffinity: preferred,
   [preferred]: 'podAffinityTerm preference weight',
   podAffinityTerm: `${term} namespaceSelector namespaces`,
-  // With other namespaces, a pod could keep their pods off its nodes.
+  // Excludes namespace selection, with which a pod could keep other teams' pods off its nodes.
   [required]: `${term} nodeSelectorTerms`,
 });
 
-/** These reach what belongs to the namespace: its claims, tokens, devices and DNS names, or the nodes of its pods. */
+/**
+ * Only allowed in a team's namespace, because they give access to its volumes, tokens, devices, DNS
+ * names or nodes.
+ */
 const forTeams = toTable({
   pod: 'automountServiceAccountToken resourceClaims setHostnameAsFQDN shareProcessNamespace subdomain',
   resources: 'claims',
@@ -111,7 +118,7 @@ export function checkFields(
   return check(spec, 'pod');
 }
 
-/** Values that give no more than a missing field. */
+/** Whether a value grants nothing beyond the field's default. */
 function isHarmless(found: Found, namespace: string): boolean {
   const { value } = found;
   switch (getName(found)) {

@@ -6,7 +6,7 @@ import { PodSecurityLevel } from './policy.ts';
 
 type Control = {
   readonly rule: string;
-  /** In the pod and in each container, as far as Kubernetes has it there. See `find`. */
+  /** Path in the pod and in each container, wherever Kubernetes supports it. See `find`. */
   readonly path: string;
   readonly allows: (value: unknown) => boolean;
   readonly message: string;
@@ -115,7 +115,10 @@ const restricted: readonly Control[] = [
   allow('Capabilities', addedCapabilities, ['NET_BIND_SERVICE'], 'must be NET_BIND_SERVICE'),
 ];
 
-/** Istio's webhook adds privileged containers. These annotations change them, and so do containers with their names. */
+/**
+ * Istio's webhook injects privileged containers. These annotations can modify them, and so can a
+ * container with the same name.
+ */
 const istioAnnotations: ReadonlySet<string> = new Set([
   'inject.istio.io/templates',
   'proxy.istio.io/overrides',
@@ -142,7 +145,7 @@ export function checkPodSecurity(pod: Pod, level: PodSecurityLevel): readonly Fi
   return [...pod.annotations.flatMap(checkAnnotation), ...inContainers];
 }
 
-/** The pod's own values are reported once, with the main container. */
+/** Pod-level values are reported once, with the main container. */
 function checkControl(pod: Pod, container: Found, control: Control): readonly Finding[] {
   const { rule, path, allows, message, isRequired } = control;
   const isMain = container === pod.main;

@@ -1,4 +1,4 @@
-/** A pod template as the rules see it, and what they find in it. */
+/** The parsed pod template that the policy rules check, and the type of their results. */
 import type { PodTemplate } from '@windlass/kube-types';
 import { withoutDefaults } from '../pod/defaults.ts';
 import { getMember } from '../pod/fields.ts';
@@ -11,7 +11,7 @@ export type Pod = {
   readonly spec: Found;
   /** The container whose image the deployment's owner can always replace. */
   readonly main: Found | undefined;
-  /** Of all kinds, with the main container. */
+  /** All containers: main, sidecar, init and ephemeral. */
   readonly containers: readonly Found[];
   readonly volumes: readonly Found[];
   /** The containers and volumes, by their joined paths. */
@@ -22,14 +22,19 @@ export type Pod = {
   ) => readonly (Found & { readonly container: Found })[];
 };
 
-/** A violation, unless the deployment may keep it. Its path is in the template. */
+/**
+ * A possible violation, which kept.ts may still allow. Its path is relative to the pod template.
+ */
 export type Finding = Found &
   Omit<Violation, 'field'> & {
-    /** `access`: to something in the cluster, such as a Secret, a claim or a node. */
+    /**
+     * `access`: the pod would get access to a cluster resource, such as a Secret, a volume or a
+     * node.
+     */
     readonly kind: 'access' | 'image' | 'pod-security';
   };
 
-/** @param main the name of the main container; if there is none with this name, the first one */
+/** @param main the main container's name; falls back to the first container */
 export function parsePod({ metadata, spec: fields }: PodTemplate, main: string): Pod {
   const spec = { path: ['spec'], value: withoutDefaults(fields, 'spec') };
   const containers = find(spec, 'containers|initContainers|ephemeralContainers.*');
@@ -55,12 +60,12 @@ export function parsePod({ metadata, spec: fields }: PodTemplate, main: string):
   };
 }
 
-/** The container or volume that has this value. Undefined for a value of the pod itself. */
+/** The container or volume that contains this value. Undefined for a pod-level value. */
 export function getItem({ items }: Pod, { path }: Found): Found | undefined {
   return items.get(path.slice(0, 3).join());
 }
 
-/** The containers that get a value. One of the pod itself counts for the main container. */
+/** The containers that a value affects. A pod-level value is attributed to the main container. */
 export function listUsers(pod: Pod, found: Found): readonly (Found | undefined)[] {
   const item = getItem(pod, found);
   if (found.path[1] !== 'volumes') return [item ?? pod.main];

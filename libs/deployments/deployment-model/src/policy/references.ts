@@ -1,4 +1,7 @@
-/** The objects of its namespace that a pod uses: Secrets, the service account, and claims. */
+/**
+ * Checks the objects that a pod references: Secrets, the service account and
+ * PersistentVolumeClaims.
+ */
 import type { PodTemplate } from '@windlass/kube-types';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
@@ -8,13 +11,19 @@ import { matchesAny } from './wildcard.ts';
 
 export type ReferenceContext = {
   readonly isTeam: boolean;
-  /** Those of `listObjectNames` that belong to databases: of the deployment's owner, or of another user. */
+  /**
+   * The names from `listObjectNames` that belong to a database, and whether the deployment's owner
+   * owns it.
+   */
   readonly databaseOwners: ReadonlyMap<string, 'self' | 'other'>;
 };
 
 export type SecretReference = Found & {
   readonly name: string;
-  /** The keys that containers can read. An empty string stands for all. None if only the node uses the Secret. */
+  /**
+   * The keys that containers can read. `''` means all keys. Empty if only the kubelet uses the
+   * Secret.
+   */
   readonly keys: readonly string[];
   readonly isOptional: boolean;
 };
@@ -31,7 +40,10 @@ export function listRequiredKeys(fields: object, secret: string): readonly strin
     .flatMap(({ keys }) => keys);
 }
 
-/** The names by which the Secrets, the account and the claims of a spec may belong to a database. */
+/**
+ * Names of the Secrets, service account and volume claims in a spec, to check if they belong to a
+ * database.
+ */
 export function listObjectNames(fields: Fields): readonly string[] {
   const pod = render(fields);
   return [
@@ -49,7 +61,10 @@ function render(fields: Fields): Pod {
   return parsePod(toPod(fields, ''), '');
 }
 
-/** Goes by the names that Kubernetes gives such fields, so it also finds them in a new kind of volume. */
+/**
+ * Finds references by field name (`secretName`, `secretRef` …), so new volume types are covered
+ * too.
+ */
 export function listSecrets({ spec, containers, volumes }: Pod): readonly SecretReference[] {
   const search = (parent: Found): readonly SecretReference[] =>
     listChildren(parent).flatMap((found) => {
@@ -86,7 +101,9 @@ function listClaims({ spec }: Pod): readonly Found[] {
   ];
 }
 
-/** A StatefulSet puts the name of its claim template first, as in KubeDB's `data-orders-x7k2p-0`. */
+/**
+ * A StatefulSet prefixes a claim with its template's name, as in KubeDB's `data-orders-x7k2p-0`.
+ */
 function toOwnerNames({ value }: Found): readonly string[] {
   return [String(value), String(value).replace(/^[^-]*-/, '')];
 }
@@ -97,8 +114,8 @@ export function checkReferences(
   { isTeam, databaseOwners }: ReferenceContext,
   shared: readonly string[],
 ): readonly Finding[] {
-  // A team shares all Secrets and accounts of its namespace. The worker protects that of the backups.
-  // A pattern such as * doesn't share the databases of all users with everybody.
+  // A team shares all Secrets and service accounts in its namespace; the worker protects the backup
+  // Secret. Wildcards in SHARED_SECRETS don't match the Secrets of other users' databases.
   const isShared = (name: string) =>
     isTeam ||
     (databaseOwners.get(name) === 'other' ? shared.includes(name) : matchesAny(shared, name));
@@ -116,7 +133,8 @@ export function checkReferences(
       const message = `must be default, or an account that SHARED_SECRETS lists, not ${String(found.value)}`;
       return { ...found, kind, rule, message };
     });
-  // Not even for its owner: whoever writes these files can run programs in the database's pod.
+  // Rejected even for the database's owner: write access to its files allows running code in its
+  // pod.
   const claims = listClaims(pod)
     .filter((found) => toOwnerNames(found).some((name) => databaseOwners.has(name)))
     .map((found): Finding => {

@@ -1,4 +1,4 @@
-/** Keeps the pods of users off the nodes on which the cluster itself runs. No setting allows these. */
+/** Keeps user pods off control plane and system nodes. No setting overrides this. */
 import { toFields } from '../pod/fields.ts';
 import { type Found, find, getName } from './paths.ts';
 import type { Finding, Pod } from './pod.ts';

@@ -19,7 +19,7 @@ export function toSpecField(spec: Fields, [root, ...path]: Path): string {
     case 'volumes': {
       const names = toItems(spec[field]).map(({ name }) => name);
       const place = names.indexOf([...new Set(names)][at]);
-      // The volumes of others follow those of the spec.
+      // Volumes that other tools added come after those in the spec.
       return formatPath([field, place < 0 ? Math.max(at, names.length) : place, ...rest]);
     }
     case 'imagePullSecrets':
@@ -37,7 +37,7 @@ function inMainContainer(spec: Fields, path: Path): Path {
     : inContainer(spec, path);
 }
 
-/** Variables have shorthands. */
+/** An environment variable may have been written in its short form. */
 function inContainer(container: Fields | undefined, path: Path): Path {
   const [field, index, , source = '', ...rest] = path;
   const variable = field === 'env' ? toItems(container?.[field])[Number(index)] : undefined;

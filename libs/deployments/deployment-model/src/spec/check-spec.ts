@@ -1,6 +1,6 @@
 /**
- * The rules for a spec that a JSON schema can't express: unique names, references to other fields, and
- * fields that exclude each other. They cover the common fields. Kubernetes judges the values of the others.
+ * The rules for a spec that a JSON schema can't express: unique names, references to other fields,
+ * and fields that exclude each other. They cover the common fields. Kubernetes validates the rest.
  */
 
 import { type SpecProblem, shortName } from '@windlass/base';

@@ -1,7 +1,7 @@
 /**
- * Variables that name a database instead of a value. The API fills in `value` or `secretKeyRef`, and
- * keeps `database` beside it. So a spec can be sent again, also to a namespace or region where the
- * database has another address.
+ * Environment variables that reference a database. The API resolves them to `value` or
+ * `secretKeyRef`, and keeps the `database` field. So the same spec can be applied again, even in a
+ * namespace or region where the database has a different address.
  */
 import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
 import { type DatabaseKey, type EnvironmentVariable, listOtherContainers } from '../pod/index.ts';
@@ -33,7 +33,7 @@ export type VariableUser = {
 
 type Container = { readonly name: string; readonly env?: readonly EnvironmentVariable[] };
 
-/** The databases to look up. Further ones are problems. */
+/** The databases to look up. Any beyond the limit are reported as errors. */
 export function databaseNames(spec: VariableUser): readonly string[] {
   const names = listVariables(spec).flatMap(({ variable }) => variable.database?.name ?? []);
   return [...new Set(names)].slice(0, databasesPerSpecMax);
@@ -48,7 +48,10 @@ export function listUrlSecrets(spec: VariableUser): ReadonlyMap<string, string> 
   );
 }
 
-/** Replaces what was filled in earlier. A variable that can't be filled in stays as it is, and is a problem. */
+/**
+ * Resolves the variables, overwriting earlier values. One that can't be resolved is left unchanged,
+ * and `databaseProblems` reports it.
+ */
 export function fillFromDatabases<Spec extends VariableUser>(
   spec: Spec,
   connections: DatabaseConnections,
@@ -97,8 +100,8 @@ export function databaseProblems(
 }
 
 /**
- * Restores `database` in a spec that was read from the cluster, such as the target of a rollback. It
- * comes from the earlier spec that has the most of its variables.
+ * Restores `database` in a spec that was read from the cluster, such as a rollback target. Copies
+ * it from the earlier spec with the most matching variables.
  *
  * @param earlier newest first
  */
@@ -147,7 +150,7 @@ function toSource(
   }
 }
 
-/** The same for a variable as the cluster has it. */
+/** Identifies a variable by the fields that are visible in the cluster. */
 function toKey(
   { database: _database, ...variable }: EnvironmentVariable,
   container: string,

@@ -25,8 +25,8 @@ export const specDefaults = {
 };
 
 /**
- * @param selector that of the Deployment, if it exists. Pods only get our labels at its creation, because a new label
- *   would restart them
+ * @param selector the existing Deployment's selector, if any. Pods only get our labels when the
+ *   Deployment is created, because adding a label would restart them
  */
 export function toDeployment(
   spec: DeploymentSpec,

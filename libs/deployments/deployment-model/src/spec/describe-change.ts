@@ -1,4 +1,7 @@
-/** What a revision changes, in the words of the spec. `diffManifests` does this for Kubernetes objects. */
+/**
+ * Describes what a revision changes, using the spec's field names. `diffManifests` does this for
+ * Kubernetes objects.
+ */
 import { canonicalJson, isObject } from '@windlass/base';
 import type { EnvironmentVariable } from '../pod/index.ts';
 import { sameIfEmpty } from './same-spec.ts';
@@ -12,7 +15,7 @@ export type SpecDifference = {
   readonly after: string | null;
 };
 
-/** A summary names this many fields. */
+/** A summary lists at most this many fields. */
 const fieldsNamedMax = 3;
 /** Longer values would hide the rest of a summary. */
 const valueLengthMax = 40;
@@ -31,9 +34,9 @@ export function specDifferences(
 }
 
 /**
- * Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`. It never has the value of a variable.
+ * Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`. Never includes the value of a variable.
  *
- * @param before the last spec that was applied before; null: none
+ * @param before the previously applied spec; null if there is none
  */
 export function describeRevision(
   operation: string,
@@ -84,7 +87,7 @@ function withoutCommonName(before: string, after: string): readonly string[] {
 
 type Field = readonly [name: string, value: string];
 
-/** Variables count by name, in every container. */
+/** Flattens a spec to paths and values. Environment variables are keyed by name, not by index. */
 function flatten(value: unknown, path = ''): readonly Field[] {
   const name = path.slice(path.lastIndexOf('.') + 1);
   if (name === 'env' && Array.isArray(value)) {

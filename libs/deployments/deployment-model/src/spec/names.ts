@@ -1,4 +1,7 @@
-/** Whose a Deployment is, from its labels and annotations. Only this file writes and reads the annotations. */
+/**
+ * Determines who owns a Deployment, from its labels and annotations. Only this file reads and
+ * writes the annotations.
+ */
 
 import { isManaged, labelNames, managerName, shortName } from '@windlass/base';
 import type { ObjectMeta } from '@windlass/kube-types';
@@ -9,7 +12,10 @@ export const annotationNames = {
   request: 'windlass.dev/request',
   userId: 'windlass.dev/user-id',
   installation: 'windlass.dev/installation',
-  /** Only if the deployment is adopted, or its identifier is long. Otherwise, the name is the identifier. */
+  /**
+   * Only set if the deployment is adopted or has a long-form identifier. Otherwise, the object's
+   * name is the identifier.
+   */
   identifier: 'windlass.dev/identifier',
   restartedAt: 'windlass.dev/restarted-at',
 } as const;
@@ -17,7 +23,7 @@ export const annotationNames = {
 /** Not allowed as identifiers, because the API's routes use them (`/api/v1/deployments/requests`). */
 export const reservedIdentifiers: readonly string[] = ['requests'];
 
-/** What it takes to find a deployment's Deployment and its container. */
+/** The fields needed to find the Kubernetes Deployment and its main container. */
 export type DeploymentNames = Pick<DeploymentIdentity, 'identifier' | 'adopted'>;
 
 export function objectName({ identifier, adopted }: DeploymentNames): string {
@@ -30,8 +36,9 @@ export function containerName({ identifier, adopted }: DeploymentNames): string 
 }
 
 /**
- * False if the object only has the right name: it has replaced the adopted one, or has another identifier.
- * `web.shop` can follow `web`, and then takes over what that has left behind, like a reused identifier.
+ * False if only the name matches: the object has replaced the adopted one, or has another
+ * identifier. If `web.shop` is created after `web` was deleted, it inherits any leftover objects,
+ * as a reused identifier does.
  */
 export function belongsTo(metadata: ObjectMeta, { identifier, adopted }: DeploymentNames): boolean {
   if (adopted) return metadata.uid === adopted.uid;
@@ -112,9 +119,9 @@ export function ownAnnotations(identity: DeploymentIdentity): Record<string, str
 }
 
 /**
- * The merge patch of the metadata that removes our marks.
+ * A merge patch that removes the Windlass labels and annotations.
  *
- * @param managedBy the label's value to restore, unless another tool has already set its own
+ * @param managedBy the managed-by value to restore, unless another tool has already set its own
  */
 export function withoutMarks(metadata: ObjectMeta, managedBy: string | null): object {
   const { restartedAt: _restartedAt, ...marks } = annotationNames;

@@ -14,7 +14,7 @@ export type SpecChange = {
   readonly patch: object | null;
 };
 
-/** The member `restores` of a rollback's patch. It is no field of a spec. */
+/** The `restores` entry in a rollback's patch. It isn't a spec field. */
 export type Restored = {
   /** Identifies the replica set. Null: unknown. */
   readonly podHash: string | null;
@@ -97,7 +97,10 @@ function toRollbackPatch(current: DeploymentSpec, restored: DeploymentSpec, isNa
   return split(fields, isNamed ? new Set(['replicas', 'paused']) : besidePods)[1];
 }
 
-/** Replaces the pods and the fields of the patch as a whole. A merge would keep labels that the old spec didn't have. */
+/**
+ * Replaces the pod fields and the patched fields entirely. A merge would keep labels that the old
+ * spec didn't have.
+ */
 function rolledBack(current: DeploymentSpec, patch: object): DeploymentSpec {
   const fields = Object.entries({ ...split(current, besidePods)[0], ...patch }).filter(
     ([name, value]) => value !== null && name !== 'restores',
@@ -106,7 +109,7 @@ function rolledBack(current: DeploymentSpec, patch: object): DeploymentSpec {
   return Object.fromEntries(fields) as DeploymentSpec;
 }
 
-/** Undefined for other operations, and for rollbacks that an earlier version has accepted. */
+/** Undefined for other operations, and for rollbacks that an older Windlass version accepted. */
 export function readRestored(patch: SpecChange['patch']): Restored | undefined {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only operationChange sets it
   return getMember(patch, 'restores') as Restored | undefined;

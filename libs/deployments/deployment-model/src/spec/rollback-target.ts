@@ -6,23 +6,23 @@ import type { DeploymentSpec } from './types.ts';
 export type RunningSpec = {
   /** The revision's own spec, with the image, labels and annotations that ran. */
   readonly spec: DeploymentSpec;
-  /** Hash of the whole pod spec, with the changes of others. Null: unknown. */
+  /** Hash of the whole pod spec, including outside changes. Null if unknown. */
   readonly podHash: string | null;
 };
 
 export type NewestRevision = {
   readonly operation: string;
   readonly running: RunningSpec;
-  /** Whether others have changed the Deployment since this revision. */
+  /** Whether the Deployment was edited outside of Windlass since this revision. */
   readonly isEdited: boolean;
 };
 
 /**
- * If today's pods never worked, this is the newest version that did. Otherwise, it is the version before today's. Null
- * if there is none.
+ * If the current pods never worked, this is the newest version that did. Otherwise, it is the
+ * version before the current one. Null if there is none.
  *
- * A repeated rollback restores the same version again, even if the first one was made with kubectl. Otherwise, it would
- * return to the version that the first one removed.
+ * A repeated rollback restores the same version again, even if the first one was made with kubectl.
+ * Otherwise, it would return to the version that the first one removed.
  *
  * @param worked the versions that worked, newest first
  */
@@ -52,7 +52,7 @@ export function findPodHash(
   const alike = versions.filter((one) => runsTheSame(one.spec, spec));
   const found =
     versions.find(({ revisions }) => revisions.includes(revision)) ??
-    // A version doesn't list all later revisions with the same pods, such as a scale.
+    // A version's list can omit later revisions that didn't change the pods, such as a scale.
     alike.find(({ revisions }) => revisions.some((each) => each < revision));
   return found?.podHash ?? null;
 }

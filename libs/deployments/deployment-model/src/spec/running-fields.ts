@@ -5,8 +5,8 @@ import { type Fields, toFields } from '../pod/fields.ts';
 import { type PodFields, readPod } from '../pod/index.ts';
 
 /**
- * What the pods run, with the changes of others. It always has `containers`. That tells it apart from the readings of
- * earlier versions, which only have some fields, and null for those that aren't set.
+ * Reads the live pod fields, including outside changes. The result always has `containers`. Records
+ * from older Windlass versions don't: they have only some fields, with null for unset ones.
  *
  * @param main see `containerName`
  */

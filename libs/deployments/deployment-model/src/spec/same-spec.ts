@@ -1,4 +1,7 @@
-/** Compares by meaning: Kubernetes fills in defaults, leaves out empty values, and writes 0.5 as 500m. */
+/**
+ * Compares specs semantically: Kubernetes fills in defaults, drops empty values, and writes 0.5 as
+ * 500m.
+ */
 import { canonicalJson, isObject, parseQuantityNanos } from '@windlass/base';
 import { withoutDefaults } from '../pod/defaults.ts';
 import { getMember } from '../pod/fields.ts';
@@ -7,8 +10,9 @@ import { specDefaults } from './deployment-manifest.ts';
 import type { DeploymentSpec } from './types.ts';
 
 /**
- * Values that mean the same as none, by the name of the field at any depth. `securityContext` has none, because an
- * explicit `false` means something to admission policies. If one is missing, an equal PUT may add a revision.
+ * Values that are equivalent to an unset field, keyed by field name at any depth. `securityContext`
+ * has none, because admission policies distinguish an explicit `false`. If an entry is missing, an
+ * unchanged PUT may add a revision.
  */
 const implied: Readonly<Record<string, readonly unknown[]>> = {
   effect: [''],
@@ -34,7 +38,7 @@ const implied: Readonly<Record<string, readonly unknown[]>> = {
   value: [''],
 };
 
-/** Users choose the names in these. */
+/** Maps with user-defined keys. */
 const textMap = /^(?:labels|annotations|nodeSelector|matchLabels|volumeAttributes)$/;
 
 /** Other empty objects have a meaning: `emptyDir: {}` is a volume, and `namespaceSelector: {}` selects everything. */
@@ -51,12 +55,12 @@ export function runsTheSame(left: DeploymentSpec, right: DeploymentSpec): boolea
   return isEquivalent(first, second, 'template');
 }
 
-/** @param name of both values in their parent, such as `containers` */
+/** @param name the key of both values in their parent, such as `containers` */
 export function isEquivalent(left: unknown, right: unknown, name: string): boolean {
   return toNormalForm(left, name) === toNormalForm(right, name);
 }
 
-/** The same text for equivalent values. */
+/** Serializes a value so that equivalent values give the same text. */
 export function toNormalForm(value: unknown, name: string): string {
   return canonicalJson(normalize(withoutDefaults(value, name), name));
 }

@@ -7,7 +7,7 @@ import type { DeploymentIdentity, DeploymentSpec, IngressSpec } from './types.ts
 /**
  * Null if the spec has no Service. If Windlass created one earlier, it must then be deleted.
  *
- * @param selector that of the Deployment, if it exists
+ * @param selector the existing Deployment's selector, if any
  */
 export function toService(
   spec: DeploymentSpec,

@@ -60,7 +60,7 @@ export type DeploymentIdentity = {
   readonly revision: number;
 };
 
-/** A Deployment that somebody else has created, as it was when the API checked it. */
+/** A Deployment that was created outside of Windlass, as it was when the API checked it. */
 export type Adopted = {
   /** Name of the Deployment. Unlike a short name, it can have dots, and up to 253 characters. */
   readonly name: string;
@@ -74,8 +74,11 @@ export type Adopted = {
   readonly selectorLabels: Readonly<Record<string, string | null>>;
   /** The former value of the managed-by label, such as `Helm`. Null: it had none. */
   readonly managedBy: string | null;
-  /** Only for a takeover: the installation whose marks the Deployment has. */
+  /** Only for a takeover: the installation that the Deployment's annotations name. */
   readonly installation?: string;
-  /** Windlass has created it under this identifier. After the takeover, it no longer counts as adopted. */
+  /**
+   * Windlass originally created it with this identifier, so it doesn't count as adopted after the
+   * takeover.
+   */
   readonly isNative?: boolean;
 };

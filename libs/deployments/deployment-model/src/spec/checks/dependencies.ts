@@ -1,12 +1,15 @@
-/** Fields that need other fields. Kubernetes would accept them without, but do something else. */
+/**
+ * Fields that require other fields. Kubernetes would accept them alone, but with a different
+ * effect.
+ */
 import type { SpecProblem } from '@windlass/base';
 import { type ContainerFields, listOtherContainers } from '../../pod/index.ts';
 import { within } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';
 
 /**
- * The worker checks this again: if a change fails, those that wait behind it lose its fields (see
- * `rebasedSpec`).
+ * The worker checks this again, because queued changes lose the fields of an earlier change that
+ * fails (see `rebasedSpec`).
  */
 export function dependencyProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   return [...unknownVolumes(spec), ...incompleteIngress(spec)];
@@ -21,7 +24,10 @@ function incompleteIngress({ ingress, service }: DeploymentSpec): readonly SpecP
     : [];
 }
 
-/** Others may have added further volumes to the pods, which the policy has never seen. */
+/**
+ * A mount must name a volume in the spec. Volumes that other tools added were never checked by the
+ * policy.
+ */
 function unknownVolumes(spec: DeploymentSpec): readonly SpecProblem[] {
   const known = new Set(spec.volumes?.map(({ name }) => name));
   const check = (container: Pick<ContainerFields, 'env' | 'volumeDevices' | 'volumeMounts'>) => {

@@ -16,7 +16,8 @@ export function environmentProblems({
       ...nameProblems(variable.name, `env[${index}].name`),
       ...exactlyOneProblem(variable, sources, `env[${index}]`),
     ]),
-    // Kubernetes accepts duplicates and uses the last one. But others then can't use server-side apply on the object.
+    // Kubernetes accepts duplicates and uses the last one. But other tools then can't use
+    // server-side apply on the object.
     ...duplicateProblems('variable', names, (index) => `env[${index}].name`),
     ...envFrom.flatMap((source, index) => [
       ...(source.prefix === undefined
