@@ -15,7 +15,7 @@ const rememberMs = 300_000;
 const postponeBackoff = { initialMs: 500, maxMs: 5_000 };
 /** Deliveries of a message are limited. After this many, a sweep wakes the object again. */
 const postponementsMax = 40;
-/** Not a valid namespace name, so it can't collide with one. */
+/** The group of objects whose last attempt was slow. It can't collide with a namespace name. */
 const retries = '(retries)';
 
 type BulkheadOptions = {

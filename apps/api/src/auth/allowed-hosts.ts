@@ -1,6 +1,6 @@
 /**
- * The hosts under which clients may call the API. With DNS rebinding, a web page reaches any address
- * under a name of its own, and can then set every header except Host.
+ * The hosts that clients may use to call the API. With DNS rebinding, a web page can reach any
+ * address through its own domain, and can then set every header except Host.
  */
 import { isIPv6 } from 'node:net';
 import { isLoopback } from './trusted-proxies.ts';

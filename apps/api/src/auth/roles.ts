@@ -34,7 +34,7 @@ export function isOpenToViewers({ method, routeOptions }: FastifyRequest): boole
 /**
  * For resources without an owner, such as locks and streams.
  *
- * @param what continues "Only admins can", such as `release locks`
+ * @param what completes the message "Only admins can …", such as `release locks`
  * @throws WindlassError `forbidden`
  */
 export function requireRole({ role }: Caller, needed: 'viewer' | 'admin', what: string): void {

@@ -1,9 +1,8 @@
 /**
- * Followed logs, as server-sent events. Plain text would have no room for heartbeats, without which
- * this server, proxies and fetch all close an idle response. Nor could it report why the stream
- * ends.
+ * Streams followed logs as server-sent events. Plain text can't carry heartbeats, without which
+ * this server, proxies and fetch close an idle response. It also can't report why the stream ended.
  *
- * Nothing is queued: while the client doesn't read, the logs aren't read either.
+ * Nothing is buffered: logs are only read as fast as the client reads them.
  */
 import { PassThrough } from 'node:stream';
 import { pause, required } from '@windlass/base';

@@ -1,4 +1,4 @@
-/** Everything that the endpoints of databases use from outside. app.ts provides it. */
+/** The dependencies of the database endpoints. app.ts provides them. */
 import type { DatabaseStore, OperationContext } from '@windlass/database-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';

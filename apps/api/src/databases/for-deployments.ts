@@ -1,4 +1,4 @@
-/** What the endpoints of deployments need to know about databases. app.ts connects the two. */
+/** The database information that the deployment endpoints need. app.ts connects the two. */
 import { type ConnectionInfo, getDriver, possibleResourceNames } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { Scope, Transaction } from '@windlass/postgres';

@@ -86,7 +86,8 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
     service: sendsNoSpec ? null : toService(spec, identity, selector),
     ingress: sendsNoSpec ? null : toIngress(spec, identity),
   };
-  // Only teams and admins adopt, and they may read the object.
+  // Adopted Deployments are exempt: only team members and admins can adopt, and they may read the
+  // object.
   if (!identity.adopted && isOwnedByAnotherUser(state, identity))
     return { ...manifests, problems: [], diff: [] };
   const plan = planRevision(change, state);

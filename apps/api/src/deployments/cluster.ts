@@ -28,7 +28,7 @@ type DeploymentObjects = {
   readonly pods: readonly Pod[];
 };
 
-/** `live` is null if the Deployment doesn't exist, or only has the right name. */
+/** `live` is null if the Deployment doesn't exist, or is another object with the same name. */
 export async function readLiveDeployment(
   deps: Pick<DeploymentDeps, 'kube' | 'requests'>,
   known: Pick<DeploymentRecord, 'namespace' | 'identifier' | 'requestId'> & { uid?: string },

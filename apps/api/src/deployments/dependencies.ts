@@ -1,4 +1,4 @@
-/** Everything that the endpoints of deployments use from outside. app.ts provides it. */
+/** The dependencies of the deployment endpoints. app.ts provides them. */
 import type {
   DatabaseConnections,
   DeploymentNames,

@@ -1,4 +1,4 @@
-/** Describes a deployment as it is in the cluster, in a form that PUT accepts. */
+/** Describes a deployment as it currently runs, in a form that PUT accepts. */
 
 import {
   chooseExport,
@@ -30,7 +30,7 @@ export async function exportDeployment(
   const request = await requireRequest(deps.requests, toScope(caller), { identifier });
   if (isDeleted(request) && request.status === RequestStatus.Success)
     throw notFound({ identifier });
-  // After the loss of a cluster, users need the export most.
+  // Still respond if the cluster is unreachable: that is when users need an export most.
   const found = await readExport(deps, request).catch((error: unknown) => {
     if (!(error instanceof WindlassError)) throw error;
     const message = `is the stored one, and may differ from what runs. ${error.message}`;
@@ -64,7 +64,7 @@ async function readExport(deps: DeploymentDeps, request: RequestRecord): Promise
   return { spec, warnings: [...warnings, ...listOmissions(live, spec, names)] };
 }
 
-/** What the deployment may only keep because it already has it. */
+/** The policy violations that are only allowed because the deployment already has them. */
 async function listRejections(
   deps: DeploymentDeps,
   caller: Caller,

@@ -33,7 +33,8 @@ export function planReadoption(
   if (!isUnmanaged || current.status === RequestStatus.Created) {
     return fail(alreadyManaged(current));
   }
-  // Outside a team, the Deployment would go to the request's owner, and anyone can create a request.
+  // Outside of a team, the request's owner would get the Deployment, and any user can create a
+  // request.
   const owner = former?.userId ?? caller.userId;
   if (caller.teams.findTeam(current.namespace) === null && current.userId !== owner) {
     return fail(heldByAnotherUser(current));

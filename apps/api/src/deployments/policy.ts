@@ -68,8 +68,9 @@ export async function admitChange(
 }
 
 /**
- * What the deployment already has, and may therefore keep. The spec alone doesn't prove that: it
- * may never have been applied, or a field may have been removed with kubectl.
+ * The values that the deployment already has, and that the policy therefore allows. The spec alone
+ * doesn't prove that: it may never have been applied, or a field may have been removed with
+ * kubectl.
  */
 function findPresent(
   { spec, fallbackSpec, running, isDeployed, adopted }: CurrentRequest,
@@ -82,7 +83,8 @@ function findPresent(
     { spec, fallbackSpec, running, isAdopted: adopted !== null },
     change,
   );
-  // The predicted pod has no metadata. So if the change sets it, only that of the pods counts.
+  // The predicted pod has no metadata. So if the change sets metadata, only the live pods' values
+  // count as existing.
   const isSet = (field: string) => change.patch === null || field in change.patch;
   const kept = {
     ...spec,

@@ -43,7 +43,7 @@ export type Adoption = {
   readonly former: Ownership | null;
   /** Set if another tool may still manage the Deployment. */
   readonly warning: string | null;
-  /** What stays on the Deployment, but isn't in the spec. */
+  /** Fields that stay on the Deployment, but aren't in the spec. */
   readonly omissions: readonly FieldProblem[];
 };
 
@@ -88,14 +88,14 @@ export async function readAdoption(
   const names = { identifier, adopted };
   const options = { deadlineMs: clusterDeadlineMs };
   const spec = takeover ? await fromCluster(readRunningSpec(kube, names, live, options)) : podsSpec;
-  // Otherwise, each later change would be rejected. What the pods already have counts as allowed.
+  // An invalid spec would block all later changes. Values that the pods already have are allowed.
   if (!validateSpec(podsSpec)) {
     const detail = `The ${title} has values that Windlass does not support. Change them with kubectl first.`;
     return fail(invalid(detail, listSchemaProblems(validateSpec)));
   }
   const rejection =
     deps.admission(spec, names, { ...context, databaseOwners: new Map(), present: [spec] }) ??
-    // As for a creation: a later Service would have this name.
+    // As for a creation, check the name that a Service added later would have.
     (owners.has(ownName) ? identifierTaken(null) : null);
   if (rejection !== null) return fail(rejection);
   const former = takeover ? readOwnership(live.metadata) : null;

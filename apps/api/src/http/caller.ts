@@ -25,7 +25,7 @@ export type Caller = Identity & { readonly teams: CallerTeams };
 export type CallerTeams = {
   /** The namespaces of the caller's teams, sorted. Being an admin doesn't add any. */
   readonly own: readonly string[];
-  /** All namespaces that belong to a team, or have lost their label and are still closed. */
+  /** All namespaces that belong to a team, or have lost their label and are still restricted. */
   readonly all: readonly string[];
   /** Null if the namespace isn't in `all`. */
   readonly find: (namespace: string) => TeamNamespace | null;

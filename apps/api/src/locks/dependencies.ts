@@ -1,4 +1,4 @@
-/** What the endpoints and the overview get from app.ts. Read next: start.ts. */
+/** The lock manager dependencies of the endpoints and the overview. Read next: start.ts. */
 import type { Diagnosis, PartReport } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/lifecycle';
 import type { LockCluster, ScopeName } from '@windlass/lock-status';

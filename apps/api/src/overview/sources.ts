@@ -26,7 +26,7 @@ import type { LockDeps } from '../locks/dependencies.ts';
 import type { StreamDeps } from '../streams/monitor.ts';
 import { createTimedReader, waitMsDefault } from './timed-reader.ts';
 
-/** What deployments and databases provide. Each returns only what is in the scope. */
+/** The reports that deployments and databases provide, limited to the caller's scope. */
 export type JobReports = {
   readonly report: (scope: Scope) => Promise<PartReport>;
   /** Empty if there is nothing with this name. */

@@ -1,4 +1,4 @@
-/** The frame of each page. It loads nothing else: no scripts, fonts or images. */
+/** The HTML layout of each page. It loads no scripts, fonts or images. */
 import { createHash } from 'node:crypto';
 import { indexUrl } from './urls.ts';
 

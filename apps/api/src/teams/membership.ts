@@ -32,8 +32,8 @@ export function buildMembership(rows: readonly TeamNamespace[], rules: Namespace
 }
 
 /**
- * Without its label, a namespace stays closed until NAMESPACE_ALLOW_LIST has its exact name. A label
- * can't give a team a namespace of Kubernetes or Windlass.
+ * A namespace that loses its team label stays restricted until NAMESPACE_ALLOW_LIST has its exact
+ * name. A label can't assign a Kubernetes or Windlass namespace to a team.
  */
 function isClosed({ namespace, team }: TeamNamespace, rules: NamespaceRules): boolean {
   if (isReservedNamespace(namespace, rules)) return false;

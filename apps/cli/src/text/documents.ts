@@ -1,4 +1,7 @@
-/** The files of `apply` and `export`: the first field is kind and name, the rest the body of a PUT. */
+/**
+ * The files of `apply` and `export`. A document's first field has its kind and name, and the rest
+ * is the body of a PUT.
+ */
 import type { Schemas } from '@windlass/api-client';
 import { isObject, shortName } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
@@ -61,7 +64,7 @@ export const deploymentBody = (body: object) => body as Schemas['PutDeploymentRe
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion
 export const databaseBody = (body: object) => body as Schemas['PutDatabase'];
 
-/** Databases first. Rejects documents that claim the same name or address, which no dry run notices. */
+/** Sorts databases first. Rejects duplicate names and addresses, which a dry run can't detect. */
 export function orderDocuments(documents: readonly Document[]): Document[] {
   if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
   const locations = new Map<string, string>();
@@ -122,7 +125,7 @@ export function deploymentDocument(
   };
 }
 
-/** PostgreSQL sorts fields by their length. People look for the name first. */
+/** PostgreSQL's jsonb sorts keys by length. Sort them alphabetically, with the name first. */
 function sortFields(fields: Readonly<Record<string, unknown>>): object {
   const first = ['name', 'image', 'replicas'].filter((name) => name in fields);
   const names = new Set([...first, ...Object.keys(fields).toSorted()]);

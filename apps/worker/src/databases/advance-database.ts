@@ -117,7 +117,10 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
   return updateAfterStep(context, await restartAfterRotation(deps, context, outcome));
 }
 
-/** Pods read the password when they start. Runs before the result is recorded, so a crash repeats it. */
+/**
+ * Restarts dependent pods, which only read the password at startup. Runs before the result is
+ * recorded, so that it is repeated after a crash.
+ */
 async function restartAfterRotation(
   { secretUsers }: AdvanceDeps,
   { database, operation, driver }: OperationContext,

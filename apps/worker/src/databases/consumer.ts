@@ -119,7 +119,7 @@ export async function wakeChangedDatabases(deps: ConsumerDeps): Promise<void> {
 
 /**
  * Finds databases whose resource has changed since the last check, in case the watcher missed it.
- * Lists each installed kind once, and records the time: without these readings, the API shows that
+ * Lists each installed kind once, and records the time: if that gets too old, the API shows that
  * the health is unknown.
  */
 async function findChanged(

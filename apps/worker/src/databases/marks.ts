@@ -1,4 +1,7 @@
-/** Marks a resource with its last operation, and updates the records if they don't have it. */
+/**
+ * Annotates a database's resource with its last operation, and updates the records if they lack
+ * that operation.
+ */
 import { type Driver, readMark, readMarkedSpec, toMarkAnnotations } from '@windlass/database-model';
 import type { DatabaseLease, DatabaseStore, DatabaseUpdate } from '@windlass/database-store';
 import { fieldManager, KubeError, type KubeObject } from '@windlass/kube';

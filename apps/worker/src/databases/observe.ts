@@ -86,7 +86,10 @@ export function isPastDeadline({ deadline }: DatabaseOperation): boolean {
   return deadline.getTime() <= Date.now();
 }
 
-/** The step is recorded after the write. After a crash in between, only the mark shows it. */
+/**
+ * The step is recorded after the write. After a crash in between, only the resource's annotation
+ * shows it.
+ */
 function wasSubmitted({ id, step }: DatabaseOperation, resource: KubeObject | null): boolean {
   return (step !== 'starting' && step !== 'queued') || (resource && readMark(resource))?.id === id;
 }

@@ -58,8 +58,8 @@ export type AttemptDeps = RecordChecks & {
   /** Confirms that this worker still has the claim. */
   readonly holdsClaim: () => Promise<boolean>;
   /**
-   * Records the state that the write replaces. The watcher may not have reported the last change
-   * with kubectl yet, and a rollback must know that version. Never rejects.
+   * Records the state that the write replaces. The watcher may not have reported the last kubectl
+   * edit yet, and a rollback must know that version. Never rejects.
    */
   readonly recordFound: (object: Deployment) => Promise<void>;
   /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
@@ -137,8 +137,8 @@ function takesOverBackupSecret(
 }
 
 /**
- * The team may have lost the host while the change was queued. And the API lets a deployment keep
- * its host, but can't know whether the Ingress was deleted or edited.
+ * The team may have lost the host while the change was queued. Also, the API lets a deployment keep
+ * its current host, but can't know whether the Ingress still has it.
  */
 async function checkLostHost(
   { teams }: AttemptDeps,

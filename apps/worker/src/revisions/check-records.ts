@@ -1,6 +1,6 @@
 /**
- * Stops a revision that would overwrite what PostgreSQL has lost in a restore or a failover. The
- * annotations of the Deployment show this, so the usual case costs no query.
+ * Stops a revision from overwriting newer changes that PostgreSQL lost in a restore or failover.
+ * The Deployment's annotations show this, so the common case needs no query.
  */
 
 import { isManaged } from '@windlass/base';
@@ -21,7 +21,7 @@ export type RecordChecks = {
 /**
  * Null if the revision may be applied.
  *
- * @param isUnwritten no attempt can have written this revision yet
+ * @param isUnwritten true if no earlier attempt can have written this revision
  */
 export async function checkRecords(
   checks: RecordChecks,

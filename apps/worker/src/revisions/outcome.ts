@@ -19,7 +19,7 @@ export type AttemptOutcome =
 
 export const nothingToDo: AttemptOutcome = { kind: 'done', written: null };
 
-/** The values are public, as `error.code` of a request. `obstacleCodes` has further ones. */
+/** The values are public, as `error.code` of a request. `obstacleCodes` has the others. */
 export const FailureCode = {
   /** An object with this name exists, but wasn't created by Windlass. */
   ForeignObject: 'foreign-object',

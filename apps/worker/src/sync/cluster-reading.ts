@@ -1,6 +1,6 @@
 /**
- * Records that the cluster could be read. Without these readings, the API shows that the health of
- * deployments and databases is unknown.
+ * Records each successful read of the cluster. If there is no recent one, the API reports the
+ * health of deployments and databases as unknown.
  */
 
 import type { ObservedStore } from '@windlass/deployment-store';
@@ -8,8 +8,8 @@ import { deployments, type KubeClient } from '@windlass/kube';
 import type { WorkerSettings } from '../config.ts';
 
 /**
- * A reading is valid for two intervals and this time. So one reading may fail after a timeout of
- * 15 s, and the next one may be slow, before the health becomes unknown.
+ * A successful read is valid for two intervals plus this time. So one read can time out after 15 s,
+ * and the next can be slow, before the health becomes unknown.
  */
 const graceMs = 30_000;
 

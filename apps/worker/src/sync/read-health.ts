@@ -50,7 +50,10 @@ export type HealthAssessment = {
   readonly recheckInMs: number | undefined;
 };
 
-/** The health without a reason from the pods. They are only read to confirm a rollout's result. */
+/**
+ * Determines the health without a detailed reason. Only reads the pods to confirm a rollout's
+ * result.
+ */
 export async function readHealthQuickly(
   kube: KubeClient,
   deployment: Deployment,

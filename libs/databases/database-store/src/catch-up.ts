@@ -1,7 +1,7 @@
 /**
  * Updates the records of a database whose resource is newer, because PostgreSQL has lost
  * operations. Supersedes the operations that would undo the lost ones, and records the last lost
- * one, so that its mark is known.
+ * one, so that the resource's annotation matches a record.
  */
 import type { DatabaseSpec, OperationMark } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';

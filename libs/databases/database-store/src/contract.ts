@@ -35,7 +35,7 @@ export type DatabaseRecord = Database & {
   /** Name of its resource in the cluster. Never used for another database. */
   readonly resourceName: string;
   readonly driftPolicy: DriftPolicy;
-  /** Increases with every change, except for readings of the backups. Used in the ETag. */
+  /** Increases with every change, except when the reconciler records backups. Used in the ETag. */
   readonly version: number;
   readonly createdAt: Date;
   readonly updatedAt: Date;
@@ -285,8 +285,10 @@ export type DatabaseStore = {
     from?: string,
   ) => Promise<DatabaseRecord | null>;
   /**
-   * The database that a name means in the namespace `from`: its own, or else the one with this plain
-   * name. @param transaction of another store, if the caller is inside one
+   * Resolves a name: prefers the database in the namespace `from`, then the one with this exact
+   * name.
+   *
+   * @param transaction another store's transaction, if the caller is inside one
    */
   readonly resolveDatabase: (
     scope: Scope,
@@ -333,7 +335,8 @@ export type DatabaseStore = {
   readonly readStalledOperations: () => Promise<{ count: number; oldestMs: number }>;
   /**
    * Owners of the databases with these resources. Resources without a database are left out.
-   * @param transaction of another store, if the caller is inside one
+   *
+   * @param transaction another store's transaction, if the caller is inside one
    */
   readonly readResourceOwners: (
     resourceNames: readonly string[],
@@ -374,8 +377,8 @@ export type DatabaseStore = {
   /** Resources with operations that are due for a check. */
   readonly findDue: (limit: number) => Promise<readonly string[]>;
   /**
-   * Records that all databases of an engine and operator were read now. Without another reading
-   * within this time, their health is unknown.
+   * Records that all databases of an engine and operator were read now. Their health becomes
+   * unknown unless they are read again within this time.
    */
   readonly recordReading: (engine: Engine, operator: Operator, validMs: number) => Promise<void>;
   /** The last known state of each database, by resource name, to compare it with the cluster. */

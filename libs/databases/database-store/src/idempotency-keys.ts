@@ -29,7 +29,10 @@ export async function findRetry(
   return { kind: 'replayed', operation, database };
 }
 
-/** The same for a PUT. Its key names the database, because a PUT adds any number of operations. */
+/**
+ * Like `findRetry`, for a PUT. Its key names the database, because a PUT adds any number of
+ * operations.
+ */
 export async function findPutRetry(
   client: Queryable,
   { scope, actor, key, payloadHash }: AcceptContext,

@@ -25,7 +25,8 @@ export async function recordBackups(
 
 /**
  * Skips locked rows instead of waiting, because it holds the locks of all other rows. A skipped row
- * keeps its last reading. The term isn't locked, because its renewal would then wait for all rows.
+ * keeps its previous values. The term isn't locked, because its renewal would then wait for all
+ * rows.
  */
 const backupsStatement = `
 UPDATE databases

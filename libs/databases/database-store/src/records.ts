@@ -24,8 +24,8 @@ export type DatabaseRow = Omit<
   Pick<DatabaseRecord, 'unreadSince'>;
 
 /**
- * The time of the last reading if it is outdated, or else null, for SQL on databases as d. Without a
- * resource in the cluster, there is nothing to read.
+ * SQL on databases as d: when the cluster was last read, if that is too long ago. Otherwise null,
+ * also for a database without a resource in the cluster.
  */
 export const unreadSince = `(
   SELECT greatest(r.read_at, d.read_at)

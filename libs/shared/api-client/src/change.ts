@@ -1,4 +1,4 @@
-/** What the functions that change something have in common: the request ID, and the response. */
+/** Shared by the functions that make changes: the request ID, and the response. */
 import { bodyOf, type FetchResult } from './calls.ts';
 import { unexpectedResponse } from './problem.ts';
 

@@ -2,8 +2,8 @@
  * Sends an HTTP request, and retries it until its deadline, if that is safe and may help.
  *
  * Retries are safe for calls that change nothing, and for those with a request ID: the API makes
- * only one request per ID. Repeating a secret's patch completes it. After a 429,
- * the API has done nothing, so any call can be retried.
+ * only one request per ID. Patching a secret is idempotent too. After a 429, the API has done
+ * nothing, so any call can be retried.
  */
 import { type BackoffPolicy, backoffDelayMs } from '@windlass/base';
 import type { Deps } from './deps.ts';

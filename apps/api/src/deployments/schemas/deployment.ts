@@ -1,4 +1,4 @@
-/** Deployments as the cluster shows them, and their revisions. */
+/** Deployments as observed in the cluster, and their revisions. */
 import {
   type DeploymentSpec,
   describeRevision,

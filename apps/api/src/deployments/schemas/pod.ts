@@ -1,6 +1,6 @@
 /**
- * The fields of a spec that describe its pods: Kubernetes' own schema, with our shorthands and
- * limits. It only checks shapes. Kubernetes judges the values that `checkSpec` doesn't know.
+ * The pod fields of a spec: the Kubernetes schema, plus our shorthands and limits. It only checks
+ * structure. Kubernetes validates the values that `checkSpec` doesn't.
  */
 import { databaseKeys, podSchema } from '@windlass/deployment-model';
 import { label, oneOf, qualifiedName, subdomain } from '../../http/schemas/primitives.ts';
@@ -70,7 +70,7 @@ const secret = { name: subdomain('Name of the Secret.') };
 const configMap = { name: subdomain('Name of the ConfigMap.') };
 const { secretKeyRef, configMapKeyRef } = podSchema.EnvVarSource.properties;
 
-/** By type and field: what is added to Kubernetes' schema. */
+/** Additions to the Kubernetes schema, by type and field. */
 const additions: { readonly [Name in keyof typeof podSchema]?: Record<string, object> } = {
   PodSpec: {
     serviceAccountName: subdomain('Service account that the pods run as.'),
@@ -110,7 +110,9 @@ const additions: { readonly [Name in keyof typeof podSchema]?: Record<string, ob
   ConfigMapProjection: configMap,
 };
 
-/** Kubernetes' schema calls names and images optional, although it rejects a pod without them. */
+/**
+ * Kubernetes' schema marks names and images as optional, although it rejects a pod without them.
+ */
 const identifying: ReadonlySet<unknown> = new Set([image, secret.name, configMap.name]);
 
 function extendType(type: JsonSchema, added: Record<string, object> = {}): JsonSchema {

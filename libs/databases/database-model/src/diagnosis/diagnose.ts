@@ -28,7 +28,7 @@ import type { Database, DatabaseFacts, Operation } from './types.ts';
 type Context = DatabaseFacts & { readonly nowMs: number };
 
 const hourMs = 3_600_000;
-/** One missed backup can be bad luck, such as a restart at that moment. */
+/** A single missed backup may have a transient cause, such as a restart. */
 const missedBackupsMin = 2;
 
 export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis {

@@ -30,7 +30,9 @@ export type Database = {
   readonly backupsReadAt: Date | null;
   /** When the schedule was set, or the database was provisioned or resumed. Null without a schedule. */
   readonly backupScheduleSince: Date | null;
-  /** The time of the last reading, if that is too long ago to know the health. Otherwise null. */
+  /**
+   * When the cluster was last read, if that is too long ago to trust the health. Otherwise null.
+   */
   readonly unreadSince: Date | null;
 };
 
@@ -42,7 +44,10 @@ export type Operation = {
   readonly status: FinalStatus | 'queued' | 'running';
   /** For users: why it finished, or what it is waiting for. */
   readonly reason: string;
-  /** No worker checks it any more, and the next one can start. An overdue operation settles late. */
+  /**
+   * Workers have stopped checking it, so the next operation can start. An overdue one isn't settled
+   * yet.
+   */
   readonly isSettled: boolean;
   readonly createdBy: string;
   readonly createdAt: Date;

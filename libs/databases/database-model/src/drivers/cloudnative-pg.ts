@@ -36,8 +36,8 @@ const healthyPhase = 'Cluster in healthy state';
 const hibernationName = 'cnpg.io/hibernation';
 const restartName = 'kubectl.kubernetes.io/restartedAt';
 /**
- * A parameter that `reconfigure` adds: `<accepted>/<written>`, two times. PostgreSQL logs its new
- * value, so a late reload for an earlier operation isn't mistaken for this one.
+ * A parameter that `reconfigure` adds, with two timestamps: `<accepted>/<written>`. PostgreSQL logs
+ * its new value, so a late reload for an earlier operation isn't mistaken for this one.
  */
 const markerName = 'windlass.reconfigured';
 

@@ -27,7 +27,7 @@ export type Driver = {
   /** Parameters that only the operator may set. With other values, the database could be unreachable. */
   readonly ownParameters: readonly string[];
 
-  /** Why a database can't have this number of replicas, as the end of a sentence; null if it can. */
+  /** Returns an error such as `must be …` if the replica count is invalid, and otherwise null. */
   readonly replicasProblem: (desired: number, current: number) => string | null;
   readonly toResource: (identity: DatabaseIdentity, spec: DatabaseSpec) => Manifest;
   readonly read: (resource: ClusterObject) => Reading;

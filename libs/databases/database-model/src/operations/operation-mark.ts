@@ -1,6 +1,6 @@
 /**
- * The resource of a database names the last operation that was submitted. If PostgreSQL has no record
- * of it, the cluster is newer than the records, and a difference between them isn't drift.
+ * An annotation on a database's resource names the last submitted operation. If PostgreSQL has no
+ * record of that operation, the cluster is newer than the records, so a difference isn't drift.
  */
 import { isObject, isUuid } from '@windlass/base';
 import { type Driver, getRequestDriver } from '../drivers/index.ts';
@@ -37,7 +37,7 @@ export function toMarkAnnotations(
   return { [annotationName]: JSON.stringify({ id, type, before, after }) };
 }
 
-/** Null if the resource has none, or if it is corrupt. */
+/** Reads the annotation. Null if it is missing or corrupt. */
 export function readMark({ metadata }: ClusterObject): OperationMark | null {
   const mark = parseJson(metadata.annotations?.[annotationName] ?? 'null');
   if (!isObject(mark)) return null;
@@ -68,7 +68,7 @@ function isUnreadFields(value: unknown): value is UnreadFields {
 }
 
 /**
- * The spec that the resource has, or will have when the marked operation has finished.
+ * The spec that the resource has, or will have when the annotated operation has finished.
  *
  * @param request that operation's request to the operator; null if there is none
  */

@@ -41,7 +41,7 @@ const dayMs = 24 * 3_600_000;
 /** Long enough for 29 February. Kubernetes searches this far ahead too. */
 const daysAheadMax = 5 * 366;
 
-/** The first run after a time. If there is none, the error is the end of a sentence. */
+/** The first run after a time, or an error such as `must be a cron schedule …`. */
 export function nextRun(schedule: string, after: Date): Result<Date, string> {
   const [, interval] = /^@every ((?:\d{1,6}(?:\.\d+)?[hms])+)$/.exec(schedule) ?? [];
   if (interval !== undefined) return afterInterval(interval, after);
@@ -161,7 +161,9 @@ type MissedBackupsInput = {
   readonly schedule: string;
   /** The last good backup, or when the schedule took effect, whichever is later. */
   readonly sinceMs: number;
-  /** When the backups were read. With a later time, unread backups would count as missed. */
+  /**
+   * When the backups were last listed. A later time would count backups made since then as missed.
+   */
   readonly nowMs: number;
 };
 

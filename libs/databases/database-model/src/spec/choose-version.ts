@@ -74,11 +74,11 @@ export function isOlder(version: string, other: string): boolean {
 }
 
 /**
- * Why a database can't get a version, as the end of a sentence; null if it can.
+ * Returns an error such as `must not be older than …`, or null if the version is allowed.
  *
  * @param offers null if the catalogue can't be read
- * @param current null: a new database
- * @param oldest the version of the data, if it is another one, as in an old backup; null: not known
+ * @param current null for a new database
+ * @param oldest the version of the data, such as that of a restored backup; null if unknown
  */
 export function versionProblem(
   offers: readonly Offer[] | null,
@@ -103,7 +103,7 @@ export function versionProblem(
   return `must have the same distribution as ${from.name}`;
 }
 
-/** An operation that updates a database. */
+/** An `update` operation, which changes a database's version. */
 export type Update = {
   readonly change: { readonly version?: string | null };
   readonly status: string;
@@ -122,7 +122,7 @@ export function versionAt(
   current: string | null,
 ): string | null {
   const hadFinished = ({ endedAt }: Update) => endedAt !== null && endedAt <= time;
-  // After a missed deadline, it can still have been updated.
+  // An update that missed its deadline may still have been applied.
   const possible = updates.filter(({ status }) => ['running', 'done', 'deadline'].includes(status));
   if (possible.every(hadFinished)) return current;
   const last = possible.find((update) => hadFinished(update) && update.status === 'done');

@@ -30,7 +30,8 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
       : await holdsClaim(client, identifier, claim);
   if (!isBehind) return false;
   const spec = restoreDatabases(newer.spec, [base]);
-  // If the records give the address to another deployment, this one still has its Ingress.
+  // The Ingress already exists, so ignore it if the records assign its address to another
+  // deployment.
   await claimAddress(client, everything, record.id, spec);
   await client.$executeRawUnsafe(skipStatement, identifier, revision);
   if (adopted !== null) await replaceAdopted(client, identifier, { ...adopted, uid, podHash });
@@ -50,7 +51,8 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
 }
 
 /**
- * While a revision is open, no later one is applied. So a later one in the cluster was lost here.
+ * Revisions are applied in order, so a later revision in the cluster means that PostgreSQL has lost
+ * it.
  */
 async function holdsClaim(
   client: Queryable,

@@ -1,6 +1,5 @@
 /**
- * The columns of a deployment's row, and the SQL that writes them: for a reading of the object, and
- * for its absence.
+ * The columns of the `deployments` table, and the SQL that records an observed or absent object.
  */
 
 /** The columns that users see. If none of them changes, there is no activity to report. */
@@ -25,7 +24,7 @@ const shownColumns = [
   'outside_changes',
 ] as const;
 
-/** All columns of a reading, in the order of the two INSERTs that write them. */
+/** The columns that an observation sets, in the order of the two INSERTs that write them. */
 export const readingColumns = [
   'identifier',
   ...shownColumns,
@@ -38,17 +37,18 @@ export const readingColumns = [
 ] as const;
 
 /**
- * Further columns: the owner and its first revision, whether the row is a tombstone, the last
+ * The remaining columns: the owner and its first revision, whether the row is a tombstone, the last
  * visible change, and when to read the deployment again.
  */
 export const holderColumns = 'user_id, first_revision, tombstone, shown_txid, look_again_at';
 
 /**
- * The end of an INSERT INTO deployments AS d (readingColumns, holderColumns). An older reading, or
- * one of a former owner's deployment, changes nothing. `shown_txid` is this transaction if
- * something changed that users see. `running_before_edits` is the first reading of the revision, as
- * soon as a later one differs from it. An unsettled health can change with time alone, so it needs
- * no newer version.
+ * The conflict clause of INSERT INTO deployments AS d (readingColumns, holderColumns).
+ *
+ * An older observation, or one of a previous owner's deployment, changes nothing. `shown_txid` is
+ * set to this transaction if a user-visible column changed. `running_before_edits` keeps the
+ * revision's first observation once a later one differs. An unsettled health can change over time,
+ * so it is updated even without a newer resource version.
  */
 export const writeNewer = `
   ON CONFLICT (identifier) DO UPDATE

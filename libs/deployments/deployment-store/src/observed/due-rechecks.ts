@@ -2,12 +2,12 @@
 import type { Postgres } from '@windlass/postgres';
 import type { DeploymentName } from './observed.ts';
 
-/** Delay after a reading of an unfinished rollout. Doubles each time, up to the maximum. */
+/** Delay before an unfinished rollout is rechecked. Doubles each time, up to the maximum. */
 export const firstRecheckSeconds = 2;
 const recheckSecondsMax = 300;
 
 /**
- * Taking a deployment postpones its next reading. If the caller fails, another worker reads it
+ * Claiming a deployment postpones its next recheck. If the caller fails, another worker takes it
  * then.
  */
 export function takeDueRechecks(

@@ -17,7 +17,10 @@ export function isOurs(annotation: string): string {
   return `(${annotation}::text IS NULL OR ${annotation}::text = (SELECT id::text FROM installation WHERE singleton))`;
 }
 
-/** Includes released identifiers, whose worker may write late. One that is in use comes first. */
+/**
+ * Includes released identifiers, because their worker may write late. Identifiers in use come
+ * first.
+ */
 const holderStatement = `
 SELECT namespace, identifier, adopted,
        EXISTS (SELECT FROM deployments d
@@ -28,7 +31,10 @@ SELECT namespace, identifier, adopted,
  ORDER BY adopted IS NULL, released_at DESC NULLS FIRST
  LIMIT 1`;
 
-/** Compares an object's annotations with the records. Called for each reading, so it takes no lock. */
+/**
+ * Compares an object's annotations with the records. Called for each observation, so it takes no
+ * lock.
+ */
 export async function compareRevision(
   { prisma }: Postgres,
   { identifier, namespace, revision, installation, requestId }: ObservedRevision,

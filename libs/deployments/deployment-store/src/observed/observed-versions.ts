@@ -27,7 +27,7 @@ export async function listObservedVersions(
   });
   return rows.map(({ owner, resourceVersion, revision, ...name }) => ({
     ...name,
-    // A reading saved just after a restore has a revision that the records lack, so compare it
+    // An observation saved just after a restore has a revision that the records lack, so compare it
     // again.
     resourceVersion: revision > owner.lastRevision ? '0' : resourceVersion.toFixed(),
     adopted: fromJson(owner.adopted),
@@ -40,7 +40,7 @@ export async function newestObservedVersion({ prisma }: Postgres): Promise<strin
   return _max.resourceVersion?.toFixed() ?? '0';
 }
 
-/** After this, any reading is newer. */
+/** After this, any observation counts as newer. */
 export async function forgetObservedVersions(
   { prisma }: Postgres,
   aboveVersion: string,

@@ -7,8 +7,8 @@ export type ObservedStore = {
   readonly recordObserved: (observed: ObservedDeployment) => Promise<boolean>;
   /**
    * Records that a list at this resource version didn't contain the object. Leaves a tombstone with
-   * that version, so that an older reading can't restore the row. If the deployment should still
-   * exist, the row stays, as Missing. True if it changed.
+   * that version, so that an older observation can't restore the row. If the deployment should
+   * still exist, the row stays, as Missing. True if it changed.
    */
   readonly recordAbsent: (
     namespace: string,
@@ -17,8 +17,8 @@ export type ObservedStore = {
     isNamespaceDeleted?: boolean,
   ) => Promise<boolean>;
   /**
-   * Records that the Deployments of the cluster were just read. Without another reading within this
-   * time, their health is unknown.
+   * Records that the cluster's Deployments were just read. Their health becomes unknown unless they
+   * are read again within `validMs`.
    */
   readonly recordReading: (validMs: number) => Promise<void>;
   /**
@@ -35,11 +35,13 @@ export type ObservedStore = {
   ) => Promise<readonly ObservedVersion[]>;
   /** The highest recorded resource version of a Deployment. '0' if there is none. */
   readonly newestObservedVersion: () => Promise<string>;
-  /** Lets any reading replace rows above this version: such versions don't exist any more. */
+  /**
+   * Lets any observation replace rows above this resource version, which the cluster no longer has.
+   */
   readonly forgetObservedVersions: (aboveVersion: string) => Promise<void>;
   /**
-   * A revision is written to the cluster before it finishes. So only a reading made after this call
-   * can confirm that the object is `older`.
+   * A revision is written to the cluster before it finishes. So only an observation made after this
+   * call can confirm that the object is `older`.
    */
   readonly compareRevision: (observed: ObservedRevision) => Promise<RevisionComparison>;
   /**

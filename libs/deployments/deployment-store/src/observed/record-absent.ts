@@ -6,7 +6,7 @@ import { holderColumns, readingColumns, writeNewer } from './deployment-row.ts';
 /**
  * A list at this resource version didn't contain the object. The row becomes a tombstone, or shows
  * Missing if the deployment should still exist. Its values come from the newest revision, so that
- * the result doesn't depend on earlier readings.
+ * the result doesn't depend on earlier observations.
  */
 export async function recordAbsent(
   { prisma }: Postgres,

@@ -1,6 +1,6 @@
 /**
- * Records the state of deployments in the cluster. Readings may be late, repeated and in any order.
- * Only a newer resource version changes a row. Concurrent calls share one statement.
+ * Records the state of deployments in the cluster. Observations may be late, repeated and in any
+ * order. Only a newer resource version changes a row. Concurrent calls share one statement.
  */
 import { assert } from '@windlass/base';
 import { isCrash } from '@windlass/deployment-model';
@@ -46,7 +46,9 @@ function toObjectKey({ namespace, identifier }: ObjectName): string {
   return `${namespace}/${identifier}`;
 }
 
-/** A statement writes each row only once, so older readings of the same deployment are left out. */
+/**
+ * A statement writes each row only once, so older observations of the same deployment are left out.
+ */
 function keepNewest(items: readonly ObservedDeployment[]): ReadonlyMap<string, ObservedDeployment> {
   const newest = new Map<string, ObservedDeployment>();
   for (const item of items) {

@@ -21,7 +21,7 @@ const provenAfterMinutes = 10;
 /** Specs that differ only in these fields have the same pods, so they are the same version. */
 const besideVersion = `'{replicas,restartedAt,paused}'::text[]`;
 
-/** A healthy deployment has no readings, so `state` only shows this after its next change. */
+/** A healthy deployment isn't rechecked, so `state` only reflects this after its next change. */
 const hasRunLong = `coalesce(s.ready_since <= now() - interval '${provenAfterMinutes} minutes', false)`;
 
 /** SQL: whether the row `s` of `working_specs` doesn't count as having worked. */
@@ -42,7 +42,7 @@ const hasSamePods = `(
 
 /**
  * Parts of a WITH clause. They read `input`, and the new rows of `deployments` in `written`.
- * `confirmed` has the revision if this reading is the first in which it works.
+ * `confirmed` has the revision if this observation is the first in which it works.
  */
 export const recordWorkingSpecs = `
 seen AS MATERIALIZED (

@@ -1,9 +1,9 @@
 /**
- * Gives the host and path of an `ingress` to one deployment at a time.
+ * Ensures that only one deployment at a time uses an Ingress host and path.
  *
- * A row of `ingress_addresses` names the request that claimed the address last. Nothing releases
- * it: the next claim checks whether that request still uses the address. So requests without an
- * ingress never touch the table.
+ * A row of `ingress_addresses` names the request that claimed the address last. Claims are never
+ * released: the next claim checks whether that request still uses the address. So requests without
+ * an Ingress never touch the table.
  */
 import { type DeploymentSpec, type IngressSpec, ingressAddress } from '@windlass/deployment-model';
 import { isInScope, type Scope } from '@windlass/postgres';

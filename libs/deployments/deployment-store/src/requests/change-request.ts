@@ -37,7 +37,10 @@ export async function findRetry(
   return isSame ? { kind: 'replayed', request: record } : { kind: 'payload-mismatch' };
 }
 
-/** The same for a PUT. It ignores the operation, because the first attempt may have been a creation. */
+/**
+ * Like `findRetry`, for a PUT. Ignores the operation, because the first attempt may have been a
+ * creation.
+ */
 export async function findPutRetry(
   tx: Queryable,
   { record }: LockedRequest,
@@ -46,7 +49,7 @@ export async function findPutRetry(
   const used = await findKey(tx, input);
   if (used === null) return null;
   if (used.payloadHash !== input.payloadHash) return { kind: 'payload-mismatch' };
-  // An identifier only gets another request after a deletion.
+  // The identifier belongs to a new request, so the deployment was deleted since the first attempt.
   if (used.requestId !== record.id) return { kind: 'deleted-since', oldRequest: used.requestId };
   return { kind: 'replayed', request: record };
 }
@@ -148,7 +151,7 @@ export async function addRevision(
   return { kind: 'accepted', request: required(opened, 'the identifier of a live request') };
 }
 
-/** A change that needs no more than before never exceeds a quota, even if the user is over it. */
+/** A change that doesn't increase usage is always allowed, even if the user is over quota. */
 async function checkQuota(
   tx: Queryable,
   { record, counted }: LockedRequest,

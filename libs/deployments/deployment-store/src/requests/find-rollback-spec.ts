@@ -52,7 +52,10 @@ export async function findRollbackSpec(
 
 type Version = RunningSpec & { readonly revisions: number[]; readonly hasCrashed: boolean };
 
-/** In `outside_changes` after a rollback with kubectl, which restores our annotations too. */
+/**
+ * The entry in `outside_changes` after `kubectl rollout undo`, which also reverts our revision
+ * annotation.
+ */
 const undone = JSON.stringify([{ fields: [`metadata.annotations.${annotationNames.revision}`] }]);
 
 /**
@@ -79,7 +82,10 @@ SELECT spec, pod_hash AS "podHash", to_jsonb(revisions) AS revisions, ${hasCrash
  WHERE request_id = $1
  ORDER BY number DESC`;
 
-/** Earlier versions of Windlass read working specs from the cluster, so their variables don't name their databases. */
+/**
+ * Older Windlass versions stored working specs without the `database` field of variables. This
+ * finds the earlier specs to restore it from.
+ */
 const variablesStatement = `
 SELECT spec -> 'env' AS env, spec -> 'initContainers' AS "initContainers",
        spec -> 'containers' AS containers

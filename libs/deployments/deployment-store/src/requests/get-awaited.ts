@@ -1,4 +1,4 @@
-/** Reads the data with which a wait checks whether its revision is still in effect. */
+/** Reads what `?wait` needs to check whether its revision is still in effect. */
 import type { Postgres } from '@windlass/postgres';
 import { fromJson, queryOne } from '@windlass/postgres/sql';
 import { getAdopted } from './adopted.ts';
@@ -7,7 +7,7 @@ import { readSeen } from './read-seen.ts';
 import { type ListedRevisionRow, listedRevisionColumns, toListedRevision } from './records.ts';
 import type { ChangeInput, RequestRecord, RequestStore } from './requests.ts';
 
-/** A reading from before a repair can be recorded just after it. That must not fail a wait. */
+/** An observation from before a repair can be recorded just after it. That must not fail a wait. */
 const lateReadingMs = 2_000;
 
 export async function getAwaited(

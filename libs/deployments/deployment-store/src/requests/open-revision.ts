@@ -114,9 +114,7 @@ WITH before AS MATERIALIZED (
 )
 SELECT id FROM changed`;
 
-/**
- * These operations keep their type when repeated, because the worker dispatches on it.
- */
+/** These operations keep their type when they are replayed, because the worker dispatches on it. */
 const repeatedAsItself: readonly Operation[] = [
   Operation.Delete,
   Operation.Adopt,

@@ -1,4 +1,4 @@
-/** Reads a Deployment as a worker has last seen it, to compare it with a revision. */
+/** Reads the last observed state of a Deployment, to compare it with a revision. */
 import {
   containerName,
   type DeploymentNames,
@@ -36,8 +36,9 @@ type SeenRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
   Record<'running' | 'beforeEdits', Partial<DeploymentSpec> | null>;
 
 /**
- * A revision can finish a moment before its result is recorded. The row then still shows the state
- * before the revision, so it only counts if it shows that revision, or was written later.
+ * A revision can finish just before its result is observed, and the row then still has the old
+ * state. So the row only counts if it has that revision, or was written after the revision
+ * finished.
  */
 const seenStatement = `
 SELECT d.health, d.running, d.running_before_edits AS "beforeEdits", d.labels,

@@ -151,8 +151,9 @@ export type DeploymentRecord = {
   /** When `health` last changed. While `unreadSince` is set, users see that time instead. */
   readonly healthSince: Date;
   /**
-   * Resource version of the newest reading that `health` is based on: the object, or the list of
-   * its pods. It orders readings of the same object version, because pods change independently.
+   * Resource version of the newest observation that `health` is based on: the object, or the list
+   * of its pods. It orders observations of the same object version, because pods change
+   * independently.
    */
   readonly healthVersion: string;
   readonly conditions: readonly Condition[];
@@ -162,7 +163,9 @@ export type DeploymentRecord = {
   readonly createdAt: Date;
   /** When the row last changed. */
   readonly syncedAt: Date;
-  /** The time of the last reading, if that is too long ago to know the health. Otherwise null. */
+  /**
+   * When the cluster was last read, if that is too long ago to trust the health. Otherwise null.
+   */
   readonly unreadSince: Date | null;
 };
 
@@ -218,7 +221,7 @@ export type AcceptOutcome =
   /** ownRequest is only set if the request that holds the identifier is in the scope. */
   | { readonly kind: 'identifier-taken'; readonly ownRequest: string | null };
 
-/** Of both a creation and a change. */
+/** Outcomes that creations and changes share. */
 type CommonOutcome =
   | { readonly kind: 'accepted'; readonly request: RequestRecord }
   /** The same ID with the same payload. Returns the existing request. */

@@ -99,7 +99,7 @@ type FinishedRow = { readonly ordinal: number; readonly more: boolean };
 /**
  * Order of locks: revision, request, identifier, user, deployment. `first_revision` of a deployment
  * is the first revision of its owner. After a release it is the next owner's first revision, so
- * that late readings of the deleted deployment are ignored.
+ * that late observations of the deleted deployment are ignored.
  */
 const finishStatement = `
 WITH input AS MATERIALIZED (

@@ -27,7 +27,7 @@ export type StatusStore = {
 
 export type DeploymentCounts = {
   readonly byHealth: Readonly<Partial<Record<ShownHealth, number>>>;
-  /** The time of the last reading of the cluster, if that is too long ago. Otherwise null. */
+  /** When the cluster was last read, if that is too long ago. Otherwise null. */
   readonly unreadSince: Date | null;
 };
 
