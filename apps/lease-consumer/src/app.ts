@@ -1,6 +1,6 @@
 /**
- * The lease consumer: reads a Kinesis stream and writes every record to JetStream. It follows the
- * replicas of its StatefulSet. Read next: @windlass/kinesis-consumer, then
+ * The lease consumer: reads a Kinesis stream and writes every record to JetStream. It watches its
+ * StatefulSet for the number of workers. Read next: @windlass/kinesis-consumer, then
  * output/jetstream-log.ts.
  */
 

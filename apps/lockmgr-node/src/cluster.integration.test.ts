@@ -106,7 +106,7 @@ describe('a cluster of three', () => {
   it.each([
     ['disk', ''],
     ['log only', 'log'],
-  ])('accepts a node that has lost its %s, with a new ID (invariant 10)', async (_, part) => {
+  ])('accepts a node that has lost its %s, with a new ID', async (_, part) => {
     const { leader, followers } = await cluster().roles();
     const [lost] = followers;
     const before = await connect(lost.address).operators.status({}, { deadlineMs });

@@ -76,7 +76,7 @@ describe('a full disk', () => {
 
 // Must be the last test, because it destroys the cluster.
 describe('losing two of three disks', () => {
-  it('stops the cluster, and creates no second one (invariant 10)', async () => {
+  it('stops the cluster, and creates no second one', async () => {
     // Clusters are created by the node whose name sorts first. It has lost its data too.
     const lost = cluster().nodes.slice(0, 2);
     const survivor = required(cluster().nodes[2], 'a third node');

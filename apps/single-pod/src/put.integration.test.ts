@@ -169,7 +169,7 @@ describe('a PUT', { timeout: 240_000 }, () => {
   });
 });
 
-describe('invariant 6: 50 concurrent identical PUTs create one revision', {
+describe('50 concurrent identical PUTs create one revision', {
   timeout: 240_000,
 }, () => {
   it.each([

@@ -276,7 +276,7 @@ describe('the long form of a name', () => {
     ]),
   );
 
-  it('lets two teams have the same name, and hides it from each other (invariant 6)', async () => {
+  it('lets two teams have the same name, and hides it from each other', async () => {
     const probe = () =>
       Promise.all(
         [

@@ -9,7 +9,7 @@ import { SessionContext } from './session.ts';
 import type { ConsoleSettings } from './settings.ts';
 
 export const retryIntervalMs = 5_000;
-/** Teams and connected jobs rarely change. */
+/** Teams and connected systems rarely change. */
 const meIntervalMs = 30_000;
 /** Includes the client's retries. Short, so that the page reports an outage quickly. */
 const callDeadlineMs = 8_000;

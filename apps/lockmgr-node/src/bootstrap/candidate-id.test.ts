@@ -2,7 +2,7 @@ import { temporaryFolder } from '@windlass/testkit';
 import { expect, it } from 'vitest';
 import { deleteCandidateId, loadCandidateId } from './candidate-id.ts';
 
-it('stays the same until the node is a member, and is never used again (invariant 10)', async () => {
+it('stays the same until the node is a member, and is never used again', async () => {
   const { path, remove } = temporaryFolder();
   let ids = 0;
   const newId = () => {

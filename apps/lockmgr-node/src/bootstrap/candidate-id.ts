@@ -19,7 +19,7 @@ export async function loadCandidateId(folder: string, newId: () => number): Prom
 
 /**
  * Call this when the log contains the node's identity. If the file still existed after the log was
- * lost, the member would come back with its old ID, and could vote a second time (invariant 10).
+ * lost, the member would come back with its old ID, and could vote a second time.
  */
 export async function deleteCandidateId(folder: string): Promise<void> {
   await rm(join(folder, fileName), { force: true });

@@ -13,7 +13,7 @@ function node(name: string, response: Partial<Probed> | null): ProbedNode {
 }
 
 describe('an empty node', () => {
-  it("waits while a configured node doesn't respond (invariant 10)", () => {
+  it("waits while a configured node doesn't respond", () => {
     const step = nextBootstrapStep('a', [node('b', {}), node('d', null), node('c', null)]);
     expect(step).toEqual({ kind: 'wait', missing: ['c', 'd'] });
   });
@@ -34,7 +34,7 @@ describe('an empty node', () => {
     expect(nextBootstrapStep('a', [])).toEqual({ kind: 'form', others: [] });
   });
 
-  it('never creates a cluster if another node already belongs to one (invariant 10)', () => {
+  it('never creates a cluster if another node already belongs to one', () => {
     const others = [node('b', {}), node('c', { clusterId: 5 })];
     expect(nextBootstrapStep('a', others)).toMatchObject({ kind: 'join', clusterId: 5 });
     expect(nextBootstrapStep('a', [node('b', null), node('c', { clusterId: 5 })]).kind).toBe(

@@ -16,7 +16,7 @@ describe('the initial state', () => {
     expect(await encodeInitialState(4_096)).not.toBe(await encodeInitialState(4_097));
   });
 
-  it('starts with higher tokens than all earlier clusters (invariant 2)', () => {
+  it('starts with higher tokens than all earlier clusters', () => {
     const earlier = computeTokenFloor(Date.UTC(2026, 10, 21));
     const later = computeTokenFloor(Date.UTC(2026, 10, 21) + 1);
     expect(later - earlier).toBe(4_096);

@@ -1,4 +1,4 @@
-/** Backup and restore by an operator, with real processes. Also invariant 2 across restores. */
+/** Backup and restore by an operator, with real processes. Tokens must increase across restores. */
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createLockClient } from '@windlass/lock-client';

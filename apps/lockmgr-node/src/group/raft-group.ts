@@ -297,7 +297,7 @@ export class RaftGroup {
 
 /**
  * While this node is the leader, polls the members' versions, so that the replica can enable new
- * behaviour once all of them support it (invariant 11). Returns a function that stops the polling.
+ * behaviour once all of them support it. Returns a function that stops the polling.
  */
 function pollPeerVersions(self: Member, replica: LockReplica, calls: PeerCalls): () => void {
   const request = { name: self.name, memberId: BigInt(self.id) };

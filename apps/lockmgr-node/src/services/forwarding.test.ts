@@ -85,7 +85,7 @@ function createContext(signal: AbortSignal): UnaryContext {
   };
 }
 
-it("doesn't forward a call that its client has cancelled (invariant 9)", async () => {
+it("doesn't forward a call that its client has cancelled", async () => {
   const forwarding = forwardingTo('127.0.0.1:1');
   const acquire = forwarding.unary(LockService.method.acquire, notLeader);
   const response = acquire(create(AcquireRequestSchema), createContext(AbortSignal.abort()));

@@ -135,7 +135,7 @@ describe('a variable with the URL of a database', { timeout: 120_000 }, () => {
 });
 
 describe('a deletion', { timeout: 120_000 }, () => {
-  it('keeps the data, even if the resource was edited (invariant 6)', async () => {
+  it('keeps the data, even if the resource was edited', async () => {
     const database = await databases.healthy('kept', { replicas: 2, storage: '2Gi' });
     const key = { namespace: fixture.namespace, name: database.resourceName };
     const edit = (path: string, value: unknown) =>

@@ -51,7 +51,7 @@ async function work({ resourceName }: DatabaseRecord, signal: AbortSignal): Prom
   }
 }
 
-it('repeats no step that has an effect, and completes every operation (invariant 5)', async () => {
+it('repeats no step that has an effect, and completes every operation', async () => {
   const controller = new AbortController();
   const database = await databases.create('fragile');
   const working = work(database, controller.signal);

@@ -333,7 +333,7 @@ it('rejects a change that mounts a volume added by a failed change', async () =>
   expect(outcome).toMatchObject({ kind: 'permanent', error: { code: 'earlier-change-failed' } });
 });
 
-describe('an older revision never overwrites a newer one (invariant 3)', () => {
+describe('an older revision never overwrites a newer one', () => {
   it('when its worker was paused before reading, and kubectl has restored an older one since', async () => {
     const request = await fixture.create('paused');
     await fixture.finished(request);
@@ -409,7 +409,7 @@ describe('after PostgreSQL has lost its latest changes, in a failover or a resto
 });
 
 describe('a message', () => {
-  it('delivered twice gives the same final state as once (invariant 4)', async () => {
+  it('delivered twice gives the same final state as once', async () => {
     const request = await fixture.create('twice');
     await fixture.wakeRevision('twice');
     await fixture.wakeRevision('twice');

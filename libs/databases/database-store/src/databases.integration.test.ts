@@ -329,7 +329,7 @@ describe('the deadline of an operation', () => {
   });
 });
 
-describe('a term (invariant 2)', () => {
+describe('a term', () => {
   it('has one leader, and rejects all writes of the previous one', async () => {
     const database = await settledDatabase('fenced');
     const old = await reconciler.elect('pod-a', 1);

@@ -23,7 +23,7 @@ import { type ApplyOutput, LockEventKind } from './types.ts';
 
 const key = 'k';
 
-describe('invariant 1: no two conflicting holders', () => {
+describe('no two conflicting holders', () => {
   it.each([
     [LockMode.Exclusive, LockMode.Exclusive, LockCode.Held],
     [LockMode.Exclusive, LockMode.Shared, LockCode.Held],
@@ -56,7 +56,7 @@ describe('invariant 1: no two conflicting holders', () => {
   });
 });
 
-describe('invariant 2: tokens strictly increase', () => {
+describe('tokens strictly increase', () => {
   it('holds across locks, floors, releases and two restores', () => {
     const random = seededRandom('tokens');
     const driver = new MachineDriver();
@@ -95,7 +95,7 @@ describe('invariant 2: tokens strictly increase', () => {
   });
 });
 
-describe('invariant 3: a grant applies only if its session is live in that same entry', () => {
+describe('a grant applies only if its session is live in that same entry', () => {
   /** The holder releases the lock in the same entry in which the first waiter expires. */
   function grantAfterExpiry(machine: LockMachine): ApplyOutput {
     const driver = new MachineDriver(machine);
@@ -122,11 +122,11 @@ describe('invariant 3: a grant applies only if its session is live in that same 
   it('detects the deliberate bug that grants to an expired session', () => {
     const machine = new LockMachine({ grantToExpired: true });
     grantAfterExpiry(machine);
-    expect(machine.checkInvariants().join()).toContain('session 2, which has ended (invariant 3)');
+    expect(machine.checkInvariants().join()).toContain('session 2, which has ended');
   });
 });
 
-describe('invariant 5: only the log decides whether an expiry is stale', () => {
+describe('only the log decides whether an expiry is stale', () => {
   const logged: readonly (readonly [string, Command | null, number, string])[] = [
     ['nothing since', null, 1, 'ended'],
     ['an operation since', toCommand(1, cancel({ sequence: 1, acquireSequence: 9 })), 1, 'stale'],
@@ -160,7 +160,7 @@ describe('invariant 5: only the log decides whether an expiry is stale', () => {
   }
 });
 
-describe('invariant 8: the order of the queue is the order of the log', () => {
+describe('the order of the queue is the order of the log', () => {
   it('holds when waits and sessions end, and after a restore', () => {
     const random = seededRandom('queue');
     const driver = new MachineDriver();
@@ -214,7 +214,7 @@ describe('invariant 8: the order of the queue is the order of the log', () => {
   }
 });
 
-describe('invariant 9: an ended wait leaves no waiter behind', () => {
+describe('an ended wait leaves no waiter behind', () => {
   it.each([LockCode.WaitTimeout, LockCode.Cancelled])('by code %i', (code) => {
     const driver = new MachineDriver();
     driver.open(1, 2);

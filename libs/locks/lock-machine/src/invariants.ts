@@ -64,22 +64,22 @@ function checkHolders(state: State, lock: Lock, tokens: Set<number>, broken: str
     const name = () => `${key}: the hold with token ${hold.token}`;
     if (hold.lock !== lock) broken.push(`${name()} belongs to another lock`);
     if (state.sessions.get(hold.session.id) !== hold.session) {
-      broken.push(`${name()} belongs to session ${hold.session.id}, which has ended (invariant 3)`);
+      broken.push(`${name()} belongs to session ${hold.session.id}, which has ended`);
     }
-    if (hold.token > state.lastToken) broken.push(`${name()} is above the counter (invariant 2)`);
-    if (tokens.has(hold.token)) broken.push(`${name()} is held twice (invariant 2)`);
+    if (hold.token > state.lastToken) broken.push(`${name()} is above the counter`);
+    if (tokens.has(hold.token)) broken.push(`${name()} is held twice`);
     tokens.add(hold.token);
     if (hold.holdCount < 1) broken.push(`${name()} is held ${hold.holdCount} times`);
     if (hold.token < getLastExclusiveToken(lock)) {
-      broken.push(`${name()} is older than the last exclusive one (invariant 2)`);
+      broken.push(`${name()} is older than the last exclusive one`);
     }
   }
   if (count === 0) broken.push(`${key}: exists although it has no holder`);
   if (mode === LockMode.Exclusive && count > 1) {
-    broken.push(`${key}: has ${count} exclusive holders (invariant 1)`);
+    broken.push(`${key}: has ${count} exclusive holders`);
   }
   if (mode === LockMode.Semaphore && permits > (details?.limit ?? 0)) {
-    broken.push(`${key}: ${permits} permits are held of ${details?.limit ?? 0} (invariant 1)`);
+    broken.push(`${key}: ${permits} permits are held of ${details?.limit ?? 0}`);
   }
   if (mode !== LockMode.Exclusive && details === null) broken.push(`${key}: has no details`);
   checkEqual(broken, () => `${key}: holders`, [countHolders(lock), count]);
@@ -96,7 +96,7 @@ function checkQueue(state: State, lock: Lock, broken: string[]): number {
     if (waiter.lock !== lock || waiter.before !== before)
       broken.push(`${name()} is linked incorrectly`);
     if (before !== null && before.ticket >= waiter.ticket) {
-      broken.push(`${name()} has been overtaken (invariant 8)`);
+      broken.push(`${name()} has been overtaken`);
     }
     if (waiter.ticket > state.lastTicket) broken.push(`${name()} is above the counter`);
     before = waiter;

@@ -189,7 +189,7 @@ describe('a scan', () => {
   });
 });
 
-describe('versions (invariant 11)', () => {
+describe('versions', () => {
   const newer: VersionTable = new Map([
     ...versionTable,
     [4, { tokenStep: 2, countsMemory: true, waitsForLimit: true }],

@@ -1,7 +1,7 @@
 /**
  * The differences between versions of the lock machine. Each new behaviour is a field of Features.
  * A version in the log enables it, once all nodes support that version. So two nodes never apply
- * the same entry differently (invariant 11).
+ * the same entry differently.
  *
  * To add a version: add a field, with the old behaviour in all earlier versions, and a row in the
  * table. The simulation of rolling upgrades passes its own table to the constructor.

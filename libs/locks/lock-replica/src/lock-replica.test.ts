@@ -112,7 +112,7 @@ describe('a leader', () => {
     expect(successor.frames.some(({ frame }) => frame.welcome !== null)).toBe(true);
   });
 
-  it('ends a wait at its time limit, and leaves no waiter behind (invariant 9)', () => {
+  it('ends a wait at its time limit, and leaves no waiter behind', () => {
     const cluster = new TestCluster(three, 60_000);
     const leader = cluster.leader();
     const holder = cluster.open(leader, 60_000);
@@ -152,7 +152,7 @@ describe('a leader', () => {
     expect(results(leader, waiter.stream).at(-1)).toMatchObject({ code: LockCode.WaitTimeout });
   });
 
-  it('removes a disconnected client from the queue after the grace period (invariant 9)', () => {
+  it('removes a disconnected client from the queue after the grace period', () => {
     const cluster = new TestCluster(three, 60_000);
     const leader = cluster.leader();
     const holder = cluster.open(leader, 60_000);
@@ -182,7 +182,7 @@ describe('a leader', () => {
     expect(leader.replica.machine.counts().waiters).toBe(1);
   });
 
-  it('starts a full grace period at each disconnect (invariant 9)', () => {
+  it('starts a full grace period at each disconnect', () => {
     const { cluster, leader, waiter } = oneWaits();
     leader.replica.disconnect(waiter.stream);
     cluster.pass(4_000);
@@ -209,7 +209,7 @@ describe('a leader', () => {
     expect(leader.ends).toMatchObject([{ stream: silent.stream, code: LockCode.SessionExpired }]);
   });
 
-  it('continues with the remaining TTL after a failover (invariant 7)', () => {
+  it('continues with the remaining TTL after a failover', () => {
     const cluster = new TestCluster(three);
     const first = cluster.leader();
     cluster.open(first, 2_000);
@@ -222,7 +222,7 @@ describe('a leader', () => {
     expect(second.replica.machine.counts().sessions).toBe(0);
   });
 
-  it('acknowledges no renewal before a quorum has confirmed it (invariant 6)', () => {
+  it('acknowledges no renewal before a quorum has confirmed it', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
@@ -236,7 +236,7 @@ describe('a leader', () => {
     expect(renewed()).toBe(true);
   });
 
-  it('acknowledges nothing before a quorum has it on disk (invariant 4)', () => {
+  it('acknowledges nothing before a quorum has it on disk', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const client = cluster.open(leader);
@@ -403,7 +403,7 @@ describe('members', () => {
   const newcomer = { id: 4, name: 'node-4', address: 'node-4:9090' };
   const addNewcomer = { kind: 'add-member', member: newcomer, machineVersionMax: 1 } as const;
 
-  it("don't include a change before it is committed (invariant 10)", () => {
+  it("don't include a change before it is committed", () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const { replica } = leader;
@@ -447,7 +447,7 @@ describe('a new version of the lock machine', () => {
   const listVersions = ({ nodes }: TestCluster) =>
     [...nodes.values()].map(({ replica }) => replica.machine.counts().version);
 
-  it('is enabled when all members support it (invariant 11)', () => {
+  it('is enabled when all members support it', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const [first, last] = three.filter((id) => id !== leader.replica.raft.status().id);

@@ -31,7 +31,7 @@ function listTimeouts(clock: SessionClock, fromMs: number, toMs: number): readon
 }
 
 describe('a silent session', () => {
-  it('is logged at each quarter of its TTL and expires at its end (invariant 7)', () => {
+  it('is logged at each quarter of its TTL and expires at its end', () => {
     expect(listTimeouts(clockWith(null), 0, 1_100)).toEqual([
       'silent@260',
       'silent@520',
@@ -40,7 +40,7 @@ describe('a silent session', () => {
     ]);
   });
 
-  it('expires after its remaining TTL from the log, not after a full TTL (invariant 7)', () => {
+  it('expires after its remaining TTL from the log, not after a full TTL', () => {
     expect(listTimeouts(clockWith(250), 0, 400).at(-1)).toBe('expire@260');
   });
 
@@ -56,7 +56,7 @@ describe('a silent session', () => {
     expect(listTimeouts(clock, 310, 1_300).at(-1)).not.toContain('expire');
   });
 
-  it("can't be renewed after its expiry was proposed (invariant 5)", () => {
+  it("can't be renewed after its expiry was proposed", () => {
     const clock = clockWith(null);
     listTimeouts(clock, 0, 1_010);
     expect(clock.renew(1)).toBe(Renewal.Rejected);

@@ -65,7 +65,7 @@ describe('a unary call', () => {
     }
   });
 
-  it('that is cancelled before its node serves clients is never carried out (invariant 9)', () => {
+  it('that is cancelled before its node serves clients is never carried out', () => {
     const cluster = new TestCluster(three, 60_000);
     const leader = cluster.leader();
     const { sessionId } = cluster.open(leader, 60_000);

@@ -6,7 +6,7 @@ import type { AnySettings, SettingValues } from './setting.ts';
 export type SettingProblem = {
   /** Name of the environment variable. For a settings file: its path, the line and the key. */
   readonly env: string;
-  /** Continues the sentence that starts with the name: `must be …, not "abc"`. */
+  /** Follows the variable name in the error: `must be …, not "abc"`. */
   readonly message: string;
 };
 

@@ -19,7 +19,7 @@ export type Setting<Value> = {
   readonly defaultText: string;
   /** Never printed. Can also come from the file in `<env>_FILE`. */
   readonly secret: boolean;
-  /** Parses non-empty text. The error continues the sentence `<env> …`. */
+  /** Parses non-empty text. An error is shown after the variable name. */
   readonly parse: (text: string) => Result<Value, string>;
 };
 

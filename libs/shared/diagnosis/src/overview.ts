@@ -19,7 +19,10 @@ export type Change = {
   readonly summary: string;
 };
 
-/** After a failure, `value` is the last successful result, or null. */
+/**
+ * The result of reading one source. After a failure, `value` is the last successful result, or
+ * null.
+ */
 export type Reading<Value> = { readonly value: Value | null; readonly failure: ReadFailure | null };
 
 type Readings = {
@@ -36,7 +39,7 @@ export type Overview = ReturnType<typeof assembleOverview>;
 /** The overview explains this many problems, and only counts the rest. */
 export const problemsShownMax = 50;
 
-/** Parts cache data for a few seconds, such as the status of stream workers. That is still current. */
+/** Data up to this age counts as current, because some systems cache it for a few seconds. */
 const currentMsMax = 30_000;
 
 export function assembleOverview(readings: Readings, nowMs: number) {

@@ -4,7 +4,7 @@ import { type ErrorCode, getErrorEntry } from './registry.ts';
 export type FieldProblem = {
   /** Path as in the request: `spec.ports[0].containerPort`, `query.limit`, `X-Request-ID`. */
   readonly field: string;
-  /** Continues the sentence that the field starts: `must be at most 1000`. Contains no secrets. */
+  /** Follows the field name in the error: `must be at most 1000`. Contains no secrets. */
   readonly message: string;
   /** The limit that was exceeded, if there is one. */
   readonly limit?: number | string;
@@ -39,7 +39,7 @@ export class WindlassError extends Error {
     this.extra = options.extra ?? {};
   }
 
-  /** The individual case, for the caller. Same as `message`. */
+  /** Describes this occurrence of the error to the caller. Same as `message`. */
   get detail(): string {
     return this.message;
   }

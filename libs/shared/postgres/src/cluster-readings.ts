@@ -1,6 +1,6 @@
 /**
- * Records when a worker last read each kind of object from the cluster. The API compares these
- * times when it shows a health, so an outage changes no row of a deployment or database.
+ * Records when a worker last read each kind of object from the cluster. The API uses these times to
+ * detect stale health, so an outage changes no row of a deployment or database.
  */
 import type { Postgres } from './connect.ts';
 
@@ -17,7 +17,7 @@ export async function recordClusterReading(
 
 export const deploymentsReadingKey: ReadingKey = ['deployment', 'kubernetes'];
 
-/** SQL: the time of the last reading of deployments if it is outdated, or else null. */
+/** SQL: when deployments were last read, if that is too long ago. Otherwise null. */
 export const deploymentsUnreadSince = `(
   SELECT read_at FROM cluster_readings
    WHERE engine = '${deploymentsReadingKey[0]}' AND operator = '${deploymentsReadingKey[1]}'

@@ -18,7 +18,7 @@ export type Scope = {
   readonly teams?: {
     /** The team namespaces in which the caller is a member. */
     readonly own: readonly string[];
-    /** All namespaces that belong to a team, or have lost their label and are still closed. */
+    /** All namespaces that belong to a team, or have lost their label and are still restricted. */
     readonly all: readonly string[];
   };
 };

@@ -4,7 +4,7 @@ import type { InitialPosition } from '@windlass/stream-model';
 export type ConsumerSettings = {
   /** Name of this worker, usually its pod. Processes with the same name differ in `incarnation`. */
   readonly worker: string;
-  /** ID of this process. Newer processes must have greater IDs, for example UUIDs of version 7. */
+  /** ID of this process. Newer processes must have greater IDs, for example version 7 UUIDs. */
   readonly incarnation: string;
   readonly initialPosition: InitialPosition;
   /** A lease expires if its counter hasn't changed for this long. Default as in KCL. */

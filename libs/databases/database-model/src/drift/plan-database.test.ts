@@ -86,7 +86,7 @@ describe('planDatabase', () => {
 });
 
 describe('a plan that was applied', () => {
-  it('is followed by an empty plan, for any differences (invariant 4)', () => {
+  it('is followed by an empty plan, for any differences', () => {
     const random = seededRandom('plans');
     const pick = <Value>(...values: readonly Value[]): Value =>
       values[Math.floor(random.next() * values.length)] as Value;

@@ -36,6 +36,6 @@ export type Violation = {
   readonly rule: string;
   /** Path of the field in the request, such as `securityContext.privileged` or `image`. */
   readonly field: string;
-  /** Completes a sentence that starts with the field, such as `must not be true`. */
+  /** Follows the field name in the error, such as `must not be true`. */
   readonly message: string;
 };

@@ -1,6 +1,6 @@
 /**
  * Finds statements in a migration that may delete data. The check is strict on purpose: a false
- * alarm costs a mark and a flag, a missed statement costs data.
+ * alarm costs a `-- destructive:` comment and a flag, a missed statement costs data.
  */
 
 const destructiveForms: readonly RegExp[] = [

@@ -34,7 +34,7 @@ async function readMigration(directory: string, name: string): Promise<Migration
   return { name, ...describeMigration(sql) };
 }
 
-/** Reads the checksum and the mark of a migration from its text. */
+/** Reads the checksum and the `-- destructive:` reason of a migration from its text. */
 export function describeMigration(sql: string): Omit<MigrationFile, 'name'> {
   const firstLine = sql.slice(0, sql.indexOf('\n'));
   return {

@@ -3,7 +3,7 @@
  * a file forever, so its calls would be rejected after a rotation.
  */
 
-/** For a client's configuration: reads the credentials file each time the provider refreshes. */
+/** Client configuration that reads the credentials file each time the provider refreshes. */
 export const rereadFiles: object = { ignoreCache: true };
 
 /** The SDK's provider, which caches credentials unless `forceRefresh` is set. */

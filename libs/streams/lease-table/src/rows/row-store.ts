@@ -29,7 +29,7 @@ type RowConflict = {
   readonly mayHaveHappened?: true;
 };
 
-/** The same with the decoded row. */
+/** Like `RowConflict`, with the decoded row. */
 export type Conflict<Value> = Omit<RowConflict, 'row'> & { readonly current: Value | null };
 
 export type WrittenRow =
@@ -37,7 +37,7 @@ export type WrittenRow =
   | RowConflict
   | DynamodbFailure;
 
-/** The same with the decoded row. */
+/** The result of a write, with the decoded row. */
 type Written<Value> =
   | { readonly kind: 'done'; readonly value: Value }
   | Conflict<Value>

@@ -13,7 +13,7 @@ import { encodeTag, varintSize, writeVarint } from './wire.ts';
 /** Default limit of Kinesis for a record: data and partition key together. */
 export const recordBytesMax = 1_048_576;
 
-/** One record for Kinesis. The keys are those of the first record in it. */
+/** One record for Kinesis. It has the keys of the first record in it. */
 export type AggregatedRecord = {
   readonly partitionKey: string;
   readonly explicitHashKey: string | null;
