@@ -241,14 +241,14 @@ async function ensureStream(
   const kinesis = connectKinesis(aws);
   try {
     const directory = streamDirectory(kinesis, { streamName });
-    const made = await directory.ensure(initialShardCount, {
+    const created = await directory.ensure(initialShardCount, {
       deadlineMs: createDeadlineMs,
       signal,
     });
-    if (made.ok || made.error.kind === 'aborted') return;
+    if (created.ok || created.error.kind === 'aborted') return;
     throw new WindlassError(
       'unavailable',
-      `failed to create stream ${streamName}: ${made.error.message}`,
+      `failed to create stream ${streamName}: ${created.error.message}`,
     );
   } finally {
     kinesis.close();

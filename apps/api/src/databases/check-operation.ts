@@ -2,12 +2,12 @@
 
 import {
   checkChange,
+  checkDatabaseVersion,
   findDrivers,
   getDriver,
   type Offer,
   OperationType,
   type SpecChange,
-  versionProblem,
 } from '@windlass/database-model';
 import {
   type DatabaseRecord,
@@ -133,6 +133,6 @@ function findChangeProblems(
   if (schedule !== null) problems.push(schedule);
   // Without the cluster, the version is accepted. The operator also checks it.
   if (typeof change.version !== 'string' || offers === null) return problems;
-  const message = versionProblem(offers, change.version, spec.version);
+  const message = checkDatabaseVersion(offers, change.version, spec.version);
   return message === null ? problems : [...problems, { field: 'version', message }];
 }

@@ -4,16 +4,16 @@ import { shortName } from '@windlass/base';
 import {
   type BackupReference,
   checkChange,
+  checkDatabaseVersion,
   type DatabaseSpec,
   defaultSpec,
+  findVersionAt,
   newestVersion,
   OperationType,
   reservedNames,
   resolveVersion,
   type SpecChange,
   toResourceName,
-  versionAt,
-  versionProblem,
 } from '@windlass/database-model';
 import { type DatabaseRecord, DatabaseStatus, type NewDatabase } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
@@ -127,7 +127,7 @@ async function findSource(
     { type: OperationType.Update },
     { limit: updatesMax, after: null },
   );
-  const version = versionAt(new Date(backup.createdAt), updates.items, database.spec.version);
+  const version = findVersionAt(new Date(backup.createdAt), updates.items, database.spec.version);
   return { database, backup: backup.reference, version };
 }
 
@@ -173,7 +173,7 @@ function requireValidSpec(
     const message =
       version === undefined
         ? null
-        : versionProblem(offer.offers, version, current, source?.version);
+        : checkDatabaseVersion(offer.offers, version, current, source?.version);
     if (message !== null) problems.push({ field: 'version', message });
   }
   if (problems.length === 0) return;

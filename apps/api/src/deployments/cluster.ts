@@ -1,5 +1,10 @@
 /** Finds the objects of a deployment in the cluster: its replica sets, pods and events. */
-import { containerName, objectName, podRevision, readOwnership } from '@windlass/deployment-model';
+import {
+  containerName,
+  getPodRevision,
+  objectName,
+  readOwnership,
+} from '@windlass/deployment-model';
 import { type DeploymentRecord, listReplicaSets } from '@windlass/deployment-store';
 import {
   type Deployment,
@@ -84,7 +89,7 @@ export async function readPods(
   return pods.map((pod) => {
     const owners = pod.metadata.ownerReferences ?? [];
     const set = replicaSets.find(({ metadata }) => owners.some(({ uid }) => uid === metadata.uid));
-    const revision = set === undefined ? null : podRevision(set, record.requestId);
+    const revision = set === undefined ? null : getPodRevision(set, record.requestId);
     return presentPod(pod, container, revision);
   });
 }

@@ -3,10 +3,10 @@ import { newUuid } from '@windlass/base';
 import {
   type Adopted,
   type DeploymentSpec,
+  diffSpecs,
   Operation,
   RequestStatus,
   RequestType,
-  specDifferences,
 } from '@windlass/deployment-model';
 import type { Quota } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
@@ -69,7 +69,7 @@ export async function dryRunChange(
   });
   // An adoption only records what already runs.
   const isAdoption = input.operation === Operation.Adopt;
-  const changes = isAdoption ? [] : [...specDifferences(request.spec, change.spec)];
+  const changes = isAdoption ? [] : [...diffSpecs(request.spec, change.spec)];
   return { ...result, changes, valid: result.problems.length === 0 };
 }
 
@@ -113,7 +113,7 @@ export async function dryRunCreation(
     ...(ownerId === undefined ? listQuotaProblems(deps.quota, used, spec) : []),
     ...result.problems,
   ];
-  const changes = adopted === null ? [...specDifferences(null, spec)] : [];
+  const changes = adopted === null ? [...diffSpecs(null, spec)] : [];
   return { ...result, changes, valid: problems.length === 0, problems };
 }
 

@@ -86,7 +86,7 @@ type WaitDeps = {
 export async function waitForClients(deps: WaitDeps): Promise<string | null> {
   const { nowMs, print, sleep: pause, status, ttlMaxMs } = deps;
   let untilMs = nowMs() + ttlMaxMs;
-  let known: bigint | null = null;
+  let lastCommitIndex: bigint | null = null;
   for (;;) {
     const { commitIndex, leaderAddress, leaderId, name } = await status();
     // If there is no global group, the regional group responds. Its member names have no slash.
@@ -94,8 +94,8 @@ export async function waitForClients(deps: WaitDeps): Promise<string | null> {
     if (leaderId !== 0n)
       return `the global group has a leader (${leaderAddress}), so it needs no recovery`;
     // A new leader always commits an entry. If the index changed, a leader may have renewed locks.
-    if (known !== null && commitIndex !== known) untilMs = nowMs() + ttlMaxMs;
-    known = commitIndex;
+    if (lastCommitIndex !== null && commitIndex !== lastCommitIndex) untilMs = nowMs() + ttlMaxMs;
+    lastCommitIndex = commitIndex;
     const leftMs = untilMs - nowMs();
     if (leftMs <= 0) return null;
     print(`Clients may still hold locks for ${Math.ceil(leftMs / 1_000)} s. Waiting.`);

@@ -4,13 +4,13 @@
  * during a cluster outage, and the cluster may have changed since.
  */
 import {
+  checkDatabaseVersion,
   DatabaseHealth,
   isCreation,
   isLarger,
   kubeStashKinds,
   OperationType,
   type SecretReference,
-  versionProblem,
   type Write,
 } from '@windlass/database-model';
 import {
@@ -68,7 +68,7 @@ async function checkVersion(
   if (!isNew || version === null) return null;
   const current = creates || resource === null ? null : driver.read(resource).spec.version;
   const { items } = await kube.listAll(driver.catalogue, { namespace: null, signal });
-  const problem = versionProblem(driver.offers(items), version, current);
+  const problem = checkDatabaseVersion(driver.offers(items), version, current);
   return problem === null ? null : `The version ${version} ${problem}.`;
 }
 

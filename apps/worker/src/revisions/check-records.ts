@@ -4,7 +4,7 @@
  */
 
 import { isManaged } from '@windlass/base';
-import { isMadeElsewhere, readOwnership } from '@windlass/deployment-model';
+import { isFromOtherInstallation, readOwnership } from '@windlass/deployment-model';
 import type { ClaimedRevision, DeploymentState } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube';
 import { type AttemptOutcome, FailureCode, nothingToDo, toPermanent } from './outcome.ts';
@@ -38,7 +38,8 @@ export async function checkRecords(
       'The Deployment was deleted or unadopted, and this change was accepted before PostgreSQL was restored or restarted. If you still need the change, send it again.',
     );
   }
-  if (live === null || !isRevisionOurs || isMadeElsewhere(live.metadata, claim)) return null;
+  if (live === null || !isRevisionOurs || isFromOtherInstallation(live.metadata, claim))
+    return null;
   const { requestId, revision } = readOwnership(live.metadata);
   if (requestId === claim.request) {
     const isReused = revision === claim.revision && isUnwritten && applied !== null;

@@ -31,11 +31,11 @@ export function encodeMessages(clusterId: number, messages: readonly Message[]):
   writer.reset();
   writer.integer(0x08, clusterId);
   for (const message of messages) {
-    let about = 0;
-    for (const { data } of message.entries) about += data.length;
-    const start = writer.begin(0x12, about);
+    let lengthHint = 0;
+    for (const { data } of message.entries) lengthHint += data.length;
+    const start = writer.begin(0x12, lengthHint);
     writeMessage(message);
-    writer.end(start, about);
+    writer.end(start, lengthHint);
   }
   return writer.finish();
 }

@@ -134,9 +134,11 @@ function listProblems(reading: Reading<PartReport> | null, nowMs: number): reado
 }
 
 function listOutages({ parts, pings }: Readings, nowMs: number): readonly Diagnosis[] {
-  const jobs = [parts.get('deployments'), parts.get('databases')];
-  const stored = [parts.get('windlass'), ...jobs].flatMap((each) => each?.failure ?? []);
-  const postgres = stored.find(({ isCertain }) => isCertain) ?? stored[0] ?? null;
+  const storedParts = [parts.get('deployments'), parts.get('databases')];
+  const storeFailures = [parts.get('windlass'), ...storedParts].flatMap(
+    (each) => each?.failure ?? [],
+  );
+  const postgres = storeFailures.find(({ isCertain }) => isCertain) ?? storeFailures[0] ?? null;
   const failures = [
     ['PostgreSQL', postgres],
     ['NATS', pings.nats],
@@ -147,7 +149,7 @@ function listOutages({ parts, pings }: Readings, nowMs: number): readonly Diagno
   const outages = failures.flatMap(([name, failure]) =>
     failure?.isCertain ? diagnoseOutage(name, failure, nowMs) : [],
   );
-  const readAtMs = Math.min(...jobs.map((each) => each?.value?.readAtMs ?? nowMs));
+  const readAtMs = Math.min(...storedParts.map((each) => each?.value?.readAtMs ?? nowMs));
   const isExplained = postgres !== null || pings.kubernetes !== null;
   if (isExplained || nowMs - readAtMs <= currentMsMax) return outages;
   return [...outages, diagnoseStaleCluster(readAtMs, nowMs)];

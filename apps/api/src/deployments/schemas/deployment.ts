@@ -2,11 +2,11 @@
 import {
   type DeploymentSpec,
   describeRevision,
+  diffSpecs,
   getShownHealth,
   Operation,
   RevisionStatus,
   ShownHealth,
-  specDifferences,
   stoppedMessage,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
@@ -176,7 +176,7 @@ export function presentRevision(record: ListedRevision): Revision {
     operation: record.operation,
     status: record.status,
     summary: describeRevision(record.operation, record.previousSpec, record.spec),
-    changes: [...specDifferences(record.previousSpec, record.spec)],
+    changes: [...diffSpecs(record.previousSpec, record.spec)],
     spec: record.spec,
     healthy: record.healthy,
     error: record.error,

@@ -5,6 +5,7 @@
 import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
 import { checkChange, drivers } from '../drivers/index.ts';
 import {
+  checkDatabaseVersion,
   type DatabaseSpec,
   type Engine,
   getOperationType,
@@ -17,7 +18,6 @@ import {
   type Operator,
   resolveVersion,
   type SpecChange,
-  versionProblem,
 } from '../spec/index.ts';
 
 type Operation = { readonly type: OperationType; readonly change: SpecChange };
@@ -153,7 +153,7 @@ function changeProblems(
     problems.push(unchangeable('storageClass', spec.storageClass ?? 'left out'));
   }
   const { version = null } = change;
-  const message = version === null ? null : versionProblem(offers, version, spec.version);
+  const message = version === null ? null : checkDatabaseVersion(offers, version, spec.version);
   return message === null ? problems : [...problems, { field: 'version', message }];
 }
 

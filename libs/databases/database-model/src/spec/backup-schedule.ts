@@ -44,7 +44,7 @@ const daysAheadMax = 5 * 366;
 /** The first run after a time, or an error such as `must be a cron schedule …`. */
 export function nextRun(schedule: string, after: Date): Result<Date, string> {
   const [, interval] = /^@every ((?:\d{1,6}(?:\.\d+)?[hms])+)$/.exec(schedule) ?? [];
-  if (interval !== undefined) return afterInterval(interval, after);
+  if (interval !== undefined) return addInterval(interval, after);
   const texts = splitFields(schedule);
   if (texts.length !== fields.length) {
     return fail('must be a cron schedule with five fields, such as 0 3 * * *');
@@ -108,7 +108,7 @@ function splitFields(schedule: string): readonly string[] {
   return (descriptors.get(schedule) ?? schedule).split(/[ \t]+/).filter(Boolean);
 }
 
-function afterInterval(interval: string, after: Date): Result<Date, string> {
+function addInterval(interval: string, after: Date): Result<Date, string> {
   const parts = [...interval.matchAll(/([\d.]+)([hms])/g)];
   const intervalMs = parts.reduce(
     (sum, [, count, unit = '']) => sum + Number(count) * (unitsMs[unit] ?? 0),

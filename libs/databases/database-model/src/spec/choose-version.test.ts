@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Update, versionAt, versionProblem } from './choose-version.ts';
+import { checkDatabaseVersion, findVersionAt, type Update } from './choose-version.ts';
 
 const offers = ['15.8', '16.4', '17.2'].map((version) => {
   return { name: version, version, flavour: 'Official' };
@@ -25,7 +25,7 @@ it.each([
   ['postgresql:18beta1', '17.6', true],
 ])('an update from %s to %s is a downgrade: %s', (current, version, isDowngrade) => {
   const offer = { name: 'offered', version, flavour: '' };
-  expect(versionProblem([offer], offer.name, current) !== null).toBe(isDowngrade);
+  expect(checkDatabaseVersion([offer], offer.name, current) !== null).toBe(isDowngrade);
 });
 
 describe('the version of a restored backup', () => {
@@ -40,7 +40,7 @@ describe('the version of a restored backup', () => {
     ['before an update that failed', 1, [update('18.0', 2, 'failed')], '17.2'],
     ['before an update that took too long', 1, [update('17.2', 2, 'deadline')], null],
   ])('is known if it was made %s', (_case, day, known, version) => {
-    expect(versionAt(onDay(day), known, '17.2')).toBe(version);
+    expect(findVersionAt(onDay(day), known, '17.2')).toBe(version);
   });
 
   it.each([
@@ -51,6 +51,6 @@ describe('the version of a restored backup', () => {
     ['16.4', undefined, "must not be older than 17.2: databases can't be downgraded"],
     ['timescaledb-16.4', '16.4', 'must have the same distribution as 17.2'],
   ])('can be %s if it was made from %s: %s', (desired, oldest, problem) => {
-    expect(versionProblem([...offers, variant], desired, '17.2', oldest)).toBe(problem);
+    expect(checkDatabaseVersion([...offers, variant], desired, '17.2', oldest)).toBe(problem);
   });
 });

@@ -42,10 +42,10 @@ export function resolveVersion(
   current: string | null,
 ): string {
   if (offers.some(({ name }) => name === requested)) return requested;
-  const fitting = offers.filter(({ version }) => startsWith(version, requested));
+  const matching = offers.filter(({ version }) => startsWith(version, requested));
   const flavour = offers.find(({ name }) => name === current)?.flavour;
-  const alike = fitting.filter((offer) => offer.flavour === flavour);
-  return newestVersion(alike) ?? newestVersion(fitting) ?? requested;
+  const sameFlavour = matching.filter((offer) => offer.flavour === flavour);
+  return newestVersion(sameFlavour) ?? newestVersion(matching) ?? requested;
 }
 
 function startsWith(version: string | null, start: string): boolean {
@@ -80,7 +80,7 @@ export function isOlder(version: string, other: string): boolean {
  * @param current null for a new database
  * @param oldest the version of the data, such as that of a restored backup; null if unknown
  */
-export function versionProblem(
+export function checkDatabaseVersion(
   offers: readonly Offer[] | null,
   requested: string,
   current: string | null,
@@ -93,9 +93,9 @@ export function versionProblem(
     return `must be a version that the cluster offers: ${names.join(', ') || 'none'}`;
   }
   // The catalogue drops old versions, which databases may still have.
-  const least = oldest === null ? null : findEngineVersion(offers ?? [], oldest);
+  const minimum = oldest === null ? null : findEngineVersion(offers ?? [], oldest);
   const number = findEngineVersion(offers ?? [], requested);
-  if (least !== null && number !== null && isOlder(number, least)) {
+  if (minimum !== null && number !== null && isOlder(number, minimum)) {
     return `must not be older than ${oldest}: databases can't be downgraded`;
   }
   const from = find(current);
@@ -116,7 +116,7 @@ export type Update = {
  * @param updates newest first
  * @param current its version now
  */
-export function versionAt(
+export function findVersionAt(
   time: Date,
   updates: readonly Update[],
   current: string | null,
@@ -135,9 +135,9 @@ function compareOffers(left: Offer, right: Offer): number {
 
 /** Compares number by number, so 9.6 is older than 17.2. Negative if the left version is older. */
 function compareVersions(left: string, right: string): number {
-  const [ours, theirs] = [parseNumbers(left), parseNumbers(right)];
-  for (let index = 0; index < Math.max(ours.length, theirs.length); index += 1) {
-    const difference = (ours[index] ?? 0) - (theirs[index] ?? 0);
+  const [leftNumbers, rightNumbers] = [parseNumbers(left), parseNumbers(right)];
+  for (let index = 0; index < Math.max(leftNumbers.length, rightNumbers.length); index += 1) {
+    const difference = (leftNumbers[index] ?? 0) - (rightNumbers[index] ?? 0);
     if (difference !== 0) return difference;
   }
   return 0;

@@ -6,14 +6,14 @@ export {
   nextRun,
 } from './backup-schedule.ts';
 export {
+  checkDatabaseVersion,
+  findVersionAt,
   hasVersion,
   isOlder,
   newestVersion,
   type Offer,
   parseVersion,
   resolveVersion,
-  versionAt,
-  versionProblem,
 } from './choose-version.ts';
 export {
   nameLengthMax,

@@ -118,15 +118,15 @@ function findConflict(
   const [owner] = metadata.ownerReferences ?? [];
   if (owner !== undefined)
     return `belongs to the ${owner.kind} ${owner.name}, which would undo changes.`;
-  const maker = readOwnership(metadata).installation;
+  const creator = readOwnership(metadata).installation;
   if (takeover !== undefined) {
     // Skip the tool check: an adopted Deployment still has the labels of its previous tool.
-    if (maker === takeover.installation && isManaged(metadata)) return null;
+    if (creator === takeover.installation && isManaged(metadata)) return null;
     return `isn't managed by the installation ${takeover.installation}.`;
   }
-  if (maker === null ? isManaged(metadata) : maker !== installation) {
-    const ifLost = ` If that installation is lost, an admin can run \`windlass takeover ${maker}\`.`;
-    return `is managed by another installation of Windlass. Unadopt it there first.${maker === null ? '' : ifLost}`;
+  if (creator === null ? isManaged(metadata) : creator !== installation) {
+    const ifLost = ` If that installation is lost, an admin can run \`windlass takeover ${creator}\`.`;
+    return `is managed by another installation of Windlass. Unadopt it there first.${creator === null ? '' : ifLost}`;
   }
   const tool = findManagingTool(live);
   if (tool === null || tool === from) return null;

@@ -10,13 +10,13 @@ import {
   readOwnership,
 } from '../spec/index.ts';
 import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
-import { isOursHere } from './ownership.ts';
+import { canWrite } from './ownership.ts';
 
 /**
  * Adds the Windlass labels and annotations. Every change sets them, because Helm may overwrite
  * them.
  */
-export function nameMetadata(
+export function withOwnMetadata(
   identity: DeploymentIdentity,
   { labels, annotations }: Fields,
 ): Fields {
@@ -26,7 +26,11 @@ export function nameMetadata(
   };
 }
 
-export function patchCall(kind: PlannedKind, live: KubeObject, patch: unknown): PlannedCall | null {
+export function toPatchCall(
+  kind: PlannedKind,
+  live: KubeObject,
+  patch: unknown,
+): PlannedCall | null {
   if (!isObject(patch)) return null;
   const { resourceVersion } = live.metadata;
   return {
@@ -36,26 +40,26 @@ export function patchCall(kind: PlannedKind, live: KubeObject, patch: unknown): 
   };
 }
 
-export function deletion(kind: PlannedKind, { metadata }: KubeObject): PlannedCall {
+export function toDeleteCall(kind: PlannedKind, { metadata }: KubeObject): PlannedCall {
   const { uid = '', resourceVersion = '' } = metadata;
   return { kind, verb: 'delete', uid, resourceVersion };
 }
 
 /** Deletes an object that is no longer in the spec, but only if Windlass owns it. */
-export function removal(
+export function planRemoval(
   kind: PlannedKind,
   live: KubeObject | null,
   change: DesiredChange,
 ): PlannedCall | null {
-  if (live === null || !isOursHere(kind, live, change)) return null;
-  return live.metadata.deletionTimestamp === undefined ? deletion(kind, live) : null;
+  if (live === null || !canWrite(kind, live, change)) return null;
+  return live.metadata.deletionTimestamp === undefined ? toDeleteCall(kind, live) : null;
 }
 
 /**
  * Creates a missing object. If it was deleted outside of Windlass, it is only recreated by a change
  * that sets its field.
  */
-export function creation(
+export function planCreateCall(
   kind: 'Service' | 'Ingress',
   object: object,
   { patch, applied }: DesiredChange,

@@ -21,7 +21,7 @@ import {
 import { reapply } from './plan-deployment.ts';
 
 /** The state of a Deployment when a worker last read it. */
-export type SeenDeployment = {
+export type ObservedState = {
   readonly isMissing: boolean;
   /** Name of the main container. */
   readonly container: string;
@@ -36,7 +36,7 @@ export type SeenDeployment = {
 };
 
 /** Whether the Deployment was deleted or rolled back outside of Windlass. */
-export function wasLost({ isMissing, outsideFields }: SeenDeployment): boolean {
+export function wasDeletedOrReverted({ isMissing, outsideFields }: ObservedState): boolean {
   return isMissing || outsideFields.includes(`metadata.annotations.${annotationNames.revision}`);
 }
 
@@ -45,22 +45,22 @@ export function wasLost({ isMissing, outsideFields }: SeenDeployment): boolean {
  *
  * @param last supplies the fields that older Windlass versions didn't record
  */
-export function wasEdited(fields: Fields, last: DeploymentSpec, seen: SeenDeployment): boolean {
+export function wasEdited(fields: Fields, last: DeploymentSpec, seen: ObservedState): boolean {
   if (Object.keys(seen.beforeEdits).length === 0) return false;
   const [now, next] = predict(fields, last, seen).map((spec) => ({
     ...readPod(toFields(spec['template']), seen.container),
     ...readRolloutFields(spec),
   }));
-  return hasMovedAway(next, seen.beforeEdits, now);
+  return differsFromBoth(next, seen.beforeEdits, now);
 }
 
 /** Whether the live value differs from both others. Compares objects by field, and lists whole. */
-function hasMovedAway(desired: unknown, before: unknown, now: unknown): boolean {
+function differsFromBoth(desired: unknown, before: unknown, now: unknown): boolean {
   if (!isObject(desired)) {
     return [desired, before].every((value) => canonicalJson(value) !== canonicalJson(now));
   }
   return Object.keys({ ...desired, ...toFields(now) }).some((name) =>
-    hasMovedAway(getMember(desired, name), getMember(before, name), getMember(now, name)),
+    differsFromBoth(getMember(desired, name), getMember(before, name), getMember(now, name)),
   );
 }
 
@@ -68,7 +68,7 @@ function hasMovedAway(desired: unknown, before: unknown, now: unknown): boolean 
 export function isChangedByOthers(
   fields: Fields,
   last: DeploymentSpec,
-  seen: SeenDeployment,
+  seen: ObservedState,
 ): boolean {
   const { labels, outsideFields } = seen;
   if (outsideFields.length === 0) return false;
@@ -81,12 +81,13 @@ export function isChangedByOthers(
   const after = { metadata: { labels: Object.fromEntries(nextLabels) }, spec: next };
   return outsideFields.some(
     (path) =>
-      canonicalJson(valueAt(before, `.${path}`)) !== canonicalJson(valueAt(after, `.${path}`)),
+      canonicalJson(getValueAt(before, `.${path}`)) !==
+      canonicalJson(getValueAt(after, `.${path}`)),
   );
 }
 
 /** Returns the Deployment's current `spec`, and its `spec` after applying the fields. */
-function predict(fields: Fields, last: DeploymentSpec, { container, running }: SeenDeployment) {
+function predict(fields: Fields, last: DeploymentSpec, { container, running }: ObservedState) {
   const all = 'containers' in running ? running : { ...last, ...running };
   const known = Object.entries(all).filter(([, value]) => value !== null);
   const now = toDeploymentSpec({ ...specDefaults, ...Object.fromEntries(known) }, container);
@@ -94,13 +95,13 @@ function predict(fields: Fields, last: DeploymentSpec, { container, running }: S
 }
 
 /** @param path such as `.ports[containerPort=80,protocol=TCP].name` */
-function valueAt(value: unknown, path: string): unknown {
+function getValueAt(value: unknown, path: string): unknown {
   if (path === '') return value;
   if (Array.isArray(value)) {
     const [selector, keys] = /^\[(.*?)\](?=\.|$)/.exec(path) ?? [];
     if (selector === undefined || keys === undefined) return undefined;
     const item: unknown = value.find((each) => hasKeys(each, keys.split(',')));
-    return valueAt(item, path.slice(selector.length));
+    return getValueAt(item, path.slice(selector.length));
   }
   if (!isObject(value)) return undefined;
   // Label keys can contain dots, so take the longest key that matches.
@@ -109,7 +110,7 @@ function valueAt(value: unknown, path: string): unknown {
       (each) => path.startsWith(`.${each}`) && /^(?:[.[]|$)/.test(path.slice(each.length + 1)),
     )
     .toSorted((left, right) => right.length - left.length);
-  return name === undefined ? undefined : valueAt(value[name], path.slice(name.length + 1));
+  return name === undefined ? undefined : getValueAt(value[name], path.slice(name.length + 1));
 }
 
 function hasKeys(item: unknown, keys: readonly string[]): boolean {

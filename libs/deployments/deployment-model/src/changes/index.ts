@@ -3,7 +3,7 @@
 export { podSelector } from './calls.ts';
 export { formerTemplate } from './former-template.ts';
 export type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
-export { createdFor, podRevision } from './ownership.ts';
+export { createdFor, getPodRevision } from './ownership.ts';
 export { Obstacle, obstacleCodes, type Plan, planDeletion } from './plan-change.ts';
 export { findUnexpectedRevision } from './plan-deployment.ts';
 export { type PutState, planPut } from './plan-put.ts';

@@ -4,7 +4,7 @@ import { type DeploymentSpec, isOurs, readOwnership } from '../spec/index.ts';
 import type { DesiredChange, PlannedKind } from './objects.ts';
 
 /** Whether Windlass owns this object, and may write to it. */
-export function isOursHere(
+export function canWrite(
   kind: PlannedKind,
   { metadata }: KubeObject,
   change: Pick<DesiredChange, 'identity' | 'uid' | 'applied'> & { readonly spec?: DeploymentSpec },
@@ -12,8 +12,8 @@ export function isOursHere(
   const { identity, uid, applied, spec } = change;
   if (kind === 'Deployment') {
     // After an unadoption, `kubectl rollout undo` can restore our annotations, but not our label.
-    const isGivenUp = applied === null && !isManaged(metadata);
-    return !isGivenUp && isOurs(metadata, { ...identity, uid });
+    const isUnadopted = applied === null && !isManaged(metadata);
+    return !isUnadopted && isOurs(metadata, { ...identity, uid });
   }
   // `kubectl expose` copies the labels of the Deployment, but sets no owner.
   const owner = metadata.ownerReferences?.find((reference) => reference.kind === 'Deployment');
@@ -40,7 +40,7 @@ export function createdFor<T extends KubeObject>(
  * copies a Deployment's annotations to its current ReplicaSet only, so the pods need no revision
  * label, which would restart them.
  */
-export function podRevision(
+export function getPodRevision(
   { metadata }: Pick<ReplicaSet, 'metadata'>,
   requestId: string,
 ): number | null {

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { applyMergePatch, type DeploymentSpec, toDeployment } from '../spec/index.ts';
 import { formerTemplate } from './former-template.ts';
 import type { ClusterState } from './objects.ts';
-import { podRevision } from './ownership.ts';
+import { getPodRevision } from './ownership.ts';
 import { planDeletion } from './plan-change.ts';
 import { type Change, identity, live, plan, spec } from './testing/plan.ts';
 
@@ -399,7 +399,7 @@ describe('an obstacle', () => {
 
 it('only knows the revision of replica sets that have the annotations of this request', () => {
   const { metadata } = toDeployment(spec, { ...identity, revision: 40 });
-  expect(podRevision({ metadata }, identity.requestId)).toBe(40);
-  expect(podRevision({ metadata }, 'adopted-again')).toBeNull();
-  expect(podRevision({ metadata: {} }, identity.requestId)).toBeNull();
+  expect(getPodRevision({ metadata }, identity.requestId)).toBe(40);
+  expect(getPodRevision({ metadata }, 'adopted-again')).toBeNull();
+  expect(getPodRevision({ metadata: {} }, identity.requestId)).toBeNull();
 });

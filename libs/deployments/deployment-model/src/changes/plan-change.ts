@@ -12,14 +12,14 @@ import type { Deployment, KubeObject } from '@windlass/kube-types';
 import {
   belongsTo,
   type DeploymentIdentity,
-  isMadeElsewhere,
+  isFromOtherInstallation,
   objectName,
   toDeployment,
 } from '../spec/index.ts';
-import { deletion } from './calls.ts';
+import { toDeleteCall } from './calls.ts';
 import { findRestoredAccess } from './node-access.ts';
 import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
-import { isOursHere } from './ownership.ts';
+import { canWrite } from './ownership.ts';
 import { findBaseline, planDeployment } from './plan-deployment.ts';
 import { planIngress, planService } from './plan-service.ts';
 
@@ -59,15 +59,15 @@ export function planChange(change: DesiredChange, state: ClusterState): Plan {
   const { deployment, service, ingress } = state;
   const { spec } = change;
   const foreign =
-    obstacleIn('Deployment', deployment, change) ??
-    (spec.service === undefined ? null : obstacleIn('Service', service, change)) ??
-    (spec.ingress === undefined ? null : obstacleIn('Ingress', ingress, change));
+    findObstacle('Deployment', deployment, change) ??
+    (spec.service === undefined ? null : findObstacle('Service', service, change)) ??
+    (spec.ingress === undefined ? null : findObstacle('Ingress', ingress, change));
   if (foreign !== null) return foreign;
-  const former = removedAccess(change, state);
+  const former = findPrivilegeObstacle(change, state);
   if (former !== null) return former;
   const baseline = findBaseline(change, state);
   const keepsReplicas =
-    activeAutoscaler(change, state) !== null && !('replicas' in (change.patch ?? {}));
+    findActiveAutoscaler(change, state) !== null && !('replicas' in (change.patch ?? {}));
   const calls = [
     deployment === null
       ? planCreation(change)
@@ -75,7 +75,7 @@ export function planChange(change: DesiredChange, state: ClusterState): Plan {
     planService(change, state, baseline),
     planIngress(change, state, baseline),
   ];
-  return autoscaled(change, state, calls[0] ?? null) ?? toPlan(calls);
+  return findAutoscalerObstacle(change, state, calls[0] ?? null) ?? toPlan(calls);
 }
 
 export function toPlan(calls: readonly (PlannedCall | null)[]): Plan {
@@ -86,7 +86,7 @@ export function toPlan(calls: readonly (PlannedCall | null)[]): Plan {
  * Blocks a rollback that would restore removed privileges, which the owner could then use with any
  * image.
  */
-function removedAccess(change: DesiredChange, state: ClusterState): Plan | null {
+function findPrivilegeObstacle(change: DesiredChange, state: ClusterState): Plan | null {
   const { deployment, formerTemplate } = state;
   if (formerTemplate === null) return null;
   const removed = findRestoredAccess(change, formerTemplate, deployment?.spec?.template ?? {});
@@ -105,19 +105,19 @@ export function planDeletion(
 ): Plan {
   const { identity, applied } = change;
   if (live === null) return toPlan([]);
-  if (!isOursHere('Deployment', live, change)) {
+  if (!canWrite('Deployment', live, change)) {
     if (identity.adopted || !belongsTo(live.metadata, identity)) return toPlan([]);
     // The selector is immutable, so it still shows whether Windlass created the Deployment.
     const wasOurs = applied !== null && isManaged({ labels: live.spec?.selector?.matchLabels });
-    if (!wasOurs || isMadeElsewhere(live.metadata, identity)) return toPlan([]);
+    if (!wasOurs || isFromOtherInstallation(live.metadata, identity)) return toPlan([]);
     const message =
       `The Deployment ${identity.namespace}/${objectName(identity)} has lost the labels and annotations of Windlass. ` +
       'Delete it with kubectl, then delete it here again.';
     return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
   }
   if (live.metadata.deletionTimestamp !== undefined)
-    return terminating('Deployment', live, identity);
-  return toPlan([deletion('Deployment', live)]);
+    return toTerminatingObstacle('Deployment', live, identity);
+  return toPlan([toDeleteCall('Deployment', live)]);
 }
 
 /**
@@ -130,18 +130,20 @@ function planCreation({ identity, applied, patch, spec }: DesiredChange): Planne
   return { kind: 'Deployment', verb: 'create', object };
 }
 
-function obstacleIn(
+function findObstacle(
   kind: PlannedKind,
   live: KubeObject | null,
   change: DesiredChange,
 ): Plan | null {
   if (live === null) return null;
   const { identity } = change;
-  if (isOursHere(kind, live, change)) {
-    return live.metadata.deletionTimestamp === undefined ? null : terminating(kind, live, identity);
+  if (canWrite(kind, live, change)) {
+    return live.metadata.deletionTimestamp === undefined
+      ? null
+      : toTerminatingObstacle(kind, live, identity);
   }
-  const elsewhere = isMadeElsewhere(live.metadata, identity);
-  const maker = elsewhere
+  const elsewhere = isFromOtherInstallation(live.metadata, identity);
+  const creator = elsewhere
     ? 'another installation of Windlass created it'
     : "Windlass didn't create it";
   const remedy =
@@ -149,12 +151,12 @@ function obstacleIn(
       ? `${elsewhere ? 'Use that installation, ask an admin to take it over if that one is lost' : 'Adopt it (outside a team, that needs an admin)'}, or choose another identifier.`
       : `Choose another identifier, or remove the ${kind.toLowerCase()} from the spec.`;
   const message =
-    `The ${kind} ${identity.namespace}/${shortName(identity.identifier)} already exists, but ${maker}. ` +
+    `The ${kind} ${identity.namespace}/${shortName(identity.identifier)} already exists, but ${creator}. ` +
     remedy;
   return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
 }
 
-function terminating(
+function toTerminatingObstacle(
   kind: PlannedKind,
   { metadata }: KubeObject,
   identity: DeploymentIdentity,
@@ -167,19 +169,19 @@ function terminating(
 }
 
 /** Scaling to 0 turns an autoscaler off, and scaling from 0 turns it on again. Both are allowed. */
-function activeAutoscaler(
+function findActiveAutoscaler(
   { spec }: DesiredChange,
   { autoscaler, deployment }: ClusterState,
 ): string | null {
   return deployment?.spec?.replicas === 0 || spec.replicas === 0 ? null : autoscaler;
 }
 
-function autoscaled(
+function findAutoscalerObstacle(
   change: DesiredChange,
   state: ClusterState,
   call: PlannedCall | null,
 ): Plan | null {
-  const autoscaler = activeAutoscaler(change, state);
+  const autoscaler = findActiveAutoscaler(change, state);
   const changed = call?.verb === 'patch' && 'spec' in call.patch ? call.patch.spec : null;
   const changesReplicas = isObject(changed) && 'replicas' in changed;
   if (autoscaler === null || !changesReplicas) return null;

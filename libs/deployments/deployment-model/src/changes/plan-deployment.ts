@@ -11,7 +11,7 @@ import {
   toDeployment,
   toDeploymentSpec,
 } from '../spec/index.ts';
-import { nameMetadata, patchCall, podSelector } from './calls.ts';
+import { podSelector, toPatchCall, withOwnMetadata } from './calls.ts';
 import { inLiveOrder, merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
 
@@ -62,13 +62,13 @@ export function planDeployment(
   const main = containerName(identity);
   // After an adoption or a rollback, the spec's labels and annotations describe the pods. The
   // Deployment's own metadata only gets the entries that changed.
-  const isOfPods = Boolean(identity.adopted) || formerTemplate !== null;
+  const describesPods = Boolean(identity.adopted) || formerTemplate !== null;
   const sides = {
     before: toDeployment(before, identity, podSelector(live)),
     after: toDeployment(spec, identity, podSelector(live)),
     named: {
-      metadata: nameMetadata(identity, isOfPods ? {} : named),
-      spec: nameSpec(named, live.spec, main),
+      metadata: withOwnMetadata(identity, describesPods ? {} : named),
+      spec: toNamedSpec(named, live.spec, main),
     },
   };
   // Adopted containers are merged, because older Windlass versions left many of their fields out of
@@ -82,17 +82,17 @@ export function planDeployment(
     replicas: keepsReplicas ? live.spec?.replicas : replicas,
     template: formerTemplate ?? withMountedVolumes(template, live),
   };
-  return patchCall('Deployment', live, toMergePatch(live, { ...merged, spec: desired }));
+  return toPatchCall('Deployment', live, toMergePatch(live, { ...merged, spec: desired }));
 }
 
 /** Returns a Deployment's `spec` after these unchanged fields have been applied again. */
 export function reapply(live: Fields, fields: Fields, main: string): Fields {
   const after = toDeploymentSpec({ ...specDefaults, ...fields }, main);
-  const sides = { before: after, after, named: nameSpec(fields, live, main) };
+  const sides = { before: after, after, named: toNamedSpec(fields, live, main) };
   return toFields(merge(live, sides, isContainerList, 'spec'));
 }
 
-function nameSpec(named: Fields, live: unknown, main: string): Fields {
+function toNamedSpec(named: Fields, live: unknown, main: string): Fields {
   // An empty list removes a field, like null.
   const fields = Object.entries(named).map(([name, value]) => [
     name,

@@ -6,10 +6,10 @@ import {
   operationChange,
   readRolloutFields,
   readRunningFields,
-  rebasedSpec,
+  rebaseSpec,
   toDeployment,
 } from '../spec/index.ts';
-import type { SeenDeployment } from './changed-by-others.ts';
+import type { ObservedState } from './changed-by-others.ts';
 import { type PutSpec, type PutState, planPut } from './plan-put.ts';
 import { identity, live, plan, spec } from './testing/plan.ts';
 
@@ -22,7 +22,7 @@ function put(body: PutSpec, last: DeploymentSpec = spec, state: Partial<PutState
 }
 
 /** The cluster runs this spec, and other managers own these fields. */
-function seen(runs: DeploymentSpec, ...outsideFields: readonly string[]): SeenDeployment {
+function seen(runs: DeploymentSpec, ...outsideFields: readonly string[]): ObservedState {
   const { metadata, spec: shown } = toDeployment(runs, identity);
   const running = { ...readRunningFields(shown.template, 'web'), ...readRolloutFields(shown) };
   const { labels } = metadata;
@@ -154,7 +154,7 @@ describe('a PUT, compared with the last spec', () => {
   it('still removes a field if the open revision that removes it fails', () => {
     const first = required(put({ image: 'nginx:bad' }), 'a change');
     const second = put({ image: 'nginx:1.28' }, first.spec, { applied: spec, open: [first] });
-    const rebased = rebasedSpec(spec, 'UPDATE', required(second, 'a change'));
+    const rebased = rebaseSpec(spec, 'UPDATE', required(second, 'a change'));
     expect(rebased).toEqual({ image: 'nginx:1.28', replicas: 2 });
   });
 });

@@ -13,7 +13,12 @@
 import { isObject } from '@windlass/base';
 import { split } from '../pod/fields.ts';
 import { type DeploymentSpec, isSameSpec, type SpecChange } from '../spec/index.ts';
-import { isChangedByOthers, type SeenDeployment, wasEdited, wasLost } from './changed-by-others.ts';
+import {
+  isChangedByOthers,
+  type ObservedState,
+  wasDeletedOrReverted,
+  wasEdited,
+} from './changed-by-others.ts';
 
 /** The body of a PUT. Only operations set `paused` and `restartedAt`. */
 export type PutSpec = Omit<DeploymentSpec, 'replicas' | 'paused' | 'restartedAt'> & {
@@ -31,7 +36,7 @@ export type PutState = {
   /** The revisions that are accepted, but haven't finished. */
   readonly open: readonly SpecChange[];
   /** Null if the cluster hasn't been read since a revision was last applied. */
-  readonly seen: SeenDeployment | null;
+  readonly seen: ObservedState | null;
 };
 
 const operated: ReadonlySet<string> = new Set(['paused', 'restartedAt']);
@@ -53,7 +58,7 @@ export function planPut(body: PutSpec, state: PutState): SpecChange | null {
 /** Fields that an open revision sets don't count: the cluster will get them anyway. */
 function differsInCluster(fields: object, { last, open, seen }: PutState): boolean {
   if (seen === null) return false;
-  if (open.length === 0 && wasLost(seen)) return true;
+  if (open.length === 0 && wasDeletedOrReverted(seen)) return true;
   const unclaimed = Object.entries(fields).filter(([name]) =>
     open.every(({ patch }) => patch !== null && !(name in patch)),
   );

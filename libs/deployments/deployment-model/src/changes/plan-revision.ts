@@ -5,16 +5,16 @@
 import { isManaged, labelNames, managerName } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
 import {
-  isMadeElsewhere,
+  isFromOtherInstallation,
   objectName,
   ownAnnotations,
   ownLabels,
   readOwnership,
-  withoutMarks,
+  toUnadoptPatch,
 } from '../spec/index.ts';
-import { patchCall } from './calls.ts';
+import { toPatchCall } from './calls.ts';
 import type { ClusterState, DesiredChange, PlannedKind } from './objects.ts';
-import { createdFor, isOursHere } from './ownership.ts';
+import { canWrite, createdFor } from './ownership.ts';
 import { Obstacle, type Plan, planChange, planDeletion, toPlan } from './plan-change.ts';
 
 export function planRevision(change: DesiredChange, state: ClusterState): Plan {
@@ -26,8 +26,8 @@ export function planRevision(change: DesiredChange, state: ClusterState): Plan {
     // If the adoption has failed, the Deployment was never ours to delete.
     if (adopted && applied === null) return planUnadoption(change, state);
     return (
-      findGivenBack(change, deployment) ??
-      findTaken(change, deployment) ??
+      findUnadoptedObstacle(change, deployment) ??
+      findOtherManagerObstacle(change, deployment) ??
       planDeletion(change, deployment)
     );
   }
@@ -53,7 +53,7 @@ export function planRevision(change: DesiredChange, state: ClusterState): Plan {
 /**
  * Blocks the deletion of an unadopted Deployment, whose record a PostgreSQL restore brought back.
  */
-function findGivenBack({ identity }: DesiredChange, live: Deployment | null): Plan | null {
+function findUnadoptedObstacle({ identity }: DesiredChange, live: Deployment | null): Plan | null {
   if (!identity.adopted || live?.metadata.uid !== identity.adopted.uid) return null;
   if (isManaged(live.metadata) || readOwnership(live.metadata).installation !== null) return null;
   const message =
@@ -66,8 +66,8 @@ function findGivenBack({ identity }: DesiredChange, live: Deployment | null): Pl
  * Blocks the deletion of a Deployment that another tool now manages. It is shown as missing, so the
  * user only expects its record to be deleted.
  */
-function findTaken(change: DesiredChange, live: Deployment | null): Plan | null {
-  if (live === null || !isOursHere('Deployment', live, change)) return null;
+function findOtherManagerObstacle(change: DesiredChange, live: Deployment | null): Plan | null {
+  if (live === null || !canWrite('Deployment', live, change)) return null;
   const manager = live.metadata.labels?.[labelNames.managedBy] ?? managerName;
   if (manager === managerName) return null;
   const { identity } = change;
@@ -83,32 +83,32 @@ function planAdoption(change: DesiredChange, live: Deployment, state: ClusterSta
   const { installation } = readOwnership(live.metadata);
   const isChecked =
     (!adopted || state.podHash === adopted.podHash) &&
-    (!isMadeElsewhere(live.metadata, identity) || installation === adopted?.installation);
-  const isMarked = ({ metadata }: KubeObject) => {
+    (!isFromOtherInstallation(live.metadata, identity) || installation === adopted?.installation);
+  const isAnnotated = ({ metadata }: KubeObject) => {
     const { requestId, revision } = readOwnership(metadata);
     return requestId === identity.requestId && revision === identity.revision;
   };
   // If an earlier attempt already annotated it, the adoption is done and later edits don't matter.
-  if (!isChecked && !isMarked(live)) {
+  if (!isChecked && !isAnnotated(live)) {
     const name = `${identity.namespace}/${objectName(identity)}`;
     const message = `The Deployment ${name} was changed after it was checked. Adopt it again.`;
     return { kind: 'obstacle', obstacle: Obstacle.Unchecked, message };
   }
   const metadata = { labels: ownLabels(identity), annotations: ownAnnotations(identity) };
-  const mark = (kind: PlannedKind, object: KubeObject | null) =>
-    object === null || isMarked(object) ? null : patchCall(kind, object, { metadata });
+  const annotate = (kind: PlannedKind, object: KubeObject | null) =>
+    object === null || isAnnotated(object) ? null : toPatchCall(kind, object, { metadata });
   return toPlan([
-    mark('Deployment', live),
-    mark('Service', spec.service ? createdFor(live, state.service) : null),
-    mark('Ingress', spec.ingress ? createdFor(live, state.ingress) : null),
+    annotate('Deployment', live),
+    annotate('Service', spec.service ? createdFor(live, state.service) : null),
+    annotate('Ingress', spec.ingress ? createdFor(live, state.ingress) : null),
   ]);
 }
 
 /** The Service and the Ingress are left in place too, because they carry traffic. */
 function planUnadoption(change: DesiredChange, state: ClusterState): Plan {
   const release = (kind: PlannedKind, live: KubeObject | null, managedBy: string | null) =>
-    live !== null && isOursHere(kind, live, change)
-      ? patchCall(kind, live, { metadata: withoutMarks(live.metadata, managedBy) })
+    live !== null && canWrite(kind, live, change)
+      ? toPatchCall(kind, live, { metadata: toUnadoptPatch(live.metadata, managedBy) })
       : null;
   return toPlan([
     release('Deployment', state.deployment, change.identity.adopted?.managedBy ?? null),

@@ -3,7 +3,7 @@
 import type { Ingress, Service } from '@windlass/kube-types';
 import { toFields, toItems } from '../pod/fields.ts';
 import { type IngressManifest, type ServiceManifest, toIngress, toService } from '../spec/index.ts';
-import { creation, nameMetadata, patchCall, podSelector, removal } from './calls.ts';
+import { planCreateCall, planRemoval, podSelector, toPatchCall, withOwnMetadata } from './calls.ts';
 import { merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
 import type { Baseline } from './plan-deployment.ts';
@@ -17,8 +17,8 @@ export function planService(
   const selector = state.deployment === null ? undefined : podSelector(state.deployment);
   const desired = toService(spec, identity, selector);
   const { service: live } = state;
-  if (desired === null) return removal('Service', live, change);
-  if (live === null) return creation('Service', desired, change, state);
+  if (desired === null) return planRemoval('Service', live, change);
+  if (live === null) return planCreateCall('Service', desired, change, state);
   const old = toService(before, identity, selector);
   // The default type must not overwrite a type that was set outside of Windlass.
   const { type } = toFields(named['service']);
@@ -26,11 +26,11 @@ export function planService(
     before: old && withForeignPorts(old, live),
     after: withForeignPorts(desired, live),
     named: {
-      metadata: nameMetadata(identity, { labels: named['labels'] }),
+      metadata: withOwnMetadata(identity, { labels: named['labels'] }),
       spec: named['service'] && { type, ports: desired.spec.ports },
     },
   };
-  return patchCall('Service', live, toMergePatch(live, merge(live, sides)));
+  return toPatchCall('Service', live, toMergePatch(live, merge(live, sides)));
 }
 
 /**
@@ -68,18 +68,18 @@ export function planIngress(
   const { identity, spec } = change;
   const desired = toIngress(spec, identity);
   const { ingress: live } = state;
-  if (desired === null) return removal('Ingress', live, change);
-  if (live === null) return creation('Ingress', desired, change, state);
+  if (desired === null) return planRemoval('Ingress', live, change);
+  if (live === null) return planCreateCall('Ingress', desired, change, state);
   const old = toIngress(before, identity);
   const sides = {
     before: old && withCertificate(old, live),
     after: withCertificate(desired, live),
     named: {
-      metadata: nameMetadata(identity, { labels: named['labels'] }),
+      metadata: withOwnMetadata(identity, { labels: named['labels'] }),
       spec: named['ingress'] && desired.spec,
     },
   };
-  return patchCall('Ingress', live, toMergePatch(live, merge(live, sides)));
+  return toPatchCall('Ingress', live, toMergePatch(live, merge(live, sides)));
 }
 
 /** A spec can't set a TLS certificate, so keep the one that was set outside of Windlass. */

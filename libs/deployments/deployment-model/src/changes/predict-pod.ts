@@ -6,7 +6,7 @@
 import type { PodTemplate } from '@windlass/kube-types';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
-import { type DeploymentSpec, rebasedSpec, type SpecChange } from '../spec/index.ts';
+import { type DeploymentSpec, rebaseSpec, type SpecChange } from '../spec/index.ts';
 import { inLiveOrder, merge } from './merge.ts';
 
 type Current = { readonly spec: Fields; readonly running: Fields; readonly isAdopted: boolean };
@@ -22,7 +22,7 @@ export function predictPods(
 ): readonly PodTemplate[] {
   const pod = predictPod(current, change);
   if (fallbackSpec === null) return [pod];
-  const rebased = { ...change, spec: rebasedSpec(fallbackSpec, 'UPDATE', change) };
+  const rebased = { ...change, spec: rebaseSpec(fallbackSpec, 'UPDATE', change) };
   return [pod, predictPod({ ...current, spec: fallbackSpec }, rebased)];
 }
 

@@ -1,8 +1,13 @@
 /**
  * Decides whether a revision is still in effect. If not, the deployment's health isn't about it.
  */
-import { type DeploymentSpec, type SpecChange, specDifferences } from '../spec/index.ts';
-import { isChangedByOthers, type SeenDeployment, wasEdited, wasLost } from './changed-by-others.ts';
+import { type DeploymentSpec, diffSpecs, type SpecChange } from '../spec/index.ts';
+import {
+  isChangedByOthers,
+  type ObservedState,
+  wasDeletedOrReverted,
+  wasEdited,
+} from './changed-by-others.ts';
 
 export type AwaitedRevision = SpecChange & {
   readonly operation: string;
@@ -15,8 +20,8 @@ export type AwaitedRevision = SpecChange & {
  * count. Nor does scaling, pausing or restarting, unless it undoes the revision.
  */
 export function findReplacedFields(own: AwaitedRevision, later: DeploymentSpec): readonly string[] {
-  const changed = specDifferences(own.previousSpec, own.spec).map(({ field }) => field);
-  return specDifferences(own.spec, later)
+  const changed = diffSpecs(own.previousSpec, own.spec).map(({ field }) => field);
+  return diffSpecs(own.spec, later)
     .filter(({ field, before, after }) => {
       if (field === 'replicas') return isScaling(own);
       if (field === 'paused') return own.operation === 'PAUSE';
@@ -34,11 +39,11 @@ export function isScaling({ operation, spec, previousSpec }: AwaitedRevision): b
 /**
  * Whether the revision was undone outside of Windlass. Earlier edits of other fields don't count.
  */
-export function isOverwritten({ spec, patch }: AwaitedRevision, seen: SeenDeployment): boolean {
+export function isOverwritten({ spec, patch }: AwaitedRevision, seen: ObservedState): boolean {
   const { replicas: _replicas, paused: _paused, restartedAt: _restartedAt, ...fields } = spec;
   const written = Object.entries(fields).filter(([name]) => name in (patch ?? spec));
   return (
-    wasLost(seen) ||
+    wasDeletedOrReverted(seen) ||
     wasEdited(fields, spec, seen) ||
     isChangedByOthers(Object.fromEntries(written), spec, seen)
   );

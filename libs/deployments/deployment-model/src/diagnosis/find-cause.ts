@@ -1,7 +1,7 @@
 /** Finds the change that introduced the failing pods, and the steps that undo it. */
 import { canonicalJson } from '@windlass/base';
 import { formatSince, type NextStep } from '@windlass/diagnosis';
-import { describeRevision, runsTheSame } from '../spec/index.ts';
+import { describeRevision, hasSamePodFields } from '../spec/index.ts';
 import type { Observed, Revision } from './types.ts';
 
 type Cause = {
@@ -24,7 +24,7 @@ export function findCause(
   const applied = revisions.filter(({ status }) => status === 'SUCCESS');
   const [current] = applied;
   if (current === undefined) return { causes: [], next: [] };
-  const end = applied.findIndex(({ spec }) => !runsTheSame(spec, current.spec));
+  const end = applied.findIndex(({ spec }) => !hasSamePodFields(spec, current.spec));
   const samePods = end < 0 ? applied : applied.slice(0, end);
   const first = samePods.at(-1) ?? current;
   const hasWorked = samePods.some(({ healthy }) => healthy);

@@ -26,7 +26,7 @@ export function checkMetadata(
   const message = 'must be in METADATA_ALLOW_LIST, because it can give rights to the pods';
   return (['labels', 'annotations'] as const).flatMap((field) =>
     Object.entries(spec[field] ?? {})
-      .filter(([name]) => givesRights(name) && !matchesAny(metadataAllowed, name))
+      .filter(([name]) => canGrantPrivileges(name) && !matchesAny(metadataAllowed, name))
       .filter(([name, value]) => !present.some((each) => each[field]?.[name] === value))
       .map(([name]) => ({
         rule: 'Metadata Allow-List',
@@ -37,7 +37,7 @@ export function checkMetadata(
 }
 
 /** A prefix without a dot, as in checksum/config, isn't a domain. */
-function givesRights(name: string): boolean {
+function canGrantPrivileges(name: string): boolean {
   return name === identityLabel || (/\..*\//.test(name) && !matchesAny(harmlessMetadata, name));
 }
 

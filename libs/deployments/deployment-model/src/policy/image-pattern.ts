@@ -40,17 +40,17 @@ export function checkImagePattern(pattern: string): string | null {
 
 /** True if the pattern allows the image. The tag and digest don't matter. */
 export function matchesImage(pattern: string, image: ImageReference): boolean {
-  const wanted = splitName(pattern);
+  const expected = splitName(pattern);
   return (
-    matchesWildcard(wanted.registry, image.registry) &&
-    matchesPath(wanted.repository.split('/'), image.repository.split('/'))
+    matchesWildcard(expected.registry, image.registry) &&
+    matchesPath(expected.repository.split('/'), image.repository.split('/'))
   );
 }
 
-function matchesPath(wanted: readonly string[], parts: readonly string[]): boolean {
-  const open = wanted.at(-1) === '**';
-  const fixed = open ? wanted.slice(0, -1) : wanted;
-  const longEnough = open ? parts.length > fixed.length : parts.length === fixed.length;
+function matchesPath(expected: readonly string[], parts: readonly string[]): boolean {
+  const endsWithWildcard = expected.at(-1) === '**';
+  const fixed = endsWithWildcard ? expected.slice(0, -1) : expected;
+  const longEnough = endsWithWildcard ? parts.length > fixed.length : parts.length === fixed.length;
   return (
     longEnough && fixed.every((pattern, index) => matchesWildcard(pattern, parts[index] ?? ''))
   );

@@ -34,19 +34,19 @@ export function withoutKept(
   );
   const findings = withoutReadableSecrets(pod, present);
   const rejected = findings.filter((finding) => {
-    const isOfMain = () => listUsers(pod, finding).includes(pod.main);
-    if (isSpec && finding.kind !== 'access' && isOfMain()) return true;
+    const affectsMain = () => listUsers(pod, finding).includes(pod.main);
+    if (isSpec && finding.kind !== 'access' && affectsMain()) return true;
     const volume = finding.path[1] === 'volumes' ? getItem(pod, finding) : undefined;
     return volume ? !keptVolumes.has(volume) : !isKept(toFindingKeys(pod, finding, toId));
   });
   if (rejected.length > 0) return rejected;
 
-  const withRights = new Set(
+  const privilegedContainers = new Set(
     findings.filter(({ kind }) => kind !== 'image').flatMap((each) => listUsers(pod, each)),
   );
   const changedVolumes = pod.volumes.filter((volume) => !keptVolumes.has(volume));
   return pod.containers
-    .filter((container) => container !== pod.main && withRights.has(container))
+    .filter((container) => container !== pod.main && privilegedContainers.has(container))
     .flatMap((container) => {
       const name = String(getMember(container.value, 'name'));
       const message = `must not change, because it affects the container ${name}, which has rights that only the operator can give`;

@@ -21,7 +21,7 @@ const term = 'labelSelector matchLabelKeys mismatchLabelKeys topologyKey';
  * Keyed by the name of the parent object or list. Children of a field without an entry aren't
  * checked.
  */
-const forEverybody = toTable({
+const allowedForAll = toTable({
   pod: `activeDeadlineSeconds affinity containers dnsConfig dnsPolicy enableServiceLinks hostAliases hostIPC hostNetwork
     hostPID hostUsers hostname imagePullSecrets initContainers nodeName nodeSelector os readinessGates resources
     restartPolicy securityContext serviceAccount serviceAccountName terminationGracePeriodSeconds tolerations
@@ -85,7 +85,7 @@ const forEverybody = toTable({
  * Only allowed in a team's namespace, because they give access to its volumes, tokens, devices, DNS
  * names or nodes.
  */
-const forTeams = toTable({
+const allowedForTeams = toTable({
   pod: 'automountServiceAccountToken resourceClaims setHostnameAsFQDN shareProcessNamespace subdomain',
   resources: 'claims',
   volumes: 'ephemeral persistentVolumeClaim',
@@ -102,12 +102,12 @@ export function checkFields(
   allowed: readonly string[],
 ): readonly Finding[] {
   const check = (parent: Found, table: string): readonly Finding[] => {
-    if (!forEverybody.has(table)) return [];
+    if (!allowedForAll.has(table)) return [];
     return listChildren(parent).flatMap((found) => {
       if (Array.isArray(parent.value)) return check(found, table);
       const name = getName(found);
-      const isForTeams = forTeams.get(table)?.has(name) === true;
-      const isListed = forEverybody.get(table)?.has(name) || (isTeam && isForTeams);
+      const isForTeams = allowedForTeams.get(table)?.has(name) === true;
+      const isListed = allowedForAll.get(table)?.has(name) || (isTeam && isForTeams);
       if (isListed || matchesAny(allowed, name)) return check(found, name);
       if (isHarmless(found, namespace)) return [];
       const where = isForTeams ? "in a team's namespace, or " : '';

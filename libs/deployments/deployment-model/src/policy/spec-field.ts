@@ -9,7 +9,7 @@ export function toSpecField(spec: Fields, [root, ...path]: Path): string {
   const inList = (list: string, place: number) => [
     list,
     place,
-    ...inContainer(toItems(spec[list])[place], rest),
+    ...toContainerPath(toItems(spec[list])[place], rest),
   ];
   switch (field) {
     case 'containers':
@@ -34,11 +34,11 @@ function inMainContainer(spec: Fields, path: Path): Path {
   const isOwn = getMember(spec['containerSecurityContext'], String(member)) !== undefined;
   return field === 'securityContext' && isOwn
     ? path.with(0, 'containerSecurityContext')
-    : inContainer(spec, path);
+    : toContainerPath(spec, path);
 }
 
 /** An environment variable may have been written in its short form. */
-function inContainer(container: Fields | undefined, path: Path): Path {
+function toContainerPath(container: Fields | undefined, path: Path): Path {
   const [field, index, , source = '', ...rest] = path;
   const variable = field === 'env' ? toItems(container?.[field])[Number(index)] : undefined;
   if (getMember(variable, String(source)) === undefined) return path;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeRevision, specDifferences } from './describe-change.ts';
+import { describeRevision, diffSpecs } from './describe-change.ts';
 import type { DeploymentSpec } from './types.ts';
 
 const secretKeyRef = { name: 'checkout', key: 'db' };
@@ -38,7 +38,7 @@ it.each<[string, Partial<DeploymentSpec>, string]>([
 });
 
 it('lists differences with their values, the image first', () => {
-  expect(specDifferences(null, { ...before, args: ['a'] }).slice(0, 3)).toEqual([
+  expect(diffSpecs(null, { ...before, args: ['a'] }).slice(0, 3)).toEqual([
     { field: 'image', before: null, after: before.image },
     { field: 'args', before: null, after: '["a"]' },
     { field: 'env.DB_URL', before: null, after: 'secret checkout/db' },

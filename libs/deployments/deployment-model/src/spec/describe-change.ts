@@ -16,12 +16,12 @@ export type SpecDifference = {
 };
 
 /** A summary lists at most this many fields. */
-const fieldsNamedMax = 3;
+const fieldsListedMax = 3;
 /** Longer values would hide the rest of a summary. */
 const valueLengthMax = 40;
 
 /** The image comes first, then the other fields by name. @param before null for a new deployment */
-export function specDifferences(
+export function diffSpecs(
   before: DeploymentSpec | null,
   after: DeploymentSpec,
 ): readonly SpecDifference[] {
@@ -43,22 +43,22 @@ export function describeRevision(
   before: DeploymentSpec | null,
   after: DeploymentSpec,
 ): string {
-  const word = operationWords[operation];
+  const word = operationSummaries[operation];
   if (word !== undefined) return word;
   if (before === null) {
     return `${operation === 'ADOPT' ? 'adopted' : 'created'} with ${after.image}`;
   }
-  const phrases = specDifferences(before, after)
+  const phrases = diffSpecs(before, after)
     .filter(({ field }) => field !== 'restartedAt')
     .map(toPhrase);
-  const more = phrases.length - fieldsNamedMax;
-  const named = phrases.slice(0, fieldsNamedMax).join(', ') || 'the same spec again';
+  const more = phrases.length - fieldsListedMax;
+  const named = phrases.slice(0, fieldsListedMax).join(', ') || 'the same spec again';
   const text = more > 0 ? `${named} and ${more} more` : named;
   if (operation === 'ADOPT') return `adopted as it runs: ${text}`;
   return operation === 'ROLLBACK' ? `rolled back: ${text}` : text;
 }
 
-const operationWords: Readonly<Record<string, string>> = {
+const operationSummaries: Readonly<Record<string, string>> = {
   RESTART: 'restarted',
   PAUSE: 'paused',
   RESUME: 'resumed',
@@ -71,12 +71,12 @@ function toPhrase({ field, before, after }: SpecDifference): string {
   if (after === null) return `${name} removed`;
   const isShown = (value: string) => name === field && value.length <= valueLengthMax;
   if (before === null) return isShown(after) ? `${name} set to ${after}` : `${name} added`;
-  if (field === 'image') return `image ${withoutCommonName(before, after).join(' -> ')}`;
+  if (field === 'image') return `image ${shortenImages(before, after).join(' -> ')}`;
   return isShown(before) && isShown(after) ? `${name} ${before} -> ${after}` : `${name} changed`;
 }
 
 /** Only the tags, if the rest is the same. Digests are cut to 12 digits, as Docker shows them. */
-function withoutCommonName(before: string, after: string): readonly string[] {
+function shortenImages(before: string, after: string): readonly string[] {
   const images = [before, after].map((image) => image.replace(/(:[\da-f]{12})[\da-f]{52}$/, '$1'));
   const [name, otherName] = images.map((image) => /^(.*?[:@])[^/]*$/.exec(image)?.[1]);
   if (name === undefined || name !== otherName) return images;

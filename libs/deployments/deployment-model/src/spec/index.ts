@@ -14,7 +14,7 @@ export {
   type VariableUser,
 } from './database-variables.ts';
 export { specDefaults, toDeployment, toDeploymentSpec } from './deployment-manifest.ts';
-export { describeRevision, specDifferences } from './describe-change.ts';
+export { describeRevision, diffSpecs } from './describe-change.ts';
 export { diffManifests } from './diff-manifests.ts';
 export type * from './manifest-types.ts';
 export { applyMergePatch } from './merge-spec.ts';
@@ -23,7 +23,7 @@ export {
   belongsTo,
   containerName,
   type DeploymentNames,
-  isMadeElsewhere,
+  isFromOtherInstallation,
   isOurs,
   type Ownership,
   objectName,
@@ -31,23 +31,23 @@ export {
   ownLabels,
   readOwnership,
   selectorLabels,
-  withoutMarks,
+  toUnadoptPatch,
 } from './names.ts';
 export {
   operationChange,
   type Restored,
   readRestored,
-  rebasedSpec,
+  rebaseSpec,
   type SpecChange,
 } from './operation-change.ts';
 export {
   findPodHash,
+  findRollbackTarget,
   type NewestRevision,
   type RunningSpec,
-  rollbackTarget,
 } from './rollback-target.ts';
 export { readRolloutFields, readRunningFields } from './running-fields.ts';
-export { isEquivalent, isSameSpec, runsTheSame, toNormalForm } from './same-spec.ts';
+export { hasSamePodFields, isEquivalent, isSameSpec, toNormalForm } from './same-spec.ts';
 export { ingressAddress, ingressUrl, toIngress, toService } from './service-manifest.ts';
 export { memberPath } from './spec-problem.ts';
 export * from './types.ts';

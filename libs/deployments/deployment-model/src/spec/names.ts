@@ -62,7 +62,7 @@ export function isOurs(
 }
 
 /** Whether another installation created the object. `kubectl expose` copies our labels, but not this annotation. */
-export function isMadeElsewhere(
+export function isFromOtherInstallation(
   metadata: ObjectMeta,
   { installation }: { readonly installation: string },
 ): boolean {
@@ -123,7 +123,7 @@ export function ownAnnotations(identity: DeploymentIdentity): Record<string, str
  *
  * @param managedBy the managed-by value to restore, unless another tool has already set its own
  */
-export function withoutMarks(metadata: ObjectMeta, managedBy: string | null): object {
+export function toUnadoptPatch(metadata: ObjectMeta, managedBy: string | null): object {
   const { restartedAt: _restartedAt, ...marks } = annotationNames;
   return {
     labels: {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { operationChange, rebasedSpec } from './operation-change.ts';
-import { runsTheSame } from './same-spec.ts';
+import { operationChange, rebaseSpec } from './operation-change.ts';
+import { hasSamePodFields } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
 const current: DeploymentSpec = { image: 'nginx:1.28', replicas: 4, args: ['-v'] };
@@ -17,7 +17,7 @@ describe('operationChange', () => {
     const nowMs = Date.UTC(2031, 1, 3, 4, 5, 6);
     const { spec } = operationChange('RESTART', current, { nowMs });
     expect(spec).toEqual({ ...current, restartedAt: '2031-02-03T04:05:06.000Z' });
-    expect(runsTheSame(spec, current)).toBe(true);
+    expect(hasSamePodFields(spec, current)).toBe(true);
   });
 
   it('restores the spec from before the pause', () => {
@@ -41,7 +41,7 @@ describe('operationChange', () => {
     expect(patch).toMatchObject({ image: 'nginx:1.27', args: null, service: null });
     expect(patch).not.toHaveProperty('replicas');
     expect(patch).not.toHaveProperty('paused');
-    expect(runsTheSame(desired, current)).toBe(false);
+    expect(hasSamePodFields(desired, current)).toBe(false);
   });
 
   it('rolls back only the pods if no revision is named', () => {
@@ -64,7 +64,7 @@ describe('operationChange', () => {
     for (const name of Object.keys(beside)) expect(patch).not.toHaveProperty(name);
     // A change of the Service that failed in between isn't brought back.
     const base = { image: 'good', replicas: 2, workingDir: '/removed/by/the/failed/change' };
-    expect(rebasedSpec(base, 'ROLLBACK', { spec: desired, patch })).toEqual({
+    expect(rebaseSpec(base, 'ROLLBACK', { spec: desired, patch })).toEqual({
       image: 'nginx:1.27',
       replicas: 2,
       labels: { team: 'shop' },
@@ -94,14 +94,14 @@ describe('a queued change after an earlier one has failed', () => {
 
   it('keeps its own fields, and nothing of the failed spec', () => {
     const scaled = operationChange('SCALE', { ...base, image: 'bad' }, { replicas: 5 });
-    expect(rebasedSpec(base, 'SCALE', scaled)).toEqual({ image: 'good', replicas: 5 });
+    expect(rebaseSpec(base, 'SCALE', scaled)).toEqual({ image: 'good', replicas: 5 });
     const before = { ...base, replicas: 9 };
     const back = operationChange('ROLLBACK', before, {
       spec: current,
       podHash: 'h',
       isNamed: true,
     });
-    expect(rebasedSpec(base, 'ROLLBACK', back)).toEqual({ ...current, replicas: 2 });
-    expect(rebasedSpec(base, 'DELETE', { spec: current, patch: null })).toEqual(base);
+    expect(rebaseSpec(base, 'ROLLBACK', back)).toEqual({ ...current, replicas: 2 });
+    expect(rebaseSpec(base, 'DELETE', { spec: current, patch: null })).toEqual(base);
   });
 });

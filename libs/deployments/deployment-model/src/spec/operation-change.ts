@@ -52,7 +52,7 @@ export function operationChange(...[operation, current, args]: OperationCall): S
     case 'ROLLBACK': {
       const { spec, ...restores } = args;
       const patch = { ...toRollbackPatch(current, spec, restores.isNamed), restores };
-      return { spec: rolledBack(current, patch), patch };
+      return { spec: applyRollback(current, patch), patch };
     }
     default:
       return unreachable(operation);
@@ -63,14 +63,14 @@ export function operationChange(...[operation, current, args]: OperationCall): S
  * The new spec of a queued change, if an earlier change in the queue has failed. `base` is the current spec, without
  * the failed change.
  */
-export function rebasedSpec(
+export function rebaseSpec(
   base: DeploymentSpec,
   operation: string,
   { spec, patch }: SpecChange,
 ): DeploymentSpec {
   if (operation === 'DELETE' || operation === 'UNADOPT') return base;
   if (patch === null) return spec;
-  return operation === 'ROLLBACK' ? rolledBack(base, patch) : patched(base, patch).spec;
+  return operation === 'ROLLBACK' ? applyRollback(base, patch) : patched(base, patch).spec;
 }
 
 function patched(current: DeploymentSpec, patch: object): SpecChange {
@@ -79,7 +79,7 @@ function patched(current: DeploymentSpec, patch: object): SpecChange {
 }
 
 /** Fields that don't belong to the pods. */
-const besidePods: ReadonlySet<string> = new Set([
+const nonPodFields: ReadonlySet<string> = new Set([
   'replicas',
   'paused',
   'service',
@@ -92,17 +92,17 @@ const besidePods: ReadonlySet<string> = new Set([
 
 /** Sets or removes each field to restore. */
 function toRollbackPatch(current: DeploymentSpec, restored: DeploymentSpec, isNamed: boolean) {
-  const absent = [...Object.keys(current), ...besidePods].map((name) => [name, null] as const);
+  const absent = [...Object.keys(current), ...nonPodFields].map((name) => [name, null] as const);
   const fields = { ...Object.fromEntries(absent), ...restored };
-  return split(fields, isNamed ? new Set(['replicas', 'paused']) : besidePods)[1];
+  return split(fields, isNamed ? new Set(['replicas', 'paused']) : nonPodFields)[1];
 }
 
 /**
  * Replaces the pod fields and the patched fields entirely. A merge would keep labels that the old
  * spec didn't have.
  */
-function rolledBack(current: DeploymentSpec, patch: object): DeploymentSpec {
-  const fields = Object.entries({ ...split(current, besidePods)[0], ...patch }).filter(
+function applyRollback(current: DeploymentSpec, patch: object): DeploymentSpec {
+  const fields = Object.entries({ ...split(current, nonPodFields)[0], ...patch }).filter(
     ([name, value]) => value !== null && name !== 'restores',
   );
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a rollback keeps the shape

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findPodHash, rollbackTarget } from './rollback-target.ts';
+import { findPodHash, findRollbackTarget } from './rollback-target.ts';
 import type { DeploymentSpec } from './types.ts';
 
 const spec = (image: string, more: Partial<DeploymentSpec> = {}) => ({
@@ -17,57 +17,57 @@ const newest = (operation: string, asked: DeploymentSpec, now = running(asked)) 
   isEdited: now.podHash !== null && now.podHash !== asked.image,
 });
 
-describe('rollbackTarget', () => {
+describe('findRollbackTarget', () => {
   const old = spec('old');
   const good = spec('good', { resources: { limits: { cpu: '500m' } } });
   const worked = [running(good), running(old)];
 
   it('is the newest spec that worked and has other pods', () => {
-    expect(rollbackTarget(newest('UPDATE', spec('bad')), worked)).toEqual(running(good));
+    expect(findRollbackTarget(newest('UPDATE', spec('bad')), worked)).toEqual(running(good));
     const restarted = { ...good, restartedAt: '2030-01-01T00:00:00.000Z', replicas: 4 };
-    expect(rollbackTarget(newest('SCALE', restarted), worked)).toEqual(running(old));
-    expect(rollbackTarget(newest('CREATE', old), [running(old)])).toBeNull();
+    expect(findRollbackTarget(newest('SCALE', restarted), worked)).toEqual(running(old));
+    expect(findRollbackTarget(newest('CREATE', old), [running(old)])).toBeNull();
   });
 
   it('compares with what runs, if others have changed the pods', () => {
     const bad = running(spec('bad'));
-    expect(rollbackTarget(newest('UPDATE', good, bad), worked)).toEqual(running(good));
-    expect(rollbackTarget(newest('ROLLBACK', good, bad), worked)).toEqual(running(good));
+    expect(findRollbackTarget(newest('UPDATE', good, bad), worked)).toEqual(running(good));
+    expect(findRollbackTarget(newest('ROLLBACK', good, bad), worked)).toEqual(running(good));
   });
 
   it('counts a change with kubectl as a version', () => {
     const selected = running(good, 'with a node selector');
-    expect(rollbackTarget(newest('UPDATE', good, selected), worked)).toEqual(running(good));
-    expect(rollbackTarget(newest('UPDATE', good, selected), [selected, ...worked])).toEqual(
+    expect(findRollbackTarget(newest('UPDATE', good, selected), worked)).toEqual(running(good));
+    expect(findRollbackTarget(newest('UPDATE', good, selected), [selected, ...worked])).toEqual(
       running(good),
     );
   });
 
   it('stays the same if the rollback is repeated, even if Kubernetes writes a quantity differently', () => {
     const asked = spec('good', { resources: { limits: { cpu: '0.5' } } });
-    expect(rollbackTarget(newest('ROLLBACK', asked, running(asked, null)), worked)).toEqual(
+    expect(findRollbackTarget(newest('ROLLBACK', asked, running(asked, null)), worked)).toEqual(
       running(asked),
     );
-    expect(rollbackTarget(newest('ROLLBACK', old, running(old, null)), worked)).toEqual(
+    expect(findRollbackTarget(newest('ROLLBACK', old, running(old, null)), worked)).toEqual(
       running(old),
     );
   });
 
   it('stays the same after a rollback with kubectl, unless that one brought back what was removed', () => {
     const undone = newest('UPDATE', old);
-    expect(rollbackTarget(undone, [running(old), running(good), running(old)])).toEqual(
+    expect(findRollbackTarget(undone, [running(old), running(good), running(old)])).toEqual(
       running(old),
     );
     // Not ready yet.
-    expect(rollbackTarget(undone, worked)).toEqual(running(old));
+    expect(findRollbackTarget(undone, worked)).toEqual(running(old));
     const broughtBack = [running(good), running(old), running(good), running(old)];
-    expect(rollbackTarget(newest('ROLLBACK', old, running(good)), broughtBack)).toEqual(
+    expect(findRollbackTarget(newest('ROLLBACK', old, running(good)), broughtBack)).toEqual(
       running(old),
     );
   });
 
   it('leaves a broken revision that somebody restored on purpose', () => {
-    expect(rollbackTarget(newest('ROLLBACK', spec('bad')), worked)).toEqual(running(good));
+    expect(findRollbackTarget(newest('ROLLBACK', spec('bad')), worked)).toEqual(running(good));
   });
 });
 

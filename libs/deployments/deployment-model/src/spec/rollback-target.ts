@@ -1,6 +1,6 @@
 /** Chooses the version that a rollback restores. A version is a pod template that has run. */
 import { canonicalJson } from '@windlass/base';
-import { runsTheSame } from './same-spec.ts';
+import { hasSamePodFields } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
 export type RunningSpec = {
@@ -26,13 +26,13 @@ export type NewestRevision = {
  *
  * @param worked the versions that worked, newest first
  */
-export function rollbackTarget(
+export function findRollbackTarget(
   { operation, running, isEdited }: NewestRevision,
   worked: readonly RunningSpec[],
 ): RunningSpec | null {
   const today = worked.find((one) =>
     one.podHash === null || running.podHash === null
-      ? runsTheSame(one.spec, running.spec)
+      ? hasSamePodFields(one.spec, running.spec)
       : toKey(one) === toKey(running),
   );
   if (today === undefined) return worked[0] ?? null;
@@ -49,7 +49,7 @@ export function findPodHash(
   { revision, spec }: { readonly revision: number; readonly spec: DeploymentSpec },
   versions: readonly (RunningSpec & { readonly revisions: readonly number[] })[],
 ): string | null {
-  const alike = versions.filter((one) => runsTheSame(one.spec, spec));
+  const alike = versions.filter((one) => hasSamePodFields(one.spec, spec));
   const found =
     versions.find(({ revisions }) => revisions.includes(revision)) ??
     // A version's list can omit later revisions that didn't change the pods, such as a scale.

@@ -50,7 +50,7 @@ export function isSameSpec(left: DeploymentSpec, right: DeploymentSpec): boolean
 }
 
 /** Whether both specs have the same pods, apart from the time of the last restart. */
-export function runsTheSame(left: DeploymentSpec, right: DeploymentSpec): boolean {
+export function hasSamePodFields(left: DeploymentSpec, right: DeploymentSpec): boolean {
   const [first, second] = [left, right].map((spec) => toPod({ ...specDefaults, ...spec }, ''));
   return isEquivalent(first, second, 'template');
 }

@@ -4,7 +4,7 @@ import {
   nextRequestState,
   Operation,
   type RequestType,
-  rebasedSpec,
+  rebaseSpec,
   type SpecChange,
 } from '@windlass/deployment-model';
 import type { Actor, Scope } from '@windlass/postgres';
@@ -49,7 +49,7 @@ export async function lockDeadLetter(
   const next = nextRequestState(state, event);
   if (!next.ok) return { kind: 'superseded' };
   const { patch } = letter;
-  const spec = rebasedSpec(current.spec, letter.operation, { spec: record.spec, patch });
+  const spec = rebaseSpec(current.spec, letter.operation, { spec: record.spec, patch });
   return { kind: 'replayable', id, locked, type: next.value.type, change: { spec, patch } };
 }
 

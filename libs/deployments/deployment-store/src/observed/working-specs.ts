@@ -19,7 +19,7 @@ export const workingSpecsMax = 50;
 const provenAfterMinutes = 10;
 
 /** Specs that differ only in these fields have the same pods, so they are the same version. */
-const besideVersion = `'{replicas,restartedAt,paused}'::text[]`;
+const nonVersionFields = `'{replicas,restartedAt,paused}'::text[]`;
 
 /** A healthy deployment isn't rechecked, so `state` only reflects this after its next change. */
 const hasRunLong = `coalesce(s.ready_since <= now() - interval '${provenAfterMinutes} minutes', false)`;
@@ -89,8 +89,8 @@ seen AS MATERIALIZED (
        LIMIT 1
     ) l ON true
    WHERE w.works
-     AND (w.spec - ${besideVersion}, w.pod_hash)
-         IS DISTINCT FROM (l.spec - ${besideVersion}, l.pod_hash)
+     AND (w.spec - ${nonVersionFields}, w.pod_hash)
+         IS DISTINCT FROM (l.spec - ${nonVersionFields}, l.pod_hash)
       ON CONFLICT (request_id, number)
       DO UPDATE SET spec = excluded.spec, pod_hash = excluded.pod_hash, state = excluded.state,
                     ready_since = excluded.ready_since, revisions = excluded.revisions

@@ -19,7 +19,7 @@ import { isAdoptedLater, replaceAdopted } from './adopted.ts';
 import type { LockedRequest } from './locked-request.ts';
 import { openRevision } from './open-revision.ts';
 import { exceededQuota } from './quotas.ts';
-import { readSeen } from './read-seen.ts';
+import { readObservedState } from './read-seen.ts';
 import type { AppliedRevision, ChangeInput, ChangeOutcome, RequestRecord } from './requests.ts';
 
 /** The outcome for an idempotency key that was used before. Null if the key is new or absent. */
@@ -86,7 +86,7 @@ export async function readPutState(tx: Queryable, { current }: LockedRequest): P
     hasFailed: current.status === RequestStatus.Failure,
     applied: applied?.spec ?? null,
     open: revisions.filter(({ status }) => status === RevisionStatus.Open),
-    seen: applied === undefined ? null : await readSeen(tx, current, applied.revision, 0),
+    seen: applied === undefined ? null : await readObservedState(tx, current, applied.revision, 0),
   };
 }
 

@@ -3,12 +3,12 @@ import {
   annotationNames,
   type DeploymentSpec,
   findPodHash,
+  findRollbackTarget,
   type NewestRevision,
   Operation,
   type Restored,
   type RunningSpec,
   restoreDatabases,
-  rollbackTarget,
   type VariableUser,
 } from '@windlass/deployment-model';
 import { fromJson, type Queryable, queryOne } from '@windlass/postgres/sql';
@@ -18,7 +18,7 @@ import type { RequestRecord } from './requests.ts';
 /**
  * Only finds revisions of the same request, so a rollback can't restore a deleted deployment.
  *
- * @param revision null: the last version that worked (see `rollbackTarget`)
+ * @param revision null: the last version that worked (see `findRollbackTarget`)
  */
 export async function findRollbackSpec(
   tx: Queryable,
@@ -41,7 +41,7 @@ export async function findRollbackSpec(
   }
   const newest = await queryOne<NewestRevision>(tx, newestStatement, identifier, id);
   if (newest === null) return null;
-  const target = rollbackTarget(
+  const target = findRollbackTarget(
     newest,
     versions.filter((each) => !each.hasCrashed),
   );
@@ -56,7 +56,9 @@ type Version = RunningSpec & { readonly revisions: number[]; readonly hasCrashed
  * The entry in `outside_changes` after `kubectl rollout undo`, which also reverts our revision
  * annotation.
  */
-const undone = JSON.stringify([{ fields: [`metadata.annotations.${annotationNames.revision}`] }]);
+const kubectlUndoEntry = JSON.stringify([
+  { fields: [`metadata.annotations.${annotationNames.revision}`] },
+]);
 
 /**
  * `running` includes changes made outside of Windlass if the cluster shows this revision, or an
@@ -70,7 +72,7 @@ SELECT r.operation,
   FROM revisions r
   LEFT JOIN deployments d
     ON d.identifier = r.identifier AND NOT d.tombstone
-   AND (d.revision = r.revision OR (r.status = 'SUCCESS' AND d.outside_changes @> '${undone}'))
+   AND (d.revision = r.revision OR (r.status = 'SUCCESS' AND d.outside_changes @> '${kubectlUndoEntry}'))
  WHERE r.identifier = $1 AND r.request_id = $2 AND r.status <> 'FAILURE'
    AND r.operation <> 'DELETE'
  ORDER BY r.revision DESC

@@ -3,7 +3,7 @@ import type { Postgres } from '@windlass/postgres';
 import { fromJson, queryOne } from '@windlass/postgres/sql';
 import { getAdopted } from './adopted.ts';
 import { findKey } from './change-request.ts';
-import { readSeen } from './read-seen.ts';
+import { readObservedState } from './read-seen.ts';
 import { type ListedRevisionRow, listedRevisionColumns, toListedRevision } from './records.ts';
 import type { ChangeInput, RequestRecord, RequestStore } from './requests.ts';
 
@@ -23,7 +23,12 @@ export async function getAwaited(
     getAdopted(postgres, identifier),
   ]);
   if (row === null) return null;
-  const seen = await readSeen(prisma, { identifier, adopted }, request.revision, lateReadingMs);
+  const seen = await readObservedState(
+    prisma,
+    { identifier, adopted },
+    request.revision,
+    lateReadingMs,
+  );
   return { ...toListedRevision(row), patch: fromJson(row.patch), seen };
 }
 

@@ -14,13 +14,19 @@ import type { DeploymentRecord } from './requests.ts';
  *
  * @param graceMs ignores a row with an older revision for this long after the revision has finished
  */
-export async function readSeen(
+export async function readObservedState(
   client: Queryable,
   names: DeploymentNames,
   revision: number | bigint,
   graceMs: number,
 ): Promise<PutState['seen']> {
-  const seen = await queryOne<SeenRow>(client, seenStatement, names.identifier, revision, graceMs);
+  const seen = await queryOne<ObservedStateRow>(
+    client,
+    seenStatement,
+    names.identifier,
+    revision,
+    graceMs,
+  );
   if (seen === null) return null;
   return {
     isMissing: seen.health === Health.Missing,
@@ -32,7 +38,7 @@ export async function readSeen(
   };
 }
 
-type SeenRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
+type ObservedStateRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
   Record<'running' | 'beforeEdits', Partial<DeploymentSpec> | null>;
 
 /**

@@ -1,5 +1,5 @@
 /** After a failure, corrects the revisions that were accepted on top of the failed one. */
-import { type DeploymentSpec, RevisionStatus, rebasedSpec } from '@windlass/deployment-model';
+import { type DeploymentSpec, RevisionStatus, rebaseSpec } from '@windlass/deployment-model';
 import { type Model, type Queryable } from '@windlass/postgres/sql';
 import type { ClaimedRevision } from './revisions.ts';
 
@@ -15,7 +15,7 @@ export async function rebaseOpen(
   let newest: DeploymentSpec | null = null;
   for (const row of rows) {
     const waits = isApplied && row.status === RevisionStatus.Open;
-    newest = waits && newest !== null ? rebasedSpec(newest, row.operation, row) : row.spec;
+    newest = waits && newest !== null ? rebaseSpec(newest, row.operation, row) : row.spec;
     if (waits) rebased.push({ revision: Number(row.revision), spec: newest });
   }
   // A dead letter may or may not have reached the cluster.

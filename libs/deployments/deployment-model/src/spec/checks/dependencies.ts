@@ -9,7 +9,7 @@ import type { DeploymentSpec } from '../types.ts';
 
 /**
  * The worker checks this again, because queued changes lose the fields of an earlier change that
- * fails (see `rebasedSpec`).
+ * fails (see `rebaseSpec`).
  */
 export function dependencyProblems(spec: DeploymentSpec): readonly SpecProblem[] {
   return [...unknownVolumes(spec), ...incompleteIngress(spec)];
