@@ -93,8 +93,8 @@ function findPrivilegeObstacle(change: DesiredChange, state: ClusterState): Plan
   if (removed.length === 0) return null;
   const rules = removed.map(({ field, message }) => `${field} ${message}`);
   const message =
-    'This version had rights that somebody has since removed with kubectl. Only they can restore it. ' +
-    `To run its image without them, deploy that image. (${rules.join('; ')})`;
+    'This version has privileges that were later removed outside of Windlass, so a rollback cannot restore it. ' +
+    `To run it without them, deploy its image. (${rules.join('; ')})`;
   return { kind: 'obstacle', obstacle: Obstacle.NodeAccess, message };
 }
 

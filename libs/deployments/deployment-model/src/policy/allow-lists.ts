@@ -23,7 +23,7 @@ export function checkMetadata(
   present: Present,
   { metadataAllowed }: SafetyPolicy,
 ): readonly Violation[] {
-  const message = 'must be in METADATA_ALLOW_LIST, because it can give rights to the pods';
+  const message = 'must be in METADATA_ALLOW_LIST, because it can grant privileges to the pods';
   return (['labels', 'annotations'] as const).flatMap((field) =>
     Object.entries(spec[field] ?? {})
       .filter(([name]) => canGrantPrivileges(name) && !matchesAny(metadataAllowed, name))

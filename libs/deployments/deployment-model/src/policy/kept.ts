@@ -49,7 +49,7 @@ export function withoutKept(
     .filter((container) => container !== pod.main && privilegedContainers.has(container))
     .flatMap((container) => {
       const name = String(getMember(container.value, 'name'));
-      const message = `must not change, because it affects the container ${name}, which has rights that only the operator can give`;
+      const message = `must not change, because it affects the container ${name}, which has privileges that only an admin can grant`;
       return [
         ...changedVolumes.filter((volume) => listUsers(pod, volume).includes(container)),
         ...listSharedFields(pod).filter((field) => !isKept([toKey(pod, container, field, toId)])),

@@ -66,7 +66,7 @@ export function checkIdentifier(
   // An adopted gateway can have such a container.
   if (main === name && /^istio-(?:init|proxy)$/.test(main)) {
     return [
-      { field, message: `must not be ${main}, because Istio gives rights to this container` },
+      { field, message: `must not be ${main}, because Istio grants privileges to this container` },
     ];
   }
   const namesake = listOtherContainers(spec).find(({ container }) => container.name === main);

@@ -30,9 +30,9 @@ it.each<[string, Partial<DeploymentSpec>, string]>([
     { replicas: 2, restartedAt: '2026-01-01T00:00:00Z' },
     'rolled back: replicas 1 -> 2',
   ],
-  ['REPLAY', {}, 'the same spec again'],
+  ['REPLAY', {}, 'no spec changes'],
   ['RESTART', {}, 'restarted'],
-  ['ADOPT', { replicas: 3 }, 'adopted as it runs: replicas 1 -> 3'],
+  ['ADOPT', { replicas: 3 }, 'adopted the live state: replicas 1 -> 3'],
 ])('describes %s of %j', (operation, change, words) => {
   expect(describeRevision(operation, before, { ...before, ...change })).toBe(words);
 });

@@ -52,9 +52,9 @@ export function describeRevision(
     .filter(({ field }) => field !== 'restartedAt')
     .map(toPhrase);
   const more = phrases.length - fieldsListedMax;
-  const named = phrases.slice(0, fieldsListedMax).join(', ') || 'the same spec again';
+  const named = phrases.slice(0, fieldsListedMax).join(', ') || 'no spec changes';
   const text = more > 0 ? `${named} and ${more} more` : named;
-  if (operation === 'ADOPT') return `adopted as it runs: ${text}`;
+  if (operation === 'ADOPT') return `adopted the live state: ${text}`;
   return operation === 'ROLLBACK' ? `rolled back: ${text}` : text;
 }
 
@@ -63,7 +63,7 @@ const operationSummaries: Readonly<Record<string, string>> = {
   PAUSE: 'paused',
   RESUME: 'resumed',
   DELETE: 'deleted',
-  UNADOPT: 'given back, and left running',
+  UNADOPT: 'unadopted and left running',
 };
 
 function toPhrase({ field, before, after }: SpecDifference): string {
