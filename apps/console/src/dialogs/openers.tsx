@@ -4,7 +4,9 @@ import { type Dialog, useDialogs } from './dialog.ts';
 
 type OpenerProps = {
   readonly dialog: Dialog;
-  /** For screen readers, if each row has the same text. It must begin with that text. */
+  /**
+   * A label for screen readers, to tell apart links with the same text. Must begin with that text.
+   */
   readonly label?: string;
   readonly children: ReactNode;
 };

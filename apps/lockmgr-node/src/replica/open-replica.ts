@@ -24,12 +24,15 @@ export const inflightBytesMax = 32 * 1024 * 1024;
 const uncommittedBytesMax = 64 * 1024 * 1024;
 
 /**
- * Commands and lock changes per turn, about 3 us each. The end of a session is always one turn,
- * even with LOCK_HOLDS_PER_SESSION_MAX locks.
+ * Work limit per turn. A unit is one command or lock change, and takes about 3 us. Closing a
+ * session always takes one turn, even with LOCK_HOLDS_PER_SESSION_MAX locks.
  */
 const turnUnitsMax = 2_000;
 
-/** A million locks of a crashed client are free within 5 s, and other clients are still served. */
+/**
+ * Rate limit for expiring sessions: it frees a million locks within 5 s, and other clients are
+ * still served.
+ */
 const expiryPace = { unitsMax: 1_000, unitsPerMs: 200 };
 
 export function replicaSettings(

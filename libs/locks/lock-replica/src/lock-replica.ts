@@ -49,10 +49,13 @@ import type {
   StreamId,
 } from './types.ts';
 
-/** Frames and calls that can wait for the first entry of a new leader. Others are rejected. */
+/**
+ * Maximum frames and calls that are queued until a new leader commits its first entry. More are
+ * rejected.
+ */
 const earlyMax = 10_000;
 
-type Early =
+type QueuedRequest =
   | { readonly kind: 'frame'; readonly stream: StreamId; readonly frame: SessionRequestFrame }
   | { readonly kind: 'call'; readonly call: CallId; readonly request: CallRequest };
 
@@ -74,7 +77,7 @@ export class LockReplica {
   #leadTerm = 0;
   #knownLeader: NodeId = 0;
   /** In the order of arrival. Calls are stored by ID, because they can be cancelled. */
-  #early = new Map<CallId | Early, Early>();
+  #early = new Map<CallId | QueuedRequest, QueuedRequest>();
   #received: ReceivedSnapshot | null = null;
   /** The current write contains a snapshot. */
   #isInstalling = false;
@@ -413,7 +416,7 @@ export class LockReplica {
    * Clients wait between an election and its first entry, instead of being redirected. They also
    * wait at the node that takes over, because the old leader already redirects them to it.
    */
-  #keepEarly(item: Early): boolean {
+  #keepEarly(item: QueuedRequest): boolean {
     const willLead = this.#leadTerm !== 0 || this.#raft.status().isTransferCandidate;
     if (!willLead || this.#early.size >= earlyMax) return false;
     this.#early.set(item.kind === 'call' ? item.call : item, item);

@@ -16,13 +16,12 @@ import { EntryKind, type NodeId, RaftRole } from './types.ts';
 
 const noData = new Uint8Array(0);
 
-/** Factor per tick for `lateness`. It halves within 500 ticks. */
+/** Decay of `lateness` (the leader's recent delay) per tick. It halves within 500 ticks. */
 const latenessDecay = 0.9986;
 
-/**
- * Extra time for a late leader: ticks per tick of lateness; and the maximum, in election timeouts.
- */
+/** The election timeout grows by this many ticks for each tick that the leader was late. */
 const extensionPerLateness = 3;
+/** Limit of that extension, in election timeouts. */
 const extensionMax = 2;
 
 /** Maximum growth of the timeout after failed elections. Votes need two disk writes in sequence. */
@@ -61,9 +60,10 @@ export function tickElection(node: NodeState): void {
 }
 
 /**
- * A machine that is short of CPU delays messages, and an election would only add load. So a leader
- * (or its quorum) that was late may be late again by three times as much. The limit is two election
- * timeouts: a dead leader must be replaced, and clients must not wait for a partitioned leader.
+ * A machine that is short of CPU delays messages, and an election would only add load. So if a leader
+ * (or its quorum) was late, the election timeout grows by three times that delay. The limit is two
+ * election timeouts: a dead leader must be replaced, and clients must not wait for a partitioned
+ * leader.
  */
 export function recordLateness(node: NodeState): void {
   const { electionElapsed, lateness: latenessBefore, settings } = node;
@@ -96,7 +96,7 @@ export function tickQuorum(node: NodeState): void {
   }
   node.electionElapsed = getTicksSinceQuorum(node);
   if (node.electionElapsed < getElectionTimeout(node)) return;
-  // If this node wins again, no other node could lead. Then it waits longer.
+  // If this node is re-elected, no other node could take over, so it should wait longer next time.
   recordLateness(node);
   becomeFollower(node, node.term, 0);
 }

@@ -21,7 +21,7 @@ const reasonLengthMax = 8_192;
 const revisionSource = 'revision';
 
 /**
- * Creates the dead letter of a message, with the deployment's data that it contains.
+ * Creates the dead letter for a message, and copies the deployment's identifiers from its payload.
  *
  * @param attempts at least 0
  */

@@ -83,7 +83,7 @@ export class StreamConsumer {
     return this.#hasJoined && this.#deps.heartbeat.state === 'active';
   }
 
-  /** What this worker reads now. */
+  /** The leases that this worker holds, with the work on each shard. */
   get holdings(): readonly Holding[] {
     return this.#deps.heldLeases.all();
   }

@@ -28,7 +28,10 @@ type LeaveDeps = {
   readonly ended: AbortSignal;
 };
 
-/** However long the records take to store, at least `handoverMs` remains for the table writes. */
+/**
+ * Shuts the worker down. However long draining takes, at least `handoverMs` remains for the table
+ * writes.
+ */
 export async function leave(deps: LeaveDeps): Promise<void> {
   const { heldLeases, ports, settings } = deps;
   const { drainMs, handoverMs } = settings;

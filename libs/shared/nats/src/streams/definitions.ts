@@ -36,8 +36,8 @@ const kibibyte = 1_024;
 const mebibyte = 1_024 * kibibyte;
 
 /**
- * A wake-up that wasn't fetched within a week is useless, because the workers' sweepers find its
- * row. A week is long enough for an outage over holidays.
+ * Unfetched wake-up messages expire after a week, which covers an outage over holidays. The
+ * workers' sweepers find the pending work anyway.
  */
 const wakeMaxAgeMs = 7 * dayMs;
 
@@ -67,8 +67,8 @@ const deadLetterMaxBytes = 40 * mebibyte;
 const deadLetterMaxMessageBytes = 64 * kibibyte;
 
 /**
- * If the process dies, a message can be dead-lettered again after its next delivery. That is later
- * by at most the longest back-off.
+ * If the process dies, a message can be dead-lettered again after its next delivery, which comes
+ * within the longest back-off.
  */
 const deadLetterDuplicateWindowMs = hourMs;
 

@@ -25,7 +25,8 @@ export async function listAudit(
     since && (await queryOne<{ readonly id: bigint | null }>(prisma, firstIdStatement, since));
   if (first?.id === null) return { items: [], next: null };
   const rows = await listInScope<Model.AuditLog>(prisma, auditList, scope, {
-    // Hidden from the planner by coalesce: other indexes would have to read and sort all matches.
+    // coalesce() keeps the planner off other indexes, which would have to read and sort all
+    // matches.
     equal: { 'coalesce(a.user_id)': user },
     atLeast: { 'a.id': first?.id, 'coalesce(a.at)': since },
     indexed: chooseIndex(filter),
@@ -55,9 +56,9 @@ function chooseIndex({ user, target }: AuditFilter) {
 const unorderedEntriesMax = 10_000;
 
 /**
- * The lowest ID since a time. Without this bound, the last page would read all older entries. `at`
- * is the start of a transaction, so concurrent entries can have their IDs in another order. The
- * limit is hidden from the planner, which would scan a table that isn't much larger.
+ * Finds the lowest ID since a time. Without this bound, the last page would read all older entries.
+ * `at` is the start of a transaction, so concurrent entries can have their IDs out of order. The
+ * LIMIT is a subquery, because with a constant the planner would scan a small table in full.
  */
 const firstIdStatement = `
 SELECT min(id) AS id

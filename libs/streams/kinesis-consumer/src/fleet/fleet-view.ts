@@ -14,10 +14,13 @@ import {
 
 type Observation = { readonly counter: number; readonly sinceMs: number };
 
-/** A multiple of the failover time. After this long, a dead worker has no leases left. */
+/** In multiples of the failover time. After this long, a dead worker has no leases left. */
 const abandonedAfter = 10;
 
-/** A fraction of the failover time. Renewals happen every third of it, and are observed later. */
+/**
+ * As a fraction of the failover time. Leases are renewed every third of it, and seen a little
+ * later.
+ */
 const lateAfter = 0.7;
 
 type FleetViewOptions = {

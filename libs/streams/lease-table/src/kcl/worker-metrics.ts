@@ -30,8 +30,9 @@ export type WorkerMetricsScanned =
   | DynamodbFailure;
 
 /**
- * Writes a worker's row: alive now, without metrics. In the older tables, it has no `sup`. Then
- * KCL's leader doesn't start to move the tables while one of our workers is running.
+ * Writes a worker's row with the current time and no metrics. In the tables of KCL 3.4 and older,
+ * the row omits the support code (`sup`), which keeps KCL's leader from migrating the tables while
+ * one of our workers is running.
  *
  * @param nowMs wall clock. KCL's leader compares it with its own, and gives no leases to a worker
  *   with an old time
@@ -57,7 +58,7 @@ export async function writeWorkerMetrics(
   return unconditional(await updateRow(dynamodb, 'write-worker-metrics', address, update));
 }
 
-/** `sup`: this worker supports having everything in the lease table. */
+/** KCL's support code (`sup`) for a worker that can keep all rows in the lease table. */
 const singleTableSupport = 1;
 
 /** Reads the rows of all workers. If these are only in the lease table, use `LeaseTable.scan`. */
