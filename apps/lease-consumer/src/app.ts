@@ -35,12 +35,12 @@ import {
 import type { InitialPosition } from '@windlass/stream-model';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { computeDrainMs, computeHandoverMs, type LeaseConsumerSettings } from './config.ts';
-import { natsHints } from './fleet/hints.ts';
+import { createNatsHints } from './fleet/hints.ts';
 import { type Replicas, watchReplicas } from './fleet/replicas.ts';
 import { publishStatus, type StatusPublisher } from './fleet/status-publisher.ts';
 import type { StatusTracker } from './fleet/status-tracker.ts';
 import { createConsumerMetrics } from './metrics.ts';
-import { jetstreamLog } from './output/jetstream-log.ts';
+import { createJetstreamLog } from './output/jetstream-log.ts';
 import { keepOutputSpace } from './output/output-space.ts';
 import { messageBytesMax, recordStream } from './output/record-stream.ts';
 import { watchAws } from './readiness.ts';
@@ -85,7 +85,7 @@ async function startWorker(
   await ensureStreams(bus, [recordStream(settings)]);
   const consumerMetrics = createConsumerMetrics(metrics, log);
   const replicas = await followReplicas(deps);
-  const hints = natsHints(bus, subjects.leases(natsSubjectPrefix, applicationName), worker);
+  const hints = createNatsHints(bus, subjects.leases(natsSubjectPrefix, applicationName), worker);
   scope.onStop('hints', hints.stop);
   const output = startOutput(deps, status.tracker);
   const aws = {
@@ -103,7 +103,7 @@ async function startWorker(
     settings: toConsumerSettings(settings),
     version: metrics.build.version,
     processorOf: (shardId) =>
-      fencedProcessor(jetstreamLog(output, shardId), systemClock, consumerMetrics.output),
+      fencedProcessor(createJetstreamLog(output, shardId), systemClock, consumerMetrics.output),
     reachesOutput: () =>
       bus.ping().then(
         () => true,

@@ -22,18 +22,22 @@ import {
 } from './base/settings.ts';
 import { RaftGroup } from './group/raft-group.ts';
 import { createRejectionLog } from './peers/rejection-log.ts';
-import { directRoutes } from './peers/routes.ts';
+import { createDirectRoutes } from './peers/routes.ts';
 import { inBothGroups } from './regions/both-groups.ts';
 import { openRegions, type Regions } from './regions/regions.ts';
-import { servedGroups } from './regions/served-groups.ts';
+import { routeToGroups } from './regions/served-groups.ts';
 import { createAccessRules } from './services/access.ts';
 import { createCatchUp } from './services/catch-up.ts';
 import { createClientAddressResolver } from './services/client-address.ts';
-import { clusterService, createMemberCalls, type MemberCalls } from './services/cluster-service.ts';
+import {
+  createClusterService,
+  createMemberCalls,
+  type MemberCalls,
+} from './services/cluster-service.ts';
 import { EventHistory } from './services/event-history.ts';
 import { createForwarding } from './services/forwarding.ts';
 import { lockService } from './services/lock-service.ts';
-import { raftService } from './services/raft-service.ts';
+import { createRaftService } from './services/raft-service.ts';
 import { createRequestChecks } from './services/request-checks.ts';
 import { SessionQuota } from './services/session-quota.ts';
 import { awaitStartup } from './services/startup.ts';
@@ -65,7 +69,7 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   const regional = await RaftGroup.open(deps, {
     scope: LockScope.Regional,
     self: { name: settings.nodeName, address: getAdvertisedAddress(settings) },
-    routes: directRoutes,
+    routes: createDirectRoutes,
   });
   const missing = findMissingRegionSetting(settings);
   if (missing !== null && settings.regionPeers.length > 0) log.warn('regions_closed', { missing });
@@ -125,7 +129,7 @@ function createServices(deps: LockmgrDeps, regional: RaftGroup, regions: Regions
   return {
     services: own
       .serve(inBothGroups(own.members, global.members, deps.settings.regionId))
-      .map((service, index) => servedGroups(service, ofRegions[index] ?? service)),
+      .map((service, index) => routeToGroups(service, ofRegions[index] ?? service)),
     awaitStartup: () => Promise.all([own.awaitStartup(), global.awaitStartup()]),
   };
 }
@@ -170,8 +174,8 @@ function createGroupServices(
     members: createMemberCalls(cluster),
     serve: (members: MemberCalls): readonly ServedService[] => [
       withGoaway(forClients, createIsolationCheck(group)),
-      clusterService(cluster, members),
-      raftService({ group, log, fail: lifetime.fail, describeRegion }),
+      createClusterService(cluster, members),
+      createRaftService({ group, log, fail: lifetime.fail, describeRegion }),
     ],
     awaitStartup: () => awaitStartup({ group, catchUp, log: groupLog, signal: lifetime.signal }),
   };

@@ -4,7 +4,7 @@ import {
   type Driver,
   drivers,
   type FinishedRequest,
-  finishedRequests,
+  groupFinishedRequests,
   type ObjectKind,
   type Reading,
   RequestPhase,
@@ -153,7 +153,7 @@ async function readRequests(
   const running = found.filter((request) => read(request).phase === RequestPhase.Progressing);
   return {
     running: new Set(running.map(getTargetName)),
-    finished: finishedRequests(requests, found),
+    finished: groupFinishedRequests(requests, found),
   };
 }
 

@@ -1,10 +1,10 @@
 /** Compares all databases with the cluster, and adopts, repairs, reports or ignores differences. */
 import {
-  adoptedChange,
   type Difference,
   isRepairThrottled,
   nextFix,
   planDatabase,
+  toAdoptedChange,
 } from '@windlass/database-model';
 import type { ReconciledDatabase, ReconcilerStore } from '@windlass/database-store';
 import { isTransient } from '@windlass/errors';
@@ -79,7 +79,7 @@ async function reconcile(
     log.info('database_differs', { database: name, ...difference });
   }
   if (term === null) return;
-  const adopted = adoptedChange(plan);
+  const adopted = toAdoptedChange(plan);
   const fix = nextFix(plan);
   const reason = plan.find(({ action }) => action === 'adopt')?.reason ?? '';
   if (adopted !== null) await store.adopt(term, database, adopted, reason);

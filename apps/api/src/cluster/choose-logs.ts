@@ -1,6 +1,6 @@
 /** Selects the pods and containers to read logs from. Unhealthy ones come first. */
 import type { ContainerStatus, Pod } from '@windlass/kube';
-import { blockingInitContainer, getActiveStatuses, isReady } from './pods.ts';
+import { findBlockingInitContainer, getActiveStatuses, isReady } from './pods.ts';
 
 /** Each pod needs a connection to the cluster. Pods of one version usually log the same. */
 export const allPodsMax = 10;
@@ -98,7 +98,7 @@ function chooseContainer(
       Number(left.ready) - Number(right.ready) ||
       Number(right.name === main?.name) - Number(left.name === main?.name),
   );
-  return (blockingInitContainer(pod) ?? failing ?? main)?.name;
+  return (findBlockingInitContainer(pod) ?? failing ?? main)?.name;
 }
 
 function hasExited({ restartCount, state }: ContainerStatus): boolean {

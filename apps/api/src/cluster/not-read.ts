@@ -1,5 +1,5 @@
 /** The health fields for a resource whose state hasn't been read from the cluster for too long. */
-export function notRead(unreadSince: Date, lastHealth: string) {
+export function toUnknownHealth(unreadSince: Date, lastHealth: string) {
   return {
     healthReason: 'NotRead',
     healthSince: unreadSince.toISOString(),

@@ -63,14 +63,14 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
 /** The init container that the pod waits for, its containers, and then its sidecars. */
 export function getActiveStatuses(pod: KubePod): readonly ContainerStatus[] {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
-  const blocking = blockingInitContainer(pod);
+  const blocking = findBlockingInitContainer(pod);
   if (blocking !== null) return [blocking, ...containerStatuses];
   const sidecars = initContainerStatuses.filter(({ state }) => state?.terminated?.exitCode !== 0);
   return [...containerStatuses, ...sidecars];
 }
 
 /** The init container that the pod waits for; null if there is none. A sidecar only has to start. */
-export function blockingInitContainer({ status }: KubePod): ContainerStatus | null {
+export function findBlockingInitContainer({ status }: KubePod): ContainerStatus | null {
   if (status?.phase === 'Running') return null;
   return status?.initContainerStatuses?.find((each) => !isDone(each)) ?? null;
 }

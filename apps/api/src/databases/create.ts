@@ -7,8 +7,8 @@ import {
   checkDatabaseVersion,
   type DatabaseSpec,
   defaultSpec,
+  findNewestVersion,
   findVersionAt,
-  newestVersion,
   OperationType,
   reservedNames,
   resolveVersion,
@@ -137,7 +137,7 @@ function buildSpec(
   offer: EngineOffer | null,
   source: RestoreSource | null,
 ): DatabaseSpec {
-  const version = offer === null ? null : newestVersion(offer.offers);
+  const version = offer === null ? null : findNewestVersion(offer.offers);
   const usual = source?.database.spec ?? { ...defaultSpec, version };
   return {
     ...usual,

@@ -7,11 +7,11 @@ import {
   type DeploymentIdentity,
   type DesiredChange,
   diffManifests,
+  getPodSelector,
   obstacleCodes,
   type PlannedCall,
   type PlannedKind,
   planRevision,
-  podSelector,
   readOwnership,
   toDeployment,
   toIngress,
@@ -80,7 +80,8 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
   const { spec } = change;
   const sendsNoSpec = ['DELETE', 'ADOPT', 'UNADOPT'].includes(change.operation);
   const state = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
-  const selector = identity.adopted && state.deployment ? podSelector(state.deployment) : undefined;
+  const selector =
+    identity.adopted && state.deployment ? getPodSelector(state.deployment) : undefined;
   const manifests = {
     manifest: sendsNoSpec ? null : toDeployment(spec, identity, selector),
     service: sendsNoSpec ? null : toService(spec, identity, selector),
@@ -119,14 +120,14 @@ async function dryRunCall(
   };
   const target = { identity, owner: state.deployment };
   const options = { dryRun: true, deadlineMs: clusterDeadlineMs };
-  let left: KubeObject | null;
+  let result: KubeObject | null;
   try {
-    left = await sendPlanned(kube, call, target, options);
+    result = await sendPlanned(kube, call, target, options);
   } catch (error) {
     if (isOutdated(error)) throw error;
     return { problems: toClusterProblems(error), diff: [] };
   }
-  const after = call.verb === 'delete' ? null : left;
+  const after = call.verb === 'delete' ? null : result;
   const differences = diffManifests(live[call.kind], after);
   return { problems: [], diff: differences.map((each) => ({ object: call.kind, ...each })) };
 }

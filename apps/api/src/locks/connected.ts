@@ -7,7 +7,7 @@
 import { pause, systemClock } from '@windlass/base';
 import type { Diagnosis, PartReport } from '@windlass/diagnosis';
 import { getErrorCode, WindlassError } from '@windlass/errors';
-import { GrpcError, renewedClientCredentials } from '@windlass/grpc';
+import { GrpcError, watchClientCredentials } from '@windlass/grpc';
 import {
   describeLongestContended,
   diagnoseLock,
@@ -50,7 +50,7 @@ type Connection = LockConnectionDeps & {
 export function connectLocks(deps: LockConnectionDeps): LockDeps {
   const { settings, scope, log, metrics } = deps;
   const { locksCaFile: caFile } = settings;
-  const { credentials, stop } = renewedClientCredentials(caFile === null ? null : { caFile }, log);
+  const { credentials, stop } = watchClientCredentials(caFile === null ? null : { caFile }, log);
   const nodes = new LockNodes(settings.locksAddress, { credentials, metrics });
   scope.onStop('locks', () => {
     stop();

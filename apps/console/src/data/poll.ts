@@ -45,7 +45,7 @@ function useQueryResult<Data>(
   return { data: isRejection(error) ? undefined : query.data, error };
 }
 
-function intervalAfter(error: Error | null): number {
+function getIntervalAfter(error: Error | null): number {
   return isRejection(error) ? REJECTED_INTERVAL_MS : POLL_INTERVAL_MS;
 }
 
@@ -53,7 +53,7 @@ function usePolledQuery<Data>(key: Key, read: Read<Data>) {
   return useQuery({
     queryKey: ['poll', ...key],
     queryFn: ({ signal }) => read(signal),
-    refetchInterval: ({ state }) => intervalAfter(state.error),
+    refetchInterval: ({ state }) => getIntervalAfter(state.error),
     // Otherwise, a page that is opened again would first show stale data as current.
     gcTime: 0,
   });

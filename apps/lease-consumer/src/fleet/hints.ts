@@ -10,7 +10,7 @@ const debounceMs = 20;
 
 export type NatsHints = Hints & { readonly stop: () => void };
 
-export function natsHints(bus: Bus, subject: string, worker: string): NatsHints {
+export function createNatsHints(bus: Bus, subject: string, worker: string): NatsHints {
   const listeners = new Set<() => void>();
   let pending: NodeJS.Timeout | null = null;
   const notify = () => {

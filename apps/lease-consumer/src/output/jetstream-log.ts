@@ -34,7 +34,7 @@ export type JetstreamOutput = {
 /** Space for the headers: their names, an ID of up to 400 characters, and the batch. */
 const headerBytesMax = 2_048;
 
-export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLog {
+export function createJetstreamLog(output: JetstreamOutput, shardId: string): FencedLog {
   const { bus, clock, source, stream, getSubject } = output;
   const subject = getSubject(shardId);
   /** IDs of records that are already in the bucket, so that retries don't store them again. */
@@ -47,7 +47,7 @@ export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLo
         const message = toMessage(source, record);
         const isLarge = message.payload.length + headerBytesMax > payloadBytesMax(bus);
         if (!isLarge) messages.push(message);
-        else messages.push(await referenceTo(record, message.id));
+        else messages.push(await uploadLargeRecord(record, message.id));
       }
       const leftMs = deadlineMs - (clock.monotonicMs() - startedMs);
       const outcome = await publishAtomic(bus, {
@@ -72,7 +72,7 @@ export function jetstreamLog(output: JetstreamOutput, shardId: string): FencedLo
   };
 
   /** Puts a large record into the bucket. Otherwise, it would block its shard forever. */
-  async function referenceTo(record: ConsumedRecord, id: string): Promise<AtomicMessage> {
+  async function uploadLargeRecord(record: ConsumedRecord, id: string): Promise<AtomicMessage> {
     const { bucket } = output.largeRecords;
     if (!uploaded.has(id)) {
       const put = await putObject(

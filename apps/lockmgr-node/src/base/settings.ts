@@ -3,7 +3,7 @@
  * and the rules that involve several settings.
  */
 import { type SettingValues, setting } from '@windlass/config';
-import { type ClientTlsFiles, clientCredentials, type GrpcClientOptions } from '@windlass/grpc';
+import { type ClientTlsFiles, type GrpcClientOptions, loadClientCredentials } from '@windlass/grpc';
 import { createMetrics } from '@windlass/telemetry';
 
 /** host:port, as in Kubernetes' headless services. */
@@ -263,7 +263,7 @@ export function getAdvertisedAddress(settings: LockmgrSettings): string {
 
 /** How operator commands connect to a node. Throws if a TLS file can't be read. */
 export function getOperatorConnection(settings: LockmgrSettings): GrpcClientOptions {
-  const credentials = clientCredentials(getOperatorTls(settings));
+  const credentials = loadClientCredentials(getOperatorTls(settings));
   return { credentials, metrics: createMetrics('lockmgr-node'), httpProxy: settings.peerHttpProxy };
 }
 

@@ -84,7 +84,7 @@ export async function becomeMember(deps: BootstrapDeps): Promise<void> {
       if (proposal === null || !includesVoters(proposal, step.others)) {
         proposal = createProposal(deps, step.others);
       }
-      if (await formWith(deps, others, proposal)) return;
+      if (await formClusterWith(deps, others, proposal)) return;
     } else if (step.kind === 'start-empty') {
       // The peers accepted this node's proposal, but their responses timed out. Install the initial
       // state, so that this node can become the leader too.
@@ -151,7 +151,7 @@ function includesVoters({ configuration }: FormRequest, others: readonly Member[
 }
 
 /** Sends the proposal to the peers first. This node joins only after all of them accept it. */
-async function formWith(
+async function formClusterWith(
   deps: BootstrapDeps,
   others: readonly PeerAddress[],
   proposal: FormRequest,

@@ -37,13 +37,13 @@ async function readSnapshotChunks(
     }
     head = Buffer.concat([head, chunk]);
     if (head.length < backupHeader.length) continue;
-    if (!head.subarray(0, backupHeader.length).equals(backupHeader)) throw notABackup();
+    if (!head.subarray(0, backupHeader.length).equals(backupHeader)) throw toNotABackupFailure();
     hasHeader = true;
     push(head.subarray(backupHeader.length));
   }
-  if (!hasHeader) throw notABackup();
+  if (!hasHeader) throw toNotABackupFailure();
 }
 
-function notABackup(): LockFailure {
+function toNotABackupFailure(): LockFailure {
   return invalidArgument("the file isn't a backup of the lock manager");
 }

@@ -8,7 +8,7 @@ import { openWal } from '@windlass/wal';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { computeTokenFloor, streamSnapshot } from '../bootstrap/initial-state.ts';
 import { settings as definition } from '../config.ts';
-import { openReplica, replicaSettings } from '../replica/open-replica.ts';
+import { openReplica, toReplicaSettings } from '../replica/open-replica.ts';
 import { backupHeader } from '../services/backup.ts';
 import { type RestoreDeps, restoreBackup } from './restore.ts';
 
@@ -67,7 +67,7 @@ async function started() {
   const { identity, start, wal } = opened.value;
   const parsed = parseSettings(definition, {});
   if (!parsed.ok || identity === null) throw new Error('no identity');
-  const settings = replicaSettings(parsed.value, identity, () => 1);
+  const settings = toReplicaSettings(parsed.value, identity, () => 1);
   const replica = await openReplica(settings, wal, start);
   await wal.close();
   return { identity, replica };

@@ -53,7 +53,7 @@ export function announceAddress(deps: AnnouncementDeps): () => void {
   const { address, id, name } = self;
   const request = { name, memberId: BigInt(id), address };
   const announce = () => {
-    replica.memberAddress(id, address);
+    replica.setMemberAddress(id, address);
     const addresses = new Set([...replica.members, ...configured].map((each) => each.address));
     addresses.delete(address);
     for (const other of addresses) void calls.probe(other, request, probeDeadlineMs);

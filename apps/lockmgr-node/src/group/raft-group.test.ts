@@ -9,8 +9,8 @@ import { createLog, createMetrics } from '@windlass/telemetry';
 import { temporaryFolder } from '@windlass/testkit';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { settings as definition } from '../config.ts';
-import { directRoutes } from '../peers/routes.ts';
-import { raftService } from '../services/raft-service.ts';
+import { createDirectRoutes } from '../peers/routes.ts';
+import { createRaftService } from '../services/raft-service.ts';
 import { RaftGroup } from './raft-group.ts';
 
 const self = { name: 'lockmgr-0', address: '127.0.0.1:1' };
@@ -27,7 +27,7 @@ async function openGroup(dataFolder: string) {
   };
   const log = createLog({ app: 'test', level: 'error', format: 'text' });
   const deps = { settings, log, metrics: createMetrics('test'), health: createHealth(), scope };
-  const options = { scope: LockScope.Regional, self, routes: directRoutes };
+  const options = { scope: LockScope.Regional, self, routes: createDirectRoutes };
   const group = await RaftGroup.open(deps, options);
   const close = async () => {
     await group.stop();
@@ -57,7 +57,7 @@ describe('a restarted node that has not loaded its data yet', () => {
   it('reports to other nodes that it belongs to a cluster', async () => {
     const group = await restarted();
     const { log, metrics, scope } = group.deps;
-    const services = [raftService({ group, log, fail: scope.fail, describeRegion: null })];
+    const services = [createRaftService({ group, log, fail: scope.fail, describeRegion: null })];
     const server = await startGrpcServer({
       address: '127.0.0.1',
       port: 0,

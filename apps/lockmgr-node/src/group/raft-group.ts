@@ -32,7 +32,7 @@ import { openPeerNetwork, type PeerNetwork } from '../peers/network.ts';
 import type { PeerCalls } from '../peers/peer-calls.ts';
 import type { CallHeaders, FindRoute } from '../peers/routes.ts';
 import { RaftTransport, receiveFrame } from '../peers/transport.ts';
-import { openReplica, replicaSettings } from '../replica/open-replica.ts';
+import { openReplica, toReplicaSettings } from '../replica/open-replica.ts';
 import { ReplicaRunner } from '../replica/replica-runner.ts';
 import { LockCalls } from './lock-calls.ts';
 import { reportLeader, reportReplica, reportWrites } from './metrics.ts';
@@ -251,7 +251,7 @@ export class RaftGroup {
     const { network, receive, scope, self } = this;
     const { wal } = this.#disk;
     const ids = { clusterId, nodeId: self.id };
-    const own = replicaSettings(settings, ids, randomId, () => newSessionId(scope));
+    const own = toReplicaSettings(settings, ids, randomId, () => newSessionId(scope));
     const replica = await openReplica(own, wal, start);
     const deps = { replica, wal, startEntries: start.entries, log, fail: lifetime.fail };
     const runner = new ReplicaRunner({ ...ids, ...deps });
@@ -307,7 +307,7 @@ function pollPeerVersions(self: Member, replica: LockReplica, calls: PeerCalls):
       if (id === self.id) continue;
       const probed = await calls.probe(address, request, versionPollMs);
       if (probed.ok && Number(probed.value.memberId) === id) {
-        replica.peerVersion(id, probed.value.machineVersionMax);
+        replica.setPeerVersion(id, probed.value.machineVersionMax);
       }
     }
   };

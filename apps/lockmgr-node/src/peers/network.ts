@@ -5,7 +5,7 @@
  * Read next: transport.ts (Raft messages), peer-calls.ts (unary calls), peer-guard.ts (identity).
  */
 import { systemClock } from '@windlass/base';
-import { channelOptions, defaultGrpcLimits, renewedClientCredentials } from '@windlass/grpc';
+import { channelOptions, defaultGrpcLimits, watchClientCredentials } from '@windlass/grpc';
 import type { LockmgrDeps } from '../base/deps.ts';
 import { getClientTls, parsePeerTokens } from '../base/settings.ts';
 import { LeaderConnections } from './leader-connections.ts';
@@ -39,7 +39,7 @@ export function openPeerNetwork(
   { log, metrics, settings }: LockmgrDeps,
   routes: (headers: CallHeaders) => FindRoute,
 ): PeerNetwork {
-  const { credentials, stop: stopRenewing } = renewedClientCredentials(getClientTls(settings), log);
+  const { credentials, stop: stopRenewing } = watchClientCredentials(getClientTls(settings), log);
   const guard = createPeerGuard({
     settings: {
       ...settings,

@@ -17,7 +17,7 @@ export type Route = {
 
 export type FindRoute = (address: string) => Route;
 
-export function directRoutes(headers: CallHeaders): FindRoute {
+export function createDirectRoutes(headers: CallHeaders): FindRoute {
   return (address) => ({ target: address, headers });
 }
 

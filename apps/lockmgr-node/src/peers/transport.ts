@@ -121,7 +121,7 @@ export class RaftTransport {
   }
 
   #reportUnreachable(id: NodeId): void {
-    this.#deps.runner.replica.unreachable(id);
+    this.#deps.runner.replica.reportUnreachable(id);
     this.#deps.runner.wake();
   }
 

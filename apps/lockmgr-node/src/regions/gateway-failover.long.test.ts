@@ -22,7 +22,7 @@ import { createPeerGuard } from '../peers/peer-guard.ts';
 import { openPeerLink } from '../peers/peer-link.ts';
 import type { FindRoute } from '../peers/routes.ts';
 import { createRegionGateway } from './region-gateway.ts';
-import { regionRoutes } from './region-routes.ts';
+import { createRegionRoutes } from './region-routes.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'json' });
 const metrics = createMetrics('test');
@@ -116,7 +116,7 @@ async function startBalancer(): Promise<{ findRoute: FindRoute; connections: () 
     balancer.close();
     for (const socket of sockets) socket.destroy();
   });
-  const findRoute = regionRoutes(
+  const findRoute = createRegionRoutes(
     {
       regionId: 'east',
       nodeName: 'lockmgr-0',

@@ -1,6 +1,6 @@
 import { create } from '@bufbuild/protobuf';
 import { credentials, type Metadata, status } from '@grpc/grpc-js';
-import { clientCredentials, grpcClient, serve, startGrpcServer } from '@windlass/grpc';
+import { grpcClient, loadClientCredentials, serve, startGrpcServer } from '@windlass/grpc';
 import { ClusterService, StatusResponseSchema } from '@windlass/proto/lock/v1/cluster';
 import { createLog, createMetrics } from '@windlass/telemetry';
 import { expect, it, onTestFinished } from 'vitest';
@@ -63,7 +63,7 @@ it('accepts only authenticated regions, and marks their calls as forwarded', asy
   });
   onTestFinished(() => gate.close(0));
   const client = grpcClient(ClusterService, `127.0.0.1:${gate.port}`, {
-    credentials: clientCredentials(null),
+    credentials: loadClientCredentials(null),
     metrics: createMetrics('test'),
   });
   onTestFinished(client.close);

@@ -30,7 +30,7 @@ export function getRegionNodes(settings: RegionSettings): ReadonlyMap<string, st
 }
 
 /** @param headers metadata for calls between nodes of this region */
-export function regionRoutes(settings: RegionSettings, headers: CallHeaders): FindRoute {
+export function createRegionRoutes(settings: RegionSettings, headers: CallHeaders): FindRoute {
   const { regionId, regionPeers } = settings;
   const nodes = getRegionNodes(settings);
   const regions = new Map(parsePeers(regionPeers).map(({ address, name }) => [name, address]));

@@ -25,7 +25,7 @@ import { type GroupHistory, readHistory, withGroup, writeHistory } from './group
 import { regionsFolder, useNext } from './next-folder.ts';
 import { createOtherGroups } from './other-groups.ts';
 import { createRegionGateway } from './region-gateway.ts';
-import { memberName, regionRoutes } from './region-routes.ts';
+import { createRegionRoutes, memberName } from './region-routes.ts';
 import { createRoster, describeRegion } from './roster.ts';
 
 /** Between regions, a message takes up to 200 ms, and sometimes a second. */
@@ -63,7 +63,7 @@ export async function openRegions(deps: LockmgrDeps): Promise<Regions> {
     {
       scope: LockScope.Global,
       self: { name, address: name },
-      routes: (headers) => regionRoutes(groupSettings, headers),
+      routes: (headers) => createRegionRoutes(groupSettings, headers),
     },
   );
   const { connections, guard, peerCalls } = group.network;

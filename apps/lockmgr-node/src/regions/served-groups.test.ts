@@ -6,7 +6,7 @@ import { encodeSessionRequest, LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
 import { expect, it } from 'vitest';
 import type { ByteStream } from '../services/relay.ts';
-import { servedGroups } from './served-groups.ts';
+import { routeToGroups } from './served-groups.ts';
 
 type Handler = (stream: ByteStream) => void;
 
@@ -27,7 +27,7 @@ it.each([
   'passes on the first frame of a session with scope %i, even if it is read later',
   async (scope, group) => {
     const read: (readonly [group: string, frame: Buffer])[] = [];
-    const served = servedGroups(
+    const served = routeToGroups(
       createService((stream) => {
         stream.on('data', (frame: Buffer) => read.push(['regional', frame]));
       }),

@@ -11,7 +11,7 @@ import type { ByteStream } from '../services/relay.ts';
 type AnyCall = { readonly metadata: Metadata; readonly request?: unknown };
 type Handler = (call: AnyCall, callback: unknown) => void;
 
-export function servedGroups(regional: ServedService, regions: ServedService): ServedService {
+export function routeToGroups(regional: ServedService, regions: ServedService): ServedService {
   return {
     ...regional,
     implementation: (log, observe) => {

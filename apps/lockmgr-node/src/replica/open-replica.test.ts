@@ -1,7 +1,7 @@
 import { parseSettings } from '@windlass/config';
 import { expect, it } from 'vitest';
 import { settings as definition } from '../config.ts';
-import { replicaSettings } from './open-replica.ts';
+import { toReplicaSettings } from './open-replica.ts';
 
 it.each([
   [150, 75],
@@ -15,6 +15,6 @@ it.each([
   };
   const parsed = parseSettings(definition, env);
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.error));
-  const { raft } = replicaSettings(parsed.value, { clusterId: 1, nodeId: 1 }, () => 1);
+  const { raft } = toReplicaSettings(parsed.value, { clusterId: 1, nodeId: 1 }, () => 1);
   expect(2 * raft.heartbeatTicks).toBeLessThanOrEqual(raft.electionTicks);
 });

@@ -35,7 +35,7 @@ const turnUnitsMax = 2_000;
  */
 const expiryPace = { unitsMax: 1_000, unitsPerMs: 200 };
 
-export function replicaSettings(
+export function toReplicaSettings(
   settings: LockmgrSettings,
   { clusterId, nodeId }: { readonly clusterId: number; readonly nodeId: number },
   newId: () => number,

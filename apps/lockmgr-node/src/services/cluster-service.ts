@@ -85,13 +85,16 @@ export type MemberCalls = {
 
 export function createMemberCalls(deps: ClusterServiceDeps): MemberCalls {
   return {
-    status: (request, context) => statusWithLeader(deps, request, context),
+    status: (request, context) => fetchStatusWithLeader(deps, request, context),
     addMember: serveAtLeader(deps, ClusterService.method.addMember, addMember),
     removeMember: serveAtLeader(deps, ClusterService.method.removeMember, removeMember),
   };
 }
 
-export function clusterService(deps: ClusterServiceDeps, members: MemberCalls): ServedService {
+export function createClusterService(
+  deps: ClusterServiceDeps,
+  members: MemberCalls,
+): ServedService {
   const { method } = ClusterService;
   return serve(ClusterService, {
     ...members,
@@ -126,7 +129,7 @@ function requireOperator(
 }
 
 /** Only the leader knows which nodes and regions are active. */
-async function statusWithLeader(
+async function fetchStatusWithLeader(
   deps: ClusterServiceDeps,
   { withLeader }: StatusRequest,
   context: UnaryContext,

@@ -20,7 +20,7 @@ import { expect, it } from 'vitest';
 import { LockFailure } from '../base/lock-failure.ts';
 import { LockCalls } from '../group/lock-calls.ts';
 import { LeaderConnections } from '../peers/leader-connections.ts';
-import { directRoutes } from '../peers/routes.ts';
+import { createDirectRoutes } from '../peers/routes.ts';
 import { groupWithoutReplica } from '../testing/new-member.ts';
 import { createAccessRules } from './access.ts';
 import { createForwarding } from './forwarding.ts';
@@ -42,7 +42,7 @@ function forwardingTo(leaderAddress: string) {
   const forwarding = createForwarding({
     calls: new CallsOfFollower(groupWithoutReplica),
     connections,
-    findRoute: directRoutes({}),
+    findRoute: createDirectRoutes({}),
     access: createAccessRules({ adminToken: null, adminNames: [] }, guard, () => undefined),
     getClientAddress: () => '127.0.0.1',
     guard,

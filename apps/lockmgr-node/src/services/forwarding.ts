@@ -84,7 +84,7 @@ export function createForwarding(options: ForwardingOptions) {
           // sent, so it is safe to retry.
           const isUnsent = error instanceof GrpcError && isNotConnected(error.code, error.message);
           if (!isUnsent || performance.now() > untilMs) {
-            throw isConnectionLost(error, context) ? lostLeader(error) : error;
+            throw isConnectionLost(error, context) ? toLostLeaderFailure(error) : error;
           }
           await pause(retryMs, context.signal);
         }
@@ -110,7 +110,7 @@ function isConnectionLost(error: unknown, { signal }: UnaryContext): error is Gr
   return connectionLostStatuses.has(error.code) || error.message.startsWith(streamResetMessage);
 }
 
-function lostLeader(error: GrpcError): LockFailure {
+function toLostLeaderFailure(error: GrpcError): LockFailure {
   const message = `the connection to the leader was lost before it responded (${error.message}); retry with the same sequence`;
   return new LockFailure(LockCode.Unavailable, message);
 }

@@ -66,7 +66,7 @@ async function readPage(scan: LockScan, signal: AbortSignal) {
 function countWithin(page: readonly LockView[]): number {
   let bytes = 0;
   const end = page.findIndex((view) => {
-    bytes += viewBytes(view);
+    bytes += estimateViewBytes(view);
     return bytes > pageBytesMax;
   });
   return end === -1 ? page.length : Math.max(end, 1);
@@ -76,7 +76,7 @@ function countWithin(page: readonly LockView[]): number {
 const numbersBytes = 64;
 
 /** Estimated size in a message. Never too low. */
-function viewBytes({ holders, key, waiters }: LockView): number {
+function estimateViewBytes({ holders, key, waiters }: LockView): number {
   let bytes = numbersBytes + 3 * key.length;
   for (const { clientName, metadata } of holders) {
     bytes += numbersBytes + 3 * clientName.length + metadata.length;

@@ -1,7 +1,7 @@
 /** Shutdown of a node with waiting calls, and with streams from its peers. */
 import { readFileSync } from 'node:fs';
 import { required } from '@windlass/base';
-import { clientCredentials, GrpcError, grpcClient } from '@windlass/grpc';
+import { GrpcError, grpcClient, loadClientCredentials } from '@windlass/grpc';
 import { LockCode, LockErrorSchema, LockService } from '@windlass/proto/lock/v1';
 import { createMetrics } from '@windlass/telemetry';
 import { eventually, type LockmgrCluster, startLockmgr, temporaryFolder } from '@windlass/testkit';
@@ -32,7 +32,7 @@ afterAll(async () => {
 
 function connect(address: string) {
   const client = grpcClient(LockService, address, {
-    credentials: clientCredentials(null),
+    credentials: loadClientCredentials(null),
     metrics,
   });
   clients.push(client);

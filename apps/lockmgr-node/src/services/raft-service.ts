@@ -47,7 +47,7 @@ type RaftServiceDeps = {
   readonly fail: (error: unknown) => void;
 };
 
-export function raftService(deps: RaftServiceDeps): ServedService {
+export function createRaftService(deps: RaftServiceDeps): ServedService {
   const { group } = deps;
   const { guard } = group.network;
   const { method } = RaftService;
@@ -162,7 +162,7 @@ function probe({ describeRegion, group }: RaftServiceDeps, request: ProbeRequest
 /** A member has a new address. It is only used if the member responds there. */
 async function updateAddress(group: RaftGroup, replica: LockReplica, id: number, address: string) {
   if (!(await isReachableAt(group.network.peerCalls, address, id))) return;
-  replica.memberAddress(id, address);
+  replica.setMemberAddress(id, address);
   group.transport?.setMembers(replica.members);
 }
 

@@ -10,7 +10,7 @@ import { temporaryFolder } from '@windlass/testkit';
 import { openWal } from '@windlass/wal';
 import { onTestFinished } from 'vitest';
 import { settings as definition } from '../config.ts';
-import { openReplica, replicaSettings } from '../replica/open-replica.ts';
+import { openReplica, toReplicaSettings } from '../replica/open-replica.ts';
 import { ReplicaRunner } from '../replica/replica-runner.ts';
 
 export type NewMember = Awaited<ReturnType<typeof newMember>>;
@@ -45,7 +45,7 @@ export async function newMember() {
   await wal.setIdentity({ ...ids, name: self.name, attributes: {} });
   const settings = parseSettings(definition, {});
   if (!settings.ok) throw new Error('the defaults are valid');
-  const own = replicaSettings(settings.value, ids, () => 1);
+  const own = toReplicaSettings(settings.value, ids, () => 1);
   const replica = await openReplica(own, wal, start);
   const log = createLog({ app: 'test', level: 'error', format: 'json' });
   const fail = (error: unknown) => {

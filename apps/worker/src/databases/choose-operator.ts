@@ -7,8 +7,8 @@ import {
   type DatabaseSpec,
   type Driver,
   findDrivers,
+  findNewestVersion,
   getDriver,
-  newestVersion,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { isDenied } from '@windlass/kube';
@@ -36,7 +36,7 @@ async function choose(
     if (!(await kube.serves(driver.resource, { signal }))) continue;
     if (spec.version !== null) return ok({ driver, spec });
     const { items } = await kube.listAll(driver.catalogue, { namespace: null, signal });
-    const version = newestVersion(driver.offers(items));
+    const version = findNewestVersion(driver.offers(items));
     if (version !== null || driver.choosesVersion)
       return ok({ driver, spec: { ...spec, version } });
   }

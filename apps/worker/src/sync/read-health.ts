@@ -1,14 +1,14 @@
 /** Determines the health of a rollout. Reads pods and events only if they can change it. */
 
 import {
+  assessRollout,
+  findNewestPods,
   findUnstablePods,
   Health,
   isComplete,
   needsPods,
-  newestPods,
   type RolloutHealth,
   type RolloutInput,
-  rolloutHealth,
 } from '@windlass/deployment-model';
 import {
   type Deployment,
@@ -71,7 +71,7 @@ function assessWithoutPods(deployment: Deployment): HealthAssessment {
 
 function assess(input: RolloutInput, podsVersion: string | null): HealthAssessment {
   const nowMs = Date.now();
-  const health = rolloutHealth(input, nowMs);
+  const health = assessRollout(input, nowMs);
   const recheckInMs = health.recheckAtMs === undefined ? undefined : health.recheckAtMs - nowMs;
   const isStable = health.health === Health.Healthy || health.health === Health.Suspended;
   return { health, podsVersion, isSettled: isStable && recheckInMs === undefined, recheckInMs };
@@ -114,7 +114,7 @@ async function readNewPods(
 ): Promise<KubeList<Pod>> {
   const { namespace = '' } = deployment.metadata;
   const input = { deployment, replicaSets: sets, pods: [], events: [] };
-  const { replicaSet } = newestPods(deployment, input);
+  const { replicaSet } = findNewestPods(deployment, input);
   const uid = replicaSet?.metadata?.uid;
   const hash = sets.find(({ metadata }) => metadata.uid === uid)?.metadata.labels?.[templateHash];
   const hashSelector = hash === undefined ? '' : `,${templateHash}=${hash}`;
@@ -133,7 +133,7 @@ async function readEvents(
   input: RolloutInput & { readonly deployment: Deployment },
   signal: AbortSignal,
 ): Promise<readonly KubeEvent[]> {
-  const newest = newestPods(input.deployment, input);
+  const newest = findNewestPods(input.deployment, input);
   const owners = isComplete(input.deployment) ? [] : [input.deployment, newest.replicaSet];
   const unstable = findUnstablePods(newest.pods, Date.now()).slice(0, podsWithEventsMax);
   const lists = await Promise.all(

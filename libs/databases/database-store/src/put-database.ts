@@ -60,9 +60,9 @@ export async function updateByPut(
     // One PUT may fill the queue beyond its limit. With a small limit, it could otherwise never fit.
     const limit = context.openOperationsMax;
     if (unsettled.length >= limit) return { kind: 'queue-full', limit };
-    const before = specsAfter(database.spec, open).at(-1) ?? database.spec;
+    const before = listSpecsAfter(database.spec, open).at(-1) ?? database.spec;
     // The volumes grow before replicas are removed, so the last step isn't always the largest.
-    const bytes = Math.max(...specsAfter(before, operations).map(storageBytes));
+    const bytes = Math.max(...listSpecsAfter(before, operations).map(storageBytes));
     const exceeded = await holdStorage(tx, database, context.quota, before, bytes);
     if (exceeded !== null) return exceeded;
     if (spec !== null) await reuseDatabase(tx, database, spec, bytes, database.deletionProtection);
@@ -83,7 +83,7 @@ export async function updateByPut(
 }
 
 /** The spec after each of the operations. */
-function specsAfter(
+function listSpecsAfter(
   start: DatabaseSpec,
   operations: readonly PlannedOperation[],
 ): readonly DatabaseSpec[] {

@@ -23,8 +23,8 @@ export { startGrpcServer } from './server.ts';
 export { asBuffer, asIs, getMethodPath } from './service-definition.ts';
 export {
   type ClientTlsFiles,
-  clientCredentials,
-  renewedClientCredentials,
+  loadClientCredentials,
   type ServerTlsFiles,
+  watchClientCredentials,
 } from './tls.ts';
 export type { UnaryContext } from './unary-context.ts';

@@ -8,7 +8,7 @@ import type { ServedService } from './handlers.ts';
 import { defaultGrpcLimits, type GrpcLimits, serverOptions } from './limits.ts';
 import { observeCalls } from './observe.ts';
 import { addHealth, addReflection } from './standard-services.ts';
-import { type ServerTlsFiles, serverCredentials } from './tls.ts';
+import { type ServerTlsFiles, watchServerCredentials } from './tls.ts';
 
 export type GrpcServerOptions = {
   /** An address of this machine; 0.0.0.0 or :: for all. */
@@ -52,7 +52,7 @@ export async function startGrpcServer(options: GrpcServerOptions): Promise<Runni
   const services = options.services.map(({ service }) => service);
   const stopHealth = addHealth({ server, log, observe }, services);
   if (options.reflection !== false) addReflection({ server, log, observe }, services);
-  const { credentials, stop } = serverCredentials(options.tls, log, options.reloadIntervalMs);
+  const { credentials, stop } = watchServerCredentials(options.tls, log, options.reloadIntervalMs);
   const host = options.address.includes(':') ? `[${options.address}]` : options.address;
   const address = `${host}:${options.port}`;
   const port = await bind(server, address, credentials).catch((error: unknown) => {

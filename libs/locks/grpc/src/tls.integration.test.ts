@@ -10,7 +10,7 @@ import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { grpcClient } from './client.ts';
 import { catchGrpcError, metrics } from './testing/clients.ts';
 import { type DemoServer, startDemoServer } from './testing/demo-server.ts';
-import { type ClientTlsFiles, clientCredentials } from './tls.ts';
+import { type ClientTlsFiles, loadClientCredentials } from './tls.ts';
 
 const deadlineMs = 60_000;
 const folder = temporaryFolder();
@@ -47,7 +47,7 @@ async function start(options: Parameters<typeof startDemoServer>[0]): Promise<De
 }
 
 function connect(demo: DemoServer, files: ClientTlsFiles | null) {
-  const credentials = clientCredentials(files);
+  const credentials = loadClientCredentials(files);
   const client = grpcClient(LockService, demo.address, { credentials, metrics });
   cleanups.push(() => client.close());
   return () => client.calls.validate({ key: 'a' }, { deadlineMs });

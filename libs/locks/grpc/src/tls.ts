@@ -33,7 +33,7 @@ export type ClientTlsFiles = {
 const reloadIntervalMs = 10_000;
 
 /** The credentials, and a function that stops the checks. Throws if the files are invalid. */
-export function serverCredentials(
+export function watchServerCredentials(
   files: ServerTlsFiles | null,
   log: Log,
   intervalMs = reloadIntervalMs,
@@ -56,12 +56,12 @@ export function serverCredentials(
  * Credentials of a client that uses renewed files for new connections, and a function that stops
  * the checks. Throws if the files are invalid.
  */
-export function renewedClientCredentials(
+export function watchClientCredentials(
   files: ClientTlsFiles | null,
   log: Log,
   intervalMs = reloadIntervalMs,
 ): { readonly credentials: ChannelCredentials; readonly stop: () => void } {
-  if (files === null) return { credentials: clientCredentials(null), stop: () => undefined };
+  if (files === null) return { credentials: loadClientCredentials(null), stop: () => undefined };
   const first = loadTlsFiles(files);
   const renewed = new RenewedCertificates(first.options);
   const credentials = experimental.createCertificateProviderChannelCredentials(
@@ -83,17 +83,17 @@ function watchFiles(
   replace: (options: FileOptions) => void,
 ): () => void {
   let current = first;
-  const about = { side, file: files.certificateFile ?? files.caFile };
+  const logFields = { side, file: files.certificateFile ?? files.caFile };
   const timer = setInterval(() => {
     try {
       const next = loadTlsFiles(files);
       if (next.text === current.text) return;
       current = next;
       replace(next.options);
-      log.info('certificates_reloaded', about);
+      log.info('certificates_reloaded', logFields);
     } catch (error) {
       // The files may be incomplete, or may not match yet. Keep the current ones until they do.
-      log.error('certificates_not_usable', { ...about, error });
+      log.error('certificates_not_usable', { ...logFields, error });
     }
   }, intervalMs);
   timer.unref();
@@ -101,7 +101,7 @@ function watchFiles(
 }
 
 /** Reads the files only once, for short-lived clients. */
-export function clientCredentials(files: ClientTlsFiles | null): ChannelCredentials {
+export function loadClientCredentials(files: ClientTlsFiles | null): ChannelCredentials {
   if (files === null) return channelCredentials.createInsecure();
   return channelCredentials.createSsl(
     readIfAny(files.caFile),

@@ -196,13 +196,13 @@ function performCancel(
     grantToWaiters(state, waiter.lock, output);
     return;
   }
-  const hold = grantedHold(session, acquireSequence);
+  const hold = findGrantedHold(session, acquireSequence);
   if (hold !== null) releaseOnce(state, hold, sequence, output);
   else stored(state, session, plainResult(sequence, LockCode.NotFound), output);
 }
 
 /** The hold that an acquire has created, if it still exists. */
-function grantedHold(session: Session, acquireSequence: number): Hold | null {
+function findGrantedHold(session: Session, acquireSequence: number): Hold | null {
   if (acquireSequence === 0) return null;
   const first = findStoredResult(session, acquireSequence);
   if (first === null) return findHoldBySequence(session, acquireSequence);

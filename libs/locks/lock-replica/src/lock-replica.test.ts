@@ -451,13 +451,13 @@ describe('a new version of the lock machine', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const [first, last] = three.filter((id) => id !== leader.replica.raft.status().id);
-    leader.replica.peerVersion(first ?? 0, 2);
+    leader.replica.setPeerVersion(first ?? 0, 2);
     cluster.pass(1_000);
     expect(listVersions(cluster)).toEqual([1, 1, 1]);
-    leader.replica.peerVersion(last ?? 0, 1);
+    leader.replica.setPeerVersion(last ?? 0, 1);
     cluster.pass(1_000);
     expect(listVersions(cluster)).toEqual([1, 1, 1]);
-    leader.replica.peerVersion(last ?? 0, 2);
+    leader.replica.setPeerVersion(last ?? 0, 2);
     cluster.pass(1_000);
     expect(listVersions(cluster)).toEqual([2, 2, 2]);
   });
@@ -472,7 +472,7 @@ describe('a new version of the lock machine', () => {
   it("rejects new members that don't support it, or don't report it", () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
-    for (const id of three) leader.replica.peerVersion(id, 2);
+    for (const id of three) leader.replica.setPeerVersion(id, 2);
     cluster.pass(1_000);
     expect(listVersions(cluster)).toEqual([2, 2, 2]);
     expect(cluster.call(leader, add(1)).response()).toEqual(tooOld);
@@ -489,7 +489,7 @@ describe('a new version of the lock machine', () => {
     leader.isCut = true;
     const lastIndex = () => leader.replica.raft.status().lastIndex;
     const before = lastIndex();
-    for (const id of three) leader.replica.peerVersion(id, 2);
+    for (const id of three) leader.replica.setPeerVersion(id, 2);
     for (let tick = 0; tick < 25 && lastIndex() === before; tick += 1) cluster.pass(10);
     expect(lastIndex()).toBe(before + 1);
     expect(leader.replica.machine.counts().version).toBe(1);

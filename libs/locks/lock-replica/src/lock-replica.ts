@@ -53,7 +53,7 @@ import type {
  * Maximum frames and calls that are queued until a new leader commits its first entry. More are
  * rejected.
  */
-const earlyMax = 10_000;
+const queuedMax = 10_000;
 
 type QueuedRequest =
   | { readonly kind: 'frame'; readonly stream: StreamId; readonly frame: SessionRequestFrame }
@@ -77,7 +77,7 @@ export class LockReplica {
   #leadTerm = 0;
   #knownLeader: NodeId = 0;
   /** In the order of arrival. Calls are stored by ID, because they can be cancelled. */
-  #early = new Map<CallId | QueuedRequest, QueuedRequest>();
+  #queued = new Map<CallId | QueuedRequest, QueuedRequest>();
   #received: ReceivedSnapshot | null = null;
   /** The current write contains a snapshot. */
   #isInstalling = false;
@@ -163,7 +163,7 @@ export class LockReplica {
   }
 
   /** Reports that a message or snapshot couldn't be sent to a peer. */
-  unreachable(peer: NodeId): void {
+  reportUnreachable(peer: NodeId): void {
     this.#raft.reportUnreachable(peer);
   }
 
@@ -173,12 +173,12 @@ export class LockReplica {
   }
 
   /** Passes in the newest version of the lock machine that a peer supports. */
-  peerVersion(peer: NodeId, machineVersionMax: number): void {
+  setPeerVersion(peer: NodeId, machineVersionMax: number): void {
     this.#reports.setVersion(peer, machineVersionMax);
   }
 
   /** Passes in the address that a member reports. A leader writes it to the log. */
-  memberAddress(id: NodeId, address: string): void {
+  setMemberAddress(id: NodeId, address: string): void {
     this.#reports.setAddress(id, address);
   }
 
@@ -191,7 +191,7 @@ export class LockReplica {
     const state = this.#routes.stream(stream);
     if (state === null) return;
     if (this.#leader !== null) this.#leader.frame(state, frame, this.#time.awakeMs);
-    else if (!this.#keepEarly({ kind: 'frame', stream, frame })) this.#redirect(stream);
+    else if (!this.#queueUntilServing({ kind: 'frame', stream, frame })) this.#redirect(stream);
   }
 
   disconnect(stream: StreamId): void {
@@ -202,12 +202,13 @@ export class LockReplica {
   /** Handles a valid unary request. */
   call(call: CallId, request: CallRequest): void {
     if (this.#leader !== null) this.#leader.call(call, request, this.#time.awakeMs);
-    else if (!this.#keepEarly({ kind: 'call', call, request })) this.#notLeading(call);
+    else if (!this.#queueUntilServing({ kind: 'call', call, request }))
+      this.#rejectAsNotLeader(call);
   }
 
   /** The client is gone, so its call needs no response. */
   cancelCall(call: CallId): void {
-    this.#early.delete(call);
+    this.#queued.delete(call);
     const waiting = this.#routes.removeCall(call);
     if (waiting === null || this.#leader === null) return;
     this.#leader.cancelled(waiting.sessionId, waiting.sequence, this.#time.awakeMs);
@@ -267,11 +268,11 @@ export class LockReplica {
         this.#persistSinceMs = nowMs;
         this.#persistIndex = persist.entries.at(-1)?.index ?? 0;
         this.#isInstalling = persist.snapshot !== null;
-        this.#adopt(persist.snapshot);
+        this.#installSnapshot(persist.snapshot);
       }
       for (const entry of ready.committed) units += this.#apply(entry);
-      this.#confirm(ready);
-      this.#followRole();
+      this.#confirmReads(ready);
+      this.#handleRoleChange();
       this.#leader?.flush(nowMs);
     }
     const frames = this.#routes.takeFrames();
@@ -283,7 +284,7 @@ export class LockReplica {
     const { pauseMs, ticks } = this.#time.pass(nowMs);
     if (pauseMs > 0) this.#outbox.notice({ kind: 'paused', pauseMs });
     for (let tick = 0; tick < ticks; tick += 1) this.#raft.tick();
-    this.#followRole();
+    this.#handleRoleChange();
     if (this.#leader === null) return;
     this.#leader.checkTimeouts(this.#time.awakeMs);
     this.#watchDisk(nowMs);
@@ -324,12 +325,12 @@ export class LockReplica {
   #configure(entry: Entry): void {
     const decoded = decodeConfiguration(entry.data);
     assert(decoded.ok, 'a committed configuration can be read');
-    this.#follow(decoded.value);
+    this.#setConfiguration(decoded.value);
     this.#leader?.configurationApplied(entry.index, decoded.value);
   }
 
   /** Replaces the state with the received one, after Raft has accepted its snapshot. */
-  #adopt(snapshot: SnapshotDescription | null): void {
+  #installSnapshot(snapshot: SnapshotDescription | null): void {
     if (snapshot === null) return;
     const received = this.#received;
     assert(received?.machine.appliedIndex === snapshot.index, 'the snapshot came with its state');
@@ -337,16 +338,16 @@ export class LockReplica {
     this.#machine = received.machine;
     this.#appliedTerm = snapshot.term;
     this.#outbox.notice({ kind: 'state-received', index: snapshot.index });
-    this.#follow(snapshot.configuration);
+    this.#setConfiguration(snapshot.configuration);
   }
 
-  #follow(configuration: Configuration): void {
+  #setConfiguration(configuration: Configuration): void {
     this.#reports.applied(this.#configuration, configuration);
     this.#configuration = configuration;
     this.#outbox.notice({ kind: 'configuration-changed', configuration });
   }
 
-  #confirm({ reads, readsLost }: Ready): void {
+  #confirmReads({ reads, readsLost }: Ready): void {
     const leader = this.#leader;
     if (leader === null) return;
     for (const { index, readId } of reads) {
@@ -357,7 +358,7 @@ export class LockReplica {
   }
 
   /** Handles changes of this node's role and of the leader. */
-  #followRole(): void {
+  #handleRoleChange(): void {
     const { leader, role, term } = this.#raft;
     const leads = role === RaftRole.Leader;
     if (this.#leadTerm !== 0 && (!leads || term !== this.#leadTerm)) this.#stepDown();
@@ -365,7 +366,7 @@ export class LockReplica {
     if (leader === this.#knownLeader) return;
     this.#knownLeader = leader;
     if (leader !== 0) this.#outbox.notice({ kind: 'leader-changed', term, leader });
-    if (leader !== 0 && !leads) this.#redirectEarly();
+    if (leader !== 0 && !leads) this.#redirectQueued();
   }
 
   /** Starts to serve clients. All entries up to the first one of this leadership are applied. */
@@ -382,9 +383,9 @@ export class LockReplica {
     };
     this.#leader = new Leader(deps, this.#time.awakeMs);
     this.#outbox.notice({ kind: 'leadership-acquired', term: this.#leadTerm });
-    const early = this.#early;
-    this.#early = new Map();
-    for (const item of early.values()) {
+    const queued = this.#queued;
+    this.#queued = new Map();
+    for (const item of queued.values()) {
       if (item.kind === 'frame') this.frame(item.stream, item.frame);
       else this.call(item.call, item.request);
     }
@@ -395,7 +396,7 @@ export class LockReplica {
     const term = this.#leadTerm;
     this.#leader = null;
     this.#leadTerm = 0;
-    this.#redirectEarly();
+    this.#redirectQueued();
     if (leader === null) return;
     this.#outbox.notice({ kind: 'leadership-lost', term });
     leader.stepDown(this.leaderAddress);
@@ -403,12 +404,12 @@ export class LockReplica {
   }
 
   /** Redirects clients that waited for this node's leadership to the current leader. */
-  #redirectEarly(): void {
-    const early = this.#early;
-    this.#early = new Map();
-    for (const item of early.values()) {
+  #redirectQueued(): void {
+    const queued = this.#queued;
+    this.#queued = new Map();
+    for (const item of queued.values()) {
       if (item.kind === 'frame') this.#redirect(item.stream);
-      else this.#notLeading(item.call);
+      else this.#rejectAsNotLeader(item.call);
     }
   }
 
@@ -416,10 +417,10 @@ export class LockReplica {
    * Clients wait between an election and its first entry, instead of being redirected. They also
    * wait at the node that takes over, because the old leader already redirects them to it.
    */
-  #keepEarly(item: QueuedRequest): boolean {
+  #queueUntilServing(item: QueuedRequest): boolean {
     const willLead = this.#leadTerm !== 0 || this.#raft.status().isTransferCandidate;
-    if (!willLead || this.#early.size >= earlyMax) return false;
-    this.#early.set(item.kind === 'call' ? item.call : item, item);
+    if (!willLead || this.#queued.size >= queuedMax) return false;
+    this.#queued.set(item.kind === 'call' ? item.call : item, item);
     return true;
   }
 
@@ -427,7 +428,7 @@ export class LockReplica {
     this.#outbox.end(stream, LockCode.NotLeader, "this node isn't the leader", this.leaderAddress);
   }
 
-  #notLeading(call: CallId): void {
+  #rejectAsNotLeader(call: CallId): void {
     this.#outbox.reject(call, LockCode.NotLeader, "this node isn't the leader", this.leaderAddress);
   }
 }

@@ -12,7 +12,7 @@ describe('a member that reports a new address', () => {
     const cluster = new TestCluster(three);
     const { replica } = cluster.leader();
     const [moved = 0, other = 0] = three.filter((id) => id !== replica.raft.status().id);
-    replica.memberAddress(moved, 'elsewhere:1');
+    replica.setMemberAddress(moved, 'elsewhere:1');
     expect(addressesIn(replica.members)).toContain('elsewhere:1');
     expect(addressesIn(replica.configuration.members)).not.toContain('elsewhere:1');
     cluster.pass(500);
@@ -24,7 +24,7 @@ describe('a member that reports a new address', () => {
   it('can be the leader itself', () => {
     const cluster = new TestCluster([1]);
     const { replica } = cluster.leader();
-    replica.memberAddress(1, 'elsewhere:1');
+    replica.setMemberAddress(1, 'elsewhere:1');
     cluster.pass(500);
     expect(replica.leaderAddress).toBe('elsewhere:1');
   });
@@ -33,9 +33,9 @@ describe('a member that reports a new address', () => {
     const cluster = new TestCluster(three);
     const leader = cluster.leader();
     const [moved = 0, other = 0] = three.filter((id) => id !== leader.replica.raft.status().id);
-    for (const id of three) cluster.nodes.get(id)?.replica.memberAddress(moved, 'elsewhere:1');
+    for (const id of three) cluster.nodes.get(id)?.replica.setMemberAddress(moved, 'elsewhere:1');
     cluster.pass(500);
-    leader.replica.memberAddress(moved, 'elsewhere:2');
+    leader.replica.setMemberAddress(moved, 'elsewhere:2');
     cluster.pass(500);
     leader.isCut = true;
     cluster.pass(1_000);

@@ -13,7 +13,7 @@ import { appendOwn } from './own-entries.ts';
 import { Progress } from './progress.ts';
 import { confirmReads } from './reads.ts';
 import { becomeFollower } from './roles.ts';
-import { mostAdvancedVoter } from './transfer.ts';
+import { findMostAdvancedVoter } from './transfer.ts';
 import {
   type Configuration,
   type ConfigurationChange,
@@ -64,7 +64,7 @@ function appendConfiguration(node: NodeState, configuration: Configuration): voi
 
 /** A leader that removed itself starts the next election, so the remaining nodes needn't wait. */
 function handOver(node: NodeState): void {
-  const successor = mostAdvancedVoter(node);
+  const successor = findMostAdvancedVoter(node);
   if (successor !== null) node.send(node.draft(MessageKind.TimeoutNow, successor.id));
   becomeFollower(node, node.term, 0);
 }

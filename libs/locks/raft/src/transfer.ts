@@ -16,7 +16,7 @@ export function transferLeadership(node: NodeState, to: NodeId): Result<NodeId, 
     const same = to === 0 || to === node.transferee;
     return same ? ok(node.transferee) : fail(ProposalRejection.Transferring);
   }
-  const target = to === 0 ? mostAdvancedVoter(node) : votingPeer(node, to);
+  const target = to === 0 ? findMostAdvancedVoter(node) : votingPeer(node, to);
   if (target === null) return fail(ProposalRejection.InvalidConfiguration);
   node.transferee = target.id;
   node.transferElapsed = 0;
@@ -37,7 +37,7 @@ export function tickTransfer(node: NodeState): void {
 }
 
 /** Prefers voters that responded recently, then the longest log, then the lowest ID. */
-export function mostAdvancedVoter(node: NodeState): Progress | null {
+export function findMostAdvancedVoter(node: NodeState): Progress | null {
   let best: Progress | null = null;
   for (const peer of node.peers) {
     if (!node.configuration.voters.includes(peer.id)) continue;

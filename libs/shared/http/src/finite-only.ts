@@ -6,7 +6,7 @@
 import type { ErrorObject, ValidateFunction } from 'ajv';
 
 /** Wraps a validator, and adds an error for each number that doesn't fit into a double. */
-export function finiteOnly(validate: ValidateFunction): ValidateFunction {
+export function rejectInfinity(validate: ValidateFunction): ValidateFunction {
   const check = (part: unknown): part is unknown => {
     const isValid = validate(part);
     const infinite = infiniteErrors(part);

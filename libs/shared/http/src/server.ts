@@ -240,9 +240,9 @@ function uriTooLong(limit: number): WindlassError {
 /** The only place that logs the cause of a failed request. Client errors aren't logged. */
 function logFailure(log: Log, error: WindlassError, request: FastifyRequest): void {
   if (error.status < 500) return;
-  const about = { code: error.code, method: request.method, path: getUrlPath(request.url) };
-  if (error.code !== 'internal') log.warn('http_request_failed', { ...about, error });
-  else log.error('http_request_failed', { ...about, error: error.cause ?? error });
+  const logFields = { code: error.code, method: request.method, path: getUrlPath(request.url) };
+  if (error.code !== 'internal') log.warn('http_request_failed', { ...logFields, error });
+  else log.error('http_request_failed', { ...logFields, error: error.cause ?? error });
 }
 
 /**

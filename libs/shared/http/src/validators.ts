@@ -3,7 +3,7 @@ import { assert } from '@windlass/base';
 import { Ajv, type AnySchema, type Options, type ValidateFunction } from 'ajv';
 import addFormats from 'ajv-formats';
 import { coerceKeyword, coerceScalars } from './coerce-scalars.ts';
-import { finiteOnly } from './finite-only.ts';
+import { rejectInfinity } from './finite-only.ts';
 
 /** Schemas that the app's routes share, by `$id`. */
 export type SharedSchemas = Readonly<Record<string, AnySchema | AnySchema[]>>;
@@ -49,7 +49,7 @@ export function createValidatorCompiler(
     // Fastify's types don't match the parameter that it passes: the schema, and where it belongs.
     assert(isRouteSchema(route), 'Fastify compiles the schema of a part of a request');
     if (route.httpPart === 'body') return coerceScalars(exact.compile(route.schema));
-    return finiteOnly(coercing.compile(route.schema));
+    return rejectInfinity(coercing.compile(route.schema));
   };
 }
 

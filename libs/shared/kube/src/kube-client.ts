@@ -212,9 +212,9 @@ function createWriteMethods(
     mergePatch: (resource, key, patch, options) =>
       transport.call(patchCall('merge', resource, key, patch, options), toLimits(options)),
     delete: async (resource, key, options = {}) => {
-      const left = await transport.call(deleteCall(resource, key, options), toLimits(options));
+      const remaining = await transport.call(deleteCall(resource, key, options), toLimits(options));
       // For some kinds, the response contains the deleted object.
-      return left.metadata?.deletionTimestamp === undefined ? null : left;
+      return remaining.metadata?.deletionTimestamp === undefined ? null : remaining;
     },
   };
 }

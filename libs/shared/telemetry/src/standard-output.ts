@@ -50,7 +50,7 @@ export function createLineOutput(
     collected = '';
     const outcome = writeAll(bytes, writeBytes, isFull ? 0 : options.fullWaitMs);
     isFull = outcome.isFull;
-    if (outcome.written > 0) begun = restOfLine(bytes, outcome.written);
+    if (outcome.written > 0) begun = getRestOfLine(bytes, outcome.written);
   };
   return {
     flush,
@@ -85,7 +85,7 @@ function writeAll(
 }
 
 /** The bytes that are missing to complete the last written line. */
-function restOfLine(bytes: Uint8Array, written: number): Uint8Array {
+function getRestOfLine(bytes: Uint8Array, written: number): Uint8Array {
   const isWhole = bytes[written - 1] === lineFeed;
   return isWhole ? new Uint8Array() : bytes.slice(written, bytes.indexOf(lineFeed, written) + 1);
 }

@@ -40,7 +40,7 @@ type StreamConsumerOptions = {
 function createComponents({ ports: given, settings }: StreamConsumerOptions, leaving: AbortSignal) {
   const { failoverMs, maxLeases, renewal, worker } = settings;
   const reachability = new Reachability({ ports: given, failoverMs });
-  const ports = { ...given, shards: reachability.watched(given.shards) };
+  const ports = { ...given, shards: reachability.monitor(given.shards) };
   const { fleet: table, shards, time } = ports;
   const state = {
     ports,
@@ -151,7 +151,7 @@ export class StreamConsumer {
       ports.observe({ kind: 'unavailable', what: 'metadata', reason: read.error.reason });
       return false;
     }
-    view.sawWorkers(read.value.workers, ports.time.monotonicMs());
+    view.recordWorkers(read.value.workers, ports.time.monotonicMs());
     return (await rebalancer.agree(read.value.coordinator)) !== 'failed' && heartbeat.send();
   }
 

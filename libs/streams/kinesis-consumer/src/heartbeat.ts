@@ -112,11 +112,11 @@ export class Heartbeat {
   #nextStatus(isLeaving: boolean): WorkerStatus {
     const { coordinator, heldLeases, reachability, settings } = this.#deps;
     const agreed = coordinator.current;
-    const ability = reachability.isAble ? 'live' : 'unable';
+    const state = reachability.isAble ? 'live' : 'unable';
     return {
       workerId: settings.worker,
       instanceId: settings.incarnation,
-      state: isLeaving ? 'leaving' : ability,
+      state: isLeaving ? 'leaving' : state,
       heartbeat: (this.#lastSent?.heartbeat ?? 0) + 1,
       shardCount: agreed?.shardCount ?? 0,
       workerCount: agreed?.workerCount ?? 0,

@@ -12,7 +12,7 @@ import {
   compareCheckpoints,
   currentOwner,
   type Lease,
-  leasesAtShardEnd,
+  planLeasesAtShardEnd,
 } from '@windlass/stream-model';
 import { forEachConcurrently, type Wake, within } from './concurrency.ts';
 import type { Coordinator } from './fleet/coordinator.ts';
@@ -385,7 +385,12 @@ export class HeldLeases {
       const listed = await ports.shards.list();
       const lease = { ...held.row, checkpoint: work.processed };
       const plan = listed.ok
-        ? leasesAtShardEnd({ lease, leases: view.leases, shards: listed.value, initialPosition })
+        ? planLeasesAtShardEnd({
+            lease,
+            leases: view.leases,
+            shards: listed.value,
+            initialPosition,
+          })
         : null;
       if (plan?.ok === true) {
         const finished = await held.finish(plan.value);

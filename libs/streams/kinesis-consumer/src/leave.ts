@@ -2,7 +2,7 @@
  * Hands over everything before the worker stops: marks its row as leaving, gives its leases to the
  * remaining workers, and deletes its row. If DynamoDB times out, the leases expire.
  */
-import { runnable } from '@windlass/stream-model';
+import { filterRunnable } from '@windlass/stream-model';
 import { forEachConcurrently, within } from './concurrency.ts';
 import type { FleetView } from './fleet/fleet-view.ts';
 import type { Heartbeat } from './heartbeat.ts';
@@ -38,9 +38,9 @@ export async function leave(deps: LeaveDeps): Promise<void> {
   const { time } = ports;
   const stepMs = computeShutdownStepMs(settings);
   const deadlineMs = time.monotonicMs() + stepMs + handoverMs;
-  const left = leaveFleet(deps, stepMs);
-  await within(time, stepMs + drainMs, Promise.race([left, heldLeases.drained()]));
-  await within(time, Math.max(handoverMs, deadlineMs - time.monotonicMs()), left);
+  const leaving = leaveFleet(deps, stepMs);
+  await within(time, stepMs + drainMs, Promise.race([leaving, heldLeases.drained()]));
+  await within(time, Math.max(handoverMs, deadlineMs - time.monotonicMs()), leaving);
 }
 
 async function leaveFleet(deps: LeaveDeps, stepMs: number): Promise<void> {
@@ -64,7 +64,7 @@ async function leaveFleet(deps: LeaveDeps, stepMs: number): Promise<void> {
 /** Workers that have started to stop since the last read get no more leases. */
 async function readWorkers({ ports, view }: LeaveDeps): Promise<void> {
   const fleet = await ports.fleet.read();
-  if (fleet.ok) view.sawWorkers(fleet.value.workers, ports.time.monotonicMs());
+  if (fleet.ok) view.recordWorkers(fleet.value.workers, ports.time.monotonicMs());
 }
 
 /**
@@ -92,6 +92,6 @@ async function handOverAll(deps: LeaveDeps): Promise<void> {
 async function releaseLateLeases({ heldLeases, ports }: LeaveDeps): Promise<void> {
   const scanned = await ports.leases.scan();
   if (!scanned.ok) return;
-  const late = heldLeases.notYetAdopted(runnable(scanned.value.leases));
+  const late = heldLeases.notYetAdopted(filterRunnable(scanned.value.leases));
   await forEachConcurrently(late, (lease) => ports.leases.release(lease, lease.checkpoint));
 }

@@ -26,11 +26,11 @@ import {
 } from '@windlass/lease-table';
 import { tableClaim } from './adapters/claim.ts';
 import { describeDynamodbFailure } from './adapters/dynamodb-failures.ts';
-import { fleetTablePort } from './adapters/fleet-table-port.ts';
+import { createFleetTablePort } from './adapters/fleet-table-port.ts';
 import { openKclTables } from './adapters/kcl-tables.ts';
-import { leaseTablePort } from './adapters/lease-table-port.ts';
+import { createLeaseTablePort } from './adapters/lease-table-port.ts';
 import { followRetention } from './adapters/retention.ts';
-import { type Retrieval, shardSource } from './adapters/shard-source.ts';
+import { createShardSource, type Retrieval } from './adapters/shard-source.ts';
 import { StreamConsumer } from './consumer.ts';
 import type { ConsumerEvent, Hints, ReplicaSource, ShardProcessor } from './ports/index.ts';
 import { type ConsumerSettings, defaultSettings } from './settings.ts';
@@ -106,16 +106,16 @@ export async function openKinesisConsumer(
   const dynamodb = connectDynamodb({ ...aws, ...onCall });
   const since = new Map<string, Date | null>();
   for (const schema of [leaseTableSchema(application), metadataTableSchema(application)]) {
-    const made = await ensureTable(dynamodb, schema, { signal });
-    if (made.kind === 'ready') {
-      since.set(schema.tableName, made.since);
+    const created = await ensureTable(dynamodb, schema, { signal });
+    if (created.kind === 'ready') {
+      since.set(schema.tableName, created.since);
       continue;
     }
     dynamodb.close();
     const state =
-      made.kind === 'other-keys'
-        ? `DynamoDB table ${schema.tableName} belongs to another program (its key is ${made.keyNames.join(', ')}). Use a different application name.`
-        : describeDynamodbFailure(made);
+      created.kind === 'other-keys'
+        ? `DynamoDB table ${schema.tableName} belongs to another program (its key is ${created.keyNames.join(', ')}). Use a different application name.`
+        : describeDynamodbFailure(created);
     return fail({ kind: 'table-not-ready', tableName: schema.tableName, state });
   }
   return ok(await createConsumer(dynamodb, options, since.get(application) ?? null));
@@ -159,16 +159,16 @@ async function createConsumer(
           observe({ kind: 'unavailable', what: 'the stream’s ARN', reason }),
         signal,
       }),
-      leases: leaseTablePort(leaseTable, kcl, (reason) =>
+      leases: createLeaseTablePort(leaseTable, kcl, (reason) =>
         observe({ kind: 'unavailable', what: 'lease table rows', reason }),
       ),
       kcl: kcl.fleet,
-      fleet: fleetTablePort({
+      fleet: createFleetTablePort({
         table: metadata,
         nowMs: systemClock.nowMs,
         version: options.version ?? null,
       }),
-      shards: shardSource(kinesis, directory, { application, retrieval, signal }),
+      shards: createShardSource(kinesis, directory, { application, retrieval, signal }),
       replicas,
       hints: options.hints ?? noHints,
       processorOf,

@@ -193,15 +193,15 @@ export class Rebalancer {
     this.#hasRead = true;
     const nowMs = ports.time.monotonicMs();
     const { kcl, leases } = table.value;
-    view.sawLeases(leases, nowMs);
-    view.sawWorkers(fleet.value.workers, nowMs);
+    view.recordLeases(leases, nowMs);
+    view.recordWorkers(fleet.value.workers, nowMs);
     const isOurs = (worker: string) =>
-      worker === settings.worker || view.workerRow(worker) !== null;
+      worker === settings.worker || view.findWorkerRow(worker) !== null;
     presence.saw({ leases, kcl, isOurs, nowMs });
     heldLeases.dropLost(leases);
     this.#reportWorkers(nowMs);
     duties.reportWorkers();
-    const own = view.workerRow(settings.worker);
+    const own = view.findWorkerRow(settings.worker);
     if (own !== null && own.instanceId > settings.incarnation) heartbeat.failAsReplaced();
     return fleet.value;
   }

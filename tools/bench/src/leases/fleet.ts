@@ -8,7 +8,7 @@ import { connectKinesis, streamDirectory } from '@windlass/kinesis';
 import { createStream, must } from '@windlass/kinesis/testing';
 import { connectDynamodb } from '@windlass/lease-table';
 import { recordStreamName } from '@windlass/nats';
-import { currentOwner, runnable } from '@windlass/stream-model';
+import { currentOwner, filterRunnable } from '@windlass/stream-model';
 import {
   type LeaseConsumer,
   openRecordLog,
@@ -105,7 +105,7 @@ export async function startFleet(
 
   async function owners(): Promise<Shares> {
     const shares = new Map<string, string[]>();
-    for (const lease of runnable(await tables.leases())) {
+    for (const lease of filterRunnable(await tables.leases())) {
       const owner = currentOwner(lease) ?? '';
       const held = shares.get(owner) ?? [];
       shares.set(owner, [...held, lease.leaseKey]);

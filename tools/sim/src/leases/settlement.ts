@@ -5,7 +5,7 @@
 
 import type { ConsumerSettings } from '@windlass/kinesis-consumer';
 import type { FleetModel } from '@windlass/kinesis-consumer/testing';
-import { currentOwner, type Lease, runnable } from '@windlass/stream-model';
+import { currentOwner, filterRunnable, type Lease } from '@windlass/stream-model';
 import { mustHold } from '../world/world.ts';
 import type { StatefulSet } from './stateful-set.ts';
 
@@ -62,7 +62,7 @@ function findProblem(deps: SettlementDeps): string | null {
   if (names.length !== fleet.replicas || fleet.workers.size !== fleet.replicas) {
     return `${names.join(' ')} of ${fleet.replicas} pods run`;
   }
-  const leases = runnable([...fleet.tables.leases.values()]);
+  const leases = filterRunnable([...fleet.tables.leases.values()]);
   return findBalanceProblem(deps, names, leases) ?? findReadingProblem(fleet, names, leases);
 }
 
@@ -127,7 +127,7 @@ function findReadingProblem(
  * newest list shows that their shards are gone.
  */
 function ownersText({ tables }: FleetModel): string {
-  return runnable([...tables.leases.values()])
+  return filterRunnable([...tables.leases.values()])
     .filter((lease) => currentOwner(lease) !== null)
     .map((lease) => `${lease.leaseKey} ${currentOwner(lease)}`)
     .toSorted()

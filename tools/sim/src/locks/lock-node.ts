@@ -278,7 +278,7 @@ export class LockNode implements SimulatedNode {
     this.host.after(versionsIntervalMs, () => {
       this.#learnVersions();
       probeVersions(this.#deps, this, (id, versionMax) => {
-        this.#act((replica) => replica.peerVersion(id, versionMax));
+        this.#act((replica) => replica.setPeerVersion(id, versionMax));
       });
     });
   }

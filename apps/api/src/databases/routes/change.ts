@@ -7,7 +7,7 @@ import { oneOf } from '../../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses, tagHeader } from '../../http/schemas/responses.ts';
 import { changeSettings, deleteDatabase } from '../change.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
-import { changeDatabaseReference, databaseTag, presentDatabase } from '../schemas/database.ts';
+import { changeDatabaseReference, getDatabaseEtag, presentDatabase } from '../schemas/database.ts';
 import { databaseParams, operationWaitQuery } from '../schemas/parameters.ts';
 import { databasesPath, sendOperation } from './respond.ts';
 
@@ -49,7 +49,7 @@ function patchDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
       const command = parseCommand(request, reply);
       const database = await changeSettings(deps, command, request.params.id, request.body);
       return reply
-        .header('etag', databaseTag(database))
+        .header('etag', getDatabaseEtag(database))
         .send(presentDatabase(database, request.caller.teams));
     },
   });

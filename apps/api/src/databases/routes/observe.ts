@@ -4,7 +4,7 @@ import {
   type ConnectionInfo,
   type Driver,
   type FinishedRequest,
-  finishedRequests,
+  groupFinishedRequests,
   planDatabase,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
@@ -281,5 +281,5 @@ async function listFinishedRequests(
   if (requests === null) return [];
   const options = { namespace, deadlineMs: clusterDeadlineMs };
   const { items } = await fromCluster(kube.listAll(requests.kind, options));
-  return finishedRequests(requests, items).get(name) ?? [];
+  return groupFinishedRequests(requests, items).get(name) ?? [];
 }

@@ -24,7 +24,7 @@ import {
 import { readCatalogue } from '../catalogue.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { requireDatabase } from '../find.ts';
-import { databaseTag, presentDatabase } from '../schemas/database.ts';
+import { getDatabaseEtag, presentDatabase } from '../schemas/database.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 import { databasesPath } from './respond.ts';
 
@@ -107,7 +107,7 @@ function getDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
     },
     handler: async (request, reply) => {
       const database = await requireDatabase(deps, request.caller, request.params.id);
-      const tag = databaseTag(database);
+      const tag = getDatabaseEtag(database);
       reply.header('etag', tag);
       if (matchesNone(request.headers['if-none-match'], tag)) return reply.code(304).send();
       return reply.send(presentDatabase(database, request.caller.teams));

@@ -3,7 +3,7 @@ import { required } from '@windlass/base';
 import type { FastifyReply } from 'fastify';
 import { toRelativeUrl } from '../../http/relative-url.ts';
 import { type ChangeResult, isOpen } from '../complete.ts';
-import { databaseTag, presentDatabase } from '../schemas/database.ts';
+import { getDatabaseEtag, presentDatabase } from '../schemas/database.ts';
 import { presentOperation } from '../schemas/operation.ts';
 
 export const databasesPath = '/api/v1/databases';
@@ -24,7 +24,7 @@ export function sendOperation(reply: FastifyReply, result: ChangeResult): Fastif
 
 export function sendPut(reply: FastifyReply, result: ChangeResult): FastifyReply {
   return setStatus(reply, result)
-    .header('etag', databaseTag(result.database))
+    .header('etag', getDatabaseEtag(result.database))
     .send({
       database: presentDatabase(result.database, reply.request.caller.teams),
       operations: result.operations.map(presentOperation),

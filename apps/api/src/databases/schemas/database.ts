@@ -8,7 +8,7 @@ import {
 } from '@windlass/database-model';
 import { type DatabaseRecord, DatabaseStatus } from '@windlass/database-store';
 import { type Static, Type } from 'typebox';
-import { notRead } from '../../cluster/not-read.ts';
+import { toUnknownHealth } from '../../cluster/not-read.ts';
 import type { CallerTeams } from '../../http/caller.ts';
 import { entityTag } from '../../http/entity-tag.ts';
 import { pageSchema } from '../../http/page.ts';
@@ -176,7 +176,7 @@ export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Dat
  * The ETag also changes when the health becomes unknown, and with each backup. Neither changes the
  * version, so neither makes an If-Match fail.
  */
-export function databaseTag({ version, unreadSince, lastBackupAt }: DatabaseRecord): string {
+export function getDatabaseEtag({ version, unreadSince, lastBackupAt }: DatabaseRecord): string {
   const observed = (unreadSince?.getTime() ?? 0) + (lastBackupAt?.getTime() ?? 0);
   return entityTag(version, observed > 0 ? observed : null);
 }
@@ -185,7 +185,7 @@ function presentHealth(record: DatabaseRecord) {
   const { health, healthReason, healthMessage, healthSince, unreadSince } = record;
   const since = { healthSince: healthSince.toISOString() };
   if (unreadSince === null) return { healthStatus: health, healthReason, healthMessage, ...since };
-  const unread = { healthStatus: DatabaseHealth.Unknown, ...notRead(unreadSince, health) };
+  const unread = { healthStatus: DatabaseHealth.Unknown, ...toUnknownHealth(unreadSince, health) };
   // If the health was already unknown, only the reason has changed.
   return health === DatabaseHealth.Unknown ? { ...unread, ...since } : unread;
 }

@@ -22,7 +22,7 @@ import {
 } from '../../http/schemas/responses.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { requireDeployment, requireRequest } from '../find.ts';
-import { deploymentTag, presentDeployment, presentRevision } from '../schemas/deployment.ts';
+import { getDeploymentEtag, presentDeployment, presentRevision } from '../schemas/deployment.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
 
 export const readDeploymentRoutes = [
@@ -85,7 +85,7 @@ function getDeploymentRoute(server: ApiServer, { requests }: DeploymentDeps): vo
       const scope = toScope(request.caller);
       const deployment = await requireDeployment(requests, scope, request.params.id);
       const owner = await requests.getRequest(scope, deployment.requestId);
-      const tag = deploymentTag(owner?.version ?? 0, deployment);
+      const tag = getDeploymentEtag(owner?.version ?? 0, deployment);
       reply.header('etag', tag);
       if (matchesNone(request.headers['if-none-match'], tag)) return reply.code(304).send();
       return reply.send(presentDeployment(deployment, request.caller.teams));

@@ -11,7 +11,7 @@ import {
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
-import { notRead } from '../../cluster/not-read.ts';
+import { toUnknownHealth } from '../../cluster/not-read.ts';
 import type { CallerTeams } from '../../http/caller.ts';
 import { entityTag } from '../../http/entity-tag.ts';
 import { pageSchema } from '../../http/page.ts';
@@ -122,7 +122,7 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
 }
 
 /** The ETag also changes with the health, even if the Deployment itself hasn't changed. */
-export function deploymentTag(
+export function getDeploymentEtag(
   requestVersion: number,
   { resourceVersion, healthVersion, unreadSince }: DeploymentRecord,
 ): string {
@@ -135,7 +135,8 @@ export function presentHealth(
 ): Pick<Deployment, 'health' | 'healthReason' | 'healthMessage' | 'healthSince'> {
   const { healthReason, healthSince, unreadSince } = record;
   const health = getShownHealth(record);
-  if (unreadSince !== null) return { health: ShownHealth.Unknown, ...notRead(unreadSince, health) };
+  if (unreadSince !== null)
+    return { health: ShownHealth.Unknown, ...toUnknownHealth(unreadSince, health) };
   // Rows written by older workers have a different message.
   const healthMessage = health === ShownHealth.Stopped ? stoppedMessage : record.healthMessage;
   return { health, healthReason, healthMessage, healthSince: healthSince.toISOString() };

@@ -5,7 +5,7 @@ import { type ClusterObject, RequestPhase } from '../spec/index.ts';
 import type { FinishedRequest } from './plan-database.ts';
 
 /** The successful requests by the name of their resource, oldest first. */
-export function finishedRequests(
+export function groupFinishedRequests(
   { read, getTargetName, getChange }: RequestDriver,
   requests: readonly ClusterObject[],
 ): ReadonlyMap<string, readonly FinishedRequest[]> {

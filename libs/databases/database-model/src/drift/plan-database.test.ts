@@ -2,11 +2,11 @@ import { seededRandom } from '@windlass/base';
 import { describe, expect, it } from 'vitest';
 import { type ComparedField, type DatabaseSpec, defaultSpec } from '../spec/index.ts';
 import {
-  adoptedChange,
   type Difference,
   type FinishedRequest,
   nextFix,
   planDatabase,
+  toAdoptedChange,
 } from './plan-database.ts';
 
 const desired: DatabaseSpec = { ...defaultSpec, version: '17.2', replicas: 3 };
@@ -56,7 +56,7 @@ describe('planDatabase', () => {
   it('reports storage that is larger than desired, and grows storage that is too small', () => {
     const grown = planDatabase(desired, { ...desired, storage: '900Ti' }, {}, []);
     expect(grown).toMatchObject([{ field: 'storage', action: 'report' }]);
-    expect([adoptedChange(grown), nextFix(grown)]).toEqual([null, null]);
+    expect([toAdoptedChange(grown), nextFix(grown)]).toEqual([null, null]);
     const small = planDatabase(desired, { ...desired, storage: '5Gi' }, {}, []);
     expect(nextFix(small)).toEqual({ type: 'grow', change: { storage: '10Gi' } });
   });
@@ -107,7 +107,7 @@ describe('a plan that was applied', () => {
       for (let step = 0; ; step += 1) {
         expect(step).toBeLessThan(10);
         const plan = planDatabase(wish, found, {}, requests);
-        const adopted = adoptedChange(plan);
+        const adopted = toAdoptedChange(plan);
         const fix = nextFix(plan);
         left = plan.filter(({ action }) => action !== 'report');
         if (adopted === null && fix === null) break;

@@ -116,7 +116,7 @@ export function nextFix(differences: readonly Difference[]): Fix | null {
 }
 
 /** The values to copy from the cluster into the spec; null if there are none. */
-export function adoptedChange(differences: readonly Difference[]): SpecChange | null {
+export function toAdoptedChange(differences: readonly Difference[]): SpecChange | null {
   const adopted = differences.filter(({ action }) => action === 'adopt');
   if (adopted.length === 0) return null;
   return Object.fromEntries(adopted.map(({ field, found }) => [field, found]));

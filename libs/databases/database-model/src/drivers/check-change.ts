@@ -25,7 +25,8 @@ export function checkChange(
   }
   for (const [name, value] of Object.entries(change.config ?? {})) {
     // `reconfigure` repeats all parameters.
-    if (spec.config[name] === value || !driver.ownParameters.includes(usualName(name))) continue;
+    if (spec.config[name] === value || !driver.ownParameters.includes(normalizeParameterName(name)))
+      continue;
     problems.push({
       field: `config.${name}`,
       message: 'must be left out: only the operator sets it',
@@ -35,7 +36,7 @@ export function checkChange(
 }
 
 /** The engines accept `PORT` for `port`. MySQL also accepts `bind-address` and `loose_bind_address`. */
-function usualName(parameter: string): string {
+function normalizeParameterName(parameter: string): string {
   return parameter
     .toLowerCase()
     .replaceAll('-', '_')

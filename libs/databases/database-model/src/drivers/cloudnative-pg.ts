@@ -237,7 +237,7 @@ function findMarker({ acceptedAt }: ChangeInput, { spec }: ClusterObject): Marke
 
 function progress(input: ChangeInput, live: LiveState): ChangeProgress {
   if (!isWritten(input, live)) return 'unwritten';
-  const logged = progressInLogs(input, live);
+  const logged = readProgressFromLogs(input, live);
   if (logged !== 'reached') return logged;
   const { halted } = { ...input.spec, ...input.change };
   const isReached = halted
@@ -247,7 +247,7 @@ function progress(input: ChangeInput, live: LiveState): ChangeProgress {
 }
 
 /** For new parameters, PostgreSQL reloads or restarts inside its pod. Only its log shows this. */
-function progressInLogs(input: ChangeInput, { resource, logs }: LiveState): ChangeProgress {
+function readProgressFromLogs(input: ChangeInput, { resource, logs }: LiveState): ChangeProgress {
   const marker = findMarker(input, resource);
   if (marker === null) return 'reached';
   const states = logs.map((log) => readServerLog(log, marker));

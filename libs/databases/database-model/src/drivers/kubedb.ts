@@ -334,7 +334,7 @@ function getChange({ container }: KubeDbEngine, { spec }: ClusterObject): SpecCh
 }
 
 /** Repeats the current `streamingMode`. Without it, scaling would turn off synchronous replication. */
-export function postgresScaling(replicas: number, resource: ClusterObject): object {
+export function toPostgresScaling(replicas: number, resource: ClusterObject): object {
   const streamingMode = field(resource.spec, 'streamingMode');
   return { replicas, ...(streamingMode === undefined ? {} : { streamingMode }) };
 }

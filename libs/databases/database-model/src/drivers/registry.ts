@@ -5,7 +5,7 @@ import { Engine, type Operator } from '../spec/types.ts';
 import { cloudNativePgDriver } from './cloudnative-pg.ts';
 import { formatMySqlLine, formatPostgresLine, formatRedisLine } from './config-lines.ts';
 import type { Driver, RequestDriver } from './driver.ts';
-import { kubeDbDriver, postgresScaling } from './kubedb.ts';
+import { kubeDbDriver, toPostgresScaling } from './kubedb.ts';
 import { mySqlOwnParameters, postgresOwnParameters, redisOwnParameters } from './own-parameters.ts';
 
 /** In order of preference: a new database gets the first operator that is installed. */
@@ -26,7 +26,7 @@ export const drivers: readonly Driver[] = [
       max: 9,
       growsFromOne: true,
       topology: { standbyMode: 'Hot' },
-      toScaling: postgresScaling,
+      toScaling: toPostgresScaling,
     },
   }),
   kubeDbDriver({

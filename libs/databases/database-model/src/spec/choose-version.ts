@@ -14,7 +14,7 @@ export type Offer = {
  * The newest version. Variants, such as `timescaledb-2.17.2-pg-17.2`, are only considered if the catalogue
  * has no plain versions. Null if the catalogue is empty.
  */
-export function newestVersion(offers: readonly Offer[]): string | null {
+export function findNewestVersion(offers: readonly Offer[]): string | null {
   const plain = offers.filter(({ name, version }) => name === version);
   const candidates = plain.length > 0 ? plain : offers;
   return candidates.toSorted(compareOffers).at(-1)?.name ?? null;
@@ -45,7 +45,7 @@ export function resolveVersion(
   const matching = offers.filter(({ version }) => startsWith(version, requested));
   const flavour = offers.find(({ name }) => name === current)?.flavour;
   const sameFlavour = matching.filter((offer) => offer.flavour === flavour);
-  return newestVersion(sameFlavour) ?? newestVersion(matching) ?? requested;
+  return findNewestVersion(sameFlavour) ?? findNewestVersion(matching) ?? requested;
 }
 
 function startsWith(version: string | null, start: string): boolean {

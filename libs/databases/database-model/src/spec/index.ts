@@ -7,18 +7,18 @@ export {
 } from './backup-schedule.ts';
 export {
   checkDatabaseVersion,
+  findNewestVersion,
   findVersionAt,
   hasVersion,
   isOlder,
-  newestVersion,
   type Offer,
   parseVersion,
   resolveVersion,
 } from './choose-version.ts';
 export {
+  listPossibleResourceNames,
   nameLengthMax,
   parseResourceName,
-  possibleResourceNames,
   reservedNames,
   toRequestName,
   toResourceName,

@@ -1,7 +1,7 @@
 /** The health of a rollout, and the reason for it. Pure. Start with rollout-health.ts. */
 
-export { newestPods } from './newest-pods.ts';
+export { findNewestPods } from './newest-pods.ts';
 export { findUnstablePods } from './pod-problem.ts';
 export { isCrash } from './problem.ts';
-export { isComplete, needsPods, rolloutHealth } from './rollout-health.ts';
+export { assessRollout, isComplete, needsPods } from './rollout-health.ts';
 export * from './types.ts';

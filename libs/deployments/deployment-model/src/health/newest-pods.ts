@@ -10,8 +10,8 @@ export type NewestPods = {
   readonly pods: readonly Pod[];
 };
 
-export function newestPods(deployment: Deployment, input: RolloutInput): NewestPods {
-  const replicaSet = newestReplicaSet(
+export function findNewestPods(deployment: Deployment, input: RolloutInput): NewestPods {
+  const replicaSet = findNewestReplicaSet(
     input.replicaSets.filter((candidate) => isOwnedBy(candidate, deployment)),
   );
   if (replicaSet === null) return { replicaSet, pods: [] };
@@ -23,7 +23,7 @@ export function newestPods(deployment: Deployment, input: RolloutInput): NewestP
 }
 
 /** The deployment controller numbers its replica sets; a rollback gives an old one the newest number. */
-function newestReplicaSet(replicaSets: readonly ReplicaSet[]): ReplicaSet | null {
+function findNewestReplicaSet(replicaSets: readonly ReplicaSet[]): ReplicaSet | null {
   const newestFirst = replicaSets.toSorted(
     (left, right) =>
       getRevision(right) - getRevision(left) ||

@@ -25,7 +25,7 @@
 import { formatCount } from '@windlass/base';
 import type { Deployment, KubeEvent, ObjectCondition, Pod } from '@windlass/kube-types';
 import { findNewestWarning } from './events.ts';
-import { getName, type NewestPods, newestPods } from './newest-pods.ts';
+import { findNewestPods, getName, type NewestPods } from './newest-pods.ts';
 import { findEvictionLoop, findPodProblem, findRecheckMs, isTerminated } from './pod-problem.ts';
 import { getGracePeriodEndMs, getProblemRank, type PodProblem } from './problem.ts';
 import { Health, type RolloutHealth, type RolloutInput, stoppedMessage } from './types.ts';
@@ -41,12 +41,12 @@ const progressDeadlineSecondsDefault = 600;
  *
  * @param nowMs the wall clock
  */
-export function rolloutHealth(input: RolloutInput, nowMs: number): RolloutHealth {
+export function assessRollout(input: RolloutInput, nowMs: number): RolloutHealth {
   const { deployment } = input;
   if (deployment === null) return missing;
   const settled = getHealthWithoutPods(deployment);
   if (settled !== null) return settled;
-  const newest = newestPods(deployment, input);
+  const newest = findNewestPods(deployment, input);
   if (isComplete(deployment)) return completeHealth(deployment, newest, input.events, nowMs);
   const pastDeadline = findExceededDeadline(newest, deployment);
   const problem =
@@ -196,8 +196,10 @@ function isAboutOlderReplicaSet(
   progressing: ObjectCondition | null,
   { replicaSet }: NewestPods,
 ): boolean {
-  const about = /^ReplicaSet "([^"]+)"/.exec(progressing?.message ?? '')?.[1];
-  return about !== undefined && replicaSet !== null && about !== getName(replicaSet);
+  const replicaSetName = /^ReplicaSet "([^"]+)"/.exec(progressing?.message ?? '')?.[1];
+  return (
+    replicaSetName !== undefined && replicaSet !== null && replicaSetName !== getName(replicaSet)
+  );
 }
 
 /** True if, after a complete rollout, Available has been False for longer than the deadline. */

@@ -2,7 +2,7 @@ import { seededRandom } from '@windlass/base';
 import { type Directive, runScripts } from '@windlass/testkit';
 import { expect } from 'vitest';
 import { readCluster } from './cluster.test-support.ts';
-import { needsPods, rolloutHealth } from './rollout-health.ts';
+import { assessRollout, needsPods } from './rollout-health.ts';
 import type { RolloutInput } from './types.ts';
 
 const shufflesPerStep = 20;
@@ -15,13 +15,13 @@ function run(directive: Directive): string {
   const input = readCluster(directive.input);
   // `now` is in seconds, in the same minute as all other times.
   const nowMs = Date.UTC(2031, 0, 1) + Number(directive.named.get('now')?.[0] ?? 59) * 1_000;
-  const reported = rolloutHealth(input, nowMs);
+  const reported = assessRollout(input, nowMs);
   for (let seed = 0; seed < shufflesPerStep; seed += 1) {
-    expect(rolloutHealth(shuffled(input, seed), nowMs)).toEqual(reported);
+    expect(assessRollout(shuffled(input, seed), nowMs)).toEqual(reported);
   }
   const alone = { ...input, replicaSets: [], pods: [], events: [] };
   const needs = needsPods(input.deployment);
-  if (!needs) expect(rolloutHealth(alone, nowMs)).toEqual(reported);
+  if (!needs) expect(assessRollout(alone, nowMs)).toEqual(reported);
   const { recheckAtMs, exitCode } = reported;
   const exit = exitCode === undefined ? '' : `, exit code ${exitCode}`;
   const recheck =

@@ -14,7 +14,11 @@ import type { PodFields } from './types.ts';
 export function toPod(fields: PodFields, main: string): WithFields<PodTemplate, 'spec'>;
 export function toPod(fields: Fields, main: string): Fields;
 export function toPod(fields: Fields, main: string): object {
-  const { containerSecurityContext: own, imagePullSecrets, serviceAccountName } = fields;
+  const {
+    containerSecurityContext: containerContext,
+    imagePullSecrets,
+    serviceAccountName,
+  } = fields;
   const [podSecurity, containerSecurity] = split(fields['securityContext'], podSecurityNames);
   const volumes = toItems(fields['volumes']);
   const mounts = volumes.filter((volume) => 'mountPath' in volume);
@@ -22,8 +26,8 @@ export function toPod(fields: Fields, main: string): object {
     ...split(fields, containerNames)[0],
     name: main,
     restartPolicy: fields['containerRestartPolicy'],
-    securityContext: isObject(own)
-      ? { ...containerSecurity, ...own }
+    securityContext: isObject(containerContext)
+      ? { ...containerSecurity, ...containerContext }
       : unlessEmpty(containerSecurity),
     volumeMounts: [
       ...mounts.map((volume) => split(volume, mountNames)[0]),

@@ -42,13 +42,13 @@ export type OperationCall =
 export function operationChange(...[operation, current, args]: OperationCall): SpecChange {
   switch (operation) {
     case 'SCALE':
-      return patched(current, { replicas: args.replicas });
+      return toPatchChange(current, { replicas: args.replicas });
     case 'RESTART':
-      return patched(current, { restartedAt: new Date(args.nowMs).toISOString() });
+      return toPatchChange(current, { restartedAt: new Date(args.nowMs).toISOString() });
     case 'PAUSE':
-      return patched(current, { paused: true });
+      return toPatchChange(current, { paused: true });
     case 'RESUME':
-      return patched(current, { paused: null });
+      return toPatchChange(current, { paused: null });
     case 'ROLLBACK': {
       const { spec, ...restores } = args;
       const patch = { ...toRollbackPatch(current, spec, restores.isNamed), restores };
@@ -70,10 +70,10 @@ export function rebaseSpec(
 ): DeploymentSpec {
   if (operation === 'DELETE' || operation === 'UNADOPT') return base;
   if (patch === null) return spec;
-  return operation === 'ROLLBACK' ? applyRollback(base, patch) : patched(base, patch).spec;
+  return operation === 'ROLLBACK' ? applyRollback(base, patch) : toPatchChange(base, patch).spec;
 }
 
-function patched(current: DeploymentSpec, patch: object): SpecChange {
+function toPatchChange(current: DeploymentSpec, patch: object): SpecChange {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a change keeps the shape
   return { spec: applyMergePatch(current, patch) as DeploymentSpec, patch };
 }

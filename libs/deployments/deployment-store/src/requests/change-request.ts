@@ -18,7 +18,7 @@ import { checkAddress, claimAddress } from './addresses.ts';
 import { isAdoptedLater, replaceAdopted } from './adopted.ts';
 import type { LockedRequest } from './locked-request.ts';
 import { openRevision } from './open-revision.ts';
-import { exceededQuota } from './quotas.ts';
+import { findExceededQuota } from './quotas.ts';
 import { readObservedState } from './read-seen.ts';
 import type { AppliedRevision, ChangeInput, ChangeOutcome, RequestRecord } from './requests.ts';
 
@@ -164,7 +164,7 @@ async function checkQuota(
     (quota.deploymentsMax > 0 && more.deployments > 0);
   if (!isLimited) return null;
   await lockUsers(tx, [record.userId]);
-  const exceeded = await exceededQuota(tx, record.userId, quota, more);
+  const exceeded = await findExceededQuota(tx, record.userId, quota, more);
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded };
 }
 

@@ -4,7 +4,7 @@ import { isInScope } from '@windlass/postgres';
 import { type Model, type OuterJoined, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { checkAddress } from './addresses.ts';
 import { findManaging, selectManaging } from './adopted.ts';
-import { exceededQuota } from './quotas.ts';
+import { findExceededQuota } from './quotas.ts';
 import { requestById } from './read-requests.ts';
 import type { AcceptInput, AcceptOutcome } from './requests.ts';
 
@@ -40,7 +40,7 @@ export async function explainRejection(
   }
   const taken = await checkAddress(target, input.scope, input.id, input.spec);
   if (taken !== null) return taken;
-  const exceeded = await exceededQuota(target, input.actor.userId, input.quota, {
+  const exceeded = await findExceededQuota(target, input.actor.userId, input.quota, {
     deployments: 1,
     replicas: input.spec.replicas,
   });

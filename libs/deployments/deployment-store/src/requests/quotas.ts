@@ -48,7 +48,7 @@ function findUsage(target: Queryable, userId: string) {
 }
 
 /** The quota that this increase would exceed. Null if it fits both. */
-export async function exceededQuota(
+export async function findExceededQuota(
   target: Queryable,
   userId: string,
   quota: Quota,

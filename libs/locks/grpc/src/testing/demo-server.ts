@@ -45,7 +45,7 @@ export async function startDemoServer(
   const server = await startGrpcServer({
     address: '127.0.0.1',
     port: 0,
-    services: [lockService(seen, slow.promise), raftService(seen)],
+    services: [lockService(seen, slow.promise), createRaftService(seen)],
     log,
     metrics,
     tls: null,
@@ -140,7 +140,7 @@ async function validate(key: string, context: UnaryContext, seen: Seen, slow: Pr
   }
 }
 
-function raftService(seen: Seen): ServedService {
+function createRaftService(seen: Seen): ServedService {
   return serve(RaftService, {
     exchange: (stream) => {
       stream.once('cancelled', () => seen.cancelled.push('exchange'));

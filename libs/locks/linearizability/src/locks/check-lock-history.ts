@@ -57,7 +57,7 @@ export function checkLock(given: readonly LockOperation[], limits: CheckLimits):
 
 export function operationsByKey(history: LockHistory): ReadonlyMap<string, LockOperation[]> {
   const { records } = history;
-  const heardAt = lastHeard(records);
+  const heardAt = findLastHeardTimes(records);
   const seen = findObservedSessions(records);
   const hasUnknownTokens = hasValidatedUnknownToken(records);
   const cancelled = new Set(
@@ -136,7 +136,7 @@ function hasValidatedUnknownToken(records: readonly LockRecord[]): boolean {
 }
 
 /** The time at which each session was last known to be alive. */
-function lastHeard(records: readonly LockRecord[]): ReadonlyMap<number, number> {
+function findLastHeardTimes(records: readonly LockRecord[]): ReadonlyMap<number, number> {
   const heardAt = new Map<number, number>();
   for (const { input, output, returnedAt } of records) {
     if (!('session' in input) || returnedAt === null || output?.kind === 'session-expired')

@@ -94,7 +94,7 @@ function stepAcquire(
   output: LockOutput | null,
 ): LockState | null {
   const { holds } = state;
-  const own = ownHold(state, input);
+  const own = findOwnHold(state, input);
   if (output?.kind === 'held') return holds.length > 0 && own === null ? state : null;
   if (output?.kind === 'mode-conflict') {
     const conflicts = holds.some((hold) => hold.session === input.session && !covers(hold, input));
@@ -274,7 +274,7 @@ function holdsAny(state: LockState, session: number): boolean {
 }
 
 /** The hold that a re-entrant acquire increases. Semaphore permits are separate holds. */
-function ownHold(state: LockState, input: Acquire): ModelHold | null {
+function findOwnHold(state: LockState, input: Acquire): ModelHold | null {
   const own = state.holds.find((hold) => hold.session === input.session && covers(hold, input));
   return own === undefined || own.mode === HoldMode.Semaphore ? null : own;
 }

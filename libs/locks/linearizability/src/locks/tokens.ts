@@ -15,12 +15,12 @@ type Grant = {
 
 /** Returns descriptions of the problems, sorted. */
 export function checkTokens(records: readonly LockRecord[]): readonly string[] {
-  const grants = firstGrants(records);
-  return [...issuedTwice(grants), ...issuedTooLate(grants)].sort();
+  const grants = listFirstGrants(records);
+  return [...findTokensIssuedTwice(grants), ...findTokensIssuedTooLate(grants)].sort();
 }
 
 /** Ignores re-entrant grants, because they return the token of the first grant. */
-function firstGrants(records: readonly LockRecord[]): readonly Grant[] {
+function listFirstGrants(records: readonly LockRecord[]): readonly Grant[] {
   const byHold = new Map<string, Grant>();
   const unsure = new Set(
     records.flatMap(({ key, input, output }) =>
@@ -39,7 +39,7 @@ function firstGrants(records: readonly LockRecord[]): readonly Grant[] {
   return [...byHold.values()];
 }
 
-function issuedTwice(grants: readonly Grant[]): readonly string[] {
+function findTokensIssuedTwice(grants: readonly Grant[]): readonly string[] {
   const holders = new Map<number, string>();
   return grants.flatMap(({ token, holder }) => {
     const other = holders.get(token);
@@ -48,7 +48,7 @@ function issuedTwice(grants: readonly Grant[]): readonly string[] {
   });
 }
 
-function issuedTooLate(grants: readonly Grant[]): readonly string[] {
+function findTokensIssuedTooLate(grants: readonly Grant[]): readonly string[] {
   const byReturn = grants.toSorted((left, right) => left.returnedAt - right.returnedAt);
   const byCall = grants.toSorted((left, right) => left.calledAt - right.calledAt);
   const problems: string[] = [];

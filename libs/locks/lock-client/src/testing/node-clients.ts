@@ -1,11 +1,11 @@
 /** Calls to one lock manager, in plain text and without the client library. */
-import { clientCredentials, grpcClient } from '@windlass/grpc';
+import { grpcClient, loadClientCredentials } from '@windlass/grpc';
 import { LockService } from '@windlass/proto/lock/v1';
 import { ClusterService } from '@windlass/proto/lock/v1/cluster';
 import { createMetrics } from '@windlass/telemetry';
 
 export function nodeClients(address: string, metrics = createMetrics('test')) {
-  const options = { credentials: clientCredentials(null), metrics };
+  const options = { credentials: loadClientCredentials(null), metrics };
   const locks = grpcClient(LockService, address, options);
   const operators = grpcClient(ClusterService, address, options);
   const close = () => {

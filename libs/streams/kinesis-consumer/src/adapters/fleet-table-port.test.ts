@@ -2,7 +2,7 @@
 import type { MetadataTable } from '@windlass/lease-table';
 import type { WorkerRow, WorkerStatus } from '@windlass/stream-model';
 import { describe, expect, it } from 'vitest';
-import { fleetTablePort } from './fleet-table-port.ts';
+import { createFleetTablePort } from './fleet-table-port.ts';
 
 const counts = { shardCount: 8, workerCount: 2, maxLeasesPerWorker: 4 };
 const createdAt = '2026-11-20T00:00:00.000Z';
@@ -58,7 +58,7 @@ function port(more: Partial<MetadataTable> = {}) {
     },
     ...more,
   };
-  return { fleet: fleetTablePort({ table, nowMs, version: '1.2.3' }), rows };
+  return { fleet: createFleetTablePort({ table, nowMs, version: '1.2.3' }), rows };
 }
 
 /** Saves the row through the port, and then changes it behind the port's back. */

@@ -14,7 +14,7 @@ type FleetTableOptions = {
 
 type Saved = Awaited<ReturnType<FleetTable['saveWorker']>>;
 
-export function fleetTablePort(options: FleetTableOptions): FleetTable {
+export function createFleetTablePort(options: FleetTableOptions): FleetTable {
   const { table } = options;
   return {
     ...workerRows(options),

@@ -82,7 +82,7 @@ export async function openKclTables(options: KclTablesOptions): Promise<KclTable
 
   await detect();
   return {
-    fleet: kclFleet(options, () => layout),
+    fleet: createKclFleet(options, () => layout),
     marksEntityType: () => layout.kind === 'single-table',
     rows: async (view) => {
       const nowMs = time.monotonicMs();
@@ -132,7 +132,7 @@ function toKclRows(
   };
 }
 
-function kclFleet({ dynamodb, time }: KclTablesOptions, layout: () => KclLayout): KclFleet {
+function createKclFleet({ dynamodb, time }: KclTablesOptions, layout: () => KclLayout): KclFleet {
   /** During KCL's table migration, a leader needs both locks. Our workers take neither. */
   const getLockLocation = () => {
     const [only, ...more] = layout().leaderLocations;

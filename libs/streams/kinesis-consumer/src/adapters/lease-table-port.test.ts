@@ -1,10 +1,10 @@
 /** The port to the lease table, with rows that can't be read. */
 import type { LeaseTable, RowProblem } from '@windlass/lease-table';
 import {
+  filterRunnable,
   type Lease,
-  leasesToCreate,
-  leasesToDelete,
-  runnable,
+  listLeasesToCreate,
+  listLeasesToDelete,
   type Shard,
   shardEnd,
   trimHorizon,
@@ -12,7 +12,7 @@ import {
 } from '@windlass/stream-model';
 import { expect, it } from 'vitest';
 import { noKclRows } from '../kcl/presence.ts';
-import { leaseTablePort } from './lease-table-port.ts';
+import { createLeaseTablePort } from './lease-table-port.ts';
 
 const [grandparent, parent, child] = ['shardId-00', 'shardId-01', 'shardId-02'] as const;
 
@@ -23,13 +23,13 @@ it('an unreadable row counts as an unfinished shard: its children wait, and no l
     { rowKey: 'Leader', attribute: 'leaseDuration', message: 'is missing' },
   ]);
   expect(leases.map(({ leaseKey }) => leaseKey)).toEqual([parent, child]);
-  expect(runnable(leases)).toEqual([]);
+  expect(filterRunnable(leases)).toEqual([]);
   const shards = [
     buildShard(grandparent, null, '9'),
     buildShard(parent, grandparent, '9'),
     openChild,
   ];
-  const missing = leasesToCreate({ shards, leases, initialPosition: { kind: 'trim-horizon' } });
+  const missing = listLeasesToCreate({ shards, leases, initialPosition: { kind: 'trim-horizon' } });
   expect(missing).toEqual({ ok: true, value: [] });
   expect(reported).toEqual([
     'DynamoDB row shardId-01 is invalid: checkpoint must be a string',
@@ -44,13 +44,13 @@ it('an unreadable row is not deleted after the retention period, and does not bl
     [],
     [problem],
   );
-  expect(leasesToDelete(leases, [openChild])).toEqual([{ leaseKey: parent, reason: 'gone' }]);
+  expect(listLeasesToDelete(leases, [openChild])).toEqual([{ leaseKey: parent, reason: 'gone' }]);
 });
 
 it('if all rows are readable, a child is read when its parent is finished', async () => {
   const finished = { ...buildLease(parent, grandparent), checkpoint: shardEnd };
   const leases = await scanned([finished, buildLease(child, parent)], [], []);
-  expect(runnable(leases).map(({ leaseKey }) => leaseKey)).toEqual([child]);
+  expect(filterRunnable(leases).map(({ leaseKey }) => leaseKey)).toEqual([child]);
 });
 
 it('leases of a KCL application with several streams are ignored, and not deleted', async () => {
@@ -71,7 +71,7 @@ async function scanned(
     scan: () => Promise.resolve({ kind: 'read', ...view }),
   };
   const kcl = { rows: () => Promise.resolve(noKclRows) };
-  const port = leaseTablePort(table as LeaseTable, kcl, (reason) => reported.push(reason));
+  const port = createLeaseTablePort(table as LeaseTable, kcl, (reason) => reported.push(reason));
   const scan = await port.scan();
   if (!scan.ok) throw new Error(scan.error.reason);
   return scan.value.leases;

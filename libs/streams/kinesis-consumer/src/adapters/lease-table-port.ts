@@ -13,7 +13,7 @@ import { catchFailures } from './dynamodb-failures.ts';
 import type { KclTables } from './kcl-tables.ts';
 
 /** @param unreadable called at each scan, for each row that can't be read */
-export function leaseTablePort(
+export function createLeaseTablePort(
   table: LeaseTable,
   kcl: Pick<KclTables, 'rows'>,
   unreadable: (reason: string) => void,

@@ -39,7 +39,7 @@ type RetrievalDeps = {
   readonly signal: AbortSignal;
 };
 
-export function shardSource(
+export function createShardSource(
   connection: KinesisConnection,
   directory: StreamDirectory,
   deps: RetrievalDeps,

@@ -6,22 +6,22 @@
 
 import {
   currentOwner,
+  filterRunnable,
   isShardEnd,
   type Lease,
-  runnable,
   type WorkerStatus,
 } from '@windlass/stream-model';
 
 type Observation = { readonly counter: number; readonly sinceMs: number };
 
 /** In multiples of the failover time. After this long, a dead worker has no leases left. */
-const abandonedAfter = 10;
+const abandonedAfterFailovers = 10;
 
 /**
  * As a fraction of the failover time. Leases are renewed every third of it, and seen a little
  * later.
  */
-const lateAfter = 0.7;
+const lateAfterFailovers = 0.7;
 
 type FleetViewOptions = {
   readonly self: string;
@@ -53,13 +53,13 @@ export class FleetView {
    * its parents only counts from the second scan on, which started after the parents were written.
    */
   get readable(): readonly Lease[] {
-    return runnable(this.#latest).filter(
+    return filterRunnable(this.#latest).filter(
       ({ leaseKey, parentShardIds }) =>
         !this.#newKeys.has(leaseKey) || parentShardIds.every((id) => this.#leases.has(id)),
     );
   }
 
-  sawLeases(leases: readonly Lease[], nowMs: number): void {
+  recordLeases(leases: readonly Lease[], nowMs: number): void {
     this.#latest = leases;
     const keys = leases.map(({ leaseKey }) => leaseKey);
     this.#newKeys = new Set(keys.filter((key) => !this.#leases.has(key)));
@@ -75,7 +75,7 @@ export class FleetView {
     for (const key of this.#leases.keys()) if (!present.has(key)) this.#leases.delete(key);
   }
 
-  sawWorkers(rows: readonly WorkerStatus[], nowMs: number): void {
+  recordWorkers(rows: readonly WorkerStatus[], nowMs: number): void {
     const present = new Set(rows.map(({ workerId }) => workerId));
     for (const row of rows) {
       const known = this.#workers.get(row.workerId);
@@ -134,21 +134,21 @@ export class FleetView {
     return [...this.#workers.values()]
       .filter(
         ({ row, sinceMs }) =>
-          row.workerId !== self && nowMs - sinceMs >= abandonedAfter * failoverMs,
+          row.workerId !== self && nowMs - sinceMs >= abandonedAfterFailovers * failoverMs,
       )
       .map(({ row }) => row);
   }
 
   /** Whether a worker may be about to expire, so that the tables should be read more often. */
   isAnyWorkerLate(readMs: number): boolean {
-    const lateMs = lateAfter * this.#options.failoverMs;
+    const lateMs = lateAfterFailovers * this.#options.failoverMs;
     const isLate = ({ sinceMs }: Observation) => readMs - sinceMs >= lateMs;
     if (this.#options.renewal === 'worker') return [...this.#workers.values()].some(isLate);
     return [...this.#leases.values()].some((lease) => lease.owner !== null && isLate(lease));
   }
 
   /** The worker's row, as last read. */
-  workerRow(worker: string): WorkerStatus | null {
+  findWorkerRow(worker: string): WorkerStatus | null {
     return this.#workers.get(worker)?.row ?? null;
   }
 

@@ -49,7 +49,7 @@ export class Reachability {
   }
 
   /** Returns the same source. Each list() also checks whether the stream can be reached. */
-  watched(shards: ShardSource): ShardSource {
+  monitor(shards: ShardSource): ShardSource {
     return { ...shards, list: () => this.#call('stream', shards.list, (listed) => listed.ok) };
   }
 

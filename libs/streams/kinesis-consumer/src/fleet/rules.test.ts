@@ -15,14 +15,14 @@ import { Link } from '../testing/link.ts';
 import { VirtualTime } from '../testing/virtual-time.ts';
 import { Coordinator } from './coordinator.ts';
 import { FleetView } from './fleet-view.ts';
-import { parentsFirst, ShardSync } from './shard-sync.ts';
+import { groupParentsFirst, ShardSync } from './shard-sync.ts';
 
 describe('a view of the fleet', () => {
   it('judges expiry by the time of the read, not by the current time', () => {
     const view = new FleetView({ self: 'me', failoverMs: 10_000, renewal: 'worker' });
     const owned = buildLease('shardId-000000000000', { owner: 'other' });
-    view.sawLeases([owned], 1_000);
-    view.sawWorkers([buildWorkerRow('other')], 1_000);
+    view.recordLeases([owned], 1_000);
+    view.recordWorkers([buildWorkerRow('other')], 1_000);
     expect(view.isExpired(owned, 5_000)).toBe(false);
     expect(view.isExpired(owned, 11_000)).toBe(true);
   });
@@ -31,9 +31,9 @@ describe('a view of the fleet', () => {
     const isExpired = (state: WorkerStatus['state'], readMs: number) => {
       const view = new FleetView({ self: 'me', failoverMs: 10_000, renewal: 'worker' });
       const owned = buildLease('shardId-000000000000', { owner: 'other' });
-      view.sawLeases([owned], 0);
-      view.sawWorkers([{ ...buildWorkerRow('other'), heartbeat: 8, state }], 20_000);
-      view.sawWorkers([], 21_000);
+      view.recordLeases([owned], 0);
+      view.recordWorkers([{ ...buildWorkerRow('other'), heartbeat: 8, state }], 20_000);
+      view.recordWorkers([], 21_000);
       return view.isExpired(owned, readMs);
     };
     expect(isExpired('live', 30_999)).toBe(false);
@@ -46,13 +46,13 @@ describe('a view of the fleet', () => {
     [shardEnd, false],
   ])('expects renewals of a lease with the checkpoint %j: %s', (checkpoint, isLate) => {
     const view = new FleetView({ self: 'me', failoverMs: 10_000, renewal: 'lease' });
-    view.sawLeases([buildLease('shardId-000000000000', { owner: 'other', checkpoint })], 0);
+    view.recordLeases([buildLease('shardId-000000000000', { owner: 'other', checkpoint })], 0);
     expect(view.isAnyWorkerLate(9_000)).toBe(isLate);
   });
 
   it('counts a worker as abandoned after ten times the failover time, but never itself', () => {
     const view = new FleetView({ self: 'me', failoverMs: 1_000, renewal: 'lease' });
-    view.sawWorkers([buildWorkerRow('me'), buildWorkerRow('other')], 0);
+    view.recordWorkers([buildWorkerRow('me'), buildWorkerRow('other')], 0);
     expect(view.listAbandonedWorkers(9_999)).toEqual([]);
     expect(view.listAbandonedWorkers(10_000).map(({ workerId }) => workerId)).toEqual(['other']);
   });
@@ -173,7 +173,7 @@ describe('missing leases', () => {
     });
     const leases = [lease('a'), lease('b'), lease('ab', 'a', 'b'), lease('c'), lease('d', 'ab')];
     const keys = (sizeMax: number) =>
-      parentsFirst(leases, sizeMax).map((group) => group.map(({ leaseKey }) => leaseKey));
+      groupParentsFirst(leases, sizeMax).map((group) => group.map(({ leaseKey }) => leaseKey));
     expect(keys(20)).toEqual([['a', 'b'], ['ab', 'c'], ['d']]);
     expect(keys(1)).toEqual([['a'], ['b'], ['ab'], ['c'], ['d']]);
   });
@@ -182,12 +182,12 @@ describe('missing leases', () => {
     const view = new FleetView({ self: 'me', failoverMs: 1_000, renewal: 'lease' });
     const child = buildLease('child', { parentShardIds: ['parent'] });
     const parent = buildLease('parent', {});
-    view.sawLeases([child], 0);
+    view.recordLeases([child], 0);
     expect(view.readable).toEqual([]);
-    view.sawLeases([child, parent], 1_000);
+    view.recordLeases([child, parent], 1_000);
     expect(view.readable.map(({ leaseKey }) => leaseKey)).toEqual(['parent']);
     // The parent has been read, and its lease is deleted.
-    view.sawLeases([child], 2_000);
+    view.recordLeases([child], 2_000);
     expect(view.readable).toEqual([child]);
   });
 });

@@ -8,8 +8,8 @@ import {
   type InitialPosition,
   isShardEnd,
   type Lease,
-  leasesToCreate,
-  leasesToDelete,
+  listLeasesToCreate,
+  listLeasesToDelete,
   type NewLease,
   type Shard,
 } from '@windlass/stream-model';
@@ -99,7 +99,7 @@ export class ShardSync {
     if (shards === null) return false;
     if (this.#isOlder(shards, leases)) return false;
     const { initialPosition } = settings;
-    const missing = leasesToCreate({ shards, leases, initialPosition });
+    const missing = listLeasesToCreate({ shards, leases, initialPosition });
     if (!missing.ok) {
       ports.observe({ kind: 'shards-incomplete', reason: missing.error.message });
       return false;
@@ -144,7 +144,7 @@ export class ShardSync {
 
   async #create(missing: readonly NewLease[]): Promise<boolean> {
     const { leases, observe } = this.#deps.ports;
-    for (const group of parentsFirst(missing, concurrentWritesMax)) {
+    for (const group of groupParentsFirst(missing, concurrentWritesMax)) {
       const outcomes = await Promise.all(
         group.map(async (lease) => {
           const outcome = await leases.insert(lease);
@@ -168,7 +168,7 @@ export class ShardSync {
     const { observe, leases: table } = this.#deps.ports;
     const byKey = new Map(leases.map((lease) => [lease.leaseKey, lease]));
     let hasRemoved = false;
-    for (const { leaseKey, reason } of leasesToDelete(leases, shards)) {
+    for (const { leaseKey, reason } of listLeasesToDelete(leases, shards)) {
       const lease = byKey.get(leaseKey);
       if (lease === undefined) continue;
       if (!mayRemove(lease)) break;
@@ -206,7 +206,7 @@ function isOtherStream(before: readonly Shard[], now: readonly Shard[]): boolean
  * @param leases parents first
  * @param sizeMax maximum size of a group
  */
-export function parentsFirst(
+export function groupParentsFirst(
   leases: readonly NewLease[],
   sizeMax: number,
 ): readonly (readonly NewLease[])[] {

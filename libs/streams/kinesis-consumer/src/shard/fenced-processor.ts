@@ -66,13 +66,13 @@ export function fencedProcessor(
   let newest: LastEntry | null = null;
 
   /** Skips stored records. A late batch of a former owner may contain more than these records. */
-  function notStored(records: readonly ConsumedRecord[]): readonly ConsumedRecord[] {
+  function skipStored(records: readonly ConsumedRecord[]): readonly ConsumedRecord[] {
     const position = newest?.place ?? null;
     return position === null ? records : records.filter((record) => isAfter(record, position));
   }
 
   async function process(records: readonly ConsumedRecord[], context: ShardContext): Promise<void> {
-    let rest = notStored(records);
+    let rest = skipStored(records);
     if (rest.length < records.length) metrics.duplicates(records.length - rest.length);
     while (rest.length > 0) {
       const ownedMs = context.ownedUntilMs() - clock.monotonicMs();
@@ -91,7 +91,7 @@ export function fencedProcessor(
       if (outcome.kind === 'failed') throw outcome.error;
       if (outcome.kind === 'stale') metrics.overtaken();
       newest = await log.last();
-      const remaining = notStored(rest);
+      const remaining = skipStored(rest);
       if (outcome.kind !== 'unknown') metrics.duplicates(rest.length - remaining.length);
       // The log knows the IDs, but doesn't have the records: another program used the same IDs.
       if (outcome.kind === 'duplicate' && remaining.length === rest.length) throw outcome.error;

@@ -17,11 +17,11 @@ import type { Random } from '@windlass/base';
 import {
   compareCheckpoints,
   currentOwner,
+  filterRunnable,
   isShardEnd,
   type Lease,
-  leasesAtShardEnd,
-  leasesToCreate,
-  runnable,
+  listLeasesToCreate,
+  planLeasesAtShardEnd,
   shardEnd,
 } from '@windlass/stream-model';
 import { splitRecords } from '../shard/split-records.ts';
@@ -219,7 +219,7 @@ export class KclWorkerModel {
   /** Updates what this worker has seen of each lease. Returns those that can be taken. */
   #findFreeLeases(): readonly Lease[] {
     const { failoverMs, tables, time } = this.#options;
-    const leases = runnable([...tables.leases.values()]);
+    const leases = filterRunnable([...tables.leases.values()]);
     return leases.filter((lease) => {
       const { counter, leaseKey } = lease;
       const owner = currentOwner(lease);
@@ -237,7 +237,7 @@ export class KclWorkerModel {
     const { random, tables } = this.#options;
     const free = this.#findFreeLeases();
     this.#sync();
-    const leases = runnable([...tables.leases.values()]);
+    const leases = filterRunnable([...tables.leases.values()]);
     const counts = countLeases(leases, free);
     const share = Math.ceil(
       leases.length / Math.max(1, new Set([...counts.keys(), this.name]).size),
@@ -283,7 +283,7 @@ export class KclWorkerModel {
     const live = [...this.#rows.metrics].filter(([, ms]) => time.nowMs - ms < staleMs);
     const free = this.#findFreeLeases();
     this.#sync();
-    const leases = runnable([...tables.leases.values()]);
+    const leases = filterRunnable([...tables.leases.values()]);
     const counts = countLeases(leases, free);
     const load = new Map(live.map(([worker]) => [worker, counts.get(worker) ?? 0]));
     const isFree = new Set(free.map(({ leaseKey }) => leaseKey));
@@ -345,7 +345,7 @@ export class KclWorkerModel {
   /** Creates missing leases. */
   #sync(): void {
     const { stream, tables } = this.#options;
-    const missing = leasesToCreate({
+    const missing = listLeasesToCreate({
       shards: stream.shards,
       leases: [...tables.leases.values()],
       initialPosition: { kind: 'trim-horizon' },
@@ -389,7 +389,7 @@ export class KclWorkerModel {
     const { stream, tables } = this.#options;
     const lease = this.#held.get(leaseKey);
     if (lease === undefined) return;
-    const plan = leasesAtShardEnd({
+    const plan = planLeasesAtShardEnd({
       lease,
       leases: [...tables.leases.values()],
       shards: stream.shards,

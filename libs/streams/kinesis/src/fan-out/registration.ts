@@ -84,11 +84,11 @@ export class ConsumerRegistration {
         );
         if (ConsumerStatus === 'ACTIVE') return ok(required(ConsumerARN, 'ConsumerARN'));
       } else if (described.error.kind === 'not-found') {
-        const made = await call((sendOptions) =>
+        const registered = await call((sendOptions) =>
           client.send(new RegisterStreamConsumerCommand(named), sendOptions),
         );
         // A conflict means that another worker was faster.
-        if (!made.ok && made.error.kind !== 'conflict') return made;
+        if (!registered.ok && registered.error.kind !== 'conflict') return registered;
       } else return described;
       await systemTiming.sleep(Math.min(activePollMs, leftMs()), signal);
     }

@@ -23,7 +23,7 @@ import {
   classifyError,
   type DynamodbFailure,
   type DynamodbRow,
-  deniedReason,
+  describeDenial,
   type ErrorClass,
 } from './failures.ts';
 import { attemptsMax, callDeadlineMs, retryInitialMs, retryMaxMs } from './limits.ts';
@@ -208,7 +208,7 @@ function toFinalResult(
     case 'table-busy':
       return classified;
     case 'access-denied':
-      return { kind: 'access-denied', tableName, reason: deniedReason(cause) };
+      return { kind: 'access-denied', tableName, reason: describeDenial(cause) };
     case 'refused':
       return { kind: 'failed', outcome: 'refused', cause };
     default:

@@ -78,7 +78,7 @@ export function classifyError(error: unknown): ErrorClass {
 }
 
 /** The name of the error, and the missing permission if the message has one. Nothing else. */
-export function deniedReason(error: unknown): string {
+export function describeDenial(error: unknown): string {
   if (!(error instanceof Error)) return 'unknown';
   const right = /perform: (dynamodb:[A-Za-z]+)/.exec(error.message)?.[1];
   return right === undefined ? error.name : `${error.name}: no permission for ${right}`;

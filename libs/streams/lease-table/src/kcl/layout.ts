@@ -45,15 +45,18 @@ export async function detectKclLayout(
     { operation: 'detect-layout', tableName: locations.olderLeader.tableName, access: 'table' },
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
   );
-  if (described.kind === 'table-missing') return detected(application, 'complete');
+  if (described.kind === 'table-missing') return toDetectedLayout(application, 'complete');
   if (described.kind === 'throttled' || described.kind === 'access-denied') return described;
   const older = await readMigration(dynamodb, locations.olderLeader);
   if (older.kind !== 'read') return older;
   // While the migration is pending, this row is in the lease table, like all others.
   const newer = await readMigration(dynamodb, locations.leaseTable);
-  if (newer.kind === 'table-missing') return detected(application, older.migration);
+  if (newer.kind === 'table-missing') return toDetectedLayout(application, older.migration);
   if (newer.kind !== 'read') return newer;
-  return detected(application, newer.migration === 'none' ? older.migration : newer.migration);
+  return toDetectedLayout(
+    application,
+    newer.migration === 'none' ? older.migration : newer.migration,
+  );
 }
 
 type ReadMigration =
@@ -70,7 +73,7 @@ async function readMigration(
   return { kind: 'read', migration: decodeTableMigration(result.row) };
 }
 
-function detected(application: string, tableMigration: TableMigration): DetectedLayout {
+function toDetectedLayout(application: string, tableMigration: TableMigration): DetectedLayout {
   return { kind: 'detected', layout: buildKclLayout(application, tableMigration) };
 }
 

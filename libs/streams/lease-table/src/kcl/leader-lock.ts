@@ -4,7 +4,7 @@ import type { LeaderLock } from '@windlass/stream-model';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
-import { ofText, unwrapDecoded } from '../rows/attributes.ts';
+import { toTextAttribute, unwrapDecoded } from '../rows/attributes.ts';
 import {
   type Conflict,
   decodeConflict,
@@ -52,7 +52,9 @@ export function openLeaderLock(
   return {
     take: async ({ ownerName, leaseDurationMs, seen }) => {
       const lock = { ownerName, leaseDurationMs, recordVersionNumber: newVersion() };
-      const mark = location.marksEntityType ? { [entityTypeName]: ofText(leaderEntityType) } : {};
+      const mark = location.marksEntityType
+        ? { [entityTypeName]: toTextAttribute(leaderEntityType) }
+        : {};
       const update = {
         set: { ...encodeLeader(lock), ...mark },
         remove: ['isReleased'],
@@ -64,8 +66,8 @@ export function openLeaderLock(
     renew: async (lock) => {
       const update = {
         set: {
-          leaseDuration: ofText(String(lock.leaseDurationMs)),
-          recordVersionNumber: ofText(newVersion()),
+          leaseDuration: toTextAttribute(String(lock.leaseDurationMs)),
+          recordVersionNumber: toTextAttribute(newVersion()),
         },
         when: [exists, versionUnchanged(lock), equalText('ownerName', lock.ownerName)],
       };

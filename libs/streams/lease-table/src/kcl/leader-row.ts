@@ -7,7 +7,13 @@
 import type { Result } from '@windlass/base';
 import type { LeaderLock } from '@windlass/stream-model';
 import type { DynamodbRow } from '../client/failures.ts';
-import { decodeRow, ofText, optionalText, type RowProblem, text } from '../rows/attributes.ts';
+import {
+  decodeRow,
+  optionalText,
+  type RowProblem,
+  text,
+  toTextAttribute,
+} from '../rows/attributes.ts';
 
 export const leaderKey = 'Leader';
 export const leaderEntityType = 'LEADER';
@@ -29,8 +35,8 @@ function durationMs(value: string): number {
 /** Encodes owner, version and duration. */
 export function encodeLeader(lock: Omit<LeaderLock, 'released'>): DynamodbRow {
   return {
-    ownerName: ofText(lock.ownerName),
-    recordVersionNumber: ofText(lock.recordVersionNumber),
-    leaseDuration: ofText(String(lock.leaseDurationMs)),
+    ownerName: toTextAttribute(lock.ownerName),
+    recordVersionNumber: toTextAttribute(lock.recordVersionNumber),
+    leaseDuration: toTextAttribute(String(lock.leaseDurationMs)),
   };
 }

@@ -9,11 +9,11 @@ import {
   decodeRow,
   integer,
   numberLists,
-  ofInteger,
-  ofNumberLists,
   optionalInteger,
   type RowProblem,
   text,
+  toIntegerAttribute,
+  toNumberListsAttribute,
 } from '../rows/attributes.ts';
 
 export const workerMetricsEntityType = 'WORKER_METRIC_STATS';
@@ -37,10 +37,10 @@ export function decodeWorkerMetrics(
 export function encodeWorkerMetrics(metrics: WorkerMetrics): DynamodbRow {
   const { supportCode, supportUpdateSeconds } = metrics;
   return {
-    lut: ofInteger(metrics.lastUpdateSeconds),
-    sts: ofNumberLists(metrics.stats),
-    opr: ofNumberLists(metrics.operatingRange),
-    ...(supportCode === null ? {} : { sup: ofInteger(supportCode) }),
-    ...(supportUpdateSeconds === null ? {} : { slu: ofInteger(supportUpdateSeconds) }),
+    lut: toIntegerAttribute(metrics.lastUpdateSeconds),
+    sts: toNumberListsAttribute(metrics.stats),
+    opr: toNumberListsAttribute(metrics.operatingRange),
+    ...(supportCode === null ? {} : { sup: toIntegerAttribute(supportCode) }),
+    ...(supportUpdateSeconds === null ? {} : { slu: toIntegerAttribute(supportUpdateSeconds) }),
   };
 }

@@ -4,7 +4,7 @@ import type { WorkerMetrics } from '@windlass/stream-model';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
-import { ofText, type RowProblem } from '../rows/attributes.ts';
+import { type RowProblem, toTextAttribute } from '../rows/attributes.ts';
 import {
   type DeletedRow,
   deleteRow,
@@ -52,10 +52,12 @@ export async function writeWorkerMetrics(
     supportCode: marksEntityType ? singleTableSupport : null,
     supportUpdateSeconds: marksEntityType ? nowSeconds : null,
   };
-  const mark = marksEntityType ? { [entityTypeName]: ofText(workerMetricsEntityType) } : {};
+  const mark = marksEntityType
+    ? { [entityTypeName]: toTextAttribute(workerMetricsEntityType) }
+    : {};
   const address = { tableName, keyName, key: workerId };
   const update = { set: { ...encodeWorkerMetrics(metrics), ...mark }, when: [] };
-  return unconditional(await updateRow(dynamodb, 'write-worker-metrics', address, update));
+  return assertNoConflict(await updateRow(dynamodb, 'write-worker-metrics', address, update));
 }
 
 /** KCL's support code (`sup`) for a worker that can keep all rows in the lease table. */
@@ -104,7 +106,7 @@ export async function removeWorkerMetrics(
 ): Promise<{ readonly kind: 'done' } | DynamodbFailure> {
   const { tableName, keyName } = layout.metricsLocation;
   const address = { tableName, keyName, key: workerId };
-  return unconditional(await deleteRow(dynamodb, 'remove-worker-metrics', address, []));
+  return assertNoConflict(await deleteRow(dynamodb, 'remove-worker-metrics', address, []));
 }
 
 /**
@@ -122,7 +124,7 @@ export async function removeStaleWorkerMetrics(
   return deleteRow(dynamodb, 'remove-silent-worker-metrics', address, when);
 }
 
-function unconditional(
+function assertNoConflict(
   result: WrittenRow | DeletedRow,
 ): { readonly kind: 'done' } | DynamodbFailure {
   assert(result.kind !== 'conflict', 'a write without a condition has no conflict');

@@ -17,11 +17,6 @@ import type { DynamodbRow } from '../client/failures.ts';
 import {
   decodeRow,
   integer,
-  ofBytes,
-  ofInteger,
-  ofNumber,
-  ofText,
-  ofTexts,
   optionalBytes,
   optionalInteger,
   optionalNumber,
@@ -30,6 +25,11 @@ import {
   requireValid,
   text,
   texts,
+  toBinaryAttribute,
+  toIntegerAttribute,
+  toNumberAttribute,
+  toTextAttribute,
+  toTextSetAttribute,
 } from '../rows/attributes.ts';
 
 /** Key of the lease table. */
@@ -81,8 +81,8 @@ function decodeReadUntil(row: DynamodbRow): ReadUntil | null {
   return { checkpoint: { sequenceNumber, subSequenceNumber: Number(sub) }, ms: Number(ms) };
 }
 
-function ofReadUntil({ checkpoint, ms }: ReadUntil) {
-  return ofText(`${checkpoint.sequenceNumber}:${checkpoint.subSequenceNumber}:${ms}`);
+function toReadUntilAttribute({ checkpoint, ms }: ReadUntil) {
+  return toTextAttribute(`${checkpoint.sequenceNumber}:${checkpoint.subSequenceNumber}:${ms}`);
 }
 
 /** Validates the value: other programs write to the table, and the planner relies on the format. */
@@ -114,45 +114,57 @@ function decodePendingCheckpoint(row: DynamodbRow): Checkpoint | null {
 export function encodeLease(lease: Lease): DynamodbRow {
   const { pendingCheckpoint, pendingCheckpointState } = lease;
   return {
-    ...(lease.owner === null ? {} : { leaseOwner: ofText(lease.owner) }),
-    ...(lease.checkpointOwner === null ? {} : { checkpointOwner: ofText(lease.checkpointOwner) }),
-    leaseCounter: ofInteger(lease.counter),
+    ...(lease.owner === null ? {} : { leaseOwner: toTextAttribute(lease.owner) }),
+    ...(lease.checkpointOwner === null
+      ? {}
+      : { checkpointOwner: toTextAttribute(lease.checkpointOwner) }),
+    leaseCounter: toIntegerAttribute(lease.counter),
     ...encodeCheckpoint(lease.checkpoint),
     ...(pendingCheckpoint === null ? {} : encodePending(pendingCheckpoint)),
     ...(pendingCheckpointState === null
       ? {}
-      : { pendingCheckpointState: ofBytes(pendingCheckpointState) }),
-    ownerSwitchesSinceCheckpoint: ofInteger(lease.ownerSwitchesSinceCheckpoint),
-    ...(lease.parentShardIds.length === 0 ? {} : { parentShardId: ofTexts(lease.parentShardIds) }),
-    ...(lease.childShardIds.length === 0 ? {} : { childShardIds: ofTexts(lease.childShardIds) }),
-    ...(lease.startingHashKey === null ? {} : { startingHashKey: ofText(lease.startingHashKey) }),
-    ...(lease.endingHashKey === null ? {} : { endingHashKey: ofText(lease.endingHashKey) }),
+      : { pendingCheckpointState: toBinaryAttribute(pendingCheckpointState) }),
+    ownerSwitchesSinceCheckpoint: toIntegerAttribute(lease.ownerSwitchesSinceCheckpoint),
+    ...(lease.parentShardIds.length === 0
+      ? {}
+      : { parentShardId: toTextSetAttribute(lease.parentShardIds) }),
+    ...(lease.childShardIds.length === 0
+      ? {}
+      : { childShardIds: toTextSetAttribute(lease.childShardIds) }),
+    ...(lease.startingHashKey === null
+      ? {}
+      : { startingHashKey: toTextAttribute(lease.startingHashKey) }),
+    ...(lease.endingHashKey === null
+      ? {}
+      : { endingHashKey: toTextAttribute(lease.endingHashKey) }),
     ...encodeStats(lease),
   };
 }
 
 export function encodeStats({ readUntil, throughputKBps }: Partial<ShardStats>): DynamodbRow {
   return {
-    ...(typeof throughputKBps === 'number' ? { throughputKBps: ofThroughput(throughputKBps) } : {}),
-    ...(readUntil ? { readUntil: ofReadUntil(readUntil) } : {}),
+    ...(typeof throughputKBps === 'number'
+      ? { throughputKBps: toThroughputAttribute(throughputKBps) }
+      : {}),
+    ...(readUntil ? { readUntil: toReadUntilAttribute(readUntil) } : {}),
   };
 }
 
 export function encodeCheckpoint(checkpoint: Checkpoint): DynamodbRow {
   return {
-    checkpoint: ofText(checkpoint.sequenceNumber),
-    checkpointSubSequenceNumber: ofInteger(checkpoint.subSequenceNumber),
+    checkpoint: toTextAttribute(checkpoint.sequenceNumber),
+    checkpointSubSequenceNumber: toIntegerAttribute(checkpoint.subSequenceNumber),
   };
 }
 
 function encodePending(checkpoint: Checkpoint): DynamodbRow {
   return {
-    pendingCheckpoint: ofText(checkpoint.sequenceNumber),
-    pendingCheckpointSubSequenceNumber: ofInteger(checkpoint.subSequenceNumber),
+    pendingCheckpoint: toTextAttribute(checkpoint.sequenceNumber),
+    pendingCheckpointSubSequenceNumber: toIntegerAttribute(checkpoint.subSequenceNumber),
   };
 }
 
 /** KCL uses six decimal places. */
-function ofThroughput(throughputKBps: number) {
-  return ofNumber(Math.round(throughputKBps * 1e6) / 1e6);
+function toThroughputAttribute(throughputKBps: number) {
+  return toNumberAttribute(Math.round(throughputKBps * 1e6) / 1e6);
 }

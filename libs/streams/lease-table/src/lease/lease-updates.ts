@@ -13,7 +13,7 @@ import {
   type ShardStats,
   unownedLease,
 } from '@windlass/stream-model';
-import { ofInteger, ofText, ofTexts } from '../rows/attributes.ts';
+import { toIntegerAttribute, toTextAttribute, toTextSetAttribute } from '../rows/attributes.ts';
 import { type Condition, equalNumber, equalText, type RowUpdate } from '../rows/row-update.ts';
 import {
   encodeCheckpoint,
@@ -46,7 +46,7 @@ function ownersUnchanged(lease: Lease): readonly [Condition, Condition] {
 }
 
 function nextCounter(lease: Lease) {
-  return { leaseCounter: ofInteger(lease.counter + 1) };
+  return { leaseCounter: toIntegerAttribute(lease.counter + 1) };
 }
 
 /** Condition: the row doesn't exist. */
@@ -54,7 +54,7 @@ export function insertUpdate(lease: NewLease, marksEntityType: boolean): RowUpda
   return {
     set: {
       ...encodeLease(unownedLease(lease)),
-      ...(marksEntityType ? { [entityTypeName]: ofText(leaseEntityType) } : {}),
+      ...(marksEntityType ? { [entityTypeName]: toTextAttribute(leaseEntityType) } : {}),
     },
     when: [{ attribute: leaseKeyName, is: 'absent' }],
   };
@@ -88,15 +88,15 @@ export function checkpointUpdate(
   stats: Partial<ShardStats> = {},
 ): RowUpdate {
   return {
-    set: { ...nextCounter(lease), ...checkpointed(checkpoint), ...encodeStats(stats) },
+    set: { ...nextCounter(lease), ...toCheckpointAttributes(checkpoint), ...encodeStats(stats) },
     remove: pendingNames,
     when: [counterUnchanged(lease)],
     proof: ownersUnchanged(lease),
   };
 }
 
-function checkpointed(checkpoint: Checkpoint) {
-  return { ...encodeCheckpoint(checkpoint), ownerSwitchesSinceCheckpoint: ofInteger(0) };
+function toCheckpointAttributes(checkpoint: Checkpoint) {
+  return { ...encodeCheckpoint(checkpoint), ownerSwitchesSinceCheckpoint: toIntegerAttribute(0) };
 }
 
 /**
@@ -110,9 +110,13 @@ export function takeUpdate(lease: Lease, owner: string): RowUpdate {
   return {
     set: {
       ...nextCounter(lease),
-      leaseOwner: ofText(owner),
+      leaseOwner: toTextAttribute(owner),
       ...(isSwitch
-        ? { ownerSwitchesSinceCheckpoint: ofInteger(lease.ownerSwitchesSinceCheckpoint + 1) }
+        ? {
+            ownerSwitchesSinceCheckpoint: toIntegerAttribute(
+              lease.ownerSwitchesSinceCheckpoint + 1,
+            ),
+          }
         : {}),
     },
     remove: ['checkpointOwner'],
@@ -127,7 +131,11 @@ export function takeUpdate(lease: Lease, owner: string): RowUpdate {
 export function handOverUpdate(lease: Lease, nextOwner: string, checkpoint: Checkpoint): RowUpdate {
   assert(lease.owner !== null && lease.checkpointOwner === null, 'only an owner can hand over');
   return {
-    set: { ...nextCounter(lease), ...checkpointed(checkpoint), leaseOwner: ofText(nextOwner) },
+    set: {
+      ...nextCounter(lease),
+      ...toCheckpointAttributes(checkpoint),
+      leaseOwner: toTextAttribute(nextOwner),
+    },
     remove: pendingNames,
     when: [counterUnchanged(lease), ...ownersUnchanged(lease)],
   };
@@ -153,7 +161,7 @@ export function completeHandoverUpdate(lease: Lease): RowUpdate {
 export function unassignUpdate(lease: Lease, checkpoint: Checkpoint): RowUpdate {
   assert(lease.owner !== null, 'only an owner can release a lease');
   return {
-    set: { ...nextCounter(lease), ...checkpointed(checkpoint) },
+    set: { ...nextCounter(lease), ...toCheckpointAttributes(checkpoint) },
     remove: ['leaseOwner', 'checkpointOwner', ...pendingNames],
     when: [counterUnchanged(lease), ...ownersUnchanged(lease)],
   };
@@ -161,7 +169,7 @@ export function unassignUpdate(lease: Lease, checkpoint: Checkpoint): RowUpdate 
 
 /** Condition: the row exists. Doesn't change the counter. */
 export function setChildrenUpdate(childShardIds: readonly string[]): RowUpdate {
-  return { set: { childShardIds: ofTexts(childShardIds) }, when: [exists] };
+  return { set: { childShardIds: toTextSetAttribute(childShardIds) }, when: [exists] };
 }
 
 /** For deleting a lease: counter and checkpoint unchanged. */

@@ -137,7 +137,7 @@ export function openMetadataTable(dynamodb: Dynamodb, tableName: string): Metada
       );
     },
     saveWorker: async (row) => {
-      const update = { set: encodeWorker(row), remove: absentNames(row), when: [] };
+      const update = { set: encodeWorker(row), remove: listStaleAttributes(row), when: [] };
       const at = address(row.workerId);
       return toWorkerWritten(await updateRow(dynamodb, 'save-worker', at, update));
     },
@@ -173,7 +173,7 @@ function repairUpdate(broken: DynamodbRow, set: DynamodbRow): RowUpdate {
 }
 
 /** Attributes that an earlier process may have written, but this one doesn't have. */
-function absentNames(row: WorkerRow): string[] {
+function listStaleAttributes(row: WorkerRow): string[] {
   const names = ['ordinal', 'version'] as const;
   return names.filter((name) => row[name] === null);
 }

@@ -18,12 +18,12 @@ import type { DynamodbRow } from '../client/failures.ts';
 import {
   decodeRow,
   integer,
-  ofInteger,
-  ofText,
   optionalInteger,
   optionalText,
   type RowProblem,
   text,
+  toIntegerAttribute,
+  toTextAttribute,
 } from '../rows/attributes.ts';
 
 export const workerIdName = 'worker_id';
@@ -80,13 +80,13 @@ function counts(row: DynamodbRow): FleetCounts {
 
 /** Attributes that are only written when the row is created. */
 export function encodeCreation({ createdAt }: Pick<CoordinatorRow, 'createdAt'>): DynamodbRow {
-  return createdAt === null ? {} : { created_at: ofText(createdAt) };
+  return createdAt === null ? {} : { created_at: toTextAttribute(createdAt) };
 }
 
 export function encodeStream({ stream, streamCreatedAt }: StreamIdentity): DynamodbRow {
   return {
-    stream: ofText(stream),
-    ...(streamCreatedAt === null ? {} : { stream_created_at: ofText(streamCreatedAt) }),
+    stream: toTextAttribute(stream),
+    ...(streamCreatedAt === null ? {} : { stream_created_at: toTextAttribute(streamCreatedAt) }),
   };
 }
 
@@ -100,11 +100,11 @@ export function decodeStream(row: DynamodbRow): StreamIdentity {
 /** Without the key, and without the attributes that are only written at creation. */
 export function encodeCoordinator(row: Omit<CoordinatorRow, 'createdAt'>): DynamodbRow {
   return {
-    shard_count: ofInteger(row.shardCount),
-    worker_count: ofInteger(row.workerCount),
-    max_leases_per_worker: ofInteger(row.maxLeasesPerWorker),
-    updated_at: ofText(row.updatedAt),
-    updated_by: ofText(row.updatedBy),
+    shard_count: toIntegerAttribute(row.shardCount),
+    worker_count: toIntegerAttribute(row.workerCount),
+    max_leases_per_worker: toIntegerAttribute(row.maxLeasesPerWorker),
+    updated_at: toTextAttribute(row.updatedAt),
+    updated_by: toTextAttribute(row.updatedBy),
   };
 }
 
@@ -112,10 +112,10 @@ export function encodeCoordinator(row: Omit<CoordinatorRow, 'createdAt'>): Dynam
 export function encodeHeartbeat(beat: Heartbeat): DynamodbRow {
   assert(beat.workerId !== coordinatorKey, `a worker must not be called ${coordinatorKey}`);
   return {
-    heartbeat: ofInteger(beat.heartbeat),
-    instance_id: ofText(beat.instanceId),
-    leases_held: ofInteger(beat.leasesHeld),
-    updated_at: ofText(beat.updatedAt),
+    heartbeat: toIntegerAttribute(beat.heartbeat),
+    instance_id: toTextAttribute(beat.instanceId),
+    leases_held: toIntegerAttribute(beat.leasesHeld),
+    updated_at: toTextAttribute(beat.updatedAt),
   };
 }
 
@@ -124,8 +124,8 @@ export function encodeWorker(row: WorkerRow): DynamodbRow {
   return {
     ...encodeCoordinator(row),
     ...encodeHeartbeat(row),
-    state: ofText(row.state),
-    ...(row.ordinal === null ? {} : { ordinal: ofInteger(row.ordinal) }),
-    ...(row.version === null ? {} : { version: ofText(row.version) }),
+    state: toTextAttribute(row.state),
+    ...(row.ordinal === null ? {} : { ordinal: toIntegerAttribute(row.ordinal) }),
+    ...(row.version === null ? {} : { version: toTextAttribute(row.version) }),
   };
 }

@@ -123,34 +123,36 @@ function present<Value>(value: Value | null, attribute: string): Value {
   return value;
 }
 
-export function ofText(value: string): AttributeValue {
+export function toTextAttribute(value: string): AttributeValue {
   return { S: value };
 }
 
-export function ofNumber(value: number): AttributeValue {
+export function toNumberAttribute(value: number): AttributeValue {
   assert(Number.isFinite(value), `DynamoDB can't store the number ${value}`);
   return { N: String(value) };
 }
 
-export function ofInteger(value: number): AttributeValue {
+export function toIntegerAttribute(value: number): AttributeValue {
   assert(Number.isSafeInteger(value), `${value} is not a safe integer`);
   return { N: String(value) };
 }
 
-export function ofBytes(value: Uint8Array): AttributeValue {
+export function toBinaryAttribute(value: Uint8Array): AttributeValue {
   return { B: value };
 }
 
 /** Only for non-empty sets: DynamoDB rejects empty ones. */
-export function ofTexts(values: readonly string[]): AttributeValue {
+export function toTextSetAttribute(values: readonly string[]): AttributeValue {
   assert(values.length > 0, 'a set must not be empty');
   return { SS: values.toSorted() };
 }
 
-export function ofNumberLists(lists: Readonly<Record<string, readonly number[]>>): AttributeValue {
+export function toNumberListsAttribute(
+  lists: Readonly<Record<string, readonly number[]>>,
+): AttributeValue {
   const entries = Object.entries(lists).map(([name, numbers]) => [
     name,
-    { L: numbers.map(ofNumber) },
+    { L: numbers.map(toNumberAttribute) },
   ]);
   return { M: Object.fromEntries(entries) };
 }

@@ -65,7 +65,7 @@ export async function readRow(
     dynamodb.client.send(command, { abortSignal }),
   );
   if (result.kind === 'done') return { kind: 'read', row: result.output.Item ?? null };
-  return unconditional(result);
+  return assertNoConflict(result);
 }
 
 /** Changes the row if the conditions are true. */
@@ -88,7 +88,7 @@ export async function updateRow(
   if (result.kind === 'done') {
     return { kind: 'done', row: required(result.output.Attributes, 'the row after the update') };
   }
-  if (result.kind !== 'condition-failed') return unconditional(result);
+  if (result.kind !== 'condition-failed') return assertNoConflict(result);
   const current = await getCurrentRow(dynamodb, operation, address, result.item);
   if (current.kind !== 'read') return current;
   const { row } = current;
@@ -116,7 +116,7 @@ export async function deleteRow(
     (abortSignal) => dynamodb.client.send(command, { abortSignal }),
   );
   if (result.kind === 'done') return { kind: 'done' };
-  if (result.kind !== 'condition-failed') return unconditional(result);
+  if (result.kind !== 'condition-failed') return assertNoConflict(result);
   const current = await getCurrentRow(dynamodb, operation, address, result.item);
   if (current.kind !== 'read') return current;
   return current.row === null && result.mayHaveHappened
@@ -142,7 +142,7 @@ export async function scanRows(
     const result = await dynamodb.call({ operation, tableName, access: 'read' }, (abortSignal) =>
       dynamodb.client.send(command, { abortSignal }),
     );
-    if (result.kind !== 'done') return unconditional(result);
+    if (result.kind !== 'done') return assertNoConflict(result);
     rows.push(...(result.output.Items ?? []));
     start = result.output.LastEvaluatedKey;
     if (start === undefined) {
@@ -166,7 +166,7 @@ async function getCurrentRow(
 
 type Unexpected = { readonly kind: 'condition-failed' } | { readonly kind: 'table-busy' };
 
-function unconditional(result: Unexpected | DynamodbFailure): DynamodbFailure {
+function assertNoConflict(result: Unexpected | DynamodbFailure): DynamodbFailure {
   if (result.kind === 'condition-failed' || result.kind === 'table-busy') {
     throw new WindlassError('internal', `DynamoDB returned an unexpected result (${result.kind})`);
   }

@@ -5,7 +5,12 @@
 import type { AttributeValue, UpdateItemCommandInput } from '@aws-sdk/client-dynamodb';
 import { assert } from '@windlass/base';
 import type { DynamodbRow } from '../client/failures.ts';
-import { isSameValue, ofInteger, ofNumber, ofText } from './attributes.ts';
+import {
+  isSameValue,
+  toIntegerAttribute,
+  toNumberAttribute,
+  toTextAttribute,
+} from './attributes.ts';
 
 export type Condition =
   | { readonly attribute: string; readonly is: 'absent' }
@@ -29,12 +34,12 @@ export function equalOrAbsent(attribute: string, value: AttributeValue | null): 
 }
 
 export function equalNumber(attribute: string, value: number): Condition {
-  return { attribute, is: 'equal', value: ofInteger(value) };
+  return { attribute, is: 'equal', value: toIntegerAttribute(value) };
 }
 
 /** null: the attribute must not exist. */
 export function equalText(attribute: string, value: string | null): Condition {
-  return equalOrAbsent(attribute, value === null ? null : ofText(value));
+  return equalOrAbsent(attribute, value === null ? null : toTextAttribute(value));
 }
 
 export type RowAddress = {
@@ -60,7 +65,7 @@ export function updateRequest(
   );
   const adds = Object.entries(add).map(
     ([attribute, by]) =>
-      `${holders.name(attribute)} ${holders.value(`${attribute}By`, ofNumber(by))}`,
+      `${holders.name(attribute)} ${holders.value(`${attribute}By`, toNumberAttribute(by))}`,
   );
   const removes = remove.map((attribute) => holders.name(attribute));
   const sections = [

@@ -31,7 +31,7 @@ export function planSwap(slots: readonly Slot[], policy: HotShardPolicy): readon
   if (busiest === undefined || idlest === undefined || loads.length === 1) return [];
   const meanKBps = loads.reduce((total, { totalKBps }) => total + totalKBps, 0) / loads.length;
   const gainMin = Math.max(policy.hysteresisRatio * meanKBps, policy.gainKBpsMin);
-  const pair = bestPair(busiest, idlest, gainMin);
+  const pair = findBestPair(busiest, idlest, gainMin);
   if (pair === null) return [];
   const [from, to] = [busiest.workerId, idlest.workerId];
   return [
@@ -41,7 +41,7 @@ export function planSwap(slots: readonly Slot[], policy: HotShardPolicy): readon
 }
 
 /** The load of each worker before the current swap, in KB/s. */
-export function settledLoads(leases: readonly LeaseView[]): ReadonlyMap<string, number> {
+export function computeSettledLoads(leases: readonly LeaseView[]): ReadonlyMap<string, number> {
   const loads = new Map<string, number>();
   for (const lease of leases) {
     const owner = lease.settledOwner;
@@ -79,7 +79,7 @@ export function pickLeasesToReturn(
 type Pair = { readonly hot: LeaseView; readonly cool: LeaseView };
 
 /** The swap that balances the two loads best; null if no swap gains more than `gainMin`. */
-function bestPair(busiest: Load, idlest: Load, gainMin: number): Pair | null {
+function findBestPair(busiest: Load, idlest: Load, gainMin: number): Pair | null {
   const difference = busiest.totalKBps - idlest.totalKBps;
   let best: Pair | null = null;
   let bestGain = gainMin;

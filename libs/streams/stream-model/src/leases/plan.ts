@@ -18,7 +18,7 @@
  * leases, those of workers that must give up all their leases, and those above a worker's share.
  */
 import { compareText } from '@windlass/base';
-import { pickLeasesToReturn, planSwap, settledLoads } from './hot-shards.ts';
+import { computeSettledLoads, pickLeasesToReturn, planSwap } from './hot-shards.ts';
 import { recommendedReplicas } from './maximum.ts';
 import { computeQuotas } from './quotas.ts';
 import type {
@@ -152,7 +152,7 @@ function buildQueue(allocation: Allocation, policy: PlanPolicy): readonly Waitin
   const free = allocation.free.map((lease): Waiting => {
     return { lease, reason: lease.owner === null ? 'unowned' : 'expired' };
   });
-  const settled = settledLoads(allocation.leases);
+  const settled = computeSettledLoads(allocation.leases);
   const owned = allocation.slots.flatMap((slot) => pickExcessLeases(slot, settled, policy));
   const order: readonly MoveReason[] =
     policy.mode === 'strict'

@@ -40,11 +40,11 @@ export function aggregate(
   const aggregates: AggregatedRecord[] = [];
   let batch = newBatch();
   for (const [index, record] of records.entries()) {
-    if (batch.entries.length > 0 && bytesWith(batch, record) > bytesMax) {
+    if (batch.entries.length > 0 && computeBytesWith(batch, record) > bytesMax) {
       aggregates.push(encodeBatch(batch, md5));
       batch = newBatch();
     }
-    const bytes = bytesWith(batch, record);
+    const bytes = computeBytesWith(batch, record);
     if (bytes > bytesMax) return fail({ kind: 'too-large', index, bytes });
     add(batch, record);
   }
@@ -76,7 +76,7 @@ function newBatch(): Batch {
 }
 
 /** The size of the aggregate with this record, as Kinesis counts it. */
-function bytesWith(batch: Batch, record: UserRecord): number {
+function computeBytesWith(batch: Batch, record: UserRecord): number {
   const outerKey = (batch.first ?? record).partitionKey;
   const message = batch.messageBytes + computeGrowth(batch, record);
   return magic.length + message + digestBytes + encoder.encode(outerKey).length;

@@ -22,7 +22,7 @@ import {
   type ShardHashRange,
   type SubRecord,
 } from './types.ts';
-import { type Cursor, cursorOver, decodeUtf8, nextField } from './wire.ts';
+import { type Cursor, createCursor, decodeUtf8, nextField } from './wire.ts';
 
 /**
  * `no-magic`, `too-short`, `bad-digest`: an ordinary record. `malformed`: not a valid message, or it has
@@ -96,7 +96,7 @@ function* splitAggregate(
   const digest = md5(data.subarray(magic.length, end));
   if (!digest.every((byte, index) => data[end + index] === byte)) return 'bad-digest';
   const work: Work = { done: 0, max: workMax };
-  const sizes = yield* countEntries(cursorOver(data, magic.length, end), work);
+  const sizes = yield* countEntries(createCursor(data, magic.length, end), work);
   if (sizes === null) return 'malformed';
   if (sizes.records > subRecordsMax) return 'too-many';
   const aggregate = yield* readTables(data, end, sizes, work);
@@ -156,7 +156,7 @@ function* readTables(
   const partitionKeys = new Uint32Array(sizes.partitionKeys);
   const explicitHashKeys = new Uint32Array(sizes.explicitHashKeys);
   let [partitionKeyCount, explicitHashKeyCount] = [0, 0];
-  const cursor = cursorOver(data, magic.length, end);
+  const cursor = createCursor(data, magic.length, end);
   for (let at = cursor.at; nextField(cursor) === 'field'; at = cursor.at) {
     if (shouldYield(work)) yield working;
     const { number, isDelimited } = cursor.field;
@@ -179,15 +179,16 @@ type KeyChecks = {
 
 function createKeyChecks(aggregate: Aggregate, matcher: HashKeyMatcher, work: Work): KeyChecks {
   const { data, end, explicitHashKeys, partitionKeys } = aggregate;
-  const entry = cursorOver(data, 0, end);
+  const entry = createCursor(data, 0, end);
   const matchPartitionKey = memoize(partitionKeys, (position) => {
     work.done += hashWork;
-    return matcher.ofPartitionKey(contentAt(entry, position));
+    return matcher.ofPartitionKey(readContentAt(entry, position));
   });
   const matchExplicitKey = memoize(explicitHashKeys, (position) =>
-    matcher.ofExplicitKey(contentAt(entry, position)),
+    matcher.ofExplicitKey(readContentAt(entry, position)),
   );
-  const isShort = (position: number) => contentAt(entry, position).length <= partitionKeyBytesMax;
+  const isShort = (position: number) =>
+    readContentAt(entry, position).length <= partitionKeyBytesMax;
   return {
     hasKeys: ({ partitionKey, explicitHashKey }) => {
       const position = partitionKeys[partitionKey];
@@ -238,9 +239,9 @@ function* subRecords(
   { isInside }: KeyChecks,
   work: Work,
 ): Generator<Part, undefined> {
-  const entry = cursorOver(aggregate.data, 0, aggregate.end);
+  const entry = createCursor(aggregate.data, 0, aggregate.end);
   const textAt = (table: Uint32Array, index: number) =>
-    decodeUtf8(contentAt(entry, table[index] ?? 0));
+    decodeUtf8(readContentAt(entry, table[index] ?? 0));
   const walk = walkRecords(aggregate, work);
   let subSequenceNumber = 0;
   for (let record = nextRecord(walk); record !== null; record = nextRecord(walk)) {
@@ -264,7 +265,7 @@ function* subRecords(
   }
 }
 
-function contentAt(cursor: Cursor, position: number): Uint8Array {
+function readContentAt(cursor: Cursor, position: number): Uint8Array {
   cursor.at = position;
   nextField(cursor);
   return cursor.bytes.subarray(cursor.field.start, cursor.field.end);
@@ -293,8 +294,8 @@ type RecordWalk = {
 function walkRecords({ data, end }: Aggregate, work: Work): RecordWalk {
   return {
     work,
-    outer: cursorOver(data, magic.length, end),
-    inner: cursorOver(data, 0, 0),
+    outer: createCursor(data, magic.length, end),
+    inner: createCursor(data, 0, 0),
     isInRecord: false,
     record: { partitionKey: none, explicitHashKey: none, dataStart: none, dataEnd: none },
   };

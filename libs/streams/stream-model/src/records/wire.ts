@@ -23,7 +23,7 @@ export type Cursor = {
 
 export type Step = 'field' | 'end' | 'malformed';
 
-export function cursorOver(bytes: Uint8Array, start: number, end: number): Cursor {
+export function createCursor(bytes: Uint8Array, start: number, end: number): Cursor {
   const field = { number: 0, isVarint: false, isDelimited: false, value: 0, start: 0, end: 0 };
   return { bytes, at: start, end, field };
 }

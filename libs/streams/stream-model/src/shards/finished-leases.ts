@@ -23,7 +23,7 @@ export type LeaseToDelete = {
 };
 
 /** Delete them in this order: parents first. `shards` must be the complete list. */
-export function leasesToDelete(
+export function listLeasesToDelete(
   leases: readonly ShardLease[],
   shards: readonly Shard[],
 ): readonly LeaseToDelete[] {
@@ -32,15 +32,15 @@ export function leasesToDelete(
   const childIds = childIdsByParent(shards);
   const mayBeGone = coversHashRange(shards).ok && areOpenShardsCovered(listed, remaining);
   const deletions: LeaseToDelete[] = [];
-  for (const lease of oldestFirst(leases, listed)) {
-    const reason = reasonToDelete(lease);
+  for (const lease of sortOldestFirst(leases, listed)) {
+    const reason = findReasonToDelete(lease);
     if (reason === null) continue;
     deletions.push({ leaseKey: lease.leaseKey, reason });
     remaining.delete(lease.leaseKey);
   }
   return deletions;
 
-  function reasonToDelete(lease: ShardLease): LeaseToDelete['reason'] | null {
+  function findReasonToDelete(lease: ShardLease): LeaseToDelete['reason'] | null {
     // A lease that is its own parent replaces a row that can't be read. Skip it: an error would block all others.
     if (lease.parentShardIds.includes(lease.leaseKey)) return null;
     // The children according to the lease and to the stream. Either of them can be updated first.
@@ -107,7 +107,7 @@ function areOpenShardsCovered(
  * Leases of shards that are no longer listed come first, because these shards are older than all others. A parent
  * comes before its children, because Kinesis numbers the shards in the order of their creation.
  */
-function oldestFirst(
+function sortOldestFirst(
   leases: readonly ShardLease[],
   listed: ReadonlyMap<string, Shard>,
 ): readonly ShardLease[] {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { coversHashRange, hashKeyMax } from './hash-range.ts';
-import { leasesToCreate } from './missing-leases.ts';
+import { listLeasesToCreate } from './missing-leases.ts';
 import { shardName, testStream } from './stream.test-support.ts';
 import type { Shard } from './types.ts';
 
@@ -59,7 +59,7 @@ describe('coversHashRange', () => {
     const stream = testStream(2);
     stream.split(shardName(0));
     const shards = stream.list().filter(({ shardId }) => shardId !== shardName(3));
-    const plan = leasesToCreate({ shards, leases: [], initialPosition: { kind: 'latest' } });
+    const plan = listLeasesToCreate({ shards, leases: [], initialPosition: { kind: 'latest' } });
     expect(plan).toMatchObject({ ok: false, error: { kind: 'hole' } });
   });
 });

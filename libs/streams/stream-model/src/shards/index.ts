@@ -10,8 +10,8 @@ export {
   shardEnd,
   trimHorizon,
 } from './checkpoint.ts';
-export { leasesToDelete } from './finished-leases.ts';
+export { listLeasesToDelete } from './finished-leases.ts';
 export { coversHashRange, hashKeyMax, isHashKey } from './hash-range.ts';
-export { findChildren, listParentIds, runnable } from './lineage.ts';
-export { leasesAtShardEnd, leasesToCreate, type ShardEndPlan } from './missing-leases.ts';
+export { filterRunnable, findChildren, listParentIds } from './lineage.ts';
+export { listLeasesToCreate, planLeasesAtShardEnd, type ShardEndPlan } from './missing-leases.ts';
 export type { InitialPosition, NewLease, Shard } from './types.ts';

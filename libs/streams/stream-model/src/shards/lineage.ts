@@ -33,7 +33,7 @@ function isParentFinished(
 }
 
 /** The leases that can be read now, sorted by key. They aren't finished, but all their parents are. */
-export function runnable<Some extends ShardLease>(leases: readonly Some[]): readonly Some[] {
+export function filterRunnable<Some extends ShardLease>(leases: readonly Some[]): readonly Some[] {
   const byKey = new Map(leases.map((lease) => [lease.leaseKey, lease]));
   return leases
     .filter(

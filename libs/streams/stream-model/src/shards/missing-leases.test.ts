@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { trimHorizon } from './checkpoint.ts';
 import { hashKeyMax } from './hash-range.ts';
-import { leasesToCreate } from './missing-leases.ts';
+import { listLeasesToCreate } from './missing-leases.ts';
 import type { Shard } from './types.ts';
 
 it('uses the order of parents and children, even if a child has a lower sequence number', () => {
@@ -35,10 +35,10 @@ it('uses the order of parents and children, even if a child has a lower sequence
   };
   const initialPosition = { kind: 'trim-horizon' } as const;
   // The grandparent's lease covers shard 2. With its own lease, it would be read too early.
-  expect(leasesToCreate({ shards, leases: [lease], initialPosition })).toEqual({
+  expect(listLeasesToCreate({ shards, leases: [lease], initialPosition })).toEqual({
     ok: true,
     value: [],
   });
-  const all = leasesToCreate({ shards, leases: [], initialPosition });
+  const all = listLeasesToCreate({ shards, leases: [], initialPosition });
   expect(all.ok && all.value.map(({ leaseKey }) => leaseKey)).toEqual(['shardId-0']);
 });

@@ -43,14 +43,14 @@ export type SyncInput = {
  * The missing leases, parents first. Write them in this order: if the process dies in between, the next call
  * returns the rest. Only write a row if it doesn't exist yet.
  */
-export function leasesToCreate(input: SyncInput): Result<readonly NewLease[], CoverageProblem> {
+export function listLeasesToCreate(input: SyncInput): Result<readonly NewLease[], CoverageProblem> {
   const coverage = coversHashRange(input.shards);
   if (!coverage.ok) return coverage;
   const walk = startWalk(input);
   for (const shard of [...walk.shards.values()].toSorted(compareShards)) {
     if (shard.endingSequenceNumber === null) fill(walk, shard);
   }
-  return ok(plannedLeases(walk));
+  return ok(listPlannedLeases(walk));
 }
 
 export type ShardEndPlan = {
@@ -68,7 +68,7 @@ export type ShardEndProblem =
  * What must be in the table before `lease` is set to SHARD_END. `lease.checkpoint` is the last one that was
  * written. An error means that the list of shards is older than the end of the shard: list the shards again.
  */
-export function leasesAtShardEnd(
+export function planLeasesAtShardEnd(
   input: SyncInput & { readonly lease: ShardLease },
 ): Result<ShardEndPlan, ShardEndProblem> {
   const { lease, shards } = input;
@@ -83,7 +83,10 @@ export function leasesAtShardEnd(
   const walk = startWalk(input);
   walk.leases.set(lease.leaseKey, lease);
   for (const child of children) plan(walk, child);
-  return ok({ childShardIds: children.map((child) => child.shardId), leases: plannedLeases(walk) });
+  return ok({
+    childShardIds: children.map((child) => child.shardId),
+    leases: listPlannedLeases(walk),
+  });
 }
 
 /** Whether the children cover their parent. Checking the open shards isn't enough: children can be split again. */
@@ -154,14 +157,14 @@ function fill(walk: Walk, shard: Shard): void {
     plan(walk, shard);
     return;
   }
-  for (const parent of listedParents(walk, shard)) fill(walk, parent);
+  for (const parent of findListedParents(walk, shard)) fill(walk, parent);
   if (isDue(walk, shard)) plan(walk, shard);
 }
 
 /** Whether the shard needs a lease now, because no parent will create it at its own end. */
 function isDue(walk: Walk, shard: Shard): boolean {
   const leased = listParentIds(shard).filter((id) => walk.leases.has(id));
-  if (leased.length === 0) return listedParents(walk, shard).length === 0;
+  if (leased.length === 0) return findListedParents(walk, shard).length === 0;
   return leased.some((id) => {
     const lease = walk.leases.get(id);
     return !walk.shards.has(id) || (lease !== undefined && isShardEnd(lease.checkpoint));
@@ -173,7 +176,7 @@ function plan(walk: Walk, shard: Shard): void {
   const { shardId } = shard;
   if (walk.leases.has(shardId) || walk.planned.has(shardId)) return;
   const begins = beginsHere(walk, shard);
-  if (!begins) for (const parent of listedParents(walk, shard)) plan(walk, parent);
+  if (!begins) for (const parent of findListedParents(walk, shard)) plan(walk, parent);
   const checkpoint = begins ? walk.initial : computeStart(walk, shard);
   walk.planned.set(shardId, { shard, checkpoint });
 }
@@ -191,7 +194,7 @@ function isCovered(walk: Walk, shard: Shard): boolean {
     walk.leases.has(shard.shardId) ||
     listParentIds(shard).some((id) => walk.leases.has(id)) ||
     walk.lostRanges.some((lost) => overlap(lost, range)) ||
-    listedParents(walk, shard).some((parent) => isCovered(walk, parent));
+    findListedParents(walk, shard).some((parent) => isCovered(walk, parent));
   walk.covered.set(shard.shardId, result);
   return result;
 }
@@ -215,14 +218,14 @@ function isAtTimestamp(checkpoint: Checkpoint): boolean {
 }
 
 /** Only parents that are older than the shard, so that a wrong list can't cause an endless loop. */
-function listedParents(walk: Walk, shard: Shard): readonly Shard[] {
+function findListedParents(walk: Walk, shard: Shard): readonly Shard[] {
   return listParentIds(shard)
     .map((id) => walk.shards.get(id))
     .filter((parent) => parent !== undefined)
     .filter((parent) => compareShards(parent, shard) < 0);
 }
 
-function plannedLeases(walk: Walk): readonly NewLease[] {
+function listPlannedLeases(walk: Walk): readonly NewLease[] {
   return [...walk.planned.values()]
     .toSorted((left, right) => compareShards(left.shard, right.shard))
     .map(({ shard, checkpoint }) => ({

@@ -16,9 +16,9 @@
 import { required } from '@windlass/base';
 import { type Directive, runScripts } from '@windlass/testkit';
 import { shardEnd } from './checkpoint.ts';
-import { leasesToDelete } from './finished-leases.ts';
-import { runnable } from './lineage.ts';
-import { leasesAtShardEnd, leasesToCreate } from './missing-leases.ts';
+import { listLeasesToDelete } from './finished-leases.ts';
+import { filterRunnable } from './lineage.ts';
+import { listLeasesToCreate, planLeasesAtShardEnd } from './missing-leases.ts';
 import { checkpointAt, shardName, type TestStream, testStream } from './stream.test-support.ts';
 import type { InitialPosition, NewLease, ShardLease } from './types.ts';
 
@@ -42,7 +42,7 @@ function interpreter() {
 
   function end(leaseKey: string): string {
     const lease = required(leases.get(leaseKey), leaseKey);
-    const plan = leasesAtShardEnd({ ...input(), lease });
+    const plan = planLeasesAtShardEnd({ ...input(), lease });
     if (!plan.ok) return `${plan.error.kind}: ${plan.error.message}`;
     const { childShardIds, leases: planned } = plan.value;
     leases.set(leaseKey, { ...lease, checkpoint: shardEnd, childShardIds });
@@ -52,10 +52,10 @@ function interpreter() {
   function drain(): string {
     let ended = 0;
     const isDue = ({ leaseKey }: ShardLease) => stream.isClosed(leaseKey);
-    for (let due = runnable([...leases.values()]).find(isDue); due !== undefined; ) {
+    for (let due = filterRunnable([...leases.values()]).find(isDue); due !== undefined; ) {
       end(due.leaseKey);
       ended += 1;
-      due = runnable([...leases.values()]).find(isDue);
+      due = filterRunnable([...leases.values()]).find(isDue);
     }
     return `${ended} ended`;
   }
@@ -96,7 +96,7 @@ function interpreter() {
         return '';
       case 'sync': {
         position = toInitialPosition(named.get('position')?.[0] ?? 'trim-horizon');
-        const plan = leasesToCreate(input());
+        const plan = listLeasesToCreate(input());
         return plan.ok ? create(plan.value) : plan.error.message;
       }
       case 'end':
@@ -114,18 +114,18 @@ function interpreter() {
         leases.delete(first);
         return '';
       case 'clean': {
-        const deletions = leasesToDelete([...leases.values()], stream.list());
+        const deletions = listLeasesToDelete([...leases.values()], stream.list());
         for (const { leaseKey } of deletions) leases.delete(leaseKey);
         return listed(deletions.map((each) => `${toShardNumber(each.leaseKey)} ${each.reason}`));
       }
       case 'leases':
         return [...leases.values()].map((lease) => described(lease)).join('\n');
       case 'runnable':
-        return runnable([...leases.values()])
+        return filterRunnable([...leases.values()])
           .map(({ leaseKey }) => toShardNumber(leaseKey))
           .join(' ');
       case 'count':
-        return `${leases.size} leases, ${runnable([...leases.values()]).length} runnable`;
+        return `${leases.size} leases, ${filterRunnable([...leases.values()]).length} runnable`;
       default:
         throw new Error(`${directive.location}: no such directive`);
     }

@@ -5,10 +5,10 @@
  */
 import { assert, required } from '@windlass/base';
 import { type Checkpoint, compareCheckpoints, Sentinel, shardEnd } from './checkpoint.ts';
-import { leasesToDelete } from './finished-leases.ts';
+import { listLeasesToDelete } from './finished-leases.ts';
 import { hashKeyMax } from './hash-range.ts';
-import { runnable } from './lineage.ts';
-import { leasesAtShardEnd, leasesToCreate } from './missing-leases.ts';
+import { filterRunnable } from './lineage.ts';
+import { listLeasesToCreate, planLeasesAtShardEnd } from './missing-leases.ts';
 import type { InitialPosition, NewLease, Shard, ShardLease } from './types.ts';
 
 export type StreamRecord = { readonly sequence: number; readonly hashKey: bigint };
@@ -143,12 +143,12 @@ export function testTable(stream: TestStream, position: InitialPosition) {
   return { leases, sync, read, clean, runnableNow, isAtEnd };
 
   function runnableNow(): readonly ShardLease[] {
-    return runnable([...leases.values()]);
+    return filterRunnable([...leases.values()]);
   }
 
   function sync(): readonly NewLease[] {
     const shards = stream.list();
-    const plan = leasesToCreate({
+    const plan = listLeasesToCreate({
       shards,
       leases: [...leases.values()],
       initialPosition: position,
@@ -170,7 +170,7 @@ export function testTable(stream: TestStream, position: InitialPosition) {
   }
 
   function clean(): readonly string[] {
-    const deletions = leasesToDelete([...leases.values()], stream.list());
+    const deletions = listLeasesToDelete([...leases.values()], stream.list());
     for (const { leaseKey } of deletions) leases.delete(leaseKey);
     return deletions.map(({ leaseKey, reason }) => `${leaseKey} ${reason}`);
   }
@@ -183,7 +183,7 @@ export function testTable(stream: TestStream, position: InitialPosition) {
   function finish(leaseKey: string): void {
     const lease = required(leases.get(leaseKey), leaseKey);
     const input = { shards: stream.list(), leases: [...leases.values()] };
-    const plan = leasesAtShardEnd({ ...input, lease, initialPosition: position });
+    const plan = planLeasesAtShardEnd({ ...input, lease, initialPosition: position });
     assert(plan.ok, 'the list has the children');
     create(plan.value.leases);
     write({ ...lease, childShardIds: plan.value.childShardIds }, shardEnd);
