@@ -168,7 +168,7 @@ export class KclPresence {
 
   saw({ isOurs, kcl, leases, nowMs }: KclScan): void {
     this.#sawRows(kcl, nowMs);
-    this.#sawLeases(leases, nowMs);
+    this.#recordLeases(leases, nowMs);
     if (this.#isFirst) this.#firstMs = nowMs;
     this.#isFirst = false;
     this.#isOurs = isOurs;
@@ -217,7 +217,7 @@ export class KclPresence {
     for (const key of this.#versions.keys()) if (!present.has(key)) this.#versions.delete(key);
   }
 
-  #sawLeases(leases: KclScan['leases'], nowMs: number): void {
+  #recordLeases(leases: KclScan['leases'], nowMs: number): void {
     const moved = new Set<string>();
     const present = new Set<string>();
     for (const lease of leases) {

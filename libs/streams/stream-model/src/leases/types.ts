@@ -1,6 +1,6 @@
 /** The input and output of a plan. Start with plan.ts. */
 
-/** A lease that can be read now (`runnable` of ../shards). Others don't count towards the maximum. */
+/** A lease that can be read now (`filterRunnable` of ../shards). Others don't count towards the maximum. */
 export type LeaseView = {
   readonly leaseKey: string;
   /** `currentOwner`; null if there is none. The view may not contain this worker. */
