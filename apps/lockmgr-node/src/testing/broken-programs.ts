@@ -48,14 +48,14 @@ export const brokenPrograms: readonly BrokenProgram[] = [
     changes: [
       {
         file: `${replica}/lock-replica.ts`,
-        from: "else if (!this.#keepEarly({ kind: 'call', call, request })) this.#notLeading(call);",
+        from: "else if (!this.#enqueue({ kind: 'call', call, request })) this.#rejectCall(call);",
         to: `else if (request.kind === 'get') {
           const index = this.#machine.appliedIndex;
           this.#outbox.respond(call, { kind: 'lock', lock: this.#machine.get(request.key), index });
         } else if (request.kind === 'validate') {
           const validity = this.#machine.validate(request.key, request.token);
           this.#outbox.respond(call, { kind: 'validity', ...validity });
-        } else if (!this.#keepEarly({ kind: 'call', call, request })) this.#notLeading(call);`,
+        } else if (!this.#enqueue({ kind: 'call', call, request })) this.#rejectCall(call);`,
       },
     ],
   },

@@ -191,7 +191,7 @@ export class LockReplica {
     const state = this.#routes.stream(stream);
     if (state === null) return;
     if (this.#leader !== null) this.#leader.frame(state, frame, this.#time.awakeMs);
-    else if (!this.#queueUntilServing({ kind: 'frame', stream, frame })) this.#redirect(stream);
+    else if (!this.#enqueue({ kind: 'frame', stream, frame })) this.#redirect(stream);
   }
 
   disconnect(stream: StreamId): void {
@@ -202,8 +202,7 @@ export class LockReplica {
   /** Handles a valid unary request. */
   call(call: CallId, request: CallRequest): void {
     if (this.#leader !== null) this.#leader.call(call, request, this.#time.awakeMs);
-    else if (!this.#queueUntilServing({ kind: 'call', call, request }))
-      this.#rejectAsNotLeader(call);
+    else if (!this.#enqueue({ kind: 'call', call, request })) this.#rejectCall(call);
   }
 
   /** The client is gone, so its call needs no response. */
@@ -409,7 +408,7 @@ export class LockReplica {
     this.#queued = new Map();
     for (const item of queued.values()) {
       if (item.kind === 'frame') this.#redirect(item.stream);
-      else this.#rejectAsNotLeader(item.call);
+      else this.#rejectCall(item.call);
     }
   }
 
@@ -417,7 +416,7 @@ export class LockReplica {
    * Clients wait between an election and its first entry, instead of being redirected. They also
    * wait at the node that takes over, because the old leader already redirects them to it.
    */
-  #queueUntilServing(item: QueuedRequest): boolean {
+  #enqueue(item: QueuedRequest): boolean {
     const willLead = this.#leadTerm !== 0 || this.#raft.status().isTransferCandidate;
     if (!willLead || this.#queued.size >= queuedMax) return false;
     this.#queued.set(item.kind === 'call' ? item.call : item, item);
@@ -428,7 +427,7 @@ export class LockReplica {
     this.#outbox.end(stream, LockCode.NotLeader, "this node isn't the leader", this.leaderAddress);
   }
 
-  #rejectAsNotLeader(call: CallId): void {
+  #rejectCall(call: CallId): void {
     this.#outbox.reject(call, LockCode.NotLeader, "this node isn't the leader", this.leaderAddress);
   }
 }
