@@ -1,9 +1,5 @@
-/** The database information that the deployment endpoints need. app.ts connects the two. */
-import {
-  type ConnectionInfo,
-  getDriver,
-  listPossibleResourceNames,
-} from '@windlass/database-model';
+/** What the endpoints of deployments need to know about databases. app.ts connects the two. */
+import { type ConnectionInfo, getDriver, possibleResourceNames } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { Scope, Transaction } from '@windlass/postgres';
 
@@ -13,13 +9,11 @@ export async function readObjectOwners(
   objectNames: readonly string[],
   tx?: Transaction,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
-  const resources = new Set(objectNames.flatMap(listPossibleResourceNames));
+  const resources = new Set(objectNames.flatMap(possibleResourceNames));
   const owners = await databases.readResourceOwners([...resources], tx);
   return new Map(
     objectNames.flatMap((name) => {
-      const users = listPossibleResourceNames(name).flatMap(
-        (resource) => owners.get(resource) ?? [],
-      );
+      const users = possibleResourceNames(name).flatMap((resource) => owners.get(resource) ?? []);
       return users.length === 0 ? [] : [[name, users] as const];
     }),
   );
@@ -54,7 +48,7 @@ export async function belongsToDatabase(
   namespace: string,
   name: string,
 ): Promise<boolean> {
-  const owners = await databases.readResourceOwners(listPossibleResourceNames(name));
+  const owners = await databases.readResourceOwners(possibleResourceNames(name));
   const resources = [...owners.keys()];
   return (await Promise.all(resources.map((each) => databases.findNamespace(each)))).includes(
     namespace,

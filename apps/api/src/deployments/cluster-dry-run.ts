@@ -7,11 +7,11 @@ import {
   type DeploymentIdentity,
   type DesiredChange,
   diffManifests,
-  getPodSelector,
   obstacleCodes,
   type PlannedCall,
   type PlannedKind,
   planRevision,
+  podSelector,
   readOwnership,
   toDeployment,
   toIngress,
@@ -80,8 +80,7 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
   const { spec } = change;
   const sendsNoSpec = ['DELETE', 'ADOPT', 'UNADOPT'].includes(change.operation);
   const state = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
-  const selector =
-    identity.adopted && state.deployment ? getPodSelector(state.deployment) : undefined;
+  const selector = identity.adopted && state.deployment ? podSelector(state.deployment) : undefined;
   const manifests = {
     manifest: sendsNoSpec ? null : toDeployment(spec, identity, selector),
     service: sendsNoSpec ? null : toService(spec, identity, selector),

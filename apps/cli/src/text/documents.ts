@@ -64,7 +64,7 @@ export const deploymentBody = (body: object) => body as Schemas['PutDeploymentRe
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion
 export const databaseBody = (body: object) => body as Schemas['PutDatabase'];
 
-/** Sorts databases first. Rejects duplicate names and addresses, which a dry run can't detect. */
+/** Databases first. Rejects documents that claim the same name or address, which no dry run notices. */
 export function orderDocuments(documents: readonly Document[]): Document[] {
   if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
   const locations = new Map<string, string>();

@@ -335,8 +335,7 @@ export type DatabaseStore = {
   readonly readStalledOperations: () => Promise<{ count: number; oldestMs: number }>;
   /**
    * Owners of the databases with these resources. Resources without a database are left out.
-   *
-   * @param transaction another store's transaction, if the caller is inside one
+   * @param transaction of another store, if the caller is inside one
    */
   readonly readResourceOwners: (
     resourceNames: readonly string[],

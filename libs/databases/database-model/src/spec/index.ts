@@ -16,9 +16,9 @@ export {
   resolveVersion,
 } from './choose-version.ts';
 export {
-  listPossibleResourceNames,
   nameLengthMax,
   parseResourceName,
+  possibleResourceNames,
   reservedNames,
   toRequestName,
   toResourceName,

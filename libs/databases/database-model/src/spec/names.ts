@@ -39,7 +39,7 @@ export function parseResourceName(objectName: string): string {
 }
 
 /** Names of the resources that an object may belong to: operators put the resource's name first in all names. */
-export function listPossibleResourceNames(objectName: string): readonly string[] {
+export function possibleResourceNames(objectName: string): readonly string[] {
   const parts = objectName.split('-');
   return parts.map((_part, index) => parts.slice(0, index + 1).join('-'));
 }

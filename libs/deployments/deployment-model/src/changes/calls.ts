@@ -79,7 +79,7 @@ export function planCreateCall(
  * The Deployment's selector as plain labels. A Service doesn't support `matchExpressions`, so their
  * keys get the values from the pod template.
  */
-export function getPodSelector({ spec }: Deployment): Readonly<Record<string, string>> {
+export function podSelector({ spec }: Deployment): Readonly<Record<string, string>> {
   const { matchLabels, matchExpressions = [] } = spec?.selector ?? {};
   const labels = Object.entries(spec?.template?.metadata?.labels ?? {});
   const matched = labels.filter(([name]) => matchExpressions.some(({ key }) => key === name));

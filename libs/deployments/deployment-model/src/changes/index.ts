@@ -1,6 +1,6 @@
 /** Decides which Kubernetes calls change a deployment. Pure. Start with plan-revision.ts, then read plan-change.ts. */
 
-export { getPodSelector } from './calls.ts';
+export { podSelector } from './calls.ts';
 export { formerTemplate } from './former-template.ts';
 export type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
 export { createdFor, getPodRevision } from './ownership.ts';

@@ -11,7 +11,7 @@ import {
   toDeployment,
   toDeploymentSpec,
 } from '../spec/index.ts';
-import { getPodSelector, toPatchCall, withOwnMetadata } from './calls.ts';
+import { podSelector, toPatchCall, withOwnMetadata } from './calls.ts';
 import { inLiveOrder, merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
 
@@ -64,8 +64,8 @@ export function planDeployment(
   // Deployment's own metadata only gets the entries that changed.
   const describesPods = Boolean(identity.adopted) || formerTemplate !== null;
   const sides = {
-    before: toDeployment(before, identity, getPodSelector(live)),
-    after: toDeployment(spec, identity, getPodSelector(live)),
+    before: toDeployment(before, identity, podSelector(live)),
+    after: toDeployment(spec, identity, podSelector(live)),
     named: {
       metadata: withOwnMetadata(identity, describesPods ? {} : named),
       spec: toNamedSpec(named, live.spec, main),
@@ -113,7 +113,7 @@ function toNamedSpec(named: Fields, live: unknown, main: string): Fields {
   );
 }
 
-/** Keeps a removed volume while a container still mounts it. */
+/** A removed volume stays as long as others mount it. */
 function withMountedVolumes(template: unknown, live: Deployment): unknown {
   const { containers, initContainers, volumes } = getPod(template);
   const used = toItems([containers, initContainers].flat())

@@ -3,13 +3,7 @@
 import type { Ingress, Service } from '@windlass/kube-types';
 import { toFields, toItems } from '../pod/fields.ts';
 import { type IngressManifest, type ServiceManifest, toIngress, toService } from '../spec/index.ts';
-import {
-  getPodSelector,
-  planCreateCall,
-  planRemoval,
-  toPatchCall,
-  withOwnMetadata,
-} from './calls.ts';
+import { planCreateCall, planRemoval, podSelector, toPatchCall, withOwnMetadata } from './calls.ts';
 import { merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
 import type { Baseline } from './plan-deployment.ts';
@@ -20,7 +14,7 @@ export function planService(
   { before, named }: Baseline,
 ): PlannedCall | null {
   const { identity, spec } = change;
-  const selector = state.deployment === null ? undefined : getPodSelector(state.deployment);
+  const selector = state.deployment === null ? undefined : podSelector(state.deployment);
   const desired = toService(spec, identity, selector);
   const { service: live } = state;
   if (desired === null) return planRemoval('Service', live, change);

@@ -1,7 +1,4 @@
-/**
- * Checks the objects that a pod references: Secrets, the service account and
- * PersistentVolumeClaims.
- */
+/** The objects of its namespace that a pod uses: Secrets, the service account, and claims. */
 import type { PodTemplate } from '@windlass/kube-types';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
