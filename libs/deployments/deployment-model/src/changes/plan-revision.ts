@@ -1,18 +1,20 @@
-/** Chooses the plan for a revision, and plans adoptions and their end. Neither changes the pods. */
+/**
+ * Chooses the plan for a revision. Also plans adoptions and unadoptions, which don't change pods.
+ */
 
 import { isManaged, labelNames, managerName } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
 import {
-  isMadeElsewhere,
+  isFromOtherInstallation,
   objectName,
   ownAnnotations,
   ownLabels,
   readOwnership,
-  withoutMarks,
+  toUnadoptPatch,
 } from '../spec/index.ts';
-import { patchCall } from './calls.ts';
+import { toPatchCall } from './calls.ts';
 import type { ClusterState, DesiredChange, PlannedKind } from './objects.ts';
-import { createdFor, isOursHere } from './ownership.ts';
+import { canWrite, createdFor } from './ownership.ts';
 import { Obstacle, type Plan, planChange, planDeletion, toPlan } from './plan-change.ts';
 
 export function planRevision(change: DesiredChange, state: ClusterState): Plan {
@@ -24,8 +26,8 @@ export function planRevision(change: DesiredChange, state: ClusterState): Plan {
     // If the adoption has failed, the Deployment was never ours to delete.
     if (adopted && applied === null) return planUnadoption(change, state);
     return (
-      findGivenBack(change, deployment) ??
-      findTaken(change, deployment) ??
+      findUnadoptedObstacle(change, deployment) ??
+      findOtherManagerObstacle(change, deployment) ??
       planDeletion(change, deployment)
     );
   }
@@ -48,8 +50,10 @@ export function planRevision(change: DesiredChange, state: ClusterState): Plan {
   return { kind: 'obstacle', obstacle: Obstacle.Unchecked, message };
 }
 
-/** After a restore of PostgreSQL, an unadopted Deployment has a record again. Deleting that must not delete it. */
-function findGivenBack({ identity }: DesiredChange, live: Deployment | null): Plan | null {
+/**
+ * Blocks the deletion of an unadopted Deployment, whose record a PostgreSQL restore brought back.
+ */
+function findUnadoptedObstacle({ identity }: DesiredChange, live: Deployment | null): Plan | null {
   if (!identity.adopted || live?.metadata.uid !== identity.adopted.uid) return null;
   if (isManaged(live.metadata) || readOwnership(live.metadata).installation !== null) return null;
   const message =
@@ -58,9 +62,12 @@ function findGivenBack({ identity }: DesiredChange, live: Deployment | null): Pl
   return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
 }
 
-/** It is reported as missing, so whoever deletes it only expects the record to go. */
-function findTaken(change: DesiredChange, live: Deployment | null): Plan | null {
-  if (live === null || !isOursHere('Deployment', live, change)) return null;
+/**
+ * Blocks the deletion of a Deployment that another tool now manages. It is shown as missing, so the
+ * user only expects its record to be deleted.
+ */
+function findOtherManagerObstacle(change: DesiredChange, live: Deployment | null): Plan | null {
+  if (live === null || !canWrite('Deployment', live, change)) return null;
   const manager = live.metadata.labels?.[labelNames.managedBy] ?? managerName;
   if (manager === managerName) return null;
   const { identity } = change;
@@ -76,32 +83,32 @@ function planAdoption(change: DesiredChange, live: Deployment, state: ClusterSta
   const { installation } = readOwnership(live.metadata);
   const isChecked =
     (!adopted || state.podHash === adopted.podHash) &&
-    (!isMadeElsewhere(live.metadata, identity) || installation === adopted?.installation);
-  const isMarked = ({ metadata }: KubeObject) => {
+    (!isFromOtherInstallation(live.metadata, identity) || installation === adopted?.installation);
+  const isAnnotated = ({ metadata }: KubeObject) => {
     const { requestId, revision } = readOwnership(metadata);
     return requestId === identity.requestId && revision === identity.revision;
   };
-  // If an earlier attempt has marked it, later edits are like any others.
-  if (!isChecked && !isMarked(live)) {
+  // If an earlier attempt already annotated it, the adoption is done and later edits don't matter.
+  if (!isChecked && !isAnnotated(live)) {
     const name = `${identity.namespace}/${objectName(identity)}`;
     const message = `The Deployment ${name} was changed after it was checked. Adopt it again.`;
     return { kind: 'obstacle', obstacle: Obstacle.Unchecked, message };
   }
   const metadata = { labels: ownLabels(identity), annotations: ownAnnotations(identity) };
-  const mark = (kind: PlannedKind, object: KubeObject | null) =>
-    object === null || isMarked(object) ? null : patchCall(kind, object, { metadata });
+  const annotate = (kind: PlannedKind, object: KubeObject | null) =>
+    object === null || isAnnotated(object) ? null : toPatchCall(kind, object, { metadata });
   return toPlan([
-    mark('Deployment', live),
-    mark('Service', spec.service ? createdFor(live, state.service) : null),
-    mark('Ingress', spec.ingress ? createdFor(live, state.ingress) : null),
+    annotate('Deployment', live),
+    annotate('Service', spec.service ? createdFor(live, state.service) : null),
+    annotate('Ingress', spec.ingress ? createdFor(live, state.ingress) : null),
   ]);
 }
 
-/** What we have created for the Deployment stays too, because it carries the traffic. */
+/** The Service and the Ingress are left in place too, because they carry traffic. */
 function planUnadoption(change: DesiredChange, state: ClusterState): Plan {
   const release = (kind: PlannedKind, live: KubeObject | null, managedBy: string | null) =>
-    live !== null && isOursHere(kind, live, change)
-      ? patchCall(kind, live, { metadata: withoutMarks(live.metadata, managedBy) })
+    live !== null && canWrite(kind, live, change)
+      ? toPatchCall(kind, live, { metadata: toUnadoptPatch(live.metadata, managedBy) })
       : null;
   return toPlan([
     release('Deployment', state.deployment, change.identity.adopted?.managedBy ?? null),

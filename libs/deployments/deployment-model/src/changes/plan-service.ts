@@ -3,7 +3,7 @@
 import type { Ingress, Service } from '@windlass/kube-types';
 import { toFields, toItems } from '../pod/fields.ts';
 import { type IngressManifest, type ServiceManifest, toIngress, toService } from '../spec/index.ts';
-import { creation, nameMetadata, patchCall, podSelector, removal } from './calls.ts';
+import { planCreateCall, planRemoval, podSelector, toPatchCall, withOwnMetadata } from './calls.ts';
 import { merge, toMergePatch } from './merge.ts';
 import type { ClusterState, DesiredChange, PlannedCall } from './objects.ts';
 import type { Baseline } from './plan-deployment.ts';
@@ -17,26 +17,26 @@ export function planService(
   const selector = state.deployment === null ? undefined : podSelector(state.deployment);
   const desired = toService(spec, identity, selector);
   const { service: live } = state;
-  if (desired === null) return removal('Service', live, change);
-  if (live === null) return creation('Service', desired, change, state);
+  if (desired === null) return planRemoval('Service', live, change);
+  if (live === null) return planCreateCall('Service', desired, change, state);
   const old = toService(before, identity, selector);
-  // The default type must not replace the type that somebody else has chosen.
+  // The default type must not overwrite a type that was set outside of Windlass.
   const { type } = toFields(named['service']);
   const sides = {
     before: old && withForeignPorts(old, live),
     after: withForeignPorts(desired, live),
     named: {
-      metadata: nameMetadata(identity, { labels: named['labels'] }),
+      metadata: withOwnMetadata(identity, { labels: named['labels'] }),
       spec: named['service'] && { type, ports: desired.spec.ports },
     },
   };
-  return patchCall('Service', live, toMergePatch(live, merge(live, sides)));
+  return toPatchCall('Service', live, toMergePatch(live, merge(live, sides)));
 }
 
 /**
- * The Service, with the fields of its live ports that a spec can't have. Without its `nodePort`, a port would get another
- * one, and a load balancer in front of the nodes would lose the application. So a port keeps it as long as its name, its
- * number or its target stays the same. If several ports could have it, the name decides.
+ * Copies fields that a spec can't set, such as `nodePort`, from the live ports. A new node port
+ * would break an external load balancer. Ports are matched by name, number or target port; the name
+ * takes precedence.
  */
 function withForeignPorts(manifest: ServiceManifest, { spec }: Service): ServiceManifest {
   const { ports = [] } = manifest.spec;
@@ -68,21 +68,21 @@ export function planIngress(
   const { identity, spec } = change;
   const desired = toIngress(spec, identity);
   const { ingress: live } = state;
-  if (desired === null) return removal('Ingress', live, change);
-  if (live === null) return creation('Ingress', desired, change, state);
+  if (desired === null) return planRemoval('Ingress', live, change);
+  if (live === null) return planCreateCall('Ingress', desired, change, state);
   const old = toIngress(before, identity);
   const sides = {
     before: old && withCertificate(old, live),
     after: withCertificate(desired, live),
     named: {
-      metadata: nameMetadata(identity, { labels: named['labels'] }),
+      metadata: withOwnMetadata(identity, { labels: named['labels'] }),
       spec: named['ingress'] && desired.spec,
     },
   };
-  return patchCall('Ingress', live, toMergePatch(live, merge(live, sides)));
+  return toPatchCall('Ingress', live, toMergePatch(live, merge(live, sides)));
 }
 
-/** A spec can't name a certificate, so the one that somebody else has chosen stays. */
+/** A spec can't set a TLS certificate, so keep the one that was set outside of Windlass. */
 function withCertificate(manifest: IngressManifest, { spec }: Ingress): IngressManifest {
   const [theirs] = spec?.tls ?? [];
   const [ours] = manifest.spec.tls ?? [];

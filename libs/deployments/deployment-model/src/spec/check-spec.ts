@@ -1,6 +1,6 @@
 /**
- * The rules for a spec that a JSON schema can't express: unique names, references to other fields, and
- * fields that exclude each other. They cover the common fields. Kubernetes judges the values of the others.
+ * The rules for a spec that a JSON schema can't express: unique names, references to other fields,
+ * and fields that exclude each other. They cover the common fields. Kubernetes validates the rest.
  */
 
 import { type SpecProblem, shortName } from '@windlass/base';
@@ -66,7 +66,7 @@ export function checkIdentifier(
   // An adopted gateway can have such a container.
   if (main === name && /^istio-(?:init|proxy)$/.test(main)) {
     return [
-      { field, message: `must not be ${main}, because Istio gives rights to this container` },
+      { field, message: `must not be ${main}, because Istio grants privileges to this container` },
     ];
   }
   const namesake = listOtherContainers(spec).find(({ container }) => container.name === main);
