@@ -36,11 +36,7 @@ import { createLogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
 import { rewriteConsoleUrl } from './console/route.ts';
 import { toConsoleOptions } from './console/settings.ts';
-import {
-  belongsToDatabase,
-  readConnections,
-  readObjectOwners,
-} from './databases/for-deployments.ts';
+import { readConnections, readObjectOwners } from './databases/for-deployments.ts';
 import { createDatabaseReports } from './databases/report.ts';
 import { dryRunLimits } from './deployments/cluster-dry-run.ts';
 import type { DeploymentDeps } from './deployments/dependencies.ts';
@@ -206,21 +202,14 @@ function createServer({ settings, log, metrics, health }: ApiDeps): FastifyInsta
 
 /** Deployment and database routes are linked only by the two `readDatabase…` functions. */
 function buildRouteDeps(
-  {
-    settings,
-    requests,
-    secretUsers,
-    deadLetters,
-    installation,
-    databases,
-    journal,
-    recovery,
-    kube,
-  }: ApiDeps,
+  deps: ApiDeps,
   running: Pick<DeploymentDeps, 'waits' | 'logStreams' | 'onCommitted'>,
 ): Pick<ApiServerOptions, 'deployments' | 'databases' | 'secrets'> {
+  const { settings, requests, secretUsers, deadLetters, installation } = deps;
+  const { databases, journal, recovery, kube } = deps;
   const policy = toSafetyPolicy(settings);
-  const { defaultNamespace } = settings;
+  const { defaultNamespace, openRevisionsMax } = settings;
+  const readDatabaseOwners = readObjectOwners.bind(null, databases);
   const shared = { ...running, journal, recovery, kube, defaultNamespace };
   return {
     deployments: {
@@ -231,22 +220,16 @@ function buildRouteDeps(
       dryRuns: createSlots(dryRunLimits),
       admission: createAdmission(policy),
       policy,
-      readDatabaseOwners: (names, transaction) => readObjectOwners(databases, names, transaction),
-      readDatabaseConnections: (...values) => readConnections(databases, ...values),
+      readDatabaseOwners,
+      readDatabaseConnections: readConnections.bind(null, databases),
       quota: {
         deploymentsMax: settings.quotaDeploymentsMax,
         replicasMax: settings.quotaReplicasMax,
       },
-      openRevisionsMax: settings.openRevisionsMax,
+      openRevisionsMax,
       nowMs,
     },
-    secrets: {
-      ...shared,
-      secretUsers,
-      belongsToDatabase: (namespace, name) => belongsToDatabase(databases, namespace, name),
-      openRevisionsMax: settings.openRevisionsMax,
-      nowMs,
-    },
+    secrets: { ...shared, secretUsers, readDatabaseOwners, openRevisionsMax, nowMs },
     databases: {
       ...shared,
       databases,

@@ -3,14 +3,15 @@ import { type ConnectionInfo, getDriver, possibleResourceNames } from '@windlass
 import type { DatabaseStore } from '@windlass/database-store';
 import type { Scope, Transaction } from '@windlass/postgres';
 
-/** Maps each name to the owners of the databases that it may belong to. Skips other names. */
+/** Maps each name to the owners of the namespace's databases that it may belong to. Skips other names. */
 export async function readObjectOwners(
   databases: Pick<DatabaseStore, 'readResourceOwners'>,
+  namespace: string,
   objectNames: readonly string[],
   tx?: Transaction,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const resources = new Set(objectNames.flatMap(possibleResourceNames));
-  const owners = await databases.readResourceOwners([...resources], tx);
+  const owners = await databases.readResourceOwners(namespace, [...resources], tx);
   return new Map(
     objectNames.flatMap((name) => {
       const users = possibleResourceNames(name).flatMap((resource) => owners.get(resource) ?? []);
@@ -40,17 +41,4 @@ export async function readConnections(
     );
   }
   return connections;
-}
-
-/** Whether a database in this namespace has, or may later get, an object with this name. */
-export async function belongsToDatabase(
-  databases: Pick<DatabaseStore, 'readResourceOwners' | 'findNamespace'>,
-  namespace: string,
-  name: string,
-): Promise<boolean> {
-  const owners = await databases.readResourceOwners(possibleResourceNames(name));
-  const resources = [...owners.keys()];
-  return (await Promise.all(resources.map((each) => databases.findNamespace(each)))).includes(
-    namespace,
-  );
 }

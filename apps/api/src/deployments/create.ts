@@ -53,14 +53,15 @@ export async function checkCreation(
   const namespace = chooseNamespace(identifier, inBody) ?? deps.defaultNamespace;
   const withDefaults = { ...fields, replicas: fields.replicas ?? replicasDefault };
   const { filled: spec, error } = await fillVariables(deps, caller, withDefaults, namespace);
-  const owners = await deps.readDatabaseOwners([...listObjectNames(spec), shortName(identifier)]);
+  const name = shortName(identifier);
+  const owners = await deps.readDatabaseOwners(namespace, [...listObjectNames(spec), name]);
   const databaseOwners = classifyOwners(caller.userId, owners);
   const context = { ...buildNamespaceContext(caller, namespace), databaseOwners, present: [] };
   const rejection =
     error ??
     deps.admission(spec, { identifier }, context) ??
     // A Service with the name of a halted database would get its clients' passwords.
-    (owners.has(shortName(identifier)) ? identifierTaken(null) : null);
+    (owners.has(name) ? identifierTaken(null) : null);
   return { identifier, namespace, spec, rejection };
 }
 

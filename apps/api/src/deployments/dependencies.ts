@@ -42,6 +42,7 @@ export type DeploymentDeps = {
    * must not use those of another user, or take the name of such a Service.
    */
   readonly readDatabaseOwners: (
+    namespace: string,
     objectNames: readonly string[],
     tx?: Transaction,
   ) => Promise<ReadonlyMap<string, readonly string[]>>;

@@ -58,7 +58,7 @@ export async function admitChange(
   const problems = current.adopted === null ? [] : checkSelectorLabels(current.adopted, spec);
   if (problems.length > 0) return invalidChange(problems);
   const names = new Set([spec, current.running].flatMap(listObjectNames));
-  const owners = await deps.readDatabaseOwners([...names], tx);
+  const owners = await deps.readDatabaseOwners(current.namespace, [...names], tx);
   return deps.admission(spec, current, {
     ...buildNamespaceContext(caller, current.namespace),
     databaseOwners: classifyOwners(current.userId, owners),

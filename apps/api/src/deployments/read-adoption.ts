@@ -71,7 +71,7 @@ export async function readAdoption(
   if (live === null) throw new WindlassError('not-found', `The cluster has no ${title}.`);
   const installation = await deps.installation();
   const pod = readPod(live.spec?.template ?? {}, '');
-  const owners = await deps.readDatabaseOwners([...listObjectNames(pod), ownName]);
+  const owners = await deps.readDatabaseOwners(namespace, [...listObjectNames(pod), ownName]);
   const checked = checkAdoption(live, {
     container,
     from,

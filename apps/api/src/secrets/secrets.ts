@@ -13,7 +13,7 @@ import {
   type Secret,
   secrets,
 } from '@windlass/kube';
-import type { Journal, Page, PageInput } from '@windlass/postgres';
+import type { Page, PageInput } from '@windlass/postgres';
 import { currentTraceparent } from '@windlass/telemetry';
 import {
   clusterFailure,
@@ -22,6 +22,7 @@ import {
   orNull,
   requireKube,
 } from '../cluster/connection.ts';
+import type { DeploymentDeps } from '../deployments/dependencies.ts';
 import { type Caller, toActor } from '../http/caller.ts';
 import {
   changedAtName,
@@ -32,16 +33,10 @@ import {
   type Values,
 } from './plan-secret.ts';
 
-export type SecretDeps = {
-  readonly kube: KubeClient | null;
-  readonly secretUsers: SecretUserStore;
-  readonly journal: Pick<Journal, 'audit'>;
-  readonly belongsToDatabase: (namespace: string, name: string) => Promise<boolean>;
-  /** Call after a revision was added. */
-  readonly onCommitted: (identifier: string) => void;
-  readonly openRevisionsMax: number;
-  readonly nowMs: () => number;
-};
+export type SecretDeps = Pick<
+  DeploymentDeps,
+  'kube' | 'journal' | 'readDatabaseOwners' | 'onCommitted' | 'openRevisionsMax' | 'nowMs'
+> & { readonly secretUsers: SecretUserStore };
 
 type Key = { readonly namespace: string; readonly name: string };
 
@@ -159,7 +154,7 @@ function connect({ kube }: SecretDeps, { role, teams }: Caller, namespace: strin
 
 /** Null if the name is free. @throws WindlassError `conflict` if it belongs to something else */
 async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Promise<Secret | null> {
-  if (await deps.belongsToDatabase(key.namespace, key.name)) {
+  if ((await deps.readDatabaseOwners(key.namespace, [key.name])).size > 0) {
     const detail = `The name ${key.name} belongs to a database. To change its password, use the operation rotate-credentials.`;
     throw new WindlassError('conflict', detail);
   }

@@ -148,6 +148,31 @@ describe('name.namespace', () => {
     expect(await send('web')).toBe(await send('unused'));
   });
 
+  it("neither reveals nor reserves the resource name of another team's database", async () => {
+    const body = { engine: 'postgres' };
+    const created = await api.call('ada', 'PUT', '/api/v1/databases/orders.shop', { body });
+    const { resourceName } = created.body.database;
+    const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: `${resourceName}-1` } }];
+    const listStatuses = async (user: string, namespace: string) => [
+      (await put(user, `${resourceName}.${namespace}`)).status,
+      (await put(user, `copy.${namespace}`, { volumes })).status,
+      (await put(user, `web.${namespace}`, { volumes })).status,
+    ];
+    expect(await listStatuses('bob', 'blog')).toEqual([202, 202, 202]);
+    expect(await listStatuses('ada', 'shop')).toEqual([409, 422, 422]);
+  });
+
+  it('rejects the second form of a name as taken', async () => {
+    const responses = [
+      await put('ada', 'secret-shop.shop'),
+      await put('ada', 'web.default'),
+      await api.call('ada', 'PUT', '/api/v1/databases/orders', {
+        body: { engine: 'postgres', namespace: 'shop' },
+      }),
+    ];
+    for (const { body } of responses) expect(body.code).toBe('identifier-taken');
+  });
+
   it('rejects another namespace in the body', async () => {
     expect((await put('root', 'web.shop', { namespace: 'blog' })).body).toMatchObject({
       status: 400,

@@ -332,10 +332,11 @@ export type DatabaseStore = {
   /** Operations of all users whose next step is due, but that no worker has taken. */
   readonly readStalledOperations: () => Promise<{ count: number; oldestMs: number }>;
   /**
-   * Owners of the databases with these resources. Resources without a database are left out.
+   * Owners of the databases with these resources in the namespace. Other resources are left out.
    * @param transaction of another store, if the caller is inside one
    */
   readonly readResourceOwners: (
+    namespace: string,
     resourceNames: readonly string[],
     transaction?: Queryable,
   ) => Promise<ReadonlyMap<string, string>>;

@@ -230,9 +230,14 @@ describe('the health', () => {
 
 it('returns to each concurrent caller only the owners of its own resources', async () => {
   const names = ['first', 'second'].map((name) => `${name}-abc12`);
-  await Promise.all([create('first'), create('second')]);
+  const [{ namespace }] = await Promise.all([create('first'), create('second')]);
   const requested = [['unknown'], ...names.map((name) => [name, 'unknown'])];
-  expect(await Promise.all(requested.map((each) => databases.readResourceOwners(each)))).toEqual([
+  const reads = [
+    databases.readResourceOwners('elsewhere', names),
+    ...requested.map((each) => databases.readResourceOwners(namespace, each)),
+  ];
+  expect(await Promise.all(reads)).toEqual([
+    new Map(),
     new Map(),
     ...names.map((name) => new Map([[name, alice.userId]])),
   ]);

@@ -10,41 +10,40 @@ import {
 } from '@windlass/postgres/sql';
 import type { DatabaseStore } from './contract.ts';
 
-type Names = readonly string[];
+type Call = { readonly namespace: string; readonly names: readonly string[] };
 type Owners = ReadonlyMap<string, string>;
-type Row = Pick<Model.Database, 'resourceName' | 'userId'>;
+type Row = Pick<Model.Database, 'resourceName' | 'namespace' | 'userId'>;
 
 export function createReadResourceOwners(postgres: Postgres): DatabaseStore['readResourceOwners'] {
-  const batcher = createStatementBatcher<Names, Owners>({
+  const batcher = createStatementBatcher<Call, Owners>({
     name: 'owners',
     metrics: postgres.metrics,
     run: async (calls) => {
-      const owners = await readOwners(postgres.hotPath, calls.flat());
-      return calls.map((names) => pickOwners(names, owners));
+      const rows = await readRows(
+        postgres.hotPath,
+        calls.flatMap(({ names }) => names),
+      );
+      return calls.map((call) => pickOwners(call, rows));
     },
   });
   const readTogether = withErrorConversion(batcher.add);
-  return async (names, transaction) => {
+  return async (namespace, names, transaction) => {
     if (names.length === 0) return new Map();
-    return transaction === undefined ? readTogether(names) : readOwners(transaction, names);
+    if (transaction === undefined) return readTogether({ namespace, names });
+    return pickOwners({ namespace, names }, await readRows(transaction, names));
   };
 }
 
-async function readOwners(target: RawQueryable, names: Names): Promise<Owners> {
-  const rows = await target.$queryRawUnsafe<Row[]>(ownersStatement, names);
-  return new Map(rows.map(({ resourceName, userId }) => [resourceName, userId]));
+function readRows(target: RawQueryable, names: readonly string[]): Promise<Row[]> {
+  return target.$queryRawUnsafe<Row[]>(ownersStatement, names);
 }
 
-function pickOwners(names: Names, owners: Owners): Owners {
-  return new Map(
-    names.flatMap((name) => {
-      const owner = owners.get(name);
-      return owner === undefined ? [] : [[name, owner]];
-    }),
-  );
+function pickOwners({ namespace, names }: Call, rows: readonly Row[]): Owners {
+  const own = rows.filter((row) => row.namespace === namespace && names.includes(row.resourceName));
+  return new Map(own.map(({ resourceName, userId }) => [resourceName, userId]));
 }
 
 const ownersStatement = `
-SELECT resource_name AS "resourceName", user_id AS "userId"
+SELECT resource_name AS "resourceName", namespace, user_id AS "userId"
   FROM databases
  WHERE resource_name = ANY($1::text[])`;
