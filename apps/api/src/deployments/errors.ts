@@ -87,16 +87,22 @@ export function quotaExceeded(quota: keyof Quota, limit: number): WindlassError 
 }
 
 /** The message doesn't claim that Windlass manages it: the holder's request may have failed. */
-export function objectTaken({ identifier, request, isInScope }: ObjectHolder): WindlassError {
+export function objectTaken({
+  identifier,
+  request,
+  isOtherForm,
+  isInScope,
+}: ObjectHolder): WindlassError {
+  const code = isOtherForm ? 'identifier-taken' : 'conflict';
   if (!isInScope) {
     const detail =
       "Another user's request holds the name of this Deployment in this namespace. Choose another identifier.";
-    return new WindlassError('conflict', detail);
+    return new WindlassError(code, detail);
   }
   const detail =
     `The identifier ${identifier} (request ${request}) holds the name of this Deployment in this namespace. ` +
     `Use that identifier, or free the name with \`windlass unadopt ${identifier}\`, which leaves the Deployment running. If Windlass created the Deployment, only an admin can do that.`;
-  return new WindlassError('conflict', detail, { extra: { request } });
+  return new WindlassError(code, detail, { extra: { request } });
 }
 
 export function addressTaken({ address, identifier }: AddressTaken): WindlassError {

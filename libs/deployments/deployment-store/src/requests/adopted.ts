@@ -1,6 +1,7 @@
 /**
  * Which object belongs to which identifier. Releasing an identifier clears `identifiers.adopted`.
  */
+import { shortName } from '@windlass/base';
 import { type Adopted, type DeploymentNames, objectName } from '@windlass/deployment-model';
 import { isInScope, type Postgres, type Scope } from '@windlass/postgres';
 import {
@@ -35,7 +36,9 @@ export async function findManaging(
   const row = await queryOne<Row>(target, managingStatement, ...values);
   if (row === null) return null;
   const { identifier, requestId: request, userId } = row;
-  return { identifier, request, isInScope: isInScope(scope, { userId, namespace }) };
+  const isOtherForm =
+    identifier !== names.identifier && shortName(identifier) === shortName(names.identifier);
+  return { identifier, request, isOtherForm, isInScope: isInScope(scope, { userId, namespace }) };
 }
 
 /** The caller must hold the request's lock. */

@@ -213,7 +213,7 @@ export type AcceptInput = {
 
 export type AcceptOutcome =
   | CommonOutcome
-  /** Another request holds the name of this Deployment. One of the two is an adoption. */
+  /** Another request holds the name of this Deployment: by an adoption, or in the other form. */
   | { readonly kind: 'object-taken'; readonly holder: ObjectHolder }
   /** ownRequest is only set if the request that holds the identifier is in the scope. */
   | { readonly kind: 'identifier-taken'; readonly ownRequest: string | null };
@@ -235,6 +235,8 @@ export type ObjectHolder = {
   readonly identifier: string;
   /** The ID of the request. */
   readonly request: string;
+  /** Its identifier is the other form of the requested one: `web` for `web.shop`, or the reverse. */
+  readonly isOtherForm: boolean;
   /** If false, the caller must learn neither the identifier nor the request ID. */
   readonly isInScope: boolean;
 };
