@@ -7,16 +7,12 @@ import {
   replicasMax,
 } from '@windlass/database-model';
 import { Type } from 'typebox';
-import { integer, oneOf } from '../../http/schemas/primitives.ts';
+import { integer, oneOf, qualifiedName } from '../../http/schemas/primitives.ts';
 
-export const databaseNameSchema = Type.String({
-  description:
-    'A name that is unique among all users, such as orders, or name.namespace, such as orders.shop.',
-  minLength: 1,
-  maxLength: nameLengthMax + 1 + 63,
-  pattern: `^[a-z](?:[a-z0-9-]{0,${nameLengthMax - 2}}[a-z0-9])?(?:\\.[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?)?$`,
-  'x-form': `at most ${nameLengthMax} lowercase letters, digits and '-' between them, beginning with a letter, such as orders-2, optionally followed by '.' and the namespace`,
-});
+export const databaseNameSchema = qualifiedName(
+  'A name that is unique among all users, such as orders, or name.namespace, such as orders.shop.',
+  { lengthMax: nameLengthMax, startsWithLetter: true },
+);
 
 export const engineSchema = oneOf('The kind of database.', Object.values(Engine));
 

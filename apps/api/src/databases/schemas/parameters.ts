@@ -4,7 +4,9 @@ import { timeoutSecondsSchema } from '../../http/schemas/parameters.ts';
 import { oneOf, qualifiedName } from '../../http/schemas/primitives.ts';
 
 /** Accepts a name or an ID. Plain names are shorter than IDs, so they can't be confused. */
-export const databaseParams = Type.Object({ id: qualifiedName('Name or ID of the database.', 36) });
+export const databaseParams = Type.Object({
+  id: qualifiedName('Name or ID of the database.', { lengthMax: 36 }),
+});
 
 /** Delays the response until an operation has finished. */
 export const operationWaitQuery = Type.Object(

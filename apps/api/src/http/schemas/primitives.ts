@@ -24,18 +24,23 @@ export function label(description: string) {
   });
 }
 
-function toLabel(lengthMax: number): string {
-  return `[a-z0-9](?:[a-z0-9-]{0,${lengthMax - 2}}[a-z0-9])?`;
+function toLabel(lengthMax: number, first = 'a-z0-9'): string {
+  return `[${first}](?:[a-z0-9-]{0,${lengthMax - 2}}[a-z0-9])?`;
 }
 
-/** A label, or the long form `name.namespace`. @param nameLengthMax limits the part before the dot */
-export function qualifiedName(description: string, nameLengthMax = 63) {
+/** A label, or the long form `name.namespace`. The options apply to the part before the dot. */
+export function qualifiedName(
+  description: string,
+  { lengthMax = 63, startsWithLetter = false } = {},
+) {
+  const name = startsWithLetter ? toLabel(lengthMax, 'a-z') : toLabel(lengthMax);
+  const start = startsWithLetter ? 'beginning with a letter, such as orders-2' : 'such as web-1';
   return Type.String({
     description,
     minLength: 1,
-    maxLength: nameLengthMax + 1 + 63,
-    pattern: `^${toLabel(nameLengthMax)}(?:\\.${toLabel(63)})?$`,
-    'x-form': `at most ${nameLengthMax} lowercase letters, digits and '-' between them, such as web-1, optionally followed by '.' and the namespace`,
+    maxLength: lengthMax + 1 + 63,
+    pattern: `^${name}(?:\\.${toLabel(63)})?$`,
+    'x-form': `at most ${lengthMax} lowercase letters, digits and '-' between them, ${start}, optionally followed by '.' and the namespace`,
   });
 }
 
