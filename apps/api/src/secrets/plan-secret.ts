@@ -1,5 +1,5 @@
 /** What a patch changes in a Secret, and which marks Windlass keeps on it. Pure. */
-import { secretBytesMax } from '@windlass/base';
+import { isObject, secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
 import type { Secret } from '@windlass/kube';
 
@@ -9,6 +9,20 @@ export const changedAtName = 'windlass.dev/changed-at';
 export const changedByName = 'windlass.dev/changed-by';
 
 export type Values = Readonly<Record<string, string | { readonly base64: string } | null>>;
+
+/**
+ * Runs before the schema, whose errors would repeat the key: a mistyped `KEY=value` contains the value.
+ *
+ * @throws WindlassError `validation-failed` with the position of the first invalid key
+ */
+export function checkKeys(body: unknown): void {
+  const keys = isObject(body) && isObject(body['values']) ? Object.keys(body['values']) : [];
+  const index = keys.findIndex((key) => !secretKeyPattern.test(key));
+  if (index === -1) return;
+  throw new WindlassError('validation-failed', 'A key of the secret is not valid.', {
+    fields: [{ field: 'values', message: `key ${index + 1} must be ${secretKeyForm}` }],
+  });
+}
 
 /**
  * The keys that differ, with their values in base64. Null removes a key.

@@ -1,5 +1,5 @@
 /** The endpoints for secrets, and their schemas. Read next: secrets.ts. */
-import { secretKeyForm, secretKeyPattern } from '@windlass/base';
+import { secretKeyPattern } from '@windlass/base';
 import { type Static, Type } from 'typebox';
 import { clusterRateLimit } from '../cluster/connection.ts';
 import type { ApiServer } from '../http/api-server.ts';
@@ -13,7 +13,7 @@ import {
   timestamp,
 } from '../http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../http/schemas/responses.ts';
-import type { Values } from './plan-secret.ts';
+import { checkKeys, type Values } from './plan-secret.ts';
 import {
   deleteSecret,
   listSecrets,
@@ -60,7 +60,7 @@ const patchBody = Type.Object(
     values: Type.Unsafe<Values>({
       type: 'object',
       description: 'Text, `{"base64": …}` for binary data, or null to remove the key.',
-      propertyNames: { pattern: secretKeyPattern.source, 'x-form': secretKeyForm },
+      propertyNames: { pattern: secretKeyPattern.source },
       additionalProperties: {
         anyOf: [
           Type.String(),
@@ -126,6 +126,7 @@ export function secretRoutes(server: ApiServer, deps: SecretDeps): void {
       body: patchBody,
       response: { 200: jsonResponse('The secret.', 'ChangedSecret'), ...problems },
     },
+    preValidation: async ({ body }) => checkKeys(body),
     handler: ({ caller, params: key, body, query }) =>
       patchSecret(deps, caller, key, body.values, query.restart ?? true),
   });
