@@ -44,6 +44,8 @@ type Key = { readonly namespace: string; readonly name: string };
 export const secretNameLengthMax = 63;
 /** One of the concurrent writers wins each round. The others then get 503, and retry. */
 const attemptsMax = 10;
+/** More than a large .env file has. The audit entry counts the rest. */
+const auditedKeysMax = 200;
 
 export async function listSecrets(
   deps: SecretDeps,
@@ -97,6 +99,7 @@ export async function patchSecret(
 
 async function writeSecret(deps: SecretDeps, caller: Caller, key: Key, values: Values) {
   const kube = connect(deps, caller, key.namespace);
+  let audited: string | null = null;
   for (let attempt = 1; ; attempt += 1) {
     const live = await readOwnSecret(deps, kube, key);
     const changes = planSecret(live, values);
@@ -104,10 +107,6 @@ async function writeSecret(deps: SecretDeps, caller: Caller, key: Key, values: V
     if (live === null && changes.size === 0) throw notFound(key);
     const removed = changedKeys.filter((each) => changes.get(each) === null);
     if (removed.length > 0) await rejectIfUsed(deps, key, removed);
-    // Also if nothing changes: the response confirms a guessed value.
-    const detail = `Changed keys: ${formatNames(changedKeys)}`;
-    if (attempt === 1) await audit(deps, caller, key, { action: 'secret.update', detail });
-    if (live !== null && changes.size === 0) return { secret: live, changedKeys };
     const changedAt = (await deps.secretUsers.readTime()).toISOString();
     const metadata = {
       ...key,
@@ -115,18 +114,21 @@ async function writeSecret(deps: SecretDeps, caller: Caller, key: Key, values: V
       annotations: { [changedAtName]: changedAt, [changedByName]: caller.userId },
       ...(live !== null && { resourceVersion: live.metadata.resourceVersion ?? '' }),
     };
-    const object = {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata,
-      data: Object.fromEntries(changes),
+    const object = { metadata, data: Object.fromEntries(changes) };
+    const write = (dryRun: boolean) => {
+      const options = { fieldManager, deadlineMs, dryRun };
+      if (live === null) return kube.create(secrets, object, options);
+      return changes.size === 0 ? live : kube.mergePatch(secrets, key, object, options);
     };
-    const options = { fieldManager, deadlineMs };
+    // Also audited if nothing changes: the response confirms a guessed value.
+    const detail = `Changed keys: ${formatNames(changedKeys, auditedKeysMax)}`;
     try {
-      const secret = await (live === null
-        ? kube.create(secrets, object, options)
-        : kube.mergePatch(secrets, key, object, options));
-      return { secret, changedKeys };
+      if (detail !== audited) {
+        await write(true);
+        await audit(deps, caller, key, { action: 'secret.update', detail });
+        audited = detail;
+      }
+      return { secret: await write(false), changedKeys };
     } catch (error) {
       const kind = error instanceof KubeError ? classifyKubeError(error) : null;
       const isStale = kind === 'conflict' || kind === 'already-exists' || kind === 'not-found';
@@ -140,9 +142,10 @@ export async function deleteSecret(deps: SecretDeps, caller: Caller, key: Key): 
   const live = await readOwnSecret(deps, kube, key);
   if (live === null) throw notFound(key);
   await rejectIfUsed(deps, key, null);
+  const options = { preconditions: { uid: live.metadata.uid ?? '' }, deadlineMs };
+  await orNull(kube.delete(secrets, key, { ...options, dryRun: true }));
   await audit(deps, caller, key, { action: 'secret.delete' });
-  const preconditions = { uid: live.metadata.uid ?? '' };
-  await orNull(kube.delete(secrets, key, { preconditions, deadlineMs }));
+  await orNull(kube.delete(secrets, key, options));
 }
 
 /** @throws WindlassError `not-found`, the same for every namespace that the caller has no access to */
@@ -183,7 +186,7 @@ async function rejectIfUsed(
   }
 }
 
-/** Called before the write, so that every change is in the audit trail. */
+/** Comes after a dry run, so that a rejection isn't `accepted`. Comes before the write, so that a crash hides no change. */
 function audit(
   { journal }: SecretDeps,
   caller: Caller,

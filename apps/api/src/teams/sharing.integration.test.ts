@@ -158,11 +158,15 @@ describe('secrets', () => {
     const value = 'hunter2-hunter2';
     const responses = await Promise.all([
       ...['A', 'B', 'constructor'].map((key) => patch('merged', { [key]: value })),
-      patch('merged', { 'bad key': value }),
+      patch('merged', { A: '1', [`B=${value}`]: '' }),
+      patch('merged', { [`B=${value}`]: true }),
       patch('merged', { A: { base64: value } }),
       api.call('erin', 'PATCH', getPath('merged'), { body: `{"values": ${value}` }),
     ]);
-    expect(responses.map(({ status }) => status)).toEqual([200, 200, 200, 400, 400, 400]);
+    expect(responses.map(({ status }) => status)).toEqual([200, 200, 200, 400, 400, 400, 400]);
+    expect(responses[3]?.body.errors).toMatchObject([
+      { field: 'values', message: expect.stringMatching(/^key 2 must be .* such as API_KEY$/) },
+    ]);
     const changed = await patch('merged', { A: value, B: null, C: { base64: '/wA=' } }, 'frank');
     expect(changed.body).toMatchObject({ changedKeys: ['B', 'C'], changedBy: 'frank' });
     expect(await read('merged')).toEqual({ A: btoa(value), constructor: btoa(value), C: '/wA=' });
@@ -219,9 +223,7 @@ describe('secrets', () => {
     const guess = (letter: string) =>
       patch('full', { A: letter.repeat(60_000), C: 'c'.repeat(20_000) });
     expect((await guess('é')).body.errors).toEqual((await guess('è')).body.errors);
-    expect((await patch('full', { '..A': '1' })).body.errors[0].message).toContain(
-      'such as API_KEY',
-    );
+    expect((await patch('full', { '..A': '1' })).status).toBe(400);
     expect(Object.keys((await read('full')) ?? {})).toEqual(['A']);
     const metadata = { namespace: api.namespace, name: 'foreign' };
     await api.kube().create(secrets, { metadata }, { fieldManager: 'kubectl' });
@@ -234,6 +236,21 @@ describe('secrets', () => {
     const first = (await api.call('erin', 'GET', `${getPath()}?limit=1`)).body;
     const rest = await fetchItems('erin', `${getPath()}?cursor=${first.nextCursor}`, 'name');
     expect([first.items[0].name, ...rest]).toEqual(['full', 'merged']);
+  });
+
+  it('are audited with their keys, but not as accepted if Kubernetes rejects the change', async () => {
+    const keys = Array.from({ length: 30 }, (_, index) => `K${index + 10}`);
+    await patch('frozen', Object.fromEntries(keys.map((key) => [key, '1'])));
+    const key = { namespace: api.namespace, name: 'frozen' };
+    await api.kube().mergePatch(secrets, key, { immutable: true }, { fieldManager: 'kubectl' });
+    expect((await patch('frozen', { A: '1' })).status).toBe(409);
+    const trail = `/api/v1/audit?target=${api.namespace}/frozen`;
+    await eventually(async () =>
+      expect(await fetchItems('erin', trail, 'outcome', 'detail')).toEqual([
+        'conflict null',
+        `accepted Changed keys: ${keys.join(', ')}`,
+      ]),
+    );
   });
 
   it('are closed to other teams, former members and shared namespaces; viewers see keys', async () => {

@@ -58,13 +58,10 @@ export function getErrorMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** More would make a message hard to read. */
-const namesListedMax = 20;
-
-/** Such as `web, worker`, or `none`. A long list ends with `and 3 more`. */
-export function formatNames(names: readonly string[]): string {
+/** Such as `web, worker`, or `none`. A long list ends with `and 3 more`, to stay readable. */
+export function formatNames(names: readonly string[], listedMax = 20): string {
   if (names.length === 0) return 'none';
-  const listed = names.slice(0, namesListedMax).join(', ');
-  const more = names.length - namesListedMax;
+  const listed = names.slice(0, listedMax).join(', ');
+  const more = names.length - listedMax;
   return more > 0 ? `${listed} and ${more} more` : listed;
 }
