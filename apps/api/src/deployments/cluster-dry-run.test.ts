@@ -1,4 +1,4 @@
-import { type KubeClient, KubeError, type KubeObject } from '@windlass/kube';
+import { type KubeClient, KubeError, type KubeObject, secrets } from '@windlass/kube';
 import { expect, it } from 'vitest';
 import { createSlots } from '../http/slots.ts';
 import { dryRun, limitedDryRun } from './cluster-dry-run.ts';
@@ -54,3 +54,24 @@ it('limits the number of pending dry runs per user', async () => {
   await Promise.all([first, other]);
   await start('alice');
 });
+
+it.each([
+  [{ name: 'orders-abc12-url', key: 'url' }, 'UPDATE', ['Forbidden']],
+  [{ name: 'orders-abc12-url', key: 'url' }, 'DELETE', []],
+  [{ name: 'orders-abc12-app', key: 'uri' }, 'UPDATE', []],
+] as const)(
+  'needs access to Secrets only if the worker writes a URL: %j, %s',
+  async (secretKeyRef, operation, codes) => {
+    const message = 'secrets is forbidden: User "api" cannot create resource "secrets"';
+    const denial = new KubeError({ operation: 'test', status: 403, reason: 'Forbidden', message });
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
+    const kube = {
+      get: () => Promise.reject(rejection(404, 'NotFound')),
+      create: (resource: unknown, object: KubeObject) =>
+        resource === secrets ? Promise.reject(denial) : Promise.resolve(object),
+    } as unknown as KubeClient;
+    const env = [{ name: 'URL', database: { name: 'orders', key: 'url' }, secretKeyRef }] as const;
+    const { problems } = await dryRun(kube, { ...input, operation, spec: { ...input.spec, env } });
+    expect(problems.map(({ code }) => code)).toEqual(codes);
+  },
+);

@@ -7,6 +7,7 @@ import {
   type DeploymentIdentity,
   type DesiredChange,
   diffManifests,
+  listUrlSecrets,
   obstacleCodes,
   type PlannedCall,
   type PlannedKind,
@@ -21,9 +22,12 @@ import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlas
 import { WindlassError } from '@windlass/errors';
 import {
   classifyKubeError,
+  fieldManager,
+  isDenied,
   type KubeClient,
   KubeError,
   type KubeObject,
+  secrets,
   toUserLabel,
 } from '@windlass/kube';
 import { clusterDeadlineMs, clusterFailure } from '../cluster/connection.ts';
@@ -98,11 +102,30 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
   const results = await Promise.all(
     plan.calls.map((call) => dryRunCall(kube, call, state, identity)),
   );
+  const denials = sendsNoSpec ? [] : await checkUrlSecrets(kube, change);
   return {
     ...manifests,
-    problems: results.flatMap(({ problems }) => problems),
+    problems: [...denials, ...results.flatMap(({ problems }) => problems)],
     diff: results.flatMap(({ diff }) => diff),
   };
+}
+
+/** The worker needs `rbac.secrets` to write a database's URL. The API can only try its own permission. */
+async function checkUrlSecrets(
+  kube: KubeClient,
+  { spec, identity: { namespace } }: DryRunChange,
+): Promise<readonly DryRunProblem[]> {
+  const [name] = listUrlSecrets(spec).keys();
+  if (name === undefined) return [];
+  const options = { fieldManager, dryRun: true, deadlineMs: clusterDeadlineMs };
+  try {
+    await kube.create(secrets, { metadata: { namespace, name } }, options);
+  } catch (error) {
+    if (isDenied(error)) return [{ code: error.reason, field: null, message: error.message }];
+    // Other rejections, such as a full quota, may only mean that the Secret exists.
+    if (!(error instanceof KubeError) || classifyKubeError(error) === 'transient') throw error;
+  }
+  return [];
 }
 
 async function dryRunCall(

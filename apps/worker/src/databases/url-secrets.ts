@@ -28,7 +28,7 @@ export async function writeUrlSecrets(
     if (database?.namespace !== namespace || database.operator === null) continue;
     const connection = getDriver(database.engine, database.operator).connection(database);
     // The name may belong to a newer database by now, which the API hasn't checked.
-    if (connection.urlSecret.name !== secretName || secretName === connection.secret.name) continue;
+    if (connection.urlSecret.name !== secretName) continue;
     if (await writeUrlSecret(deps, database, connection)) continue;
     const message = `The database ${shortName(name)} has no credentials yet. Run \`windlass why ${database.name}\`.`;
     const error = { code: FailureCode.DatabaseNotReady, message };

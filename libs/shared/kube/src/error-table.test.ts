@@ -282,3 +282,11 @@ describe('the error table', () => {
     expect(error.retryAfterMs).toBe(retryAfterMs);
   });
 });
+
+it.each([
+  ['secrets', 'set rbac.secrets=true'],
+  ['clusters', 'check rbac.databases and rbac.namespaces'],
+])('names the chart value that grants access to %s', (resource, advice) => {
+  const message = `${resource} is forbidden: User "api" cannot create resource "${resource}"`;
+  expect(response(403, { reason: 'Forbidden', message }).message).toContain(advice);
+});

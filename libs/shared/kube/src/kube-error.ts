@@ -139,9 +139,11 @@ export function isDenied(error: unknown): error is KubeError & { readonly status
 }
 
 function withAdvice(message: string): string {
-  return denial.test(message)
-    ? `${message}. An admin must grant Windlass this permission: check rbac.databases, rbac.secrets and rbac.namespaces in its charts.`
-    : message;
+  if (!denial.test(message)) return message;
+  const advice = message.includes('resource "secrets"')
+    ? 'set rbac.secrets=true in the charts of the API and the worker (or of the single pod), and list the namespace in rbac.namespaces'
+    : 'check rbac.databases and rbac.namespaces in its charts';
+  return `${message}. An admin must grant Windlass this permission: ${advice}.`;
 }
 
 /** The error if there was no usable response. */

@@ -187,6 +187,6 @@ export type ConnectionInfo = {
     readonly usernameKey: string;
     readonly passwordKey: string;
   };
-  /** Where the URL with the credentials is. If it isn't in `secret`, the worker writes it. */
+  /** Where the URL with the credentials is. If the key is `url`, the worker writes this Secret. */
   readonly urlSecret: { readonly name: string; readonly key: string };
 };

@@ -39,11 +39,13 @@ export function databaseNames(spec: VariableUser): readonly string[] {
   return [...new Set(names)].slice(0, databasesPerSpecMax);
 }
 
-/** Maps the Secrets of the variables with `key: url` to the names of their databases. */
+/** Maps the URL Secrets that the worker writes to the names of their databases. Only those have the key `url`. */
 export function listUrlSecrets(spec: VariableUser): ReadonlyMap<string, string> {
   return new Map(
     listVariables(spec).flatMap(({ variable: { database, secretKeyRef } }) =>
-      database?.key === 'url' && secretKeyRef?.name ? [[secretKeyRef.name, database.name]] : [],
+      database?.key === 'url' && secretKeyRef?.key === 'url' && secretKeyRef.name
+        ? [[secretKeyRef.name, database.name]]
+        : [],
     ),
   );
 }
