@@ -85,3 +85,14 @@ it('a restored sidecar must be restricted if the spec is', () => {
   expect(rollBack(former, {}).kind).toBe('calls');
   expect(rollBack(former, {}, { ...spec, securityContext }).kind).toBe('obstacle');
 });
+
+it("a rollback doesn't restore a reserved label that somebody has removed", () => {
+  const manifest = toDeployment(spec, identity);
+  const { template } = manifest.spec;
+  const kept = { ...template.metadata.labels, tier: 'a' };
+  const metadata = { labels: { ...kept, 'cnpg.io/cluster': 'orders-x7k2p' } };
+  const change = { operation: 'ROLLBACK', patch: { image: 'nginx:1.26' } };
+  const planned = plan(change, { formerTemplate: { ...template, metadata } });
+  expect(JSON.stringify(planned)).toContain('"tier"');
+  expect(JSON.stringify(planned)).not.toContain('cnpg.io');
+});

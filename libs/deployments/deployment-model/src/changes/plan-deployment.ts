@@ -1,7 +1,8 @@
 /** Plans the call for a Deployment that exists, and decides which fields a change sets. */
 import { canonicalJson } from '@windlass/base';
-import type { Deployment } from '@windlass/kube-types';
+import type { Deployment, PodTemplate } from '@windlass/kube-types';
 import { type Fields, getMember, toFields, toItems } from '../pod/fields.ts';
+import { isUserName } from '../pod/user-names.ts';
 import {
   applyMergePatch,
   containerName,
@@ -71,7 +72,9 @@ export function planDeployment(
   const desired = {
     ...settings,
     replicas: keepsReplicas ? live.spec?.replicas : replicas,
-    template: formerTemplate ?? withMountedVolumes(template, live),
+    template: formerTemplate
+      ? withoutRemovedLabels(formerTemplate, live)
+      : withMountedVolumes(template, live),
   };
   return patchCall('Deployment', live, toMergePatch(live, { ...merged, spec: desired }));
 }
@@ -101,6 +104,15 @@ function nameSpec(named: Fields, live: unknown, main: string): Fields {
     { ...Object.fromEntries(fields), securityContext: Object.fromEntries(shared) },
     main,
   );
+}
+
+/** Only reserved labels that the pods still have come back. With others, they could get a database's connections. */
+function withoutRemovedLabels(former: PodTemplate, live: Deployment): PodTemplate {
+  const present = live.spec?.template.metadata?.labels ?? {};
+  const labels = Object.entries(former.metadata?.labels ?? {}).filter(
+    ([name, value]) => isUserName(name) || present[name] === value,
+  );
+  return { ...former, metadata: { ...former.metadata, labels: Object.fromEntries(labels) } };
 }
 
 /** A removed volume stays as long as others mount it. */
