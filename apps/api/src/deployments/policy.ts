@@ -4,6 +4,7 @@
  */
 
 import {
+  checkContainerReferences,
   checkIdentifier,
   checkPolicy,
   checkSelectorLabels,
@@ -32,6 +33,8 @@ export function createAdmission(policy: SafetyPolicy): DeploymentDeps['admission
       ...checkIdentifier(names.identifier, spec, containerName(names)),
       ...checkSpec(spec),
       ...strategyProblems(spec),
+      // Running pods can have containers that others have added.
+      ...(context.present.length === 0 ? checkContainerReferences(spec, containerName(names)) : []),
     ];
     const violations = checkPolicy(spec, context, policy).map(violationProblem);
     if (problems.length > 0) {

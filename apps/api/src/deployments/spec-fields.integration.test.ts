@@ -276,3 +276,19 @@ it('rejects the host and path of another deployment, on every endpoint that sets
   const { url } = (await api.call('mallory', 'GET', `${requests}/${id}`)).body;
   expect(url).toBe('https://archive.example.com/');
 });
+
+it('rejects a copy whose resourceFieldRef names the container of the original', async () => {
+  const refer = (containerName: string) => ({
+    resourceFieldRef: { containerName, resource: 'limits.cpu' },
+  });
+  const spec = {
+    env: [{ name: 'CPU', valueFrom: refer('original') }],
+    containers: [{ name: 'proxy', image, env: [{ name: 'CPU', valueFrom: refer('proxy') }] }],
+    volumes: [{ name: 'info', downwardAPI: { items: [{ path: 'cpu', ...refer('original') }] } }],
+  };
+  expect(rejectedFields(await create({ ...spec, identifier: 'renamed' }))).toEqual([
+    'env[0].valueFrom.resourceFieldRef.containerName',
+    'volumes[0].downwardAPI.items[0].resourceFieldRef.containerName',
+  ]);
+  expect((await create({ ...spec, identifier: 'original' })).status).toBe(202);
+});

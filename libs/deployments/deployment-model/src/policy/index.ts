@@ -6,4 +6,10 @@ export { checkImagePattern } from './image-pattern.ts';
 export { checkNamespace, isReservedNamespace, type NamespaceContext } from './namespaces.ts';
 export { formatPath } from './paths.ts';
 export { type PodPolicy, PodSecurityLevel, type SafetyPolicy, type Violation } from './policy.ts';
-export { listClaimNames, listObjectNames, listRequiredKeys, secretNames } from './references.ts';
+export {
+  checkContainerReferences,
+  listClaimNames,
+  listObjectNames,
+  listRequiredKeys,
+  secretNames,
+} from './references.ts';

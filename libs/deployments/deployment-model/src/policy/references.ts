@@ -1,8 +1,9 @@
 /** The objects of its namespace that a pod uses: Secrets, the service account, and claims. */
+import type { SpecProblem } from '@windlass/base';
 import type { PodTemplate } from '@windlass/kube-types';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
-import { toPod } from '../pod/index.ts';
-import { type Found, find, getName, listChildren } from './paths.ts';
+import { listOtherContainers, type PodFields, toPod } from '../pod/index.ts';
+import { type Found, find, formatPath, getName, listChildren } from './paths.ts';
 import { type Finding, type Pod, parsePod } from './pod.ts';
 import { matchesAny } from './wildcard.ts';
 
@@ -44,6 +45,25 @@ export function listObjectNames(fields: Fields): readonly string[] {
 export function listClaimNames(template: PodTemplate): readonly string[] {
   return listClaims(parsePod(template, '')).map(({ value }) => String(value));
 }
+
+/** Kubernetes accepts a `resourceFieldRef` to a container that doesn't exist, but the pod then can't start. */
+export function checkContainerReferences(spec: PodFields, main: string): readonly SpecProblem[] {
+  const names = [main, ...listOtherContainers(spec).map(({ container }) => container.name)];
+  const message = `must be one of this deployment's containers: ${names.join(', ')}`;
+  return resourceFieldParents
+    .flatMap((parent) =>
+      find({ path: [], value: spec }, `${parent}.resourceFieldRef.containerName`),
+    )
+    .filter(({ value }) => !names.includes(String(value)))
+    .map(({ path }) => ({ field: formatPath(path), message }));
+}
+
+const resourceFieldParents = [
+  'env.*.valueFrom',
+  'containers|initContainers.*.env.*.valueFrom',
+  'volumes.*.downwardAPI.items.*',
+  'volumes.*.projected.sources.*.downwardAPI.items.*',
+];
 
 function render(fields: Fields): Pod {
   return parsePod(toPod(fields, ''), '');
