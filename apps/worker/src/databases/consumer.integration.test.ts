@@ -2,7 +2,7 @@
 import { newUuid } from '@windlass/base';
 import { defaultSpec, type Operator } from '@windlass/database-model';
 import { createDatabaseStore, type DatabaseStore } from '@windlass/database-store';
-import { KubeError } from '@windlass/kube';
+import { type KubeClient, KubeError } from '@windlass/kube';
 import {
   connectNats,
   encodeMessage,
@@ -29,7 +29,7 @@ const creationDeadlineMs = 200;
 const notFound = { status: 404, reason: 'NotFound', about: 'object', message: '' } as const;
 
 /** A worker, and a database that is still to be created, or has nothing left to do. */
-async function setUp(operator: Operator, kube: object, { isCreated = true } = {}) {
+async function setUp(operator: Operator, methods: object, { isCreated = true } = {}) {
   const [postgresServer, natsServer] = await Promise.all([testPostgres(), testNats()]);
   stops.push(postgresServer.drop, natsServer.drop);
   const { prefix } = natsServer;
@@ -53,6 +53,16 @@ async function setUp(operator: Operator, kube: object, { isCreated = true } = {}
   const readings: string[] = [];
   const stopping = new AbortController();
   const loops: (() => unknown)[] = [];
+  const list = async () => ({ items: [{ metadata: { name: 'its-namespace' } }] });
+  const missing = new Set<string | symbol>();
+  stops.unshift(async () => expect([...missing]).toEqual([]));
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a missing method fails the test
+  const kube = new Proxy(
+    { list, ...methods },
+    {
+      get: (target, name) => Reflect.get(target, name) ?? void missing.add(name),
+    },
+  ) as unknown as KubeClient;
   const deps = {
     settings: {
       natsSubjectPrefix: prefix,
@@ -134,7 +144,6 @@ it('rechecks immediately if a wake-up arrives during a check', async () => {
   let checks = 0;
   const { wake, outcomes } = await setUp('kubedb', {
     serves: async () => false,
-    list: async () => ({ items: [{ metadata: { name: 'its-namespace' } }] }),
     get: async () => {
       checks += 1;
       if (checks === 1) await firstCheck.promise;
