@@ -1,10 +1,12 @@
 /**
  * Follows one trace through the platform. The API, the worker and the watcher run as processes on
  * real servers, with a collector for their spans, and a proxy that records requests to the API
- * server.
+ * server. The same run shows that a secret's value is in no span or message.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
+import { connect } from 'node:net';
 import { required } from '@windlass/base';
 import {
   eventually,
@@ -39,6 +41,8 @@ const hooks: (() => unknown)[] = [];
 let collector: SpanCollector;
 let recorder: RecordingApiServer;
 let namespace: string;
+/** All that NATS has delivered, with headers, and a character per byte. */
+let messages = '';
 let base: Readonly<Record<string, string>>;
 
 beforeAll(async () => {
@@ -52,6 +56,23 @@ beforeAll(async () => {
   recorder = await startRecordingApiServer(cluster.kubeconfigPath, folder.path);
   hooks.push(collector.close, recorder.close);
   namespace = cluster.namespace;
+  const subscriber = connect(Number(new URL(nats.url).port), '127.0.0.1').setEncoding('latin1');
+  hooks.push(() => subscriber.destroy());
+  subscriber.write(`CONNECT {"headers":true}\r\nSUB ${nats.prefix}.> 1\r\n`);
+  subscriber.on('data', (chunk: string) => {
+    messages += chunk;
+    if (chunk.includes('PING\r\n')) subscriber.write('PONG\r\n');
+  });
+  await fetch(`${recorder.url}/api/v1/namespaces/${namespace}`, {
+    method: 'PATCH',
+    headers: { 'content-type': 'application/merge-patch+json' },
+    body: JSON.stringify({
+      metadata: {
+        labels: { 'windlass.dev/team': namespace },
+        annotations: { 'windlass.dev/users': 'ada' },
+      },
+    }),
+  });
   base = {
     DATABASE_URL: database.url,
     NATS_URL: nats.url,
@@ -90,6 +111,7 @@ describe('the trace of a request', () => {
       },
       { deadlineMs: 60_000 },
     );
+    await changeSecret(api.url);
     // A process exports its remaining spans when it exits.
     await Promise.all([api, worker, watcher].map((app) => app.stop()));
 
@@ -115,7 +137,46 @@ describe('the trace of a request', () => {
     const services = new Set(listSpans(incoming).map(({ service }) => service));
     expect([...services].toSorted()).toEqual(['api', 'worker']);
   }, 300_000);
+
+  it('has no value of a secret, and neither has any message', () => {
+    const spans = collector.bodies.join();
+    expect(spans).toContain('kubernetes patch secrets');
+    expect(messages).toContain('.revisions.user');
+    for (const value of secretValues) {
+      const hashes = (['hex', 'base64', 'binary'] as const).map((form) =>
+        hash('sha256', value, form),
+      );
+      for (const text of [value, btoa(value), ...hashes]) {
+        expect(`${spans}${messages}`.includes(text), text).toBe(false);
+      }
+    }
+  });
 });
+
+const secretValues = ['first-hunter2', 'second-hunter2'] as const;
+
+/** Sets a secret, changes it while a deployment uses it, and sends a request that is rejected. */
+async function changeSecret(url: string): Promise<void> {
+  const call = async (method: string, path: string, body?: object) => {
+    const headers = { 'content-type': 'application/json', 'x-user-id': 'ada' };
+    const init = { method, headers, ...(body && { body: JSON.stringify(body) }) };
+    return JSON.parse(await (await fetch(`${url}/api/v1/${path}`, init)).text());
+  };
+  const set = (values: object) => call('PATCH', `secrets/${namespace}/keys`, { values });
+  const [first, second] = secretValues;
+  // The API learns the team from the worker.
+  await eventually(async () => expect(await set({ A: first })).toMatchObject({ keys: ['A'] }));
+  const spec = { image: 'nginx:1.27', envFrom: [{ secretRef: { name: 'keys' } }] };
+  const { id } = await call('PUT', `deployments/user.${namespace}`, spec);
+  await set({ A: second });
+  expect(await set({ [`A=${second}`]: '' })).toMatchObject({ status: 400 });
+  await eventually(async () =>
+    expect(await call('GET', `deployments/requests/${id}`)).toMatchObject({
+      status: 'SUCCESS',
+      revision: 2,
+    }),
+  );
+}
 
 type Trace = { readonly traceId: string; readonly spanId: string };
 

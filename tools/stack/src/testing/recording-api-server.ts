@@ -16,6 +16,7 @@ type RecordedRequest = {
 };
 
 export type RecordingApiServer = {
+  readonly url: string;
   /** For the client whose requests are recorded. */
   readonly kubeconfigPath: string;
   readonly requests: readonly RecordedRequest[];
@@ -65,6 +66,7 @@ export async function startRecordingApiServer(
   });
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   return {
+    url: `http://127.0.0.1:${getPort(server)}`,
     kubeconfigPath: writeKubeconfig(folder, getPort(server)),
     requests,
     close: () =>

@@ -19,6 +19,8 @@ export type SpanCollector = {
   readonly url: string;
   /** All spans so far, in order of arrival. */
   readonly spans: readonly CollectedSpan[];
+  /** The exports as they were sent, also with the spans' events and errors. */
+  readonly bodies: readonly string[];
   readonly close: () => Promise<void>;
 };
 
@@ -40,8 +42,10 @@ type Export = {
 
 export async function startSpanCollector(): Promise<SpanCollector> {
   const spans: CollectedSpan[] = [];
+  const bodies: string[] = [];
   const server = createServer((request, response) => {
     void text(request).then((body) => {
+      bodies.push(body);
       spans.push(...listSpans(JSON.parse(body)));
       return response.setHeader('content-type', 'application/json').end('{}');
     });
@@ -50,6 +54,7 @@ export async function startSpanCollector(): Promise<SpanCollector> {
   return {
     url: `http://127.0.0.1:${getPort(server)}`,
     spans,
+    bodies,
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
