@@ -158,7 +158,7 @@ function connect({ kube }: SecretDeps, { role, teams }: Caller, namespace: strin
 /** Null if the name is free. @throws WindlassError `conflict` if it belongs to something else */
 async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Promise<Secret | null> {
   if ((await deps.readDatabaseOwners(key.namespace, [key.name])).size > 0) {
-    const detail = `The name ${key.name} belongs to a database. To change its password, use the operation rotate-credentials.`;
+    const detail = `The name ${key.name} belongs to a database. To change its password, run \`windlass db rotate-credentials\`.`;
     throw new WindlassError('conflict', detail);
   }
   const live = await orNull(kube.get(secrets, { ...key, deadlineMs }));

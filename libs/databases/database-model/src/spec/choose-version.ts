@@ -90,7 +90,8 @@ export function versionProblem(
   const offer = find(requested);
   if (offers !== null && offer === undefined) {
     const names = offers.toSorted(compareOffers).map(({ name }) => name);
-    return `must be a version that the cluster offers: ${names.join(', ') || 'none'}`;
+    if (names.length === 0) return 'must be left out, because the cluster offers no versions';
+    return `must be a version that the cluster offers: ${names.join(', ')}`;
   }
   // The catalogue drops old versions, which databases may still have.
   const least = oldest === null ? null : findEngineVersion(offers ?? [], oldest);
