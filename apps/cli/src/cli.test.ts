@@ -83,12 +83,9 @@ describe('next steps', () => {
   });
 
   it.each([
-    ['`windlass db resume orders.shop`', '`windlass db resume orders -n shop --context eu`'],
+    ['`windlass db resume orders -n shop`', '`windlass db resume orders -n shop --context eu`'],
     ['`windlass db resume orders`', '`windlass db resume orders -n blog --context eu`'],
-    ['`windlass deploy a --image b.c -n d`', '`windlass deploy a --image b.c -n d --context eu`'],
-    ['There is no deployment web.shop.', 'There is no deployment web in shop.'],
-    ['The database db.example.com is down', 'The database db.example.com is down'],
-  ])('have names and namespaces in %s', (text, expected) => {
+  ])('add the namespace and the context to %s', (text, expected) => {
     expect(addContext(text, { ...endpoint, namespace: 'blog' })).toBe(expected);
   });
 

@@ -1,5 +1,6 @@
 /** Checks an operation: its fields, and whether the state of the database allows it. */
 
+import { toNameArguments } from '@windlass/base';
 import {
   checkChange,
   findDrivers,
@@ -83,14 +84,14 @@ function findDeletionConflict(
   removesData: boolean,
 ): string | null {
   if (deletionProtection)
-    return `The database is protected from deletion. To allow it, run \`windlass db unprotect ${name}\`.`;
+    return `The database is protected from deletion. To allow it, run \`windlass db unprotect ${toNameArguments(name)}\`.`;
   if (status === DatabaseStatus.Gone) return beingDeletedMessage;
   if (removesData) return null;
   if (status === DatabaseStatus.Deleted) return 'The database is deleted, and its data is kept.';
   if (operator === null || getDriver(engine, operator).keepData !== null) return null;
   return (
-    `${operator} removes the volumes of a deleted database. To keep the data, run \`windlass db halt ${name}\` instead. ` +
-    `To remove it permanently, run \`windlass db delete ${name} --delete-data\`.`
+    `${operator} removes the volumes of a deleted database. To keep the data, run \`windlass db halt ${toNameArguments(name)}\` instead. ` +
+    `To remove it permanently, run \`windlass db delete ${toNameArguments(name)} --delete-data\`.`
   );
 }
 
@@ -116,7 +117,7 @@ export function findConflict(
       return spec.halted ? 'The database is already halted.' : null;
     default:
       return spec.halted
-        ? `The database is halted. Resume it first: \`windlass db resume ${name}\``
+        ? `The database is halted. Resume it first: \`windlass db resume ${toNameArguments(name)}\``
         : null;
   }
 }

@@ -1,5 +1,5 @@
 /** The errors that the use cases of databases throw. */
-import { shortName, unreachable } from '@windlass/base';
+import { formatIdentifier, shortName, toNameArguments, unreachable } from '@windlass/base';
 import {
   type AcceptedPut,
   type DatabaseRecord,
@@ -50,7 +50,7 @@ export function toError(outcome: Rejection, name: string): WindlassError {
 }
 
 export function adviseRecreate(name: string): string {
-  return `\`windlass db recreate ${name}\` creates it again, with the remaining data.`;
+  return `\`windlass db recreate ${toNameArguments(name)}\` creates it again, with the remaining data.`;
 }
 
 /** For a deleted database whose data is kept. */
@@ -78,7 +78,7 @@ export function invalidChange(fields: readonly FieldProblem[]): WindlassError {
 }
 
 export function noDatabase(name: string): WindlassError {
-  return new WindlassError('not-found', `There is no database ${name}.`);
+  return new WindlassError('not-found', `There is no database ${formatIdentifier(name)}.`);
 }
 
 export function noOperation(id: string): WindlassError {

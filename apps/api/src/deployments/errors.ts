@@ -1,4 +1,5 @@
 /** The errors that the use cases of deployments throw. */
+import { formatIdentifier, toNameArguments } from '@windlass/base';
 import type {
   AcceptOutcome,
   AddressTaken,
@@ -58,7 +59,7 @@ export function toError(outcome: Exclude<Outcome, { readonly request: unknown }>
 
 export function notFound(target: RequestTarget): WindlassError {
   const what =
-    'request' in target ? `request ${target.request}` : `deployment ${target.identifier}`;
+    'request' in target ? `request ${target.request}` : `deployment ${formatIdentifier(target.identifier)}`;
   return new WindlassError('not-found', `There is no ${what}.`);
 }
 
@@ -95,12 +96,12 @@ export function objectTaken({ identifier, request, isInScope }: ObjectHolder): W
   }
   const detail =
     `The identifier ${identifier} (request ${request}) holds the name of this Deployment in this namespace. ` +
-    `Use that identifier, or free the name with \`windlass unadopt ${identifier}\`, which leaves the Deployment running. If Windlass created the Deployment, only an admin can do that.`;
+    `Use that identifier, or free the name with \`windlass unadopt ${toNameArguments(identifier)}\`, which leaves the Deployment running. If Windlass created the Deployment, only an admin can do that.`;
   return new WindlassError('conflict', detail, { extra: { request } });
 }
 
 export function addressTaken({ address, identifier }: AddressTaken): WindlassError {
-  const other = identifier === null ? 'another deployment' : `the deployment ${identifier}`;
+  const other = identifier === null ? 'another deployment' : `the deployment ${formatIdentifier(identifier)}`;
   const detail = `The address ${address} belongs to ${other}. Choose another host or path.`;
   return new WindlassError('conflict', detail, {
     fields: [{ field: 'ingress.host', message: `is used with the same path by ${other}` }],

@@ -2,7 +2,7 @@
  * Adopts a Deployment again, as a new revision. Its identifier already has a request, but doesn't
  * control the object: the creation or adoption has failed, or the object was replaced.
  */
-import { fail, ok, type Result } from '@windlass/base';
+import { fail, formatIdentifier, ok, type Result } from '@windlass/base';
 import { Operation, objectName, RequestStatus, type SpecChange } from '@windlass/deployment-model';
 import type { CurrentRequest } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
@@ -49,8 +49,8 @@ export function planReadoption(
 function alreadyManaged({ id, identifier, status }: CurrentRequest): WindlassError {
   const detail =
     status === RequestStatus.Created
-      ? `Request ${id} for the identifier ${identifier} is still being applied. Wait until it has finished.`
-      : `Windlass already manages this Deployment as ${identifier} (request ${id}).`;
+      ? `Request ${id} for ${formatIdentifier(identifier)} is still being applied. Wait until it has finished.`
+      : `Windlass already manages this Deployment as ${formatIdentifier(identifier)} (request ${id}).`;
   return new WindlassError('conflict', detail, { extra: { request: id } });
 }
 

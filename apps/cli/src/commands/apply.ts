@@ -1,4 +1,5 @@
 /** `apply`. Read next: files.ts, dry-run.ts, undo.ts. */
+import { formatIdentifier } from '@windlass/base';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Schemas } from '@windlass/api-client';
 import { ExitCode } from '@windlass/errors';
@@ -6,7 +7,6 @@ import { Failure, toFailure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { type Document, databaseBody, deploymentBody } from '../text/documents.ts';
-import { formatName } from '../text/names.ts';
 import { finishOperation } from './databases.ts';
 import { checkDocuments, dryRunEach } from './dry-run.ts';
 import { atDocument, type FileOptions, readFiles, resolveDocuments } from './files.ts';
@@ -47,7 +47,7 @@ async function* applyEach(session: Session, documents: readonly Document[], opti
     const view = await putDatabase(session, document, { ...options, wait });
     if (wait && (await waitUntilSettled(session, name, options)) === 'halted') {
       if (hasDeployments) throw new Failure('conflict', 'The database is halted. Resume it first.');
-      session.out.note(`warning: database ${formatName(name)} is halted.`);
+      session.out.note(`warning: database ${formatIdentifier(name)} is halted.`);
     }
     return view;
   };
@@ -66,7 +66,7 @@ async function putDatabase(session: Session, { name, body }: Document, options: 
   for (const each of put.operations) operations.push(await finishOperation(session, each, options));
   const steps = operations.map(({ type, status }) => `${type} ${status}`).join(', ');
   const result = steps === '' ? ` ${put.changed ? 'updated' : 'unchanged'}` : `: ${steps}`;
-  const lines = [`database ${formatName(name)}${result}`];
+  const lines = [`database ${formatIdentifier(name)}${result}`];
   return { data: { ...put, operations }, names: [`database/${name}`], lines };
 }
 
@@ -81,7 +81,7 @@ async function waitUntilSettled(session: Session, name: string, options: WaitOpt
     const health = database?.healthStatus ?? 'unknown';
     if (health === 'healthy' || health === 'degraded' || health === 'halted') return health;
     if (health !== reported)
-      session.out.note(`Waiting for database ${formatName(name)} (${health})…`);
+      session.out.note(`Waiting for database ${formatIdentifier(name)} (${health})…`);
     reported = health;
   }
   throw timedOut(session, { kind: 'database', name }, options);

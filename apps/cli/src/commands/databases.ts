@@ -1,10 +1,9 @@
 /** `db`: starts an operation, and waits for it to finish. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { shortName, splitIdentifier } from '@windlass/base';
+import { formatIdentifier, shortName, splitIdentifier } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import { formatName } from '../text/names.ts';
 import { inNamespace, resolveName, withId } from './names.ts';
 import { confirm, readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
@@ -26,7 +25,7 @@ export async function finishOperation(
     session,
     owner,
     () => {
-      out.note(`Waiting for operation ${id}: ${type} ${formatName(name)}…`);
+      out.note(`Waiting for operation ${id}: ${type} ${formatIdentifier(name)}…`);
       return api.waitForOperation(id, { deadlineMs: options.timeout });
     },
     async (signal) => {
@@ -37,7 +36,7 @@ export async function finishOperation(
   if (last.status === 'done' && last.reason !== '') out.note(last.reason);
   if (last.status === 'done') return last;
   if (last.endedAt === null) throw timedOut(session, owner, options);
-  const text = `Operation ${type} on database ${formatName(name)} did not succeed (${last.status}): ${last.reason}`;
+  const text = `Operation ${type} on database ${formatIdentifier(name)} did not succeed (${last.status}): ${last.reason}`;
   if (last.status === 'superseded') throw new Failure('superseded', text);
   throw new Failure('change-failed', text, { notes: await readAdvice(session, owner) });
 }
@@ -48,7 +47,7 @@ function toView(operation: Operation): View {
   return {
     data: operation,
     names: [id],
-    lines: [`database ${formatName(database)}: ${type} ${state}`],
+    lines: [`database ${formatIdentifier(database)}: ${type} ${state}`],
   };
 }
 
@@ -98,7 +97,7 @@ export async function remove(session: Session, text: string, options: DeleteOpti
   const id = await resolveName(session, 'database', text);
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
   await warnOfDependents(session, id);
-  await confirm(session, `delete database ${formatName(id)} ${what}`, options.yes);
+  await confirm(session, `delete database ${formatIdentifier(id)} ${what}`, options.yes);
   session.out.print(await deleteDatabase(session, id, options));
 }
 
@@ -129,7 +128,7 @@ export async function warnOfDependents(
   }
   if (found.length === 0) return;
   out.note(
-    `warning: These deployments use database ${formatName(name)}: ${found.sort().join(', ')}`,
+    `warning: These deployments use database ${formatIdentifier(name)}: ${found.sort().join(', ')}`,
   );
 }
 
@@ -138,7 +137,7 @@ export async function protect(session: Session, text: string, deletionProtection
   const name = await resolveName(session, 'database', text);
   const init = { ...withId(name), body: { deletionProtection } };
   const data = await bodyOf(api.PATCH('/api/v1/databases/{id}', init));
-  const line = `database ${formatName(name)} ${deletionProtection ? 'protected' : 'unprotected'}`;
+  const line = `database ${formatIdentifier(name)} ${deletionProtection ? 'protected' : 'unprotected'}`;
   out.print({ data, names: [`database/${name}`], lines: [line] });
 }
 

@@ -1,9 +1,9 @@
 /** `delete -f`: deletes what the files describe, in the opposite order of `apply`. */
+import { formatIdentifier } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import type { Document } from '../text/documents.ts';
-import { formatName } from '../text/names.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { type DeleteOptions, deleteDatabase, warnOfDependents } from './databases.ts';
 import { deleteDeployment } from './deployments.ts';
@@ -35,7 +35,7 @@ export async function deleteAll(session: Session, options: DeleteOptions & FileO
 }
 
 function describe({ kind, name }: Document): string {
-  return `${kind} ${formatName(name)}`;
+  return `${kind} ${formatIdentifier(name)}`;
 }
 
 /** @throws Failure if the database is protected, so that its deployments stay too */

@@ -1,11 +1,10 @@
 /** The commands that change one deployment, and those for dead letters. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { canonicalJson } from '@windlass/base';
+import { canonicalJson, formatIdentifier } from '@windlass/base';
 import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import { changeLines, formatValue } from '../text/lines.ts';
-import { formatName } from '../text/names.ts';
 import { patchImage } from './image.ts';
 import {
   assertNamespace,
@@ -65,10 +64,10 @@ async function setImage(
   const request = await fetchRequest(session, name);
   if (request === null) {
     if (!create && session.io.prompt === null) {
-      const text = `Deployment ${formatName(name)} not found. To create it, add --create.`;
+      const text = `Deployment ${formatIdentifier(name)} not found. To create it, add --create.`;
       throw new Failure('not-found', text);
     }
-    await confirm(session, `create deployment ${formatName(name)}`, create);
+    await confirm(session, `create deployment ${formatIdentifier(name)}`, create);
     // Without the header, this PUT would overwrite a deployment that was created in the meantime.
     const params = { path: { id: name }, header: { 'If-None-Match': '*' } };
     return toChange(await bodyOf(api.PUT('/api/v1/deployments/{id}', { params, body })));
@@ -81,7 +80,7 @@ async function setImage(
     // Viewers get this error too. The API's message names a request ID that they don't know.
     throw new Failure(
       error.code,
-      `Deployment ${formatName(name)} not found, or you have read-only access.`,
+      `Deployment ${formatIdentifier(name)} not found, or you have read-only access.`,
     );
   });
   return toChange(response);
@@ -144,7 +143,7 @@ export async function rollback(
 
 export async function remove(session: Session, text: string, options: DeleteOptions) {
   const name = await resolveName(session, 'deployment', text);
-  await confirm(session, `delete deployment ${formatName(name)}`, options.yes);
+  await confirm(session, `delete deployment ${formatIdentifier(name)}`, options.yes);
   session.out.print(await deleteDeployment(session, name, options));
 }
 
@@ -180,7 +179,7 @@ export async function adopt(session: Session, text: string, options: AdoptOption
   if (!('valid' in response)) return report(session, response, options);
   const view = dryRunView(id, 'adopted', response);
   const lines = [
-    `deployment ${formatName(id)} would be adopted: nothing changes, and no pod restarts`,
+    `deployment ${formatIdentifier(id)} would be adopted: nothing changes, and no pod restarts`,
   ];
   session.out.print({ ...view, lines });
   const { warnings = [] } = response;
@@ -208,7 +207,7 @@ export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']
   return {
     data: { deployment: name, ...dryRun },
     names: [`deployment/${name}`],
-    lines: [`deployment ${formatName(name)} ${result}`, ...lines],
+    lines: [`deployment ${formatIdentifier(name)} ${result}`, ...lines],
   };
 }
 

@@ -1,6 +1,6 @@
 /** The dry runs of `apply`. The API checks one document at a time, against the current state. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { shortName, splitIdentifier } from '@windlass/base';
+import { formatIdentifier, shortName, splitIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
@@ -12,7 +12,6 @@ import {
   mapDatabaseVariables,
 } from '../text/documents.ts';
 import { formatFields } from '../text/lines.ts';
-import { formatName } from '../text/names.ts';
 import { assertValid, dryRunView } from './deployments.ts';
 import { atDocument } from './files.ts';
 import { fetchRequest } from './names.ts';
@@ -89,7 +88,7 @@ async function dryRunDatabase(session: Session, document: Document, created: Set
   ].filter(Boolean);
   const result = changes.length === 0 ? 'unchanged' : `would be ${isNew ? 'created' : 'updated'}`;
   const lines = [
-    `database ${formatName(name)} ${result}`,
+    `database ${formatIdentifier(name)} ${result}`,
     ...changes.map((change) => `  ${change}`),
   ];
   return { data: { database: name, ...dryRun }, names: [`database/${name}`], lines };

@@ -1,10 +1,10 @@
 /** `export`. Read next: ../text/documents.ts. */
+import { formatIdentifier } from '@windlass/base';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { orNull } from '../failure.ts';
 import { toYaml } from '../output.ts';
 import type { Session } from '../session.ts';
 import { databaseDocument, deploymentDocument } from '../text/documents.ts';
-import { formatName } from '../text/names.ts';
 import {
   fetchDatabase,
   fetchRequest,
@@ -20,7 +20,7 @@ async function fetchLiveSpec(session: Session, { identifier, spec }: Schemas['De
   const message = "is the stored one, because this version of the API can't export what runs";
   const found = await orNull(bodyOf(session.api.GET(path, withId(identifier))));
   for (const each of found?.warnings ?? [{ field: 'spec', message }])
-    session.out.note(`warning: ${formatName(identifier)}: ${each.field} ${each.message}.`);
+    session.out.note(`warning: ${formatIdentifier(identifier)}: ${each.field} ${each.message}.`);
   return found?.spec ?? spec;
 }
 

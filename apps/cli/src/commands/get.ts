@@ -1,4 +1,5 @@
 /** `get`: one reader per kind. program/kinds.ts has checked the arguments. */
+import { formatIdentifier } from '@windlass/base';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
@@ -7,7 +8,6 @@ import type { Session } from '../session.ts';
 import * as tables from '../text/columns.ts';
 import { diagnosisLines } from '../text/diagnosis.ts';
 import { aligned, changeLines, type Line, toTableLines } from '../text/lines.ts';
-import { formatName } from '../text/names.ts';
 import { addContext } from '../text/next-steps.ts';
 import { findLock } from './locks.ts';
 import {
@@ -148,7 +148,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
     for await (const each of history) {
       if (each.revision === revision) return one(tables.revisions, each, changeLines(each.changes));
     }
-    throw new Failure('not-found', `${formatName(name)} has no revision ${revision}.`);
+    throw new Failure('not-found', `${formatIdentifier(name)} has no revision ${revision}.`);
   },
   pods: async (session, query) => {
     const { kind, name } = await resolveOwner(session, query.name);

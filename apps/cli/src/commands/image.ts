@@ -1,8 +1,8 @@
 /** Sets the image of the main container, and of the other containers that have the same image. */
+import { formatIdentifier } from '@windlass/base';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { formatName } from '../text/names.ts';
 import { withId } from './names.ts';
 
 type Request = Schemas['DeploymentRequest'];
@@ -71,7 +71,7 @@ async function rejectLostEdits(
     .map(({ path }) => path)
     .filter((path) => isInPatch(path) && !expected.includes(path));
   if (lost.length === 0) return;
-  const text = `Updating the other containers of ${formatName(identifier)} would undo changes made with kubectl.`;
+  const text = `Updating the other containers of ${formatIdentifier(identifier)} would undo changes made with kubectl.`;
   const advice = 'Add these changes and the new image to its YAML file, then run `windlass apply`.';
   throw new Failure('conflict', text, { notes: [...lost, advice] });
 }

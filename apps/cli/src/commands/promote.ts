@@ -1,9 +1,9 @@
 /** `promote`: deploys the image that runs in one namespace or context to another. */
+import { formatIdentifier } from '@windlass/base';
 import { bodyOf } from '@windlass/api-client';
 import { parseNamespace } from '../config.ts';
 import { Failure, orNull, toFailure } from '../failure.ts';
 import { type Session, withSession } from '../session.ts';
-import { formatName } from '../text/names.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { deploy } from './deployments.ts';
 import { defined, fetchRequest, inNamespace, notFound, resolveName, withId } from './names.ts';
@@ -47,7 +47,7 @@ async function readSource(session: Session, text: string): Promise<Source> {
     ? `its health is ${live.health}`
     : `revision ${request.revision} is not applied`;
   const notes = [`next: ${commandLine(endpoint, 'why', { kind: 'deployment', name })}`];
-  throw new Failure('conflict', `Cannot promote ${formatName(name)}: ${state}.`, { notes });
+  throw new Failure('conflict', `Cannot promote ${formatIdentifier(name)}: ${state}.`, { notes });
 }
 
 export async function promote(
@@ -59,14 +59,14 @@ export async function promote(
   const target = select(session, options.to);
   const name = await resolveName(target, 'deployment', text);
   if (name === source.name && target.endpoint.url === source.url) {
-    const detail = `The source and the target are both ${formatName(name)}. Use --from and --to.`;
+    const detail = `The source and the target are both ${formatIdentifier(name)}. Use --from and --to.`;
     throw new Failure('usage', detail);
   }
   // A new deployment would have the image, but none of its variables or ports.
   if ((await fetchRequest(target, name)) === null) {
-    const detail = `Deployment ${formatName(name)} not found. Create it with \`windlass apply\` first.`;
+    const detail = `Deployment ${formatIdentifier(name)} not found. Create it with \`windlass apply\` first.`;
     throw new Failure('not-found', detail);
   }
-  target.out.note(`Promoting ${source.image} to ${formatName(name)}.`);
+  target.out.note(`Promoting ${source.image} to ${formatIdentifier(name)}.`);
   await deploy(target, text, { ...options, image: source.image });
 }

@@ -1,9 +1,9 @@
 /** Waits for a change of a deployment, and explains it if it fails. */
+import { formatIdentifier } from '@windlass/base';
 import { bodyOf, type Schemas, type WaitedRequest } from '@windlass/api-client';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import { formatName } from '../text/names.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { readLog } from './logs.ts';
 import { inNamespace, withId } from './names.ts';
@@ -40,7 +40,7 @@ export async function finish(
   const view = (last: Request, text: string) => ({
     data: { ...last, changed },
     names: [`deployment/${name}`],
-    lines: [`deployment ${formatName(name)} ${text}`],
+    lines: [`deployment ${formatIdentifier(name)} ${text}`],
   });
   const accepted = changed ? `accepted as revision ${revision}` : `unchanged: revision ${revision}`;
   if (!options.wait) return view(request, accepted);
@@ -52,7 +52,7 @@ export async function finish(
     session,
     owner,
     () => {
-      if (changed) session.out.note(`Waiting for revision ${revision} of ${formatName(name)}…`);
+      if (changed) session.out.note(`Waiting for revision ${revision} of ${formatIdentifier(name)}…`);
       return follow(session, { request, changed }, until, options.timeout);
     },
     async (signal) => {
@@ -70,7 +70,7 @@ export async function finish(
   if (outcome === 'unverified') {
     const text = `revision ${last.revision} was not verified (0 pods)`;
     if (request.spec.replicas === 0) return view(last, `${verb}: ${text}`);
-    throw new Failure('conflict', `Deployment ${formatName(name)} is scaled to 0, so ${text}.`);
+    throw new Failure('conflict', `Deployment ${formatIdentifier(name)} is scaled to 0, so ${text}.`);
   }
   if (outcome !== 'suspended') return view(last, verb);
   const resume = commandLine(session.endpoint, 'resume', { name });
@@ -78,7 +78,7 @@ export async function finish(
   if (operation === 'SCALE' && changed) {
     return view(last, `${verb}, but paused: run \`${resume}\` to verify its pods`);
   }
-  const text = `Revision ${revision} was saved but not verified, because deployment ${formatName(name)} is paused.`;
+  const text = `Revision ${revision} was saved but not verified, because deployment ${formatIdentifier(name)} is paused.`;
   throw new Failure('conflict', text, { notes: [`next: ${resume}`] });
 }
 
@@ -98,7 +98,7 @@ async function follow(
 function describeReplacement({ endpoint }: Session, own: Request, last: WaitedRequest): Failure {
   const { identifier: name, revision } = own;
   const by = last.revision === revision ? '' : ` by revision ${last.revision}`;
-  const text = `Revision ${revision} of ${formatName(name)} was superseded${by}. ${last.waited.message ?? ''}`;
+  const text = `Revision ${revision} of ${formatIdentifier(name)} was superseded${by}. ${last.waited.message ?? ''}`;
   const next =
     by === ''
       ? commandLine(endpoint, 'why', { kind: 'deployment', name })
@@ -115,7 +115,7 @@ async function explain(session: Session, own: Request, last: WaitedRequest): Pro
     waited.outcome === 'degraded' ? fetchLastLogLines(session, name).catch(() => []) : [],
     readAdvice(session, { kind: 'deployment', name }),
   ]);
-  const text = `Revision ${revision} of ${formatName(name)} failed: ${reason}`;
+  const text = `Revision ${revision} of ${formatIdentifier(name)} failed: ${reason}`;
   return new Failure('change-failed', text, {
     notes: [...logLines, ...steps],
     isDegraded: waited.outcome === 'degraded',

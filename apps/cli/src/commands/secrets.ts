@@ -2,18 +2,11 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import {
-  decodeText,
-  formatNames,
-  secretBytesMax,
-  secretKeyForm,
-  secretKeyPattern,
-} from '@windlass/base';
+import { decodeText, formatIdentifier, formatNames, secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/base';
 import { Failure, getRootMessage } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { parseEnvFile } from '../text/env-file.ts';
 import { ago, toTableLines } from '../text/lines.ts';
-import { formatName } from '../text/names.ts';
 import { withId } from './names.ts';
 import { finish } from './rollout.ts';
 import { confirm, type WaitOptions } from './wait.ts';
@@ -144,7 +137,7 @@ async function awaitRestart(
   options: WaitOptions,
 ) {
   if (revision === null) {
-    const text = `Too many changes to ${formatName(identifier)} are waiting. Run this command again later.`;
+    const text = `Too many changes to ${formatIdentifier(identifier)} are waiting. Run this command again later.`;
     throw new Failure('queue-full', text);
   }
   const newest = await bodyOf(session.api.GET('/api/v1/deployments/requests/{id}', withId(id)));
@@ -152,7 +145,7 @@ async function awaitRestart(
   const view = await finish(session, { request, changed: true }, options);
   const lines = options.wait
     ? view.lines
-    : [`deployment ${formatName(identifier)} is restarting: revision ${revision}`];
+    : [`deployment ${formatIdentifier(identifier)} is restarting: revision ${revision}`];
   if (!session.out.isData) session.out.print({ ...view, lines });
 }
 

@@ -1,4 +1,5 @@
 /** `db shell`: runs the engine's own client with the credentials of a database. */
+import { formatIdentifier } from '@windlass/base';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
@@ -6,7 +7,6 @@ import { constants } from 'node:os';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure, getRootMessage } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { formatName } from '../text/names.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { resolveName, withId } from './names.ts';
 
@@ -66,7 +66,7 @@ export async function shell(
   );
   if (healthStatus === 'halted') {
     const notes = [`next: ${commandLine(endpoint, 'db', 'resume', { name })}`];
-    throw new Failure('conflict', `Database ${formatName(name)} is halted.`, { notes });
+    throw new Failure('conflict', `Database ${formatIdentifier(name)} is halted.`, { notes });
   }
   const connection = await bodyOf(api.GET('/api/v1/databases/{id}/connection', withId(id)));
   const { host, port, external, database } = connection;
@@ -85,7 +85,7 @@ export async function shell(
     ];
     throw new Failure(
       'unreachable',
-      `Unable to connect to database ${formatName(name)} at ${tried}.`,
+      `Unable to connect to database ${formatIdentifier(name)} at ${tried}.`,
       {
         notes,
       },

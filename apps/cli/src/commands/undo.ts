@@ -1,8 +1,8 @@
 /** `apply --rollback-on-failure`: returns the deployments that it has changed to their revisions. */
+import { formatIdentifier } from '@windlass/base';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { formatName } from '../text/names.ts';
 import { withId } from './names.ts';
 import { type Change, finish } from './rollout.ts';
 import type { WaitOptions } from './wait.ts';
@@ -31,7 +31,7 @@ export async function undoChanges(
       const result = await undo(session, request, options).catch(
         (error: unknown) => `could not be rolled back: ${toFailure(error, session.advice).message}`,
       );
-      return `Deployment ${formatName(request.identifier)} ${result}`;
+      return `Deployment ${formatIdentifier(request.identifier)} ${result}`;
     }),
   );
   const causes = failure.notes.filter((note) => !/^(?:next:| {5}) /.test(note));

@@ -1,10 +1,9 @@
 /** What all waits share: progress on stderr, the text for Ctrl+C, and the error after --timeout. */
 import { ApiUnreachable, bodyOf } from '@windlass/api-client';
-import { formatAge, pause } from '@windlass/base';
+import { formatAge, formatIdentifier, pause } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { explanation } from '../text/diagnosis.ts';
-import { formatName } from '../text/names.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { type Owner, preferWait } from './names.ts';
 
@@ -27,7 +26,7 @@ export function readAdvice({ api, endpoint }: Session, { kind, name }: Owner): P
 }
 
 export function timedOut(session: Session, owner: Owner, { timeout }: WaitOptions): Failure {
-  const text = `Timed out after ${formatAge(timeout)} waiting for ${owner.kind} ${formatName(owner.name)}.`;
+  const text = `Timed out after ${formatAge(timeout)} waiting for ${owner.kind} ${formatIdentifier(owner.name)}.`;
   return new Failure('timeout', text, { notes: [backgroundHint(session, owner)] });
 }
 

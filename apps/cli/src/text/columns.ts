@@ -1,9 +1,8 @@
 /** The tables of `windlass get`. In each table, the longest text goes in the last column. */
 import type { Schemas } from '@windlass/api-client';
-import { formatAge, shortName } from '@windlass/base';
+import { formatAge, formatIdentifier, shortName } from '@windlass/base';
 import { getTitle } from './diagnosis.ts';
 import { ago, type Columns, formatFields, formatValue, type Tone } from './lines.ts';
-import { formatName } from './names.ts';
 
 export type Table<Item> = {
   /** For `-o name`. Other commands accept this name as an argument. */
@@ -147,7 +146,7 @@ export const deadLetters: Table<Schemas['DeadLetter']> = {
   name: (it) => it.id,
   columns: {
     ID: (it) => it.id,
-    DEPLOYMENT: (it) => it.identifier && formatName(it.identifier),
+    DEPLOYMENT: (it) => it.identifier && formatIdentifier(it.identifier),
     REVISION: (it) => it.revision,
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
     REPLAY: (it) => it.replayMessage,
@@ -162,7 +161,7 @@ export const audit: Table<Schemas['AuditEntry']> = {
     USER: (it) => it.userId,
     ACTION: (it) => it.action,
     TARGET: ({ action, target }) =>
-      target && /^(?:request|deployment|database)\./.test(action) ? formatName(target) : target,
+      target && /^(?:request|deployment|database)\./.test(action) ? formatIdentifier(target) : target,
     REVISION: (it) => it.revision,
     OUTCOME: (it) => it.outcome,
     FROM: (it) => it.remoteAddress,

@@ -1,8 +1,7 @@
 /** The overview and diagnoses as text. The API provides the wording, and this file the layout. */
 import type { Schemas } from '@windlass/api-client';
-import { formatNumber } from '@windlass/base';
+import { formatIdentifier, formatNumber } from '@windlass/base';
 import { ago, aligned, type Line, toned } from './lines.ts';
-import { formatName } from './names.ts';
 import { addContext, type Endpoint, nextSteps } from './next-steps.ts';
 
 type Diagnosis = Schemas['Diagnosis'];
@@ -22,7 +21,7 @@ export function explanation(diagnosis: Diagnosis, region: Endpoint): string[] {
 }
 
 function formatSubject(kind: string, name: string): string {
-  return `${kind} ${kind === 'deployment' || kind === 'database' ? formatName(name) : name}`;
+  return `${kind} ${kind === 'deployment' || kind === 'database' ? formatIdentifier(name) : name}`;
 }
 
 /** Older APIs send no title. */

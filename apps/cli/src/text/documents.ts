@@ -1,9 +1,8 @@
 /** The files of `apply` and `export`: the first field is kind and name, the rest the body of a PUT. */
 import type { Schemas } from '@windlass/api-client';
-import { isObject, shortName } from '@windlass/base';
+import { formatIdentifier, isObject, shortName } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
 import { Failure, getRootMessage } from '../failure.ts';
-import { formatName } from './names.ts';
 import { type GetValue, readDocuments } from './yaml-values.ts';
 
 export type Document = {
@@ -73,7 +72,7 @@ export function orderDocuments(documents: readonly Document[]): Document[] {
   } of documents) {
     const { host, path = '/' } = isObject(ingress) ? ingress : {};
     const address = typeof host === 'string' ? [`the address ${host}${String(path)}`] : [];
-    for (const claim of [`${kind} ${formatName(name)}`, ...address]) {
+    for (const claim of [`${kind} ${formatIdentifier(name)}`, ...address]) {
       const first = locations.get(claim);
       if (first)
         throw new Failure('usage', `${location}: ${claim} is already defined in ${first}.`);

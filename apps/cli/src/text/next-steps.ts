@@ -1,7 +1,6 @@
 /** Turns the API's next steps into commands that can be pasted into a shell. */
 import type { Schemas } from '@windlass/api-client';
 import { splitIdentifier } from '@windlass/base';
-import { formatNamesInText } from './names.ts';
 
 /** `context` is null unless the user has named one. `namespace` is that of plain identifiers. */
 export type Endpoint = {
@@ -33,22 +32,16 @@ function addOptions(command: string, namespace: string | null, context: string |
   return command + n + c;
 }
 
-/** An argument such as `web.shop`. The values of options, except for --as, are something else. */
-const longName = /(?<= )(?<!--(?!as )\S+ )([a-z\d-]+)\.([a-z\d-]+)(?= |$)/;
-
 function quote(word: string): string {
   return /^[\w./:@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
-/** Adds -n and --context to the commands in the API's messages, and formats its identifiers. */
-export function addContext(text: string, endpoint: Omit<Endpoint, 'url'>): string {
-  const withOptions = text.replaceAll(/`(windlass [^`]+)`/g, (_, command: string) => {
-    const [long, name, namespace = endpoint.namespace ?? null] = longName.exec(command) ?? [];
-    const short = long === undefined ? command : command.replace(longName, name ?? '');
+/** Adds -n and --context to the commands in the API's messages. */
+export function addContext(text: string, { namespace = null, context }: Omit<Endpoint, 'url'>) {
+  return text.replaceAll(/`(windlass [^`]+)`/g, (_, command: string) => {
     const isRegional = /^windlass (?:status|takeover|apply)\b/.test(command);
-    return `\`${addOptions(short, isRegional ? null : namespace, endpoint.context)}\``;
+    return `\`${addOptions(command, isRegional ? null : namespace, context)}\``;
   });
-  return formatNamesInText(withOptions);
 }
 
 export function nextSteps(subject: Subject, endpoint: Endpoint): string[] {

@@ -3,6 +3,7 @@
  * the operation fails with the reason. The API checks most of them too, but it accepts operations
  * during a cluster outage, and the cluster may have changed since.
  */
+import { toNameArguments } from '@windlass/base';
 import {
   DatabaseHealth,
   isCreation,
@@ -49,7 +50,7 @@ function checkOperator(
   write: Write,
 ): string | null {
   if (write === 'delete-resource' && !operation.removesData && driver.keepData === null) {
-    return `${driver.operator} can't keep the data. To remove it permanently, run \`windlass db delete ${database.name} --delete-data\`.`;
+    return `${driver.operator} can't keep the data. To remove it permanently, run \`windlass db delete ${toNameArguments(database.name)} --delete-data\`.`;
   }
   const needsBackups = spec.backupSchedule !== null || spec.restoredFrom !== null;
   return isCreation(operation.type) && needsBackups && driver.backups === null
@@ -122,7 +123,7 @@ async function checkRestore(cluster: Cluster, context: OperationContext): Promis
       : restore.reading === null && driver.read(resource).health !== DatabaseHealth.Provisioning;
   return hasData
     ? "The database already has data, so the backup isn't restored again. If its resource is " +
-        `missing, run \`windlass db recreate ${context.database.name}\`.`
+        `missing, run \`windlass db recreate ${toNameArguments(context.database.name)}\`.`
     : null;
 }
 
@@ -140,7 +141,7 @@ async function checkVolumes(
     (operation.type === OperationType.Recreate && resource === null && hadData);
   return needsData && !(await hasVolumes(cluster, context))
     ? 'The volumes of this database are gone, and its data is lost. Restore a backup under another name, ' +
-        `or run \`windlass db delete ${context.database.name} --delete-data\` and create it again.`
+        `or run \`windlass db delete ${toNameArguments(context.database.name)} --delete-data\` and create it again.`
     : null;
 }
 

@@ -5,7 +5,7 @@
  * They are written before each revision that uses them. So a restart gets the current password, and
  * other specs need no access to Secrets.
  */
-import { shortName } from '@windlass/base';
+import { shortName, toNameArguments } from '@windlass/base';
 import { type ConnectionInfo, getDriver, toUrl } from '@windlass/database-model';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import { listUrlSecrets } from '@windlass/deployment-model';
@@ -30,7 +30,7 @@ export async function writeUrlSecrets(
     // The name may belong to a newer database by now, which the API hasn't checked.
     if (connection.urlSecret.name !== secretName || secretName === connection.secret.name) continue;
     if (await writeUrlSecret(deps, database, connection)) continue;
-    const message = `The database ${shortName(name)} has no credentials yet. Run \`windlass why ${database.name}\`.`;
+    const message = `The database ${shortName(name)} has no credentials yet. Run \`windlass why ${toNameArguments(database.name)}\`.`;
     const error = { code: FailureCode.DatabaseNotReady, message };
     return { kind: 'transient', error, retryAfterMs: null, counts: true };
   }

@@ -22,3 +22,13 @@ export function shortName(identifier: string): string {
 export function qualifyName(name: string, namespace: string): string {
   return `${name}.${namespace}`;
 }
+
+/** For messages, because people think in names and namespaces: `web in shop`, or a plain `web`. */
+export function formatIdentifier(identifier: string): string {
+  return identifier.replace('.', ' in ');
+}
+
+/** For the commands that messages suggest: `web -n shop`, or a plain `web`. */
+export function toNameArguments(identifier: string): string {
+  return identifier.replace('.', ' -n ');
+}

@@ -1,5 +1,5 @@
 /** Problems of Windlass itself, and of the servers that it depends on. */
-import { formatAge, formatCount } from '@windlass/base';
+import { formatAge, formatCount, formatIdentifier } from '@windlass/base';
 import {
   type Diagnosis,
   type Finding,
@@ -116,7 +116,7 @@ function checkDeadLetters({ deadLetters }: ControlPlaneFacts, nowMs: number) {
       title: `${formatCount(open, 'change')} failed after all retries`,
       summary: `${open === 1 ? 'It' : 'The oldest'} failed ${formatSince(oldestAt, nowMs)} ago`,
       causes: [
-        `Last error (${newest.identifier === null ? 'unknown message' : `deployment ${newest.identifier}`}): ${newest.reason}`,
+        `Last error (${newest.identifier === null ? 'unknown message' : `deployment ${formatIdentifier(newest.identifier)}`}): ${newest.reason}`,
       ],
       next: [{ action: 'dead-letters', label: 'View dead letters' }, runbook('dead-letters')],
     },

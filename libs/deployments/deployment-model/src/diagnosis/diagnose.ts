@@ -1,5 +1,5 @@
 /** Explains the state of a deployment. Every severity comes from problems.ts. */
-import { formatCount } from '@windlass/base';
+import { formatCount, toNameArguments } from '@windlass/base';
 import {
   addCause,
   type Diagnosis,
@@ -189,7 +189,7 @@ function adviseOnMissing({ request, adopted }: Context): Partial<Explanation> {
     return { causes: [ifIntended], next: [{ action: 'restart', label: 'Restart to recreate it' }] };
   }
   const from = adopted.managedBy === 'Helm' ? ' --from helm' : '';
-  const adopt = `windlass adopt ${namespace}/${adopted.name} --as ${identifier} --container ${adopted.container}${from}`;
+  const adopt = `windlass adopt ${namespace}/${adopted.name} --as ${toNameArguments(identifier)} --container ${adopted.container}${from}`;
   return {
     causes: ['Windlass cannot recreate it, because it was adopted', ifIntended],
     advice: `To restore it, apply its manifest with kubectl, then run \`${adopt}\``,
