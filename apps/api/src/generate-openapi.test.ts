@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { Check } from 'typebox/schema';
 import { expect, it } from 'vitest';
 import { generateOpenapiDocument } from './generate-openapi.ts';
 import { formatFileSchema } from './openapi/file-schema.ts';
@@ -16,6 +17,24 @@ it('openapi.json matches the routes (npm run openapi --workspace @windlass/app-a
 it("the command line's schema.json matches the bodies (the same command)", async () => {
   const file = new URL('../../cli/src/gen/schema.json', import.meta.url);
   expect(await readFile(file, 'utf8')).toBe(formatFileSchema());
+});
+
+it('lets editors accept a placeholder for every value of a file, but no other text', () => {
+  const { definitions, ...root } = JSON.parse(formatFileSchema());
+  const accepts = (schema: object, value: unknown) => Check({ ...schema, definitions }, value);
+  const listScalars = (node: unknown): object[] => {
+    if (typeof node !== 'object' || node === null) return [];
+    const types = 'type' in node ? [node.type].flat() : [];
+    const isScalar = types.some((type) => /^(?:string|integer|number|boolean)$/.test(String(type)));
+    return isScalar ? [node] : Object.values(node).flatMap(listScalars);
+  };
+  const placeholder = `\${${'KEY'.repeat(30)}}`;
+  expect(listScalars(definitions).length).toBeGreaterThan(300);
+  expect(listScalars(definitions).filter((each) => !accepts(each, placeholder))).toEqual([]);
+  const database = { database: placeholder, engine: placeholder, config: { [placeholder]: 1 } };
+  expect(accepts(root, { items: [database] })).toBe(true);
+  for (const wrong of [{ engine: 'oracle' }, { engine: 1 }, { replicas: 'two' }, { database: 'A' }])
+    expect(accepts(root, { ...database, ...wrong })).toBe(false);
 });
 
 it('every operation has a unique ID, a summary, a tag and a problem document', async () => {

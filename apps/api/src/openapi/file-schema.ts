@@ -48,12 +48,16 @@ function toDocumentSchema(kind: string, name: object, { properties, required = [
 function toFileValue(name: string, value: unknown): unknown {
   if (name === '$ref') return `#/definitions/${String(value).slice(0, -1)}`;
   if (name.startsWith('x-')) return undefined;
-  if (name === 'pattern' && typeof value === 'string' && value !== placeholder)
-    return `${value}|${placeholder}`;
-  // The command line reads `value: 8080` as text, so editors must not mark it.
-  const types = isObject(value) && !('enum' in value) ? [value['type']].flat() : [];
-  const isText = types.includes('string') && !types.includes('integer');
-  if (isText) return { ...Object(value), type: [...types, 'number', 'boolean'] };
+  if (!isObject(value)) return value;
+  const types = [value['type']].flat();
   const hasNoText = !types.includes('string') && (types[0] === 'integer' || types[0] === 'boolean');
-  return hasNoText ? { ...Object(value), type: [...types, 'string'], pattern: placeholder } : value;
+  if (hasNoText) return { ...value, type: [...types, 'string'], pattern: placeholder };
+  if (!types.includes('string') && name !== 'propertyNames') return value;
+  const { enum: values, pattern, maxLength, ...rest } = value;
+  // The command line reads `value: 8080` as text, so editors must not mark it.
+  const isText = types.includes('string') && !types.includes('integer') && values === undefined;
+  const type = isText ? [...types, 'number', 'boolean'] : value['type'];
+  const rules = { enum: values, pattern, maxLength };
+  if (Object.values(rules).every((rule) => rule === undefined)) return { ...rest, type };
+  return { ...rest, type, anyOf: [rules, { pattern: placeholder }] };
 }
