@@ -37,6 +37,19 @@ it('retries if the object changes meanwhile, for example during a rollout', asyn
   expect(attempts).toBe(3);
 });
 
+it.each([
+  ['web is forbidden: User "api" cannot create resource "deployments"', 'permission-missing'],
+  ['web is forbidden: exceeded quota', 'Forbidden'],
+])('reports "%s" as %s', async (message, code) => {
+  const denial = new KubeError({ operation: 'test', status: 403, reason: 'Forbidden', message });
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else
+  const kube = {
+    get: () => Promise.reject(rejection(404, 'NotFound')),
+    create: () => Promise.reject(denial),
+  } as unknown as KubeClient;
+  expect((await dryRun(kube, input)).problems).toMatchObject([{ code }]);
+});
+
 it('limits the number of pending dry runs per user', async () => {
   const webhook = Promise.withResolvers<void>();
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the test calls nothing else

@@ -21,6 +21,7 @@ import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlas
 import { WindlassError } from '@windlass/errors';
 import {
   classifyKubeError,
+  isDenied,
   type KubeClient,
   KubeError,
   type KubeObject,
@@ -149,7 +150,9 @@ function toClusterProblems(error: unknown): DryRunProblem[] {
   if (!(error instanceof KubeError) || classifyKubeError(error) === 'transient') {
     throw clusterFailure(error);
   }
-  const code = error.reason === '' ? String(error.status) : error.reason;
+  const reason = error.reason === '' ? String(error.status) : error.reason;
+  // This says nothing about the change: the workers may have the permission.
+  const code = isDenied(error) ? 'permission-missing' : reason;
   const named = error.causes.map((cause) => ({
     code,
     field: cause.field === '' ? null : cause.field,

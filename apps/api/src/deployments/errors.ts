@@ -59,7 +59,9 @@ export function toError(outcome: Exclude<Outcome, { readonly request: unknown }>
 
 export function notFound(target: RequestTarget): WindlassError {
   const what =
-    'request' in target ? `request ${target.request}` : `deployment ${formatIdentifier(target.identifier)}`;
+    'request' in target
+      ? `request ${target.request}`
+      : `deployment ${formatIdentifier(target.identifier)}`;
   return new WindlassError('not-found', `There is no ${what}.`);
 }
 
@@ -101,7 +103,8 @@ export function objectTaken({ identifier, request, isInScope }: ObjectHolder): W
 }
 
 export function addressTaken({ address, identifier }: AddressTaken): WindlassError {
-  const other = identifier === null ? 'another deployment' : `the deployment ${formatIdentifier(identifier)}`;
+  const other =
+    identifier === null ? 'another deployment' : `the deployment ${formatIdentifier(identifier)}`;
   const detail = `The address ${address} belongs to ${other}. Choose another host or path.`;
   return new WindlassError('conflict', detail, {
     fields: [{ field: 'ingress.host', message: `is used with the same path by ${other}` }],

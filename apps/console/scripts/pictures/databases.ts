@@ -11,6 +11,7 @@ function database(name: string, fields: Partial<Schemas['Database']> = {}): Sche
     userId: 'alice',
     engine: 'postgres',
     operator: 'kubedb',
+    canKeepData: true,
     resourceName: name,
     spec: {
       version: '17.2',

@@ -6,7 +6,13 @@ export { ByteWriter } from './byte-writer.ts';
 export { canonicalJson } from './canonical-json.ts';
 export { type Clock, systemClock } from './clock.ts';
 export { decodeText } from './decode-text.ts';
-export { formatIdentifier, qualifyName, shortName, splitIdentifier, toNameArguments } from './identifiers.ts';
+export {
+  formatIdentifier,
+  qualifyName,
+  shortName,
+  splitIdentifier,
+  toNameArguments,
+} from './identifiers.ts';
 export { isUuid, newUuid, newUuidAfter } from './ids.ts';
 export { isObject } from './is-object.ts';
 export {

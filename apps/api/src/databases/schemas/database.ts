@@ -22,6 +22,7 @@ import {
   teamSchema,
   timestamp,
 } from '../../http/schemas/primitives.ts';
+import { canKeepData } from '../check-operation.ts';
 import { changeable, databaseNameSchema, engineSchema, scheduleSchema } from './fields.ts';
 import { databaseParams } from './parameters.ts';
 
@@ -125,6 +126,9 @@ export const databaseSchema = Type.Object(
     userId: Type.String({ description: 'The user who created it.' }),
     engine: engineSchema,
     operator: nullableText('The Kubernetes operator that runs it; null: not chosen yet.'),
+    canKeepData: Type.Boolean({
+      description: 'False if its operator can only delete it with its data.',
+    }),
     resourceName: Type.String({ description: 'Name of its resource in the cluster.' }),
     spec: specSchema,
     status: oneOf(
@@ -160,6 +164,7 @@ export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Dat
     userId: record.userId,
     engine: record.engine,
     operator: record.operator,
+    canKeepData: canKeepData(record),
     resourceName: record.resourceName,
     spec: record.spec,
     status: record.status,
