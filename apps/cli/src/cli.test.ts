@@ -66,6 +66,18 @@ describe('the program', () => {
   });
 });
 
+it.each([
+  'set shop KEY=hunter2',
+  'set KEY=hunter2 --from-file a',
+  'set shop KEY hunter2',
+  'set shop --from-literal=KEY=hunter2',
+  'set shop KEY --body=hunter2',
+  'unset shop KEY=hunter2',
+])('rejects "secret %s" before any request, and does not repeat the value', async (words) => {
+  const { code, stdout, stderr } = await runWindlass(`secret ${words} -o json`, {});
+  expect(`${code} ${stdout}${stderr}`).toMatch(/^2 (?!.*hunter2).*not accepted as arguments/s);
+});
+
 describe('next steps', () => {
   const endpoint = { url: 'https://eu.example.com/', context: 'eu' };
 

@@ -1,5 +1,5 @@
 /** Defines `windlass secret`. No argument or option takes a value: others could see it in `ps`. */
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { ChangeOptions, SetOptions } from '../commands/secrets.ts';
 import { define, defineChange, type Run } from './define.ts';
 
@@ -7,8 +7,20 @@ const load = () => import('../commands/secrets.ts');
 const restartHelp = "don't restart the deployments that use the secret";
 const append = (text: string, before: readonly string[] = []) => [...before, text];
 
+/** Any other error would repeat the value, and a name would take it into the API's access log. */
+function rejectValues(_secret: Command, command: Command): void {
+  const { fromLiteral, body } = command.opts();
+  const hasExcess = command.name() === 'set' && command.args.length > 2;
+  if (!fromLiteral && !body && !hasExcess && !command.args.some((each) => each.includes('=')))
+    return;
+  command.error(
+    'error: values are not accepted as arguments, because others could see them. Give only the key, and enter its value at the prompt or on stdin.',
+  );
+}
+
 export function addSecrets(program: Command, run: Run): void {
   const secret = program.command('secret').alias('secrets').description("Manage a team's secrets");
+  secret.hook('preAction', rejectValues);
   defineChange(
     secret,
     'set <name> [key]',
@@ -19,6 +31,10 @@ export function addSecrets(program: Command, run: Run): void {
     .option('--from-env-file <file>', 'file with lines of KEY=value; - for stdin', append)
     .option('--from-file <[key=]file>', 'file with one value; the default key is its name', append)
     .option('--no-restart', restartHelp)
+    // What users of kubectl and gh try. `rejectValues` handles it.
+    .addOption(new Option('--from-literal <value>').hideHelp())
+    .addOption(new Option('-b, --body <value>').hideHelp())
+    .allowExcessArguments()
     .action((name: string, key: string | undefined, options: SetOptions) =>
       run(load, (cmd, session) => cmd.set(session, name, key, options)),
     );
