@@ -1,10 +1,11 @@
 /** `db shell`: runs the engine's own client with the credentials of a database. */
-import { formatIdentifier } from '@windlass/base';
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { constants } from 'node:os';
-import { bodyOf, type Schemas } from '@windlass/api-client';
+import { bodyOf } from '@windlass/api-client';
+import { formatIdentifier } from '@windlass/base';
 import { Failure, getRootMessage } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
@@ -13,44 +14,21 @@ import { resolveName, withId } from './names.ts';
 export type ShellOptions = { readonly port?: number };
 
 type Address = { readonly host: string; readonly port: number };
-type Login = Address & { readonly username: string; readonly database: string | null };
-type Client = readonly [program: string, passwordVariable: string, ...args: string[]];
 
 /** A firewall drops packets silently. This leaves time for two retransmissions. */
 const CONNECT_DEADLINE_MS = 4_000;
 
-function toClient(engine: Schemas['Database']['engine'], login: Login): Client {
-  const { host, username, database } = login;
-  const port = String(login.port);
-  const clients: Record<typeof engine, Client> = {
-    postgres: [
-      'psql',
-      'PGPASSWORD',
-      '-h',
-      host,
-      '-p',
-      port,
-      '-U',
-      username,
-      '-d',
-      database ?? 'postgres',
-    ],
-    mysql: [
-      'mysql',
-      'MYSQL_PWD',
-      '-h',
-      host,
-      '-P',
-      port,
-      '-u',
-      username,
-      '-D',
-      database ?? 'mysql',
-    ],
-    redis: ['redis-cli', 'REDISCLI_AUTH', '-h', host, '-p', port],
-  };
-  return clients[engine];
-}
+/** `options` take the host, the port, the user and the database, in this order. */
+const clients = {
+  postgres: { command: ['psql'], variable: 'PGPASSWORD', options: ['-h', '-p', '-U', '-d'] },
+  // A password in ~/.my.cnf would take precedence over the variable.
+  mysql: {
+    command: ['mysql', '--no-defaults'],
+    variable: 'MYSQL_PWD',
+    options: ['-h', '-P', '-u', '-D'],
+  },
+  redis: { command: ['redis-cli'], variable: 'REDISCLI_AUTH', options: ['-h', '-p'] },
+} as const;
 
 /** Returns the client's exit code. */
 export async function shell(
@@ -83,22 +61,19 @@ export async function shell(
       `kubectl port-forward -n ${namespace} service/${host.replace(/\..*/, '')} ${local}:${port}`,
       commandLine(endpoint, 'db', 'shell', { name }, '--port', local),
     ];
-    throw new Failure(
-      'unreachable',
-      `Unable to connect to database ${formatIdentifier(name)} at ${tried}.`,
-      {
-        notes,
-      },
-    );
+    const detail = `Unable to connect to database ${formatIdentifier(name)} at ${tried}.`;
+    throw new Failure('unreachable', detail, { notes });
   }
   // Reading the credentials is audited, so it comes last.
   const { username, password } = await bodyOf(
     api.GET('/api/v1/databases/{id}/credentials', withId(id)),
   );
-  const [program, variable, ...login] = toClient(engine, { ...address, username, database });
+  const { command, variable, options: names } = clients[engine];
+  const values = [address.host, address.port, username, database];
+  const login = names.flatMap((option, index) => [option, String(values[index])]);
   // Other users can see arguments, but not the environment. The PG variables would override the host.
   const env = { ...io.env, PGHOSTADDR: undefined, PGSERVICE: undefined, [variable]: password };
-  return runClient(program, [...login, ...args], env);
+  return runClient([...command, ...login, ...args], env);
 }
 
 async function findReachable(addresses: readonly Address[]): Promise<Address | null> {
@@ -115,7 +90,7 @@ async function findReachable(addresses: readonly Address[]): Promise<Address | n
   return null;
 }
 
-async function runClient(program: string, args: readonly string[], env: NodeJS.ProcessEnv) {
+async function runClient([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv) {
   const child = spawn(program, args, { env, stdio: 'inherit' });
   // The terminal also sends Ctrl+C to the client, where it only cancels a query.
   const forward = (signal: NodeJS.Signals) => signal === 'SIGTERM' && child.kill(signal);
