@@ -1,4 +1,5 @@
 /** Runs one task in several contexts, one after the other. Commands only see one session. */
+import { formatNames } from '@windlass/base';
 import { listContexts, readTarget } from './config.ts';
 import { Failure, toFailure } from './failure.ts';
 import type { CommonOptions, Io } from './io.ts';
@@ -6,6 +7,8 @@ import { createOutput, protectTerminal } from './output.ts';
 
 export type ContextOptions = CommonOptions & {
   readonly allContexts?: true;
+  /** Set by `defineRollout`, not by the user. */
+  readonly takesSeveralContexts?: true;
   readonly wait?: boolean;
 };
 
@@ -36,19 +39,15 @@ export async function runInContexts(io: Io, options: ContextOptions, runOne: Run
     if (exitCode === 0) continue;
     failed.set(context, exitCode);
     if (options.allContexts) continue;
-    const [done, left] = [contexts.slice(0, index), contexts.slice(index + 1)].map(formatList);
+    const [done, left] = [contexts.slice(0, index), contexts.slice(index + 1)].map(formatNames);
     out.note(`Stopped at context ${context}. Completed: ${done}. Not started: ${left}.`);
     break;
   }
   if (out.isData) out.print({ data: { items }, names: [], lines: [] });
   if (failed.size === 0) return 0;
-  if (options.allContexts) out.note(`Contexts with problems: ${formatList([...failed.keys()])}.`);
+  if (options.allContexts) out.note(`Contexts with problems: ${formatNames([...failed.keys()])}.`);
   // A problem (1) must not look like an outage that is worth a retry (4).
   return Math.min(...failed.values());
-}
-
-function formatList(contexts: readonly string[]): string {
-  return contexts.join(', ') || 'none';
 }
 
 /** A misspelt last context must fail before the first one is changed. */

@@ -92,7 +92,7 @@ export function defineRollout(parent: Command, usage: string, help: string, ...e
     '--soak <duration>',
     'how long the pods must stay healthy, without restarts',
   );
-  return defineChange(parent, usage, `${help}\n\n${several}`, ...examples).addOption(
-    soak.argParser(parseTimeout).conflicts('wait'),
-  );
+  return defineChange(parent, usage, `${help}\n\n${several}`, ...examples)
+    .addOption(soak.argParser(parseTimeout).conflicts('wait'))
+    .setOptionValue('takesSeveralContexts', true);
 }

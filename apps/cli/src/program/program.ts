@@ -89,8 +89,8 @@ export async function runProgram(args: readonly string[], io: Io): Promise<numbe
     const [{ runTask }, module] = await Promise.all([import('../session.ts'), load()]);
     const runOne = (ownIo: Io, own: CommonOptions) =>
       runTask(ownIo, own, (session) => task(module, session), terms);
-    // The commands with --soak are those that take a list of contexts.
-    const hasSeveral = options.allContexts || (terms.has('soak') && options.context?.includes(','));
+    const { allContexts, takesSeveralContexts, context } = options;
+    const hasSeveral = allContexts || (takesSeveralContexts && context?.includes(','));
     exitCode = await (hasSeveral
       ? (await import('../contexts.ts')).runInContexts(io, options, runOne)
       : runOne(io, options));
