@@ -72,11 +72,10 @@ export async function why(session: Session, text: string): Promise<void> {
 function selectNamespace(all: Schemas['Overview'], namespace: string | null): Schemas['Overview'] {
   const problems = all.problems.filter((each) => isInNamespace(each, namespace));
   // The API only lists the worst problems. The others may be in this namespace.
-  const problemCount = all.problemCount - (all.problems.length - problems.length);
-  const summary =
-    problemCount === all.problemCount
-      ? all.summary
-      : `${formatCount(problemCount, 'problem')} in ${namespace}. In all namespaces: ${all.summary}`;
+  const unlisted = all.problemCount - all.problems.length;
+  const problemCount = problems.length + unlisted;
+  const count = `${unlisted > 0 ? 'Up to ' : ''}${formatCount(problemCount, 'problem')}`;
+  const summary = `${count} in ${namespace}. In all namespaces: ${all.summary}`;
   const items = all.changes.items.filter(({ name }) =>
     isInNamespace(splitIdentifier(name), namespace),
   );
