@@ -331,13 +331,21 @@ describe.concurrent('advice about databases', () => {
   });
 
   it('offers to halt a database if deleting it would remove its data', async () => {
-    await createDatabase('volatile');
+    await Promise.all([createDatabase('volatile'), deploy('volatile')]);
     const setOperator = (name: string, leaseHours: number) =>
       sql(`UPDATE databases SET operator = '${name}', leases = leases + 1,
              leased_until = now() + ${leaseHours} * interval '1 h' WHERE name = 'volatile.${shop}'`);
     // The cluster only simulates KubeDB. The lease stops workers from resetting the operator.
     await setOperator('cloudnative-pg', 1);
     const rejection = await run('ada', 'db delete volatile --yes');
+    const file = 'database: volatile\n---\ndeployment: volatile';
+    expect(await start('ada', `delete -f - --yes -n ${shop}`, file)).toMatchObject({
+      code: 0,
+      stdout: `deployment volatile in ${shop} deleted\n`,
+      stderr: expect.stringMatching(
+        /not deleted.*db halt volatile.*db delete volatile --delete-data/s,
+      ),
+    });
     await setOperator('kubedb', 0);
     expect(await follow('ada', rejection)).toHaveLength(2);
   });
@@ -351,6 +359,8 @@ describe.concurrent('advice about databases', () => {
       `UPDATE databases SET leases = leases + 1, leased_until = now() + interval '1 h' WHERE name = 'leaving.${shop}'`,
     );
     await succeed('ada', 'db delete leaving --yes --no-wait');
+    const again = await run('ada', `delete -f - -y -n ${shop} --timeout 0.1s`, 'database: leaving');
+    expect(again).toContain('Timed out');
     expect(await follow('ada', await run('ada', 'db protect leaving'))).toHaveLength(1);
   });
 });

@@ -134,6 +134,11 @@ describe.concurrent('windlass', () => {
       /^1 .*failed: .*last log lines of container crash.*KWOK.*next: windlass logs/s,
     );
     expect(await failing('status')).toMatch(/^1 .*!! deployment crash: New pods crash on startup/s);
+    const status = (index: 2 | 4) => failing(`status -n ${servers[index].namespace}`);
+    expect(await status(2)).toMatch(/^1 .*!! deployment crash/s);
+    expect(await status(4)).toMatch(/^0 0 problems in (?!.*!! deployment)/s);
+    const { stdout } = await runWindlass('status --context eu', regions);
+    expect(stdout).toContain('!! deployment crash');
     expect(await windlass('why crash --context local')).toMatch(
       /windlass logs crash.* --context local/,
     );
@@ -279,6 +284,8 @@ items:
     const inProd = async (line: string) =>
       (await runWindlass(line, { ...env, WINDLASS_NAMESPACE: prod })).stdout;
     expect(await inProd('get deployments')).toMatch(/^NAME.*\n((back|front) +\S+-prod .*\n){2}$/);
+    expect(await inProd('get deployments -A')).toMatch(/^front +\S+-staging /m);
+    expect(await inProd('get databases -A -o name')).toContain(`stock.${staging}`);
     expect(await inProd('why front -o name')).toBe(`deployment/front.${prod}\n`);
     const exported = await inProd('export front');
     expect(await windlass('apply -f -', exported)).toContain('unchanged');
@@ -293,7 +300,12 @@ items:
     ).toHaveLength(3);
 
     const remove = `delete -f - -n ${staging} --yes`;
-    expect(await windlass(remove, file())).toMatch(/back.*deleted.*front.*deleted.*delete done/s);
+    await windlass(`db protect stock -n ${staging}`);
+    expect(await failing(remove, file())).toMatch(/^3 error: .*item 1.*is protected/);
+    await windlass(`db unprotect stock -n ${staging}`);
+    expect(await failing(remove, file())).toMatch(
+      /^0 .*back.*deleted.*front.*deleted.*delete done.*is kept.*db delete stock --delete-data/s,
+    );
     expect(await windlass(remove, file())).toBe('');
     expect(await windlass(`get db stock -n ${staging}`)).toContain('deleted');
     // Only production is left.
@@ -344,10 +356,11 @@ items:
       /: A\n.*safe .*restarted: revision 2 is healthy\n$/,
     );
     expect(await windlass(`${set} A`, 'new')).toMatch(/unchanged\n$/);
+    for (const output of ['', ' -o json'])
+      expect(await failing(`${set} B --no-restart${output}`, 'hunter2')).toMatch(
+        /^0 (?!.*(?:hunter2|aHVudGVy))/s,
+      );
     expect(await kubectl(`get secret keys -n ${team} -o jsonpath={.data.A}`)).toBe(btoa('new'));
-    expect(await failing(`${set} A=hunter2`)).toMatch(
-      /^2 (?!.*hunter2).*not accepted as arguments/,
-    );
     expect(await failing(`${set} --from-env-file -`, 'C=1\nD/E=2')).toMatch(/^2 error: stdin:2: /);
     expect(await failing(`${set} C`, 'c'.repeat(300_000))).toMatch(/^2 error: C: .* 131072/);
     await windlass(`secret unset keys B --no-restart -n ${team}`);

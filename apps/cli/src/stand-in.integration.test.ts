@@ -133,6 +133,35 @@ it('does not succeed with a database that is unchanged, but unhealthy', async ()
   expect(await runWindlass('apply -f - --timeout 1s', api.env, file)).toMatchObject({ code: 4 });
 });
 
+const dryRun = (...problems: object[]): StubResponse => [
+  200,
+  { valid: problems.length === 0, problems, changes: [], diff: [] },
+];
+const found = (spec = {}): StubResponse => [200, { items: [{ ...request, spec }] }];
+const taken = { code: 'conflict', field: 'ingress.host', message: '' };
+
+it.each([
+  ['an address that the first one gives up', 'a.test', dryRun(taken), 0],
+  ['an address of another deployment', 'b.test', dryRun(taken), 3],
+  ['a quota', 'b.test', dryRun({ code: 'quota-exceeded', field: 'replicas' }), 3],
+  ['a dry run that the API may not make', 'b.test', dryRun({ code: 'permission-missing' }), 0],
+])('checks the second document first: %s', async (_, host, second, code) => {
+  const first = [found({ ingress: { host: 'a.test' } }), dryRun()];
+  const api = await standIn([...first, found(), second, [202, request]]);
+  const file = `items: [{deployment: a}, {deployment: b, ingress: {host: ${host}}}]`;
+  expect(await runWindlass('apply -f - --no-wait', api.env, file)).toMatchObject({ code });
+  expect(api.calls).toHaveLength(code === 0 ? 6 : 4);
+});
+
+it('deletes nothing if the cluster would reject one deletion', async () => {
+  const api = await standIn([found(), found(), dryRun(), dryRun({ code: 'Forbidden' })]);
+  const file = 'items: [{deployment: a}, {deployment: b}]';
+  const { stderr } = await runWindlass('delete -f - --yes --no-wait', api.env, file);
+  expect(stderr).toContain('item 1 (deployment a): The change would be rejected');
+  const deletions = api.calls.filter(({ method }) => method === 'DELETE');
+  expect(deletions.map(({ url }) => url?.endsWith('?dryRun=server'))).toEqual([true, true]);
+});
+
 it("stays in the namespace with an older API, which can't look up names", async () => {
   const items = [{ ...request, namespace: 'prod' }];
   const old: StubResponse = [400, { code: 'validation-failed' }];
@@ -159,6 +188,13 @@ it("requires the namespace before an admin changes a team's deployment", async (
   const api = await standIn([[200, me]], undefined, [200, { items, nextCursor: null }]);
   const stderr = expect.stringContaining('add -n shop');
   expect(await api.run('restart web')).toMatchObject({ code: 2, stderr });
+});
+
+it('does not claim that unlisted problems are in the namespace, or that it has none', async () => {
+  const overview = { problemCount: 3, problems: [{ namespace: 'blog' }], parts: [] };
+  const api = await standIn([[200, { ...overview, changes: { items: [] } }]]);
+  const stdout = expect.stringMatching(/^Up to 2 problems in shop/);
+  expect(await api.run('status -n shop')).toMatchObject({ code: 1, stdout });
 });
 
 it('replays and drops dead letters', async () => {
@@ -202,32 +238,39 @@ it('runs the tokenCommand once, and again when the token expires in a watch', as
   await expect(runTokenCommand('exec sleep 60', io, 10)).rejects.toThrow('timed out after');
 });
 
-it('gives the password only to the client of a reachable database, and not as an argument', async () => {
-  const id = '01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e';
-  const database = { name: 'orders.shop', namespace: 'shop', engine: 'postgres' };
-  const connection = {
-    host: 'orders-rw.shop.invalid',
-    port: 5432,
-    database: 'app',
-    external: null,
-  };
-  const lookups: StubResponse[] = [
-    [200, database],
-    [200, connection],
-  ];
-  const api = await standIn([...lookups, ...lookups, [200, { username: 'u', password: 'p w' }]]);
-  const { code, stderr } = await api.run(`db shell ${id}`);
-  expect([code, api.calls.length]).toEqual([4, 2]);
-  expect(stderr).toContain('kubectl port-forward -n shop service/orders-rw 15432:5432');
-  expect(stderr).toContain('windlass db shell orders --port 15432 -n shop');
-  const script = '#!/bin/sh\necho "$PGPASSWORD: $*" > "$0.log"; exit 7';
-  writeFileSync(join(folder.path, 'psql'), script, { mode: 0o755 });
-  const { port } = new URL(api.url);
-  const line = `db shell ${id} --port ${port} -- -c x`;
-  expect((await runWindlass(line, { ...api.env, PATH: folder.path })).code).toBe(7);
-  const log = readFileSync(join(folder.path, 'psql.log'), 'utf8');
-  expect(log).toBe(`p w: -h 127.0.0.1 -p ${port} -U u -d app -c x\n`);
-});
+it.each([
+  ['postgres', 'psql', 'PGPASSWORD', '-h 127.0.0.1 -p PORT -U u -d app'],
+  ['mysql', 'mysql', 'MYSQL_PWD', '--no-defaults -h 127.0.0.1 -P PORT -u u -D app'],
+  ['redis', 'redis-cli', 'REDISCLI_AUTH', '-h 127.0.0.1 -p PORT'],
+])(
+  'gives the password of a reachable %s only to %s, in %s',
+  async (engine, client, variable, login) => {
+    const id = '01930f0e-8c5a-7d2b-9d6e-0a4f5b1c2d3e';
+    const database = { name: 'orders.shop', namespace: 'shop', engine };
+    const connection = {
+      host: 'orders-rw.shop.invalid',
+      port: 5432,
+      database: 'app',
+      external: null,
+    };
+    const lookups: StubResponse[] = [
+      [200, database],
+      [200, connection],
+    ];
+    const api = await standIn([...lookups, ...lookups, [200, { username: 'u', password: 'p w' }]]);
+    const { code, stderr } = await api.run(`db shell ${id}`);
+    expect([code, api.calls.length]).toEqual([4, 2]);
+    expect(stderr).toContain('kubectl port-forward -n shop service/orders-rw 15432:5432');
+    expect(stderr).toContain('windlass db shell orders --port 15432 -n shop');
+    const script = `#!/bin/sh\necho "$${variable}: $*" > "$0.log"; exit 7`;
+    writeFileSync(join(folder.path, client), script, { mode: 0o755 });
+    const { port } = new URL(api.url);
+    const line = `db shell ${id} --port ${port} -- -c x`;
+    expect((await runWindlass(line, { ...api.env, PATH: folder.path })).code).toBe(7);
+    const log = readFileSync(join(folder.path, `${client}.log`), 'utf8');
+    expect(log).toBe(`p w: ${login.replace('PORT', port)} -c x\n`);
+  },
+);
 
 function start(args: readonly string[], env: object) {
   const child = spawn(process.execPath, [mainFile, ...args], { env: { ...plainEnv(), ...env } });

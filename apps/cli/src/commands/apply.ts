@@ -1,58 +1,50 @@
-/** `apply`. Read next: files.ts, dry-run.ts, undo.ts. */
-import { formatIdentifier } from '@windlass/base';
+/**
+ * `apply` reads the documents (files.ts), checks all of them (dry-run.ts), and applies one after the
+ * other (rollout.ts). Then it soaks (soak.ts), or rolls back after a failure (undo.ts).
+ */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Schemas } from '@windlass/api-client';
+import { formatIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, toFailure } from '../failure.ts';
-import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import { type Document, databaseBody, deploymentBody } from '../text/documents.ts';
+import { type Document, databaseBody, deploymentBody, formatDocument } from '../text/documents.ts';
 import { finishOperation } from './databases.ts';
-import { checkDocuments, dryRunEach } from './dry-run.ts';
-import { atDocument, type FileOptions, readFiles, resolveDocuments } from './files.ts';
+import { checkFirst, createDryRun } from './dry-run.ts';
+import { mapDocuments, resolveDocuments } from './files.ts';
 import { fetchDatabase } from './names.ts';
 import { type Change, finish } from './rollout.ts';
 import { type SoakOptions, soak } from './soak.ts';
 import { undoChanges } from './undo.ts';
 import { timedOut, type WaitOptions } from './wait.ts';
 
-export type ApplyOptions = SoakOptions &
-  FileOptions & { readonly dryRun?: true; readonly rollbackOnFailure?: true };
+export type ApplyOptions = SoakOptions & {
+  readonly dryRun?: true;
+  readonly rollbackOnFailure?: true;
+};
 
 const READY_INTERVAL_MS = 1_000;
 
-/** By command. All contexts get the same documents, even if a file changes during a soak. */
-const documentsRead = new WeakMap<ApplyOptions, readonly Document[]>();
-
-export async function apply(session: Session, options: ApplyOptions): Promise<void> {
-  const read = documentsRead.get(options) ?? (await readFiles(session, options));
-  documentsRead.set(options, read);
+export async function apply(session: Session, read: readonly Document[], options: ApplyOptions) {
+  const { out } = session;
   const documents = await resolveDocuments(session, read);
-  if (options.dryRun) return session.out.printEach(dryRunEach(session, documents));
-  await checkDocuments(session, documents, options);
-  await session.out.printEach(applyEach(session, documents, options));
+  const dryRun = createDryRun(session);
+  if (options.dryRun) return out.printEach(mapDocuments(session, documents, dryRun));
+  await checkFirst(session, documents, options, dryRun);
+  await out.printEach(applyEach(session, documents, options));
 }
 
 async function* applyEach(session: Session, documents: readonly Document[], options: ApplyOptions) {
-  const hasDeployments = documents.some(({ kind }) => kind === 'deployment');
+  const isNeeded = documents.some(({ kind }) => kind === 'deployment');
   const changes: Change[] = [];
-  const applyDocument = async (document: Document): Promise<View> => {
-    const { kind, name, body } = document;
-    if (kind === 'deployment') {
-      const change = await session.api.putDeployment(name, deploymentBody(body));
+  try {
+    yield* mapDocuments(session, documents, async (document) => {
+      if (document.kind === 'database') return applyDatabase(session, document, options, isNeeded);
+      const change = await session.api.putDeployment(document.name, deploymentBody(document.body));
       changes.push(change);
       return finish(session, change, options);
-    }
-    const wait = options.wait || hasDeployments;
-    const view = await putDatabase(session, document, { ...options, wait });
-    if (wait && (await waitUntilSettled(session, name, options)) === 'halted') {
-      if (hasDeployments) throw new Failure('conflict', 'The database is halted. Resume it first.');
-      session.out.note(`warning: database ${formatIdentifier(name)} is halted.`);
-    }
-    return view;
-  };
-  try {
-    for (const each of documents) yield await atDocument(session, each, () => applyDocument(each));
+    });
     await soak(session, changes, options);
   } catch (error) {
     const isUndone = options.rollbackOnFailure && error instanceof Failure && error.isDegraded;
@@ -60,13 +52,25 @@ async function* applyEach(session: Session, documents: readonly Document[], opti
   }
 }
 
-async function putDatabase(session: Session, { name, body }: Document, options: WaitOptions) {
+/** @param isNeeded deployments follow, so it must be ready even with --no-wait */
+async function applyDatabase(
+  session: Session,
+  document: Document,
+  given: WaitOptions,
+  isNeeded: boolean,
+) {
+  const { name, body } = document;
+  const options = { ...given, wait: given.wait || isNeeded };
   const put = await session.api.putDatabase(name, databaseBody(body));
   const operations: Schemas['DatabaseOperation'][] = [];
   for (const each of put.operations) operations.push(await finishOperation(session, each, options));
+  if (options.wait && (await waitUntilSettled(session, name, options)) === 'halted') {
+    if (isNeeded) throw new Failure('conflict', 'The database is halted. Resume it first.');
+    session.out.note(`warning: ${formatDocument(document)} is halted.`);
+  }
   const steps = operations.map(({ type, status }) => `${type} ${status}`).join(', ');
   const result = steps === '' ? ` ${put.changed ? 'updated' : 'unchanged'}` : `: ${steps}`;
-  const lines = [`database ${formatIdentifier(name)}${result}`];
+  const lines = [formatDocument(document) + result];
   return { data: { ...put, operations }, names: [`database/${name}`], lines };
 }
 

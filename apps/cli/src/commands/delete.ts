@@ -1,50 +1,88 @@
 /** `delete -f`: deletes what the files describe, in the opposite order of `apply`. */
+import { bodyOf } from '@windlass/api-client';
 import { formatIdentifier } from '@windlass/base';
 import { Failure } from '../failure.ts';
-import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import type { Document } from '../text/documents.ts';
+import { type Document, formatDocument } from '../text/documents.ts';
 import { commandLine } from '../text/next-steps.ts';
-import { type DeleteOptions, deleteDatabase, warnOfDependents } from './databases.ts';
-import { deleteDeployment } from './deployments.ts';
-import { atDocument, type FileOptions, readFiles, resolveDocuments } from './files.ts';
+import {
+  type DeleteOptions,
+  deleteDatabase,
+  finishOperation,
+  warnOfDependents,
+} from './databases.ts';
+import { assertValid, deleteDeployment } from './deployments.ts';
+import { checkFirst } from './dry-run.ts';
+import { type FileOptions, mapDocuments, readFiles, resolveDocuments } from './files.ts';
 import { fetchDatabase, fetchRequest } from './names.ts';
 import { confirm } from './wait.ts';
 
+/** What happens to a document. The notes say what stays. */
+type Step = { readonly document: Document; readonly deletes: boolean; readonly notes: string[] };
+
 export async function deleteAll(session: Session, options: DeleteOptions & FileOptions) {
   const documents = await resolveDocuments(session, await readFiles(session, options));
-  const found: Document[] = [];
-  for (const each of documents.toReversed()) {
-    if (await atDocument(session, each, () => isLeft(session, each, options))) found.push(each);
-    else session.out.note(`${describe(each)} doesn't exist, or is already deleted`);
-  }
+  const steps: Step[] = [];
+  const plan = (each: Document) => planDeletion(session, each, options);
+  for await (const step of mapDocuments(session, documents.toReversed(), plan)) steps.push(step);
+  const found = steps.flatMap(({ document, deletes }) => (deletes ? document : []));
+  await checkFirst(session, found, options, (each) => dryRunDeletion(session, each));
   const databases = found.filter(({ kind }) => kind === 'database');
   const deployments = found.flatMap(({ kind, name }) => (kind === 'deployment' ? name : []));
   for (const { name } of databases) await warnOfDependents(session, name, deployments);
   const data = options.deleteData ? ', and the data permanently' : ', and keep the data';
-  const action = `delete ${found.map(describe).join(', ')}${databases.length > 0 ? data : ''}`;
+  const action = `delete ${found.map(formatDocument).join(', ')}${databases.length > 0 ? data : ''}`;
   if (found.length > 0) await confirm(session, action, options.yes);
   await session.out.printEach(
-    (async function* (): AsyncIterable<View> {
-      for (const each of found) {
-        const remove = each.kind === 'database' ? deleteDatabase : deleteDeployment;
-        yield await atDocument(session, each, () => remove(session, each.name, options));
-      }
-    })(),
+    mapDocuments(session, found, ({ kind, name }) =>
+      (kind === 'database' ? deleteDatabase : deleteDeployment)(session, name, options),
+    ),
   );
+  for (const note of steps.flatMap(({ notes }) => notes)) session.out.note(note);
 }
 
-function describe({ kind, name }: Document): string {
-  return `${kind} ${formatIdentifier(name)}`;
-}
-
-/** @throws Failure if the database is protected, so that its deployments stay too */
-async function isLeft(session: Session, { kind, name }: Document, { deleteData }: DeleteOptions) {
-  if (kind === 'deployment') return (await fetchRequest(session, name)) !== null;
-  const database = await fetchDatabase(session, name);
-  if (database?.deletionProtection) {
-    const notes = [`next: ${commandLine(session.endpoint, 'db', 'unprotect', { name })}`];
+/** @throws Failure if a database is protected, so that its deployments stay too */
+async function planDeletion(
+  session: Session,
+  document: Document,
+  options: DeleteOptions,
+): Promise<Step> {
+  const { kind, name } = document;
+  const absent = { document, deletes: false, notes: [`${formatDocument(document)} doesn't exist`] };
+  const deletion = { document, deletes: true, notes: [] };
+  if (kind === 'deployment') return (await fetchRequest(session, name)) ? deletion : absent;
+  const database = await fetchAfterDeletion(session, name, options);
+  if (database === null) return absent;
+  const suggest = (verb: string, option?: string) =>
+    commandLine(session.endpoint, 'db', verb, { name }, option);
+  if (database.deletionProtection) {
+    const notes = [`next: ${suggest('unprotect')}`];
     throw new Failure('conflict', 'The database is protected. Nothing was deleted.', { notes });
   }
-  return database !== null && (database.status !== 'deleted' || deleteData === true);
+  if (options.deleteData) return deletion;
+  const kept = `The data of database ${formatIdentifier(name)} is kept. To delete it, run: ${suggest('delete', '--delete-data')}`;
+  if (database.canKeepData !== false || database.status !== 'present')
+    return { document, deletes: database.status === 'present', notes: [kept] };
+  const left = `Database ${formatIdentifier(name)} was not deleted, because ${database.operator} would delete its data too.`;
+  const halt = database.spec.halted ? '' : ` To stop its pods, run: ${suggest('halt')}`;
+  return { document, deletes: false, notes: [left + halt, kept] };
+}
+
+/** Waits for the deletion of an earlier run, because the API would reject a second one. */
+async function fetchAfterDeletion(session: Session, id: string, options: DeleteOptions) {
+  const database = await fetchDatabase(session, id);
+  if (database === null) return null;
+  const params = { path: { id: database.id }, query: { limit: 1 } };
+  const { items } = await bodyOf(session.api.GET('/api/v1/databases/{id}/operations', { params }));
+  if (items[0]?.type !== 'delete' || items[0].endedAt !== null) return database;
+  await finishOperation(session, items[0], { ...options, wait: true });
+  return fetchDatabase(session, id);
+}
+
+/** The API has none for databases. */
+async function dryRunDeletion({ api }: Session, { kind, name }: Document) {
+  if (kind === 'database') return;
+  const params = { path: { id: name }, query: { dryRun: 'server' } } as const;
+  const dryRun = await bodyOf(api.DELETE('/api/v1/deployments/{id}', { params }));
+  if ('valid' in dryRun) assertValid(dryRun);
 }

@@ -1,19 +1,21 @@
 /** The dry runs of `apply`. The API checks one document at a time, against the current state. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, shortName, splitIdentifier } from '@windlass/base';
+import { shortName, splitIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
-import { Failure } from '../failure.ts';
+import { Failure, toFailure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
 import {
   type Document,
   databaseBody,
   deploymentBody,
+  findAddress,
+  formatDocument,
   mapDatabaseVariables,
 } from '../text/documents.ts';
 import { formatFields } from '../text/lines.ts';
 import { assertValid, dryRunView } from './deployments.ts';
-import { atDocument } from './files.ts';
+import { mapDocuments } from './files.ts';
 import { fetchRequest } from './names.ts';
 import type { WaitOptions } from './wait.ts';
 
@@ -22,54 +24,45 @@ type Problem = Schemas['DryRun']['problems'][number];
 /** What the documents so far would change. */
 type Earlier = {
   readonly newDatabases: Set<string>;
-  readonly changes: Map<string, Schemas['DryRun']['changes']>;
+  /** The addresses that their deployments have now. No two documents claim the same one. */
+  readonly addresses: Set<string | null>;
+  scalesDown: boolean;
 };
 
 const DRY_RUN = { dryRun: 'server' } as const;
 
-/** Finds a problem in the last document before the first one is applied. */
-export async function checkDocuments(
+/** Finds a problem in the last document before the first one is changed. */
+export async function checkFirst(
   session: Session,
   documents: readonly Document[],
   { wait }: WaitOptions,
+  dryRun: (document: Document) => Promise<unknown>,
 ) {
+  const check = (document: Document) =>
+    dryRun(document).catch((error: unknown) => {
+      // With `rbac.dryRun: false`, the cluster denies the API what it allows the workers.
+      if (toFailure(error, null).code !== 'permission-missing') throw error;
+    });
   try {
-    for await (const _view of dryRunEach(session, documents, isAboutPermissions));
+    for await (const _result of mapDocuments(session, documents, check));
   } catch (error) {
     if (!(error instanceof Failure) || error.exitCode !== ExitCode.TryAgain) throw error;
     // Dry runs need the cluster, but changes are accepted without it.
     if (documents.length === 1) return;
-    if (wait)
-      throw new Failure(error.code, error.message, {
-        notes: [
-          'Nothing was changed. To apply the files without checking them first, add --no-wait.',
-        ],
-      });
+    const notes = ['Nothing was changed. To continue without checking the files, add --no-wait.'];
+    if (wait) throw new Failure(error.code, error.message, { notes });
     session.out.note(`warning: The files were not checked first. ${error.message}`);
   }
 }
 
-/** With `rbac.dryRun: false`, the cluster denies the API what it allows the workers. */
-function isAboutPermissions({ code, message }: Problem): boolean {
-  return code === 'Forbidden' && /cannot \w+ resource/.test(message);
+/** Call the result once for each document, in order. */
+export function createDryRun(session: Session): (document: Document) => Promise<View> {
+  const earlier: Earlier = { newDatabases: new Set(), addresses: new Set(), scalesDown: false };
+  return (document) =>
+    (document.kind === 'database' ? dryRunDatabase : dryRunDeployment)(session, document, earlier);
 }
 
-export async function* dryRunEach(
-  session: Session,
-  documents: readonly Document[],
-  isIgnored: (problem: Problem) => boolean = () => false,
-) {
-  const earlier: Earlier = { newDatabases: new Set(), changes: new Map() };
-  for (const each of documents) {
-    yield await atDocument(session, each, () =>
-      each.kind === 'database'
-        ? dryRunDatabase(session, each, earlier.newDatabases)
-        : dryRunDeployment(session, each, earlier, isIgnored),
-    );
-  }
-}
-
-async function dryRunDatabase(session: Session, document: Document, created: Set<string>) {
+async function dryRunDatabase(session: Session, document: Document, earlier: Earlier) {
   const { name } = document;
   const init = {
     params: { path: { id: name }, query: DRY_RUN },
@@ -79,7 +72,7 @@ async function dryRunDatabase(session: Session, document: Document, created: Set
   if (!('valid' in dryRun)) throw new Error('the API ignored the dry run');
   assertValid(dryRun);
   const isNew = dryRun.operations.some(({ type }) => type === 'create' || type === 'recreate');
-  if (isNew) created.add(name);
+  if (isNew) earlier.newDatabases.add(name);
   const changes = [
     ...dryRun.operations.map(
       ({ type, change }) => `${type}: ${formatFields(type === 'create' ? document.body : change)}`,
@@ -88,18 +81,13 @@ async function dryRunDatabase(session: Session, document: Document, created: Set
   ].filter(Boolean);
   const result = changes.length === 0 ? 'unchanged' : `would be ${isNew ? 'created' : 'updated'}`;
   const lines = [
-    `database ${formatIdentifier(name)} ${result}`,
+    `${formatDocument(document)} ${result}`,
     ...changes.map((change) => `  ${change}`),
   ];
   return { data: { database: name, ...dryRun }, names: [`database/${name}`], lines };
 }
 
-async function dryRunDeployment(
-  session: Session,
-  { name, body }: Document,
-  earlier: Earlier,
-  isIgnored: (problem: Problem) => boolean,
-): Promise<View> {
+async function dryRunDeployment(session: Session, { name, body }: Document, earlier: Earlier) {
   const send = async (fields: object) => {
     const init = { params: { path: { id: name }, query: DRY_RUN }, body: deploymentBody(fields) };
     const response = await bodyOf(session.api.PUT('/api/v1/deployments/{id}', init));
@@ -108,39 +96,31 @@ async function dryRunDeployment(
   };
   const request = await fetchRequest(session, name);
   const namespace = request?.namespace ?? splitIdentifier(name).namespace;
-  const isNew = (database: unknown) =>
-    [String(database), `${String(database)}.${namespace}`].some((each) =>
-      earlier.newDatabases.has(each),
-    );
   let dryRun = await send(body);
   if (!dryRun.valid && earlier.newDatabases.size > 0) {
     // The API can't fill in variables from a database that the dry run hasn't created.
-    const known = mapDatabaseVariables(body, (variable, database) =>
-      isNew(database)
-        ? {
-            name: variable['name'],
-            value: `(from the new database ${shortName(String(database))})`,
-          }
-        : variable,
-    );
+    const known = mapDatabaseVariables(body, (variable, database) => {
+      const isNew = [database, `${database}.${namespace}`].some((id) =>
+        earlier.newDatabases.has(id),
+      );
+      const value = `(from the new database ${shortName(database)})`;
+      return isNew ? { name: variable['name'], value } : variable;
+    });
     dryRun = await send(known);
   }
-  const problems = dryRun.problems.filter((each) => !isIgnored(each) && !isSolved(each, earlier));
-  earlier.changes.set(name, dryRun.changes);
+  const problems = dryRun.problems.filter((each) => !isSolved(each, body, earlier));
+  earlier.addresses.add(findAddress(request?.spec.ingress));
+  earlier.scalesDown ||= dryRun.changes.some(
+    ({ field, before, after }) => field === 'replicas' && Number(after) < Number(before),
+  );
   // The API lists no changes for a document that it rejects.
   const verb = request === null ? 'created' : dryRun.valid ? 'updated' : 'changed';
   return dryRunView(name, verb, { ...dryRun, problems, valid: problems.length === 0 });
 }
 
 /** An earlier deployment can give up its address, or a part of the quota. */
-function isSolved({ code, field, message }: Problem, earlier: Earlier): boolean {
-  return [...earlier.changes].some(([identifier, changes]) =>
-    changes.some(({ field: changed, before, after }) =>
-      code === 'quota-exceeded'
-        ? field === 'replicas' && changed === field && Number(after) < Number(before)
-        : field === 'ingress.host' &&
-          changed.startsWith('ingress') &&
-          message.endsWith(`deployment ${identifier}`),
-    ),
-  );
+function isSolved({ code, field }: Problem, body: Document['body'], earlier: Earlier): boolean {
+  if (code === 'quota-exceeded') return field === 'replicas' && earlier.scalesDown;
+  const isTaken = code === 'conflict' && field === 'ingress.host';
+  return isTaken && earlier.addresses.has(findAddress(body['ingress']));
 }

@@ -1,6 +1,7 @@
 /** `export`. Read next: ../text/documents.ts. */
-import { formatIdentifier } from '@windlass/base';
+
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatIdentifier } from '@windlass/base';
 import { orNull } from '../failure.ts';
 import { toYaml } from '../output.ts';
 import type { Session } from '../session.ts';

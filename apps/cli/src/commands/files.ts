@@ -1,10 +1,11 @@
 /** Reads the files of `apply` and `delete -f`, and finds what their documents refer to. */
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { decodeText, shortName, splitIdentifier } from '@windlass/base';
-import { Failure, getRootMessage, toFailure } from '../failure.ts';
+import { shortName, splitIdentifier } from '@windlass/base';
+import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { type Document, orderDocuments, parseDocuments } from '../text/documents.ts';
+import { formatFile, readText } from './input.ts';
 import { assertNamespace, inNamespace, resolveName } from './names.ts';
 
 export type FileOptions = {
@@ -22,13 +23,9 @@ export async function readFiles(session: Session, options: FileOptions): Promise
   const read: Document[] = [];
   const files = (await Promise.all(options.file.map(listFiles))).flat();
   for (const file of files) {
-    const text = await readText(session, file).catch((error: unknown) => {
-      throw new Failure('usage', `Cannot read ${file}: ${getRootMessage(error)}`);
-    });
-    const source = file === '-' ? 'stdin' : file;
-    const found = parseDocuments(source, text, getValue);
+    const found = parseDocuments(formatFile(file), await readText(session, file), getValue);
     if (found.length === 0 && files.length > 1)
-      session.out.note(`warning: ${source} contains no documents.`);
+      session.out.note(`warning: ${formatFile(file)} contains no documents.`);
     read.push(...found);
   }
   const errors = [...unused].map((key) => ({
@@ -49,22 +46,14 @@ async function listFiles(path: string): Promise<readonly string[]> {
     .map((name) => join(path, name));
 }
 
-async function readText({ io }: Session, file: string): Promise<string> {
-  const bytes = await (file === '-' ? io.readStdin() : readFile(file));
-  try {
-    return decodeText(bytes, { fatal: true });
-  } catch {
-    throw new Error('save it as UTF-8 or UTF-16.');
-  }
-}
-
 /** Replaces the names with identifiers, and puts databases first. */
 export async function resolveDocuments(session: Session, documents: readonly Document[]) {
+  const resolve = async (each: Document) => ({
+    ...each,
+    name: await resolveDocument(session, each),
+  });
   const resolved: Document[] = [];
-  for (const each of documents) {
-    const name = await atDocument(session, each, () => resolveDocument(session, each));
-    resolved.push({ ...each, name });
-  }
+  for await (const each of mapDocuments(session, documents, resolve)) resolved.push(each);
   return orderDocuments(resolved);
 }
 
@@ -81,15 +70,15 @@ async function resolveDocument(session: Session, { kind, name, body }: Document)
   throw new Failure('usage', detail);
 }
 
-/** Adds the place of the document to errors. */
-export async function atDocument<Result>(
+/** Runs the action for one document after the other. The first error ends it, and names its place. */
+export async function* mapDocuments<Result>(
   { advice }: Session,
-  { kind, name, location }: Document,
-  action: () => Promise<Result>,
-): Promise<Result> {
-  try {
-    return await action();
-  } catch (error) {
-    throw toFailure(error, advice).at(`${location} (${kind} ${shortName(name)})`);
+  documents: readonly Document[],
+  action: (document: Document) => Promise<Result>,
+): AsyncIterable<Result> {
+  for (const each of documents) {
+    yield await action(each).catch((error: unknown) => {
+      throw toFailure(error, advice).at(`${each.location} (${each.kind} ${shortName(each.name)})`);
+    });
   }
 }

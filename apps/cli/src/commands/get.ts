@@ -1,6 +1,7 @@
 /** `get`: one reader per kind. program/kinds.ts has checked the arguments. */
-import { formatIdentifier } from '@windlass/base';
+
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatIdentifier } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { KindName } from '../program/kinds.ts';
@@ -64,7 +65,9 @@ const owners: Partial<Record<KindName, Owner['kind']>> = {
 };
 
 export async function get(given: Session, kind: KindName, typed: Query): Promise<void> {
-  const session = typed.allNamespaces ? { ...given, namespace: null } : given;
+  const session = typed.allNamespaces
+    ? { ...given, namespace: null, hasNamespaceOption: false }
+    : given;
   const owner = typed.name === '' ? undefined : owners[kind];
   const name = owner ? await resolveName(session, owner, typed.name, 'read') : typed.name;
   const query = { ...typed, name, namespace: session.namespace ?? undefined };
@@ -73,7 +76,7 @@ export async function get(given: Session, kind: KindName, typed: Query): Promise
   else session.out.print(await read());
 }
 
-async function list<Item>(
+export async function toListView<Item>(
   { name, columns, tone }: tables.Table<Item>,
   source: AsyncIterable<Item> | Iterable<Item>,
   limit = LIST_LIMIT,
@@ -139,12 +142,12 @@ const readers: Readonly<Record<KindName, Reader>> = {
     }
     const health = parseHealths(deploymentHealths, rest.health);
     const query = defined({ ...PAGE, namespace, team, user, search, health });
-    return list(tables.deployments, api.list('/api/v1/deployments', { query }), limit);
+    return toListView(tables.deployments, api.list('/api/v1/deployments', { query }), limit);
   },
   revisions: async ({ api }, { name, revision, limit = HISTORY_LIMIT }) => {
     const path = { id: name };
     const history = api.list('/api/v1/deployments/{id}/history', { path, query: PAGE });
-    if (revision === undefined) return list(tables.revisions, history, limit);
+    if (revision === undefined) return toListView(tables.revisions, history, limit);
     for await (const each of history) {
       if (each.revision === revision) return one(tables.revisions, each, changeLines(each.changes));
     }
@@ -153,12 +156,12 @@ const readers: Readonly<Record<KindName, Reader>> = {
   pods: async (session, query) => {
     const { kind, name } = await resolveOwner(session, query.name);
     const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/pods`, withId(name)));
-    return list(tables.pods, items);
+    return toListView(tables.pods, items);
   },
   events: async (session, query) => {
     const { kind, name } = await resolveOwner(session, query.name);
     const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/events`, withId(name)));
-    return list(tables.events, items);
+    return toListView(tables.events, items);
   },
   databases: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
     if (name !== '') {
@@ -166,19 +169,23 @@ const readers: Readonly<Record<KindName, Reader>> = {
     }
     const health = parseHealths(databaseHealths, rest.health);
     const query = defined({ ...PAGE, namespace, team, user, search, health });
-    return list(tables.databases, api.list('/api/v1/databases', { query }), limit);
+    return toListView(tables.databases, api.list('/api/v1/databases', { query }), limit);
   },
   operations: ({ api }, { name, limit = HISTORY_LIMIT }) => {
     const options = { ...withId(name).params, query: PAGE };
-    return list(tables.operations, api.list('/api/v1/databases/{id}/operations', options), limit);
+    return toListView(
+      tables.operations,
+      api.list('/api/v1/databases/{id}/operations', options),
+      limit,
+    );
   },
   backups: async ({ api }, { name }) => {
     const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(name)));
-    return list(tables.backups, items);
+    return toListView(tables.backups, items);
   },
   drift: async ({ api, endpoint }, { name }) => {
     const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/drift', withId(name)));
-    return list(
+    return toListView(
       tables.drift,
       items.map((each) => ({ ...each, reason: addContext(each.reason, endpoint) })),
     );
@@ -199,7 +206,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
     return { data, names: [data.username], lines: aligned(Object.entries(data)) };
   },
   engines: async ({ api }) =>
-    list(tables.engines, (await bodyOf(api.GET('/api/v1/databases/engines'))).items),
+    toListView(tables.engines, (await bodyOf(api.GET('/api/v1/databases/engines'))).items),
   'dead-letters': async ({ api }, { name, replayable, search, limit }) => {
     if (name !== '') {
       const letter = await bodyOf(api.GET('/api/v1/dead-letters/{id}', withId(name)));
@@ -207,7 +214,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
       return one(tables.deadLetters, letter, message);
     }
     const query = defined({ ...PAGE, replayable, reason: search });
-    return list(tables.deadLetters, api.list('/api/v1/dead-letters', { query }), limit);
+    return toListView(tables.deadLetters, api.list('/api/v1/dead-letters', { query }), limit);
   },
   locks: async (session, { name, scope = 'REGIONAL', prefix, waited, limit }) => {
     if (name !== '') {
@@ -216,19 +223,19 @@ const readers: Readonly<Record<KindName, Reader>> = {
       return one(tables.locks, lock, holders);
     }
     const query = defined({ ...PAGE, scope, prefix, waited });
-    return list(tables.locks, session.api.list('/api/v1/locks', { query }), limit);
+    return toListView(tables.locks, session.api.list('/api/v1/locks', { query }), limit);
   },
   'lock-nodes': async ({ api }, { scope }) => {
     const params = { query: defined({ scope }) };
     const data = await bodyOf(api.GET('/api/v1/locks/cluster', { params }));
-    const { names, lines } = await list(tables.lockNodes, [...data.nodes, ...data.regions]);
+    const { names, lines } = await toListView(tables.lockNodes, [...data.nodes, ...data.regions]);
     return { data, names, lines: [data.summary, ...lines] };
   },
   streams: async (session, { name }) => {
     const streams = await bodyOf(session.api.GET('/api/v1/streams'));
     const { state, summary, applications } = streams;
     const note = state === 'current' && applications.length > 0 ? null : summary;
-    if (name === '') return { ...(await list(tables.streams, applications)), note };
+    if (name === '') return { ...(await toListView(tables.streams, applications)), note };
     const application = applications.find((each) => each.name === parseName('stream', name));
     if (application === undefined) throw notFound('stream application', name);
     const names = [tables.streams.name(application)];
@@ -238,7 +245,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
     const [target] = name === '' ? [] : await listIdentifiers(session, name);
     const from = since === undefined ? undefined : new Date(Date.now() - since).toISOString();
     const query = defined({ ...PAGE, user, target, since: from });
-    return list(tables.audit, session.api.list('/api/v1/audit', { query }), limit);
+    return toListView(tables.audit, session.api.list('/api/v1/audit', { query }), limit);
   },
 };
 

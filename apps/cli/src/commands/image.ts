@@ -1,6 +1,7 @@
 /** Sets the image of the main container, and of the other containers that have the same image. */
-import { formatIdentifier } from '@windlass/base';
+
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatIdentifier } from '@windlass/base';
 import { Failure, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { withId } from './names.ts';

@@ -1,6 +1,7 @@
 /** `promote`: deploys the image that runs in one namespace or context to another. */
-import { formatIdentifier } from '@windlass/base';
+
 import { bodyOf } from '@windlass/api-client';
+import { formatIdentifier } from '@windlass/base';
 import { parseNamespace } from '../config.ts';
 import { Failure, orNull, toFailure } from '../failure.ts';
 import { type Session, withSession } from '../session.ts';

@@ -1,6 +1,7 @@
 /** Waits for a change of a deployment, and explains it if it fails. */
-import { formatIdentifier } from '@windlass/base';
+
 import { bodyOf, type Schemas, type WaitedRequest } from '@windlass/api-client';
+import { formatIdentifier } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -52,7 +53,8 @@ export async function finish(
     session,
     owner,
     () => {
-      if (changed) session.out.note(`Waiting for revision ${revision} of ${formatIdentifier(name)}…`);
+      if (changed)
+        session.out.note(`Waiting for revision ${revision} of ${formatIdentifier(name)}…`);
       return follow(session, { request, changed }, until, options.timeout);
     },
     async (signal) => {
@@ -70,7 +72,10 @@ export async function finish(
   if (outcome === 'unverified') {
     const text = `revision ${last.revision} was not verified (0 pods)`;
     if (request.spec.replicas === 0) return view(last, `${verb}: ${text}`);
-    throw new Failure('conflict', `Deployment ${formatIdentifier(name)} is scaled to 0, so ${text}.`);
+    throw new Failure(
+      'conflict',
+      `Deployment ${formatIdentifier(name)} is scaled to 0, so ${text}.`,
+    );
   }
   if (outcome !== 'suspended') return view(last, verb);
   const resume = commandLine(session.endpoint, 'resume', { name });

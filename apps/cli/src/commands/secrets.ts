@@ -1,12 +1,19 @@
 /** The commands for secrets. No message contains a value, or text that might be one. */
-import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { decodeText, formatIdentifier, formatNames, secretBytesMax, secretKeyForm, secretKeyPattern } from '@windlass/base';
-import { Failure, getRootMessage } from '../failure.ts';
+import {
+  formatIdentifier,
+  formatNames,
+  secretBytesMax,
+  secretKeyForm,
+  secretKeyPattern,
+} from '@windlass/base';
+import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { secrets } from '../text/columns.ts';
 import { parseEnvFile } from '../text/env-file.ts';
-import { ago, toTableLines } from '../text/lines.ts';
+import { toListView } from './get.ts';
+import { formatFile, readBytes, readText } from './input.ts';
 import { withId } from './names.ts';
 import { finish } from './rollout.ts';
 import { confirm, type WaitOptions } from './wait.ts';
@@ -31,23 +38,15 @@ export async function set(
   const path = { namespace: requireNamespace(session), name };
   const entries: Entry[] = [];
   for (const file of options.fromEnvFile ?? []) {
-    entries.push(...parseEnvFile(await readText(session, file), file === '-' ? 'stdin' : file));
+    entries.push(...parseEnvFile(await readText(session, file), formatFile(file)));
   }
   for (const text of options.fromFile ?? []) {
     const [, named, file = text] = /^([^=]*)=(.*)$/s.exec(text) ?? [];
-    entries.push({
-      key: named ?? basename(file),
-      value: await readBytes(session, file),
-      place: file,
-    });
+    const value = await readBytes(session, file);
+    entries.push({ key: named ?? basename(file), value, place: formatFile(file) });
   }
   if (key !== undefined) entries.push({ key, value: await readValue(session, key), place: key });
-  if (entries.length === 0) {
-    throw new Failure(
-      'usage',
-      'Nothing to set. Add a key, as in `secret set shop API_KEY`, or a file that has keys.',
-    );
-  }
+  if (entries.length === 0) throw new Failure('usage', 'Nothing to set. Add a key, or a file.');
   await change(session, path, toValues(entries), options);
 }
 
@@ -62,27 +61,9 @@ export function unset(
 }
 
 export async function list(session: Session) {
-  const namespace = requireNamespace(session);
-  const items: Schemas['Secret'][] = [];
-  for await (const item of session.api.list('/api/v1/secrets/{namespace}', { path: { namespace } }))
-    items.push(item);
-  const lines = toTableLines(
-    items,
-    {
-      NAME: ({ name }) => name,
-      CHANGED: ({ changedAt }, nowMs) => ago(changedAt, nowMs),
-      BY: ({ changedBy }) => changedBy,
-      KEYS: ({ keys }) => keys.join(', '),
-    },
-    Date.now(),
-  );
-  const note = items.length === 0 ? `No secrets found in ${namespace}.` : null;
-  session.out.print({
-    data: { items },
-    names: items.map(({ name }) => `secret/${name}`),
-    lines,
-    note,
-  });
+  const path = { namespace: requireNamespace(session) };
+  const items = session.api.list('/api/v1/secrets/{namespace}', { path });
+  session.out.print(await toListView(secrets, items));
 }
 
 export async function remove(session: Session, name: string, yes: boolean | undefined) {
@@ -170,11 +151,6 @@ function checkKey(key: string, place: string): void {
 }
 
 async function readValue(session: Session, key: string): Promise<string> {
-  if (key.includes('=')) {
-    const text =
-      'Values are not accepted as arguments, because others could see them. Give only the key, and enter its value at the prompt or on stdin.';
-    throw new Failure('usage', text);
-  }
   checkKey(key, '[key]');
   const typed = await session.io.prompt?.(`Value of ${key} (hidden): `, { isHidden: true });
   // Only a part of a long paste may have arrived.
@@ -187,22 +163,6 @@ async function readValue(session: Session, key: string): Promise<string> {
   if (value === '')
     throw new Failure('usage', `The value of ${key} is empty. Nothing was changed.`);
   return value;
-}
-
-async function readText(session: Session, file: string): Promise<string> {
-  const bytes = await readBytes(session, file);
-  try {
-    return decodeText(bytes, { fatal: true });
-  } catch {
-    throw new Failure('usage', 'The input is not UTF-8 text. For binary data, use --from-file.');
-  }
-}
-
-function readBytes({ io }: Session, file: string): Promise<Uint8Array> {
-  if (file === '-') return io.readStdin();
-  return readFile(file).catch((error: unknown) => {
-    throw new Failure('usage', `Cannot read ${file}: ${getRootMessage(error)}`);
-  });
 }
 
 function requireNamespace({ namespace }: Session): string {

@@ -1,6 +1,7 @@
 /** `apply --rollback-on-failure`: returns the deployments that it has changed to their revisions. */
-import { formatIdentifier } from '@windlass/base';
+
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { formatIdentifier } from '@windlass/base';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { withId } from './names.ts';

@@ -7,10 +7,12 @@ import type { FileOptions } from '../commands/files.ts';
 import type { PromoteOptions, Source } from '../commands/promote.ts';
 import type { TakeoverOptions } from '../commands/takeover.ts';
 import type { WaitOptions } from '../commands/wait.ts';
+import type { Document } from '../text/documents.ts';
 import { define, defineChange, defineRollout, parseCount, type Run } from './define.ts';
 
 const load = () => import('../commands/deployments.ts');
-const files = () => import('../commands/apply.ts');
+const files = () => import('../commands/files.ts');
+const applying = () => import('../commands/apply.ts');
 const promote = () => import('../commands/promote.ts');
 const exporting = () => import('../commands/export.ts');
 const deleting = () => import('../commands/delete.ts');
@@ -43,6 +45,18 @@ export function addDeployCommands(program: Command, run: Run): void {
     .action((name: string, options: DeployOptions) =>
       run(load, (cmd, session) => cmd.deploy(session, name, options)),
     );
+  addApply(program, run);
+  addPromote(program, run);
+  define(
+    program,
+    'export <name...>',
+    'Print deployments and databases as YAML for `apply`\n\nA deployment is printed as it is in the cluster, including changes made with kubectl. Warnings list these changes, and what the file cannot express.',
+    'export orders checkout > shop.yaml',
+    'export checkout | windlass apply -f - --context eu',
+  ).action((names: string[]) => run(exporting, (cmd, session) => cmd.exportAll(session, names)));
+}
+
+function addApply(program: Command, run: Run): void {
   defineRollout(
     program,
     'apply',
@@ -74,15 +88,14 @@ export function addDeployCommands(program: Command, run: Run): void {
       ).conflicts('wait'),
     )
     .option('--dry-run', DRY_RUN)
-    .action((options: ApplyOptions) => run(files, (cmd, session) => cmd.apply(session, options)));
-  addPromote(program, run);
-  define(
-    program,
-    'export <name...>',
-    'Print deployments and databases as YAML for `apply`\n\nA deployment is printed as it is in the cluster, including changes made with kubectl. Warnings list these changes, and what the file cannot express.',
-    'export orders checkout > shop.yaml',
-    'export checkout | windlass apply -f - --context eu',
-  ).action((names: string[]) => run(exporting, (cmd, session) => cmd.exportAll(session, names)));
+    .action((options: ApplyOptions & FileOptions) => {
+      // All contexts get the same documents, even if a file changes in the meantime.
+      let documents: readonly Document[] | undefined;
+      return run(applying, async (cmd, session) => {
+        documents ??= await (await files()).readFiles(session, options);
+        await cmd.apply(session, documents, options);
+      });
+    });
 }
 
 function addPromote(program: Command, run: Run): void {
@@ -166,7 +179,7 @@ function addDelete(program: Command, run: Run): void {
   defineChange(
     program,
     'delete [name]',
-    "Delete a deployment, or everything in YAML files\nWith --file, what doesn't exist is skipped. Databases keep their data, unless you add --delete-data. Secrets are kept.",
+    "Delete a deployment, or everything in YAML files\nWith --file, what doesn't exist is skipped. Databases keep their data, unless you add --delete-data: one whose operator can't do that is not deleted. Secrets are kept.",
     'delete checkout',
     'delete -f shop.yaml -n shop-pr-42 --delete-data --yes',
   )

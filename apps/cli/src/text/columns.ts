@@ -41,6 +41,16 @@ export const deployments: Table<Schemas['Deployment']> = {
   },
 };
 
+export const secrets: Table<Schemas['Secret']> = {
+  name: (it) => `secret/${it.name}`,
+  columns: {
+    NAME: (it) => it.name,
+    CHANGED: (it, nowMs) => ago(it.changedAt, nowMs),
+    BY: (it) => it.changedBy,
+    KEYS: (it) => it.keys.join(', '),
+  },
+};
+
 export const revisions: Table<Schemas['Revision']> = {
   name: (it) => String(it.revision),
   tone: (it) => getTone(it.status),
@@ -161,7 +171,9 @@ export const audit: Table<Schemas['AuditEntry']> = {
     USER: (it) => it.userId,
     ACTION: (it) => it.action,
     TARGET: ({ action, target }) =>
-      target && /^(?:request|deployment|database)\./.test(action) ? formatIdentifier(target) : target,
+      target && /^(?:request|deployment|database)\./.test(action)
+        ? formatIdentifier(target)
+        : target,
     REVISION: (it) => it.revision,
     OUTCOME: (it) => it.outcome,
     FROM: (it) => it.remoteAddress,

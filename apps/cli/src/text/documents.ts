@@ -60,19 +60,27 @@ export const deploymentBody = (body: object) => body as Schemas['PutDeploymentRe
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion
 export const databaseBody = (body: object) => body as Schemas['PutDatabase'];
 
+export function formatDocument({ kind, name }: Document): string {
+  return `${kind} ${formatIdentifier(name)}`;
+}
+
+/** Such as `shop.example.com/api`. */
+export function findAddress(ingress: unknown): string | null {
+  const { host, path = '/' } = isObject(ingress) ? ingress : {};
+  return typeof host === 'string' ? host + String(path) : null;
+}
+
 /** Databases first. Rejects documents that claim the same name or address, which no dry run notices. */
 export function orderDocuments(documents: readonly Document[]): Document[] {
   if (documents.length === 0) throw new Failure('usage', 'The files contain no documents.');
   const locations = new Map<string, string>();
-  for (const {
-    kind,
-    name,
-    body: { ingress },
-    location,
-  } of documents) {
-    const { host, path = '/' } = isObject(ingress) ? ingress : {};
-    const address = typeof host === 'string' ? [`the address ${host}${String(path)}`] : [];
-    for (const claim of [`${kind} ${formatIdentifier(name)}`, ...address]) {
+  for (const document of documents) {
+    const { location, body } = document;
+    const address = findAddress(body['ingress']);
+    for (const claim of [
+      formatDocument(document),
+      ...(address ? [`the address ${address}`] : []),
+    ]) {
       const first = locations.get(claim);
       if (first)
         throw new Failure('usage', `${location}: ${claim} is already defined in ${first}.`);
@@ -87,14 +95,14 @@ export function orderDocuments(documents: readonly Document[]): Document[] {
 /** Replaces each variable that names a database, in all containers. */
 export function mapDatabaseVariables(
   container: object,
-  change: (variable: Readonly<Record<string, unknown>>, database: unknown) => object,
+  change: (variable: Readonly<Record<string, unknown>>, database: string) => object,
 ): Record<string, unknown> {
   const changed: Record<string, unknown> = { ...container };
   const { env } = changed;
   if (Array.isArray(env)) {
     changed['env'] = env.map((variable: unknown) =>
       isObject(variable) && isObject(variable['database'])
-        ? change(variable, variable['database']['name'])
+        ? change(variable, String(variable['database']['name']))
         : variable,
     );
   }
