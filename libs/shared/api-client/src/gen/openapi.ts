@@ -3940,6 +3940,8 @@ export interface components {
             engine: "postgres" | "mysql" | "redis";
             /** @description The Kubernetes operator that runs it; null: not chosen yet. */
             operator: string | null;
+            /** @description False if its operator can only delete it with its data. */
+            canKeepData: boolean;
             /** @description Name of its resource in the cluster. */
             resourceName: string;
             spec: {
