@@ -135,10 +135,15 @@ it('does not succeed with a database that is unchanged, but unhealthy', async ()
 
 const dryRun = (...problems: object[]): StubResponse => [
   200,
-  { valid: problems.length === 0, problems, changes: [], diff: [] },
+  {
+    valid: problems.length === 0,
+    problems: problems.map((each) => ({ message: '', ...each })),
+    changes: [],
+    diff: [],
+  },
 ];
 const found = (spec = {}): StubResponse => [200, { items: [{ ...request, spec }] }];
-const taken = { code: 'conflict', field: 'ingress.host', message: '' };
+const taken = { code: 'conflict', field: 'ingress.host' };
 
 it.each([
   ['an address that the first one gives up', 'a.test', dryRun(taken), 0],
@@ -151,6 +156,13 @@ it.each([
   const file = `items: [{deployment: a}, {deployment: b, ingress: {host: ${host}}}]`;
   expect(await runWindlass('apply -f - --no-wait', api.env, file)).toMatchObject({ code });
   expect(api.calls).toHaveLength(code === 0 ? 6 : 4);
+});
+
+it('suggests --set if a rejected field still has a placeholder', async () => {
+  const api = await standIn([found(), dryRun({ code: 'validation-failed', field: 'env[0].name' })]);
+  const file = `{deployment: a, env: [{name: "\${KEY}", value: "\${HOME}"}]}`;
+  const { stderr } = await runWindlass('apply -f -', api.env, file);
+  expect(stderr).toMatch(/add --set KEY=VALUE.\n$/);
 });
 
 it('deletes nothing if the cluster would reject one deletion', async () => {

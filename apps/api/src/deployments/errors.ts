@@ -97,8 +97,8 @@ export function objectTaken({ identifier, request, isInScope }: ObjectHolder): W
     return new WindlassError('conflict', detail);
   }
   const detail =
-    `The identifier ${identifier} (request ${request}) holds the name of this Deployment in this namespace. ` +
-    `Use that identifier, or free the name with \`windlass unadopt ${toNameArguments(identifier)}\`, which leaves the Deployment running. If Windlass created the Deployment, only an admin can do that.`;
+    `The deployment ${formatIdentifier(identifier)} (request ${request}) holds the name of this Deployment in this namespace. ` +
+    `Change that deployment, or free the name with \`windlass unadopt ${toNameArguments(identifier)}\`, which leaves the Deployment running. If Windlass created the Deployment, only an admin can do that.`;
   return new WindlassError('conflict', detail, { extra: { request } });
 }
 

@@ -78,7 +78,20 @@ export async function* mapDocuments<Result>(
 ): AsyncIterable<Result> {
   for (const each of documents) {
     yield await action(each).catch((error: unknown) => {
-      throw toFailure(error, advice).at(`${each.location} (${each.kind} ${shortName(each.name)})`);
+      const failure = suggestSet(toFailure(error, advice), each);
+      throw failure.at(`${each.location} (${each.kind} ${shortName(each.name)})`);
     });
   }
+}
+
+/** The API only says what a field must be, and not that it still has a `${KEY}`. */
+function suggestSet(failure: Failure, { body }: Document): Failure {
+  const hints = failure.errors.flatMap(({ field }) => {
+    const steps = field.match(/[^.[\]]+/g) ?? [];
+    const value = steps.reduce((parent: unknown, step) => Reflect.get(Object(parent), step), body);
+    const [, key] = /\$\{([\w.-]+)\}/.exec(typeof value === 'string' ? value : '') ?? [];
+    return key === undefined ? [] : `To replace \${${key}}, add --set ${key}=VALUE.`;
+  });
+  const { code, message, errors, notes, isDegraded } = failure;
+  return new Failure(code, message, { errors, isDegraded, notes: [...notes, ...new Set(hints)] });
 }

@@ -16,7 +16,7 @@ export function parseEnvFile(source: string, file: string) {
     if (match === null) {
       throw new Failure(
         'usage',
-        'Expected KEY=value. Put quotes around a value with several lines.',
+        'Expected KEY=value. A value with several lines needs quotes, and only a comment can follow them.',
       ).at(place);
     }
     const { key, double, single, bare = '' } = match.groups ?? {};
