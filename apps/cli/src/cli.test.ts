@@ -66,6 +66,18 @@ describe('the program', () => {
   });
 });
 
+it.each([
+  'set shop KEY=hunter2',
+  'set KEY=hunter2 --from-file a',
+  'set shop KEY hunter2',
+  'set shop --from-literal=KEY=hunter2',
+  'set shop KEY --body=hunter2',
+  'unset shop KEY=hunter2',
+])('rejects "secret %s" before any request, and does not repeat the value', async (words) => {
+  const { code, stdout, stderr } = await runWindlass(`secret ${words} -o json`, {});
+  expect(`${code} ${stdout}${stderr}`).toMatch(/^2 (?!.*hunter2).*not accepted as arguments/s);
+});
+
 describe('next steps', () => {
   const endpoint = { url: 'https://eu.example.com/', context: 'eu' };
 
@@ -83,12 +95,9 @@ describe('next steps', () => {
   });
 
   it.each([
-    ['`windlass db resume orders.shop`', '`windlass db resume orders -n shop --context eu`'],
+    ['`windlass db resume orders -n shop`', '`windlass db resume orders -n shop --context eu`'],
     ['`windlass db resume orders`', '`windlass db resume orders -n blog --context eu`'],
-    ['`windlass deploy a --image b.c -n d`', '`windlass deploy a --image b.c -n d --context eu`'],
-    ['There is no deployment web.shop.', 'There is no deployment web in shop.'],
-    ['The database db.example.com is down', 'The database db.example.com is down'],
-  ])('have names and namespaces in %s', (text, expected) => {
+  ])('add the namespace and the context to %s', (text, expected) => {
     expect(addContext(text, { ...endpoint, namespace: 'blog' })).toBe(expected);
   });
 
