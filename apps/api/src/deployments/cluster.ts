@@ -1,5 +1,10 @@
 /** Finds the objects of a deployment in the cluster: its replica sets, pods and events. */
-import { containerName, objectName, podRevision, readOwnership } from '@windlass/deployment-model';
+import {
+  containerName,
+  getPodRevision,
+  objectName,
+  readOwnership,
+} from '@windlass/deployment-model';
 import { type DeploymentRecord, listReplicaSets } from '@windlass/deployment-store';
 import {
   type Deployment,
@@ -28,7 +33,7 @@ type DeploymentObjects = {
   readonly pods: readonly Pod[];
 };
 
-/** `live` is null if the Deployment doesn't exist, or only has the right name. */
+/** `live` is null if the Deployment doesn't exist, or is another object with the same name. */
 export async function readLiveDeployment(
   deps: Pick<DeploymentDeps, 'kube' | 'requests'>,
   known: Pick<DeploymentRecord, 'namespace' | 'identifier' | 'requestId'> & { uid?: string },
@@ -84,7 +89,7 @@ export async function readPods(
   return pods.map((pod) => {
     const owners = pod.metadata.ownerReferences ?? [];
     const set = replicaSets.find(({ metadata }) => owners.some(({ uid }) => uid === metadata.uid));
-    const revision = set === undefined ? null : podRevision(set, record.requestId);
+    const revision = set === undefined ? null : getPodRevision(set, record.requestId);
     return presentPod(pod, container, revision);
   });
 }

@@ -1,4 +1,7 @@
-/** The files of `apply` and `export`: the first field is kind and name, the rest the body of a PUT. */
+/**
+ * The files of `apply` and `export`. A document's first field has its kind and name, and the rest
+ * is the body of a PUT.
+ */
 import type { Schemas } from '@windlass/api-client';
 import { formatIdentifier, isObject, shortName } from '@windlass/base';
 import { parseAllDocuments } from 'yaml';
@@ -129,7 +132,7 @@ export function deploymentDocument(
   };
 }
 
-/** PostgreSQL sorts fields by their length. People look for the name first. */
+/** PostgreSQL's jsonb sorts keys by length. Sort them alphabetically, with the name first. */
 function sortFields(fields: Readonly<Record<string, unknown>>): object {
   const first = ['name', 'image', 'replicas'].filter((name) => name in fields);
   const names = new Set([...first, ...Object.keys(fields).toSorted()]);

@@ -5,13 +5,13 @@
  */
 import { toNameArguments } from '@windlass/base';
 import {
+  checkDatabaseVersion,
   DatabaseHealth,
   isCreation,
   isLarger,
   kubeStashKinds,
   OperationType,
   type SecretReference,
-  versionProblem,
   type Write,
 } from '@windlass/database-model';
 import {
@@ -69,7 +69,7 @@ async function checkVersion(
   if (!isNew || version === null) return null;
   const current = creates || resource === null ? null : driver.read(resource).spec.version;
   const { items } = await kube.listAll(driver.catalogue, { namespace: null, signal });
-  const problem = versionProblem(driver.offers(items), version, current);
+  const problem = checkDatabaseVersion(driver.offers(items), version, current);
   return problem === null ? null : `The version ${version} ${problem}.`;
 }
 

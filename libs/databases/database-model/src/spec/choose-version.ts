@@ -14,7 +14,7 @@ export type Offer = {
  * The newest version. Variants, such as `timescaledb-2.17.2-pg-17.2`, are only considered if the catalogue
  * has no plain versions. Null if the catalogue is empty.
  */
-export function newestVersion(offers: readonly Offer[]): string | null {
+export function findNewestVersion(offers: readonly Offer[]): string | null {
   const plain = offers.filter(({ name, version }) => name === version);
   const candidates = plain.length > 0 ? plain : offers;
   return candidates.toSorted(compareOffers).at(-1)?.name ?? null;
@@ -42,10 +42,10 @@ export function resolveVersion(
   current: string | null,
 ): string {
   if (offers.some(({ name }) => name === requested)) return requested;
-  const fitting = offers.filter(({ version }) => startsWith(version, requested));
+  const matching = offers.filter(({ version }) => startsWith(version, requested));
   const flavour = offers.find(({ name }) => name === current)?.flavour;
-  const alike = fitting.filter((offer) => offer.flavour === flavour);
-  return newestVersion(alike) ?? newestVersion(fitting) ?? requested;
+  const sameFlavour = matching.filter((offer) => offer.flavour === flavour);
+  return findNewestVersion(sameFlavour) ?? findNewestVersion(matching) ?? requested;
 }
 
 function startsWith(version: string | null, start: string): boolean {
@@ -74,13 +74,13 @@ export function isOlder(version: string, other: string): boolean {
 }
 
 /**
- * Why a database can't get a version, as the end of a sentence; null if it can.
+ * Returns an error such as `must not be older than …`, or null if the version is allowed.
  *
  * @param offers null if the catalogue can't be read
- * @param current null: a new database
- * @param oldest the version of the data, if it is another one, as in an old backup; null: not known
+ * @param current null for a new database
+ * @param oldest the version of the data, such as that of a restored backup; null if unknown
  */
-export function versionProblem(
+export function checkDatabaseVersion(
   offers: readonly Offer[] | null,
   requested: string,
   current: string | null,
@@ -94,9 +94,9 @@ export function versionProblem(
     return `must be a version that the cluster offers: ${names.join(', ')}`;
   }
   // The catalogue drops old versions, which databases may still have.
-  const least = oldest === null ? null : findEngineVersion(offers ?? [], oldest);
+  const minimum = oldest === null ? null : findEngineVersion(offers ?? [], oldest);
   const number = findEngineVersion(offers ?? [], requested);
-  if (least !== null && number !== null && isOlder(number, least)) {
+  if (minimum !== null && number !== null && isOlder(number, minimum)) {
     return `must not be older than ${oldest}: databases can't be downgraded`;
   }
   const from = find(current);
@@ -104,7 +104,7 @@ export function versionProblem(
   return `must have the same distribution as ${from.name}`;
 }
 
-/** An operation that updates a database. */
+/** An `update` operation, which changes a database's version. */
 export type Update = {
   readonly change: { readonly version?: string | null };
   readonly status: string;
@@ -117,13 +117,13 @@ export type Update = {
  * @param updates newest first
  * @param current its version now
  */
-export function versionAt(
+export function findVersionAt(
   time: Date,
   updates: readonly Update[],
   current: string | null,
 ): string | null {
   const hadFinished = ({ endedAt }: Update) => endedAt !== null && endedAt <= time;
-  // After a missed deadline, it can still have been updated.
+  // An update that missed its deadline may still have been applied.
   const possible = updates.filter(({ status }) => ['running', 'done', 'deadline'].includes(status));
   if (possible.every(hadFinished)) return current;
   const last = possible.find((update) => hadFinished(update) && update.status === 'done');
@@ -136,9 +136,9 @@ function compareOffers(left: Offer, right: Offer): number {
 
 /** Compares number by number, so 9.6 is older than 17.2. Negative if the left version is older. */
 function compareVersions(left: string, right: string): number {
-  const [ours, theirs] = [parseNumbers(left), parseNumbers(right)];
-  for (let index = 0; index < Math.max(ours.length, theirs.length); index += 1) {
-    const difference = (ours[index] ?? 0) - (theirs[index] ?? 0);
+  const [leftNumbers, rightNumbers] = [parseNumbers(left), parseNumbers(right)];
+  for (let index = 0; index < Math.max(leftNumbers.length, rightNumbers.length); index += 1) {
+    const difference = (leftNumbers[index] ?? 0) - (rightNumbers[index] ?? 0);
     if (difference !== 0) return difference;
   }
   return 0;

@@ -6,7 +6,7 @@ import { matchesAny } from './wildcard.ts';
 
 type Present = readonly Partial<DeploymentSpec>[];
 
-/** Labels and annotations that have a domain, but give no rights. */
+/** Labels and annotations that have a domain prefix, but grant no privileges. */
 const harmlessMetadata = [
   'prometheus.io/*',
   'app.kubernetes.io/*',
@@ -17,16 +17,16 @@ const harmlessMetadata = [
 /** A label without a domain that gives pods an identity (Azure AD Pod Identity). */
 const identityLabel = 'aadpodidbinding';
 
-/** A deployment keeps the entries that it has, with their values. */
+/** Entries that a deployment already has stay allowed, as long as their values don't change. */
 export function checkMetadata(
   spec: DeploymentSpec,
   present: Present,
   { metadataAllowed }: SafetyPolicy,
 ): readonly Violation[] {
-  const message = 'must be in METADATA_ALLOW_LIST, because it can give rights to the pods';
+  const message = 'must be in METADATA_ALLOW_LIST, because it can grant privileges to the pods';
   return (['labels', 'annotations'] as const).flatMap((field) =>
     Object.entries(spec[field] ?? {})
-      .filter(([name]) => givesRights(name) && !matchesAny(metadataAllowed, name))
+      .filter(([name]) => canGrantPrivileges(name) && !matchesAny(metadataAllowed, name))
       .filter(([name, value]) => !present.some((each) => each[field]?.[name] === value))
       .map(([name]) => ({
         rule: 'Metadata Allow-List',
@@ -37,7 +37,7 @@ export function checkMetadata(
 }
 
 /** A prefix without a dot, as in checksum/config, isn't a domain. */
-function givesRights(name: string): boolean {
+function canGrantPrivileges(name: string): boolean {
   return name === identityLabel || (/\..*\//.test(name) && !matchesAny(harmlessMetadata, name));
 }
 

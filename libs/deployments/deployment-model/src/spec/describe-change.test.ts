@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeRevision, specDifferences } from './describe-change.ts';
+import { describeRevision, diffSpecs } from './describe-change.ts';
 import type { DeploymentSpec } from './types.ts';
 
 const secretKeyRef = { name: 'checkout', key: 'db' };
@@ -30,15 +30,15 @@ it.each<[string, Partial<DeploymentSpec>, string]>([
     { replicas: 2, restartedAt: '2026-01-01T00:00:00Z' },
     'rolled back: replicas 1 -> 2',
   ],
-  ['REPLAY', {}, 'the same spec again'],
+  ['REPLAY', {}, 'no spec changes'],
   ['RESTART', {}, 'restarted'],
-  ['ADOPT', { replicas: 3 }, 'adopted as it runs: replicas 1 -> 3'],
+  ['ADOPT', { replicas: 3 }, 'adopted the live state: replicas 1 -> 3'],
 ])('describes %s of %j', (operation, change, words) => {
   expect(describeRevision(operation, before, { ...before, ...change })).toBe(words);
 });
 
 it('lists differences with their values, the image first', () => {
-  expect(specDifferences(null, { ...before, args: ['a'] }).slice(0, 3)).toEqual([
+  expect(diffSpecs(null, { ...before, args: ['a'] }).slice(0, 3)).toEqual([
     { field: 'image', before: null, after: before.image },
     { field: 'args', before: null, after: '["a"]' },
     { field: 'env.DB_URL', before: null, after: 'secret checkout/db' },

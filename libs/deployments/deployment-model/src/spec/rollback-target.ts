@@ -1,38 +1,38 @@
 /** Chooses the version that a rollback restores. A version is a pod template that has run. */
 import { canonicalJson } from '@windlass/base';
-import { runsTheSame } from './same-spec.ts';
+import { hasSamePodFields } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
 export type RunningSpec = {
   /** The revision's own spec, with the image, labels and annotations that ran. */
   readonly spec: DeploymentSpec;
-  /** Hash of the whole pod spec, with the changes of others. Null: unknown. */
+  /** Hash of the whole pod spec, including outside changes. Null if unknown. */
   readonly podHash: string | null;
 };
 
 export type NewestRevision = {
   readonly operation: string;
   readonly running: RunningSpec;
-  /** Whether others have changed the Deployment since this revision. */
+  /** Whether the Deployment was edited outside of Windlass since this revision. */
   readonly isEdited: boolean;
 };
 
 /**
- * If today's pods never worked, this is the newest version that did. Otherwise, it is the version before today's. Null
- * if there is none.
+ * If the current pods never worked, this is the newest version that did. Otherwise, it is the
+ * version before the current one. Null if there is none.
  *
- * A repeated rollback restores the same version again, even if the first one was made with kubectl. Otherwise, it would
- * return to the version that the first one removed.
+ * A repeated rollback restores the same version again, even if the first one was made with kubectl.
+ * Otherwise, it would return to the version that the first one removed.
  *
  * @param worked the versions that worked, newest first
  */
-export function rollbackTarget(
+export function findRollbackTarget(
   { operation, running, isEdited }: NewestRevision,
   worked: readonly RunningSpec[],
 ): RunningSpec | null {
   const today = worked.find((one) =>
     one.podHash === null || running.podHash === null
-      ? runsTheSame(one.spec, running.spec)
+      ? hasSamePodFields(one.spec, running.spec)
       : toKey(one) === toKey(running),
   );
   if (today === undefined) return worked[0] ?? null;
@@ -49,10 +49,10 @@ export function findPodHash(
   { revision, spec }: { readonly revision: number; readonly spec: DeploymentSpec },
   versions: readonly (RunningSpec & { readonly revisions: readonly number[] })[],
 ): string | null {
-  const alike = versions.filter((one) => runsTheSame(one.spec, spec));
+  const alike = versions.filter((one) => hasSamePodFields(one.spec, spec));
   const found =
     versions.find(({ revisions }) => revisions.includes(revision)) ??
-    // A version doesn't list all later revisions with the same pods, such as a scale.
+    // A version's list can omit later revisions that didn't change the pods, such as a scale.
     alike.find(({ revisions }) => revisions.some((each) => each < revision));
   return found?.podHash ?? null;
 }

@@ -1,13 +1,13 @@
-/** Reads the data with which a wait checks whether its revision is still in effect. */
+/** Reads what `?wait` needs to check whether its revision is still in effect. */
 import type { Postgres } from '@windlass/postgres';
 import { fromJson, queryOne } from '@windlass/postgres/sql';
 import { getAdopted } from './adopted.ts';
 import { findKey } from './change-request.ts';
-import { readSeen } from './read-seen.ts';
+import { readObservedState } from './read-seen.ts';
 import { type ListedRevisionRow, listedRevisionColumns, toListedRevision } from './records.ts';
 import type { ChangeInput, RequestRecord, RequestStore } from './requests.ts';
 
-/** A reading from before a repair can be recorded just after it. That must not fail a wait. */
+/** An observation from before a repair can be recorded just after it. That must not fail a wait. */
 const lateReadingMs = 2_000;
 
 export async function getAwaited(
@@ -23,7 +23,12 @@ export async function getAwaited(
     getAdopted(postgres, identifier),
   ]);
   if (row === null) return null;
-  const seen = await readSeen(prisma, { identifier, adopted }, request.revision, lateReadingMs);
+  const seen = await readObservedState(
+    prisma,
+    { identifier, adopted },
+    request.revision,
+    lateReadingMs,
+  );
   return { ...toListedRevision(row), patch: fromJson(row.patch), seen };
 }
 
