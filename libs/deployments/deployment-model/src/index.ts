@@ -4,5 +4,6 @@ export * from './export/index.ts';
 export * from './health/index.ts';
 export * from './pod/index.ts';
 export * from './policy/index.ts';
+export * from './release/index.ts';
 export * from './requests/index.ts';
 export * from './spec/index.ts';

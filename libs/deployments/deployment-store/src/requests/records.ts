@@ -41,7 +41,7 @@ export const listedRevisionColumns = `
     SELECT FROM working_specs s
      WHERE s.request_id = r.request_id AND r.revision = ANY (s.revisions) AND ${hasCrashed}
   ) AS healthy,
-  r.error_code AS "errorCode", r.error_message AS "errorMessage", r.attempts,
+  r.error_code AS "errorCode", r.error_message AS "errorMessage", r.attempts, r.release,
   r.created_by AS "createdBy", r.created_at AS "createdAt", r.ended_at AS "endedAt",
   (SELECT p.spec FROM revisions p
     WHERE p.identifier = r.identifier AND p.request_id = r.request_id AND p.revision < r.revision
@@ -57,6 +57,7 @@ export function toListedRevision(stored: ListedRevisionRow): ListedRevision {
     operation: oneOf(Operation, row.operation),
     status: oneOf(RevisionStatus, row.status),
     spec: fromJson(row.spec),
+    release: fromJson(row.release),
     error: toFailure(errorCode, errorMessage),
   };
 }

@@ -7,6 +7,7 @@ import type {
   Health,
   Operation,
   PutState,
+  ReleaseRecord,
   RequestStatus,
   RequestType,
   RevisionStatus,
@@ -112,6 +113,8 @@ export type ListedRevision = {
   readonly spec: DeploymentSpec;
   /** Whether its image ran, and the pods were ready. */
   readonly healthy: boolean;
+  /** Null if it hasn't started a release. */
+  readonly release: ReleaseRecord | null;
   readonly error: Failure | null;
   readonly attempts: number;
   readonly createdBy: string;
