@@ -1,6 +1,6 @@
 /**
- * The lease consumer: reads a Kinesis stream and writes every record to JetStream. It follows the
- * replicas of its StatefulSet. Read next: @windlass/kinesis-consumer, then
+ * The lease consumer: reads a Kinesis stream and writes every record to JetStream. It watches its
+ * StatefulSet for the number of workers. Read next: @windlass/kinesis-consumer, then
  * output/jetstream-log.ts.
  */
 
@@ -35,12 +35,12 @@ import {
 import type { InitialPosition } from '@windlass/stream-model';
 import type { Log, Metrics } from '@windlass/telemetry';
 import { computeDrainMs, computeHandoverMs, type LeaseConsumerSettings } from './config.ts';
-import { natsHints } from './fleet/hints.ts';
+import { createNatsHints } from './fleet/hints.ts';
 import { type Replicas, watchReplicas } from './fleet/replicas.ts';
 import { publishStatus, type StatusPublisher } from './fleet/status-publisher.ts';
 import type { StatusTracker } from './fleet/status-tracker.ts';
 import { createConsumerMetrics } from './metrics.ts';
-import { jetstreamLog } from './output/jetstream-log.ts';
+import { createJetstreamLog } from './output/jetstream-log.ts';
 import { keepOutputSpace } from './output/output-space.ts';
 import { messageBytesMax, recordStream } from './output/record-stream.ts';
 import { watchAws } from './readiness.ts';
@@ -85,7 +85,7 @@ async function startWorker(
   await ensureStreams(bus, [recordStream(settings)]);
   const consumerMetrics = createConsumerMetrics(metrics, log);
   const replicas = await followReplicas(deps);
-  const hints = natsHints(bus, subjects.leases(natsSubjectPrefix, applicationName), worker);
+  const hints = createNatsHints(bus, subjects.leases(natsSubjectPrefix, applicationName), worker);
   scope.onStop('hints', hints.stop);
   const output = startOutput(deps, status.tracker);
   const aws = {
@@ -103,7 +103,7 @@ async function startWorker(
     settings: toConsumerSettings(settings),
     version: metrics.build.version,
     processorOf: (shardId) =>
-      fencedProcessor(jetstreamLog(output, shardId), systemClock, consumerMetrics.output),
+      fencedProcessor(createJetstreamLog(output, shardId), systemClock, consumerMetrics.output),
     reachesOutput: () =>
       bus.ping().then(
         () => true,
@@ -241,14 +241,14 @@ async function ensureStream(
   const kinesis = connectKinesis(aws);
   try {
     const directory = streamDirectory(kinesis, { streamName });
-    const made = await directory.ensure(initialShardCount, {
+    const created = await directory.ensure(initialShardCount, {
       deadlineMs: createDeadlineMs,
       signal,
     });
-    if (made.ok || made.error.kind === 'aborted') return;
+    if (created.ok || created.error.kind === 'aborted') return;
     throw new WindlassError(
       'unavailable',
-      `failed to create stream ${streamName}: ${made.error.message}`,
+      `failed to create stream ${streamName}: ${created.error.message}`,
     );
   } finally {
     kinesis.close();

@@ -1,4 +1,4 @@
-/** What the plans for the Deployment, the Service and the Ingress have in common. */
+/** Helpers for planning calls to the Deployment, the Service and the Ingress. */
 
 import { isObject } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
@@ -10,10 +10,13 @@ import {
   readOwnership,
 } from '../spec/index.ts';
 import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
-import { isOursHere } from './ownership.ts';
+import { canWrite } from './ownership.ts';
 
-/** Each change sets our marks again, because tools such as Helm overwrite them. */
-export function nameMetadata(
+/**
+ * Adds the Windlass labels and annotations. Every change sets them, because Helm may overwrite
+ * them.
+ */
+export function withOwnMetadata(
   identity: DeploymentIdentity,
   { labels, annotations }: Fields,
 ): Fields {
@@ -23,7 +26,11 @@ export function nameMetadata(
   };
 }
 
-export function patchCall(kind: PlannedKind, live: KubeObject, patch: unknown): PlannedCall | null {
+export function toPatchCall(
+  kind: PlannedKind,
+  live: KubeObject,
+  patch: unknown,
+): PlannedCall | null {
   if (!isObject(patch)) return null;
   const { resourceVersion } = live.metadata;
   return {
@@ -33,23 +40,26 @@ export function patchCall(kind: PlannedKind, live: KubeObject, patch: unknown): 
   };
 }
 
-export function deletion(kind: PlannedKind, { metadata }: KubeObject): PlannedCall {
+export function toDeleteCall(kind: PlannedKind, { metadata }: KubeObject): PlannedCall {
   const { uid = '', resourceVersion = '' } = metadata;
   return { kind, verb: 'delete', uid, resourceVersion };
 }
 
-/** The call for an object that the spec doesn't have. Objects of others stay. */
-export function removal(
+/** Deletes an object that is no longer in the spec, but only if Windlass owns it. */
+export function planRemoval(
   kind: PlannedKind,
   live: KubeObject | null,
   change: DesiredChange,
 ): PlannedCall | null {
-  if (live === null || !isOursHere(kind, live, change)) return null;
-  return live.metadata.deletionTimestamp === undefined ? deletion(kind, live) : null;
+  if (live === null || !canWrite(kind, live, change)) return null;
+  return live.metadata.deletionTimestamp === undefined ? toDeleteCall(kind, live) : null;
 }
 
-/** Null if somebody else has deleted the object, unless this change sets its field. */
-export function creation(
+/**
+ * Creates a missing object. If it was deleted outside of Windlass, it is only recreated by a change
+ * that sets its field.
+ */
+export function planCreateCall(
   kind: 'Service' | 'Ingress',
   object: object,
   { patch, applied }: DesiredChange,
@@ -66,8 +76,8 @@ export function creation(
 }
 
 /**
- * The labels by which a Deployment selects its pods. A Service can't have expressions, so for these it takes the values
- * of the pod template.
+ * The Deployment's selector as plain labels. A Service doesn't support `matchExpressions`, so their
+ * keys get the values from the pod template.
  */
 export function podSelector({ spec }: Deployment): Readonly<Record<string, string>> {
   const { matchLabels, matchExpressions = [] } = spec?.selector ?? {};

@@ -17,7 +17,7 @@
 import { type ImageReference, splitName } from './image-reference.ts';
 import { matchesWildcard } from './wildcard.ts';
 
-/** Why a pattern isn't valid; null if it is. For the check of the configuration. */
+/** Validates a pattern from the settings. Returns the error, or null if it is valid. */
 export function checkImagePattern(pattern: string): string | null {
   const parts = pattern.split('/');
   if (parts.some((part) => part === '')) return 'must not have an empty part between slashes';
@@ -40,17 +40,17 @@ export function checkImagePattern(pattern: string): string | null {
 
 /** True if the pattern allows the image. The tag and digest don't matter. */
 export function matchesImage(pattern: string, image: ImageReference): boolean {
-  const wanted = splitName(pattern);
+  const expected = splitName(pattern);
   return (
-    matchesWildcard(wanted.registry, image.registry) &&
-    matchesPath(wanted.repository.split('/'), image.repository.split('/'))
+    matchesWildcard(expected.registry, image.registry) &&
+    matchesPath(expected.repository.split('/'), image.repository.split('/'))
   );
 }
 
-function matchesPath(wanted: readonly string[], parts: readonly string[]): boolean {
-  const open = wanted.at(-1) === '**';
-  const fixed = open ? wanted.slice(0, -1) : wanted;
-  const longEnough = open ? parts.length > fixed.length : parts.length === fixed.length;
+function matchesPath(expected: readonly string[], parts: readonly string[]): boolean {
+  const endsWithWildcard = expected.at(-1) === '**';
+  const fixed = endsWithWildcard ? expected.slice(0, -1) : expected;
+  const longEnough = endsWithWildcard ? parts.length > fixed.length : parts.length === fixed.length;
   return (
     longEnough && fixed.every((pattern, index) => matchesWildcard(pattern, parts[index] ?? ''))
   );

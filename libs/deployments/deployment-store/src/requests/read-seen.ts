@@ -1,4 +1,4 @@
-/** Reads a Deployment as a worker has last seen it, to compare it with a revision. */
+/** Reads the last observed state of a Deployment, to compare it with a revision. */
 import {
   containerName,
   type DeploymentNames,
@@ -14,13 +14,19 @@ import type { DeploymentRecord } from './requests.ts';
  *
  * @param graceMs ignores a row with an older revision for this long after the revision has finished
  */
-export async function readSeen(
+export async function readObservedState(
   client: Queryable,
   names: DeploymentNames,
   revision: number | bigint,
   graceMs: number,
 ): Promise<PutState['seen']> {
-  const seen = await queryOne<SeenRow>(client, seenStatement, names.identifier, revision, graceMs);
+  const seen = await queryOne<ObservedStateRow>(
+    client,
+    seenStatement,
+    names.identifier,
+    revision,
+    graceMs,
+  );
   if (seen === null) return null;
   return {
     isMissing: seen.health === Health.Missing,
@@ -32,12 +38,13 @@ export async function readSeen(
   };
 }
 
-type SeenRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
+type ObservedStateRow = Pick<DeploymentRecord, 'health' | 'labels' | 'outsideChanges'> &
   Record<'running' | 'beforeEdits', Partial<DeploymentSpec> | null>;
 
 /**
- * A revision can finish a moment before its result is recorded. The row then still shows the state
- * before the revision, so it only counts if it shows that revision, or was written later.
+ * A revision can finish just before its result is observed, and the row then still has the old
+ * state. So the row only counts if it has that revision, or was written after the revision
+ * finished.
  */
 const seenStatement = `
 SELECT d.health, d.running, d.running_before_edits AS "beforeEdits", d.labels,

@@ -4,7 +4,7 @@ import type { WorkerMetrics } from '@windlass/stream-model';
 import type { Dynamodb } from '../client/dynamodb.ts';
 import type { DynamodbFailure, DynamodbRow } from '../client/failures.ts';
 import { entityTypeName } from '../lease/codec.ts';
-import { ofText, type RowProblem } from '../rows/attributes.ts';
+import { type RowProblem, toTextAttribute } from '../rows/attributes.ts';
 import {
   type DeletedRow,
   deleteRow,
@@ -30,8 +30,9 @@ export type WorkerMetricsScanned =
   | DynamodbFailure;
 
 /**
- * Writes a worker's row: alive now, without metrics. In the older tables, it has no `sup`. Then
- * KCL's leader doesn't start to move the tables while one of our workers is running.
+ * Writes a worker's row with the current time and no metrics. In the tables of KCL 3.4 and older,
+ * the row omits the support code (`sup`), which keeps KCL's leader from migrating the tables while
+ * one of our workers is running.
  *
  * @param nowMs wall clock. KCL's leader compares it with its own, and gives no leases to a worker
  *   with an old time
@@ -51,13 +52,15 @@ export async function writeWorkerMetrics(
     supportCode: marksEntityType ? singleTableSupport : null,
     supportUpdateSeconds: marksEntityType ? nowSeconds : null,
   };
-  const mark = marksEntityType ? { [entityTypeName]: ofText(workerMetricsEntityType) } : {};
+  const mark = marksEntityType
+    ? { [entityTypeName]: toTextAttribute(workerMetricsEntityType) }
+    : {};
   const address = { tableName, keyName, key: workerId };
   const update = { set: { ...encodeWorkerMetrics(metrics), ...mark }, when: [] };
-  return unconditional(await updateRow(dynamodb, 'write-worker-metrics', address, update));
+  return assertNoConflict(await updateRow(dynamodb, 'write-worker-metrics', address, update));
 }
 
-/** `sup`: this worker supports having everything in the lease table. */
+/** KCL's support code (`sup`) for a worker that can keep all rows in the lease table. */
 const singleTableSupport = 1;
 
 /** Reads the rows of all workers. If these are only in the lease table, use `LeaseTable.scan`. */
@@ -103,7 +106,7 @@ export async function removeWorkerMetrics(
 ): Promise<{ readonly kind: 'done' } | DynamodbFailure> {
   const { tableName, keyName } = layout.metricsLocation;
   const address = { tableName, keyName, key: workerId };
-  return unconditional(await deleteRow(dynamodb, 'remove-worker-metrics', address, []));
+  return assertNoConflict(await deleteRow(dynamodb, 'remove-worker-metrics', address, []));
 }
 
 /**
@@ -121,7 +124,7 @@ export async function removeStaleWorkerMetrics(
   return deleteRow(dynamodb, 'remove-silent-worker-metrics', address, when);
 }
 
-function unconditional(
+function assertNoConflict(
   result: WrittenRow | DeletedRow,
 ): { readonly kind: 'done' } | DynamodbFailure {
   assert(result.kind !== 'conflict', 'a write without a condition has no conflict');
