@@ -2,10 +2,10 @@
 
 import { toNameArguments } from '@windlass/base';
 import {
+  canKeepData,
   checkChange,
   checkDatabaseVersion,
   findDrivers,
-  getDriver,
   type Offer,
   OperationType,
   type SpecChange,
@@ -79,10 +79,6 @@ export function checkOperation(
 
 const beingDeletedMessage = 'The database and its data are being deleted.';
 
-export function canKeepData({ engine, operator }: Pick<DatabaseRecord, 'engine' | 'operator'>) {
-  return operator === null || getDriver(engine, operator).keepData !== null;
-}
-
 function findDeletionConflict(
   { name, status, deletionProtection, engine, operator }: DatabaseRecord,
   removesData: boolean,
@@ -92,7 +88,7 @@ function findDeletionConflict(
   if (status === DatabaseStatus.Gone) return beingDeletedMessage;
   if (removesData) return null;
   if (status === DatabaseStatus.Deleted) return 'The database is deleted, and its data is kept.';
-  if (canKeepData({ engine, operator })) return null;
+  if (canKeepData(engine, operator)) return null;
   return (
     `${operator} removes the volumes of a deleted database. To keep the data, run \`windlass db halt ${toNameArguments(name)}\` instead. ` +
     `To remove it permanently, run \`windlass db delete ${toNameArguments(name)} --delete-data\`.`

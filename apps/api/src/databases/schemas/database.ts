@@ -1,5 +1,6 @@
 /** Databases: the bodies that create or change them, and the response for a row. */
 import {
+  canKeepData,
   comparedFields,
   DatabaseHealth,
   type DatabaseSpec,
@@ -22,7 +23,6 @@ import {
   teamSchema,
   timestamp,
 } from '../../http/schemas/primitives.ts';
-import { canKeepData } from '../check-operation.ts';
 import { changeable, databaseNameSchema, engineSchema, scheduleSchema } from './fields.ts';
 import { databaseParams } from './parameters.ts';
 
@@ -164,7 +164,7 @@ export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Dat
     userId: record.userId,
     engine: record.engine,
     operator: record.operator,
-    canKeepData: canKeepData(record),
+    canKeepData: canKeepData(record.engine, record.operator),
     resourceName: record.resourceName,
     spec: record.spec,
     status: record.status,

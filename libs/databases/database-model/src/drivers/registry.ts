@@ -75,6 +75,11 @@ export function getDriver(engine: Engine, operator: Operator): Driver {
   return required(findDrivers(engine, operator)[0], `a driver for ${engine} on ${operator}`);
 }
 
+/** Whether the data can outlive the database. Assumed as long as no operator is chosen. */
+export function canKeepData(engine: Engine, operator: Operator | null): boolean {
+  return operator === null || getDriver(engine, operator).keepData !== null;
+}
+
 /** The requests for an operation. Only if the operation's `getMethod` is `request`. */
 export function getRequestDriver(
   { requests, backups, operator }: Driver,
