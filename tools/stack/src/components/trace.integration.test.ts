@@ -146,9 +146,8 @@ describe('the trace of a request', () => {
       const hashes = (['hex', 'base64', 'binary'] as const).map((form) =>
         hash('sha256', value, form),
       );
-      for (const text of [value, btoa(value), ...hashes]) {
-        expect(`${spans}${messages}`.includes(text), text).toBe(false);
-      }
+      const forms = [value, btoa(value), ...hashes];
+      expect(forms.filter((form) => `${spans}${messages}`.includes(form))).toEqual([]);
     }
   });
 });
