@@ -1,10 +1,10 @@
 /**
- * Stops a revision that would overwrite what PostgreSQL has lost in a restore or a failover. The
- * annotations of the Deployment show this, so the usual case costs no query.
+ * Stops a revision from overwriting newer changes that PostgreSQL lost in a restore or failover.
+ * The Deployment's annotations show this, so the common case needs no query.
  */
 
 import { isManaged } from '@windlass/base';
-import { isMadeElsewhere, readOwnership } from '@windlass/deployment-model';
+import { isFromOtherInstallation, readOwnership } from '@windlass/deployment-model';
 import type { ClaimedRevision, DeploymentState } from '@windlass/deployment-store';
 import type { Deployment } from '@windlass/kube';
 import { type AttemptOutcome, FailureCode, nothingToDo, toPermanent } from './outcome.ts';
@@ -21,7 +21,7 @@ export type RecordChecks = {
 /**
  * Null if the revision may be applied.
  *
- * @param isUnwritten no attempt can have written this revision yet
+ * @param isUnwritten true if no earlier attempt can have written this revision
  */
 export async function checkRecords(
   checks: RecordChecks,
@@ -38,7 +38,8 @@ export async function checkRecords(
       'The Deployment was deleted or unadopted, and this change was accepted before PostgreSQL was restored or restarted. If you still need the change, send it again.',
     );
   }
-  if (live === null || !isRevisionOurs || isMadeElsewhere(live.metadata, claim)) return null;
+  if (live === null || !isRevisionOurs || isFromOtherInstallation(live.metadata, claim))
+    return null;
   const { requestId, revision } = readOwnership(live.metadata);
   if (requestId === claim.request) {
     const isReused = revision === claim.revision && isUnwritten && applied !== null;

@@ -19,7 +19,10 @@ export type Change = {
   readonly summary: string;
 };
 
-/** After a failure, `value` is the last successful result, or null. */
+/**
+ * The result of reading one source. After a failure, `value` is the last successful result, or
+ * null.
+ */
 export type Reading<Value> = { readonly value: Value | null; readonly failure: ReadFailure | null };
 
 type Readings = {
@@ -36,7 +39,7 @@ export type Overview = ReturnType<typeof assembleOverview>;
 /** The overview explains this many problems, and only counts the rest. */
 export const problemsShownMax = 50;
 
-/** Parts cache data for a few seconds, such as the status of stream workers. That is still current. */
+/** Data up to this age counts as current, because some systems cache it for a few seconds. */
 const currentMsMax = 30_000;
 
 export function assembleOverview(readings: Readings, nowMs: number) {
@@ -131,9 +134,11 @@ function listProblems(reading: Reading<PartReport> | null, nowMs: number): reado
 }
 
 function listOutages({ parts, pings }: Readings, nowMs: number): readonly Diagnosis[] {
-  const jobs = [parts.get('deployments'), parts.get('databases')];
-  const stored = [parts.get('windlass'), ...jobs].flatMap((each) => each?.failure ?? []);
-  const postgres = stored.find(({ isCertain }) => isCertain) ?? stored[0] ?? null;
+  const storedParts = [parts.get('deployments'), parts.get('databases')];
+  const storeFailures = [parts.get('windlass'), ...storedParts].flatMap(
+    (each) => each?.failure ?? [],
+  );
+  const postgres = storeFailures.find(({ isCertain }) => isCertain) ?? storeFailures[0] ?? null;
   const failures = [
     ['PostgreSQL', postgres],
     ['NATS', pings.nats],
@@ -144,7 +149,7 @@ function listOutages({ parts, pings }: Readings, nowMs: number): readonly Diagno
   const outages = failures.flatMap(([name, failure]) =>
     failure?.isCertain ? diagnoseOutage(name, failure, nowMs) : [],
   );
-  const readAtMs = Math.min(...jobs.map((each) => each?.value?.readAtMs ?? nowMs));
+  const readAtMs = Math.min(...storedParts.map((each) => each?.value?.readAtMs ?? nowMs));
   const isExplained = postgres !== null || pings.kubernetes !== null;
   if (isExplained || nowMs - readAtMs <= currentMsMax) return outages;
   return [...outages, diagnoseStaleCluster(readAtMs, nowMs)];

@@ -1,8 +1,8 @@
 /**
- * Decides what a PUT changes. Like `kubectl apply`, it compares the body with the last spec and with
- * the cluster:
+ * Decides what a PUT changes. Like `kubectl apply`, it compares the body with the last spec and
+ * with the cluster:
  *
- * - A field of the body is set, even if somebody has changed or removed it with kubectl.
+ * - A field of the body is set, even if it was changed or removed with kubectl.
  * - A field that only the last spec has is removed.
  * - All other fields stay.
  *
@@ -13,11 +13,16 @@
 import { isObject } from '@windlass/base';
 import { split } from '../pod/fields.ts';
 import { type DeploymentSpec, isSameSpec, type SpecChange } from '../spec/index.ts';
-import { isChangedByOthers, type SeenDeployment, wasEdited, wasLost } from './changed-by-others.ts';
+import {
+  isChangedByOthers,
+  type ObservedState,
+  wasDeletedOrReverted,
+  wasEdited,
+} from './changed-by-others.ts';
 
 /** The body of a PUT. Only operations set `paused` and `restartedAt`. */
 export type PutSpec = Omit<DeploymentSpec, 'replicas' | 'paused' | 'restartedAt'> & {
-  /** Without it, the number stays. */
+  /** If omitted, the replica count doesn't change. */
   readonly replicas?: number;
 };
 
@@ -31,29 +36,29 @@ export type PutState = {
   /** The revisions that are accepted, but haven't finished. */
   readonly open: readonly SpecChange[];
   /** Null if the cluster hasn't been read since a revision was last applied. */
-  readonly seen: SeenDeployment | null;
+  readonly seen: ObservedState | null;
 };
 
 const operated: ReadonlySet<string> = new Set(['paused', 'restartedAt']);
 
-/** Null if the deployment already is as the body says, or will be after its open revisions. */
+/** Null if the deployment already matches the body, or will after its open revisions. */
 export function planPut(body: PutSpec, state: PutState): SpecChange | null {
   const { last, applied, open } = state;
   const { replicas = last.replicas, ...fields } = body;
   const spec = { ...fields, replicas, ...split(last, operated)[0] };
   const isSame = isSameSpec(spec, last);
   if (isSame && !state.hasFailed && !differsInCluster(fields, state)) return null;
-  // If an open revision fails, what it has removed is back. So this removes it too.
+  // An open revision may fail and leave its removed fields in place, so remove those here too.
   const earlier = [last, applied, ...open.map((each) => each.spec)];
   const [, patch] = split(withRemovals(fields, earlier), new Set(['replicas', ...operated]));
-  // A patch with the same number would overwrite that of an autoscaler.
+  // Omit an unchanged replica count, which would overwrite an autoscaler's.
   return { spec, patch: replicas === last.replicas ? patch : { ...patch, replicas } };
 }
 
 /** Fields that an open revision sets don't count: the cluster will get them anyway. */
 function differsInCluster(fields: object, { last, open, seen }: PutState): boolean {
   if (seen === null) return false;
-  if (open.length === 0 && wasLost(seen)) return true;
+  if (open.length === 0 && wasDeletedOrReverted(seen)) return true;
   const unclaimed = Object.entries(fields).filter(([name]) =>
     open.every(({ patch }) => patch !== null && !(name in patch)),
   );

@@ -1,4 +1,7 @@
-/** What a revision changes, in the words of the spec. `diffManifests` does this for Kubernetes objects. */
+/**
+ * Describes what a revision changes, using the spec's field names. `diffManifests` does this for
+ * Kubernetes objects.
+ */
 import { canonicalJson, isObject } from '@windlass/base';
 import type { EnvironmentVariable } from '../pod/index.ts';
 import { sameIfEmpty } from './same-spec.ts';
@@ -12,13 +15,13 @@ export type SpecDifference = {
   readonly after: string | null;
 };
 
-/** A summary names this many fields. */
-const fieldsNamedMax = 3;
+/** A summary lists at most this many fields. */
+const fieldsListedMax = 3;
 /** Longer values would hide the rest of a summary. */
 const valueLengthMax = 40;
 
 /** The image comes first, then the other fields by name. @param before null for a new deployment */
-export function specDifferences(
+export function diffSpecs(
   before: DeploymentSpec | null,
   after: DeploymentSpec,
 ): readonly SpecDifference[] {
@@ -31,36 +34,36 @@ export function specDifferences(
 }
 
 /**
- * Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`. It never has the value of a variable.
+ * Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`. Never includes the value of a variable.
  *
- * @param before the last spec that was applied before; null: none
+ * @param before the previously applied spec; null if there is none
  */
 export function describeRevision(
   operation: string,
   before: DeploymentSpec | null,
   after: DeploymentSpec,
 ): string {
-  const word = operationWords[operation];
+  const word = operationSummaries[operation];
   if (word !== undefined) return word;
   if (before === null) {
     return `${operation === 'ADOPT' ? 'adopted' : 'created'} with ${after.image}`;
   }
-  const phrases = specDifferences(before, after)
+  const phrases = diffSpecs(before, after)
     .filter(({ field }) => field !== 'restartedAt')
     .map(toPhrase);
-  const more = phrases.length - fieldsNamedMax;
-  const named = phrases.slice(0, fieldsNamedMax).join(', ') || 'the same spec again';
+  const more = phrases.length - fieldsListedMax;
+  const named = phrases.slice(0, fieldsListedMax).join(', ') || 'no spec changes';
   const text = more > 0 ? `${named} and ${more} more` : named;
-  if (operation === 'ADOPT') return `adopted as it runs: ${text}`;
+  if (operation === 'ADOPT') return `adopted the live state: ${text}`;
   return operation === 'ROLLBACK' ? `rolled back: ${text}` : text;
 }
 
-const operationWords: Readonly<Record<string, string>> = {
+const operationSummaries: Readonly<Record<string, string>> = {
   RESTART: 'restarted',
   PAUSE: 'paused',
   RESUME: 'resumed',
   DELETE: 'deleted',
-  UNADOPT: 'given back, and left running',
+  UNADOPT: 'unadopted and left running',
 };
 
 function toPhrase({ field, before, after }: SpecDifference): string {
@@ -68,12 +71,12 @@ function toPhrase({ field, before, after }: SpecDifference): string {
   if (after === null) return `${name} removed`;
   const isShown = (value: string) => name === field && value.length <= valueLengthMax;
   if (before === null) return isShown(after) ? `${name} set to ${after}` : `${name} added`;
-  if (field === 'image') return `image ${withoutCommonName(before, after).join(' -> ')}`;
+  if (field === 'image') return `image ${shortenImages(before, after).join(' -> ')}`;
   return isShown(before) && isShown(after) ? `${name} ${before} -> ${after}` : `${name} changed`;
 }
 
 /** Only the tags, if the rest is the same. Digests are cut to 12 digits, as Docker shows them. */
-function withoutCommonName(before: string, after: string): readonly string[] {
+function shortenImages(before: string, after: string): readonly string[] {
   const images = [before, after].map((image) => image.replace(/(:[\da-f]{12})[\da-f]{52}$/, '$1'));
   const [name, otherName] = images.map((image) => /^(.*?[:@])[^/]*$/.exec(image)?.[1]);
   if (name === undefined || name !== otherName) return images;
@@ -84,7 +87,7 @@ function withoutCommonName(before: string, after: string): readonly string[] {
 
 type Field = readonly [name: string, value: string];
 
-/** Variables count by name, in every container. */
+/** Flattens a spec to paths and values. Environment variables are keyed by name, not by index. */
 function flatten(value: unknown, path = ''): readonly Field[] {
   const name = path.slice(path.lastIndexOf('.') + 1);
   if (name === 'env' && Array.isArray(value)) {

@@ -18,8 +18,8 @@ import { checkAddress, claimAddress } from './addresses.ts';
 import { isAdoptedLater, replaceAdopted } from './adopted.ts';
 import type { LockedRequest } from './locked-request.ts';
 import { openRevision } from './open-revision.ts';
-import { exceededQuota } from './quotas.ts';
-import { readSeen } from './read-seen.ts';
+import { findExceededQuota } from './quotas.ts';
+import { readObservedState } from './read-seen.ts';
 import type { AppliedRevision, ChangeInput, ChangeOutcome, RequestRecord } from './requests.ts';
 
 /** The outcome for an idempotency key that was used before. Null if the key is new or absent. */
@@ -37,7 +37,10 @@ export async function findRetry(
   return isSame ? { kind: 'replayed', request: record } : { kind: 'payload-mismatch' };
 }
 
-/** The same for a PUT. It ignores the operation, because the first attempt may have been a creation. */
+/**
+ * Like `findRetry`, for a PUT. Ignores the operation, because the first attempt may have been a
+ * creation.
+ */
 export async function findPutRetry(
   tx: Queryable,
   { record }: LockedRequest,
@@ -46,7 +49,7 @@ export async function findPutRetry(
   const used = await findKey(tx, input);
   if (used === null) return null;
   if (used.payloadHash !== input.payloadHash) return { kind: 'payload-mismatch' };
-  // An identifier only gets another request after a deletion.
+  // The identifier belongs to a new request, so the deployment was deleted since the first attempt.
   if (used.requestId !== record.id) return { kind: 'deleted-since', oldRequest: used.requestId };
   return { kind: 'replayed', request: record };
 }
@@ -83,7 +86,7 @@ export async function readPutState(tx: Queryable, { current }: LockedRequest): P
     hasFailed: current.status === RequestStatus.Failure,
     applied: applied?.spec ?? null,
     open: revisions.filter(({ status }) => status === RevisionStatus.Open),
-    seen: applied === undefined ? null : await readSeen(tx, current, applied.revision, 0),
+    seen: applied === undefined ? null : await readObservedState(tx, current, applied.revision, 0),
   };
 }
 
@@ -148,7 +151,7 @@ export async function addRevision(
   return { kind: 'accepted', request: required(opened, 'the identifier of a live request') };
 }
 
-/** A change that needs no more than before never exceeds a quota, even if the user is over it. */
+/** A change that doesn't increase usage is always allowed, even if the user is over quota. */
 async function checkQuota(
   tx: Queryable,
   { record, counted }: LockedRequest,
@@ -161,7 +164,7 @@ async function checkQuota(
     (quota.deploymentsMax > 0 && more.deployments > 0);
   if (!isLimited) return null;
   await lockUsers(tx, [record.userId]);
-  const exceeded = await exceededQuota(tx, record.userId, quota, more);
+  const exceeded = await findExceededQuota(tx, record.userId, quota, more);
   return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded };
 }
 
