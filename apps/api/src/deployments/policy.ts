@@ -4,6 +4,7 @@
  */
 
 import {
+  checkContainerReferences,
   checkIdentifier,
   checkPolicy,
   checkSelectorLabels,
@@ -32,6 +33,8 @@ export function createAdmission(policy: SafetyPolicy): DeploymentDeps['admission
       ...checkIdentifier(names.identifier, spec, containerName(names)),
       ...checkSpec(spec),
       ...strategyProblems(spec),
+      // Running pods can have containers that others have added.
+      ...(context.present.length === 0 ? checkContainerReferences(spec, containerName(names)) : []),
     ];
     const violations = checkPolicy(spec, context, policy).map(violationProblem);
     if (problems.length > 0) {
@@ -58,7 +61,7 @@ export async function admitChange(
   const problems = current.adopted === null ? [] : checkSelectorLabels(current.adopted, spec);
   if (problems.length > 0) return invalidChange(problems);
   const names = new Set([spec, current.running].flatMap(listObjectNames));
-  const owners = await deps.readDatabaseOwners([...names], tx);
+  const owners = await deps.readDatabaseOwners(current.namespace, [...names], tx);
   return deps.admission(spec, current, {
     ...buildNamespaceContext(caller, current.namespace),
     databaseOwners: classifyOwners(current.userId, owners),
