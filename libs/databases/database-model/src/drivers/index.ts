@@ -13,5 +13,5 @@ export type {
   SecretReference,
 } from './driver.ts';
 export { kubeStashKinds } from './kubestash.ts';
-export { drivers, findDrivers, getDriver, getRequestDriver } from './registry.ts';
+export { canKeepData, drivers, findDrivers, getDriver, getRequestDriver } from './registry.ts';
 export { toUrl } from './url.ts';
