@@ -11,6 +11,8 @@ export type Windlass = {
   readonly run: (...args: readonly string[]) => Promise<CommandOutcome>;
   /** Returns the standard output. @throws with the output, if the exit code isn't 0 */
   readonly succeed: (...args: readonly string[]) => Promise<string>;
+  /** Like `succeed`, with this text on the standard input. */
+  readonly pipe: (input: string, ...args: readonly string[]) => Promise<string>;
   /** `windlass apply -f` with this document. Returns any exit code. */
   readonly apply: (document: object, ...args: readonly string[]) => Promise<CommandOutcome>;
 };
@@ -21,16 +23,17 @@ export async function connectWindlass(service = 'windlass', user = 'admin'): Pro
   const env = { ...process.env, WINDLASS_URL: url, WINDLASS_USER: user, WINDLASS_TOKEN: undefined };
   const start = (args: readonly string[], input = '') =>
     run(join(root, 'tools/bin/windlass'), args, { env, input, deadlineMs: commandDeadlineMs });
-  const succeed = async (...args: readonly string[]) => {
-    const { exitCode, stdout, stderr } = await start(args);
+  const pipe = async (input: string, ...args: readonly string[]) => {
+    const { exitCode, stdout, stderr } = await start(args, input);
     if (exitCode === 0) return stdout;
     throw new Error(`windlass ${args.join(' ')} exited with ${exitCode}\n${stderr}${stdout}`);
   };
-  await eventually(() => succeed('whoami'));
+  await eventually(() => pipe('', 'whoami'));
   return {
     url,
     run: (...args) => start(args),
-    succeed,
+    succeed: (...args) => pipe('', ...args),
+    pipe,
     apply: (document, ...args) => start(['apply', '-f', '-', ...args], JSON.stringify(document)),
   };
 }
