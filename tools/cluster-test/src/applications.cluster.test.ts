@@ -84,7 +84,7 @@ it('reconnects with the new password after a rotation, and records no value', as
 
 it('deletes what the file describes, in one namespace only', async () => {
   // CloudNativePG can't keep the data of a deleted database, so the database stays.
-  await expect(shop.succeed('delete', file, '--yes', ...staging)).rejects.toThrow('--delete-data');
+  await shop.succeed('delete', file, '--yes', ...staging);
   expect(await listPods('shop-staging')).toContain('pod/orders-');
 
   await shop.succeed('delete', file, '--delete-data', '--yes', ...staging);

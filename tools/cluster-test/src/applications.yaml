@@ -19,7 +19,12 @@ items:
     containers:
       - name: http
         image: ${BUSYBOX_IMAGE}
-        command: [sh, -c, 'mkdir /page; printf %s "${API_KEY}" > /page/index.html; exec httpd -f -p 8080 -h /page']
+        command:
+          [
+            sh,
+            -c,
+            'mkdir /page; printf %s "${API_KEY}" > /page/index.html; exec httpd -f -p 8080 -h /page',
+          ]
         envFrom: [{ secretRef: { name: keys } }]
         readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 2 }
     service: { ports: [{ port: 8080 }] }
