@@ -86,7 +86,8 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
     service: sendsNoSpec ? null : toService(spec, identity, selector),
     ingress: sendsNoSpec ? null : toIngress(spec, identity),
   };
-  // Only teams and admins adopt, and they may read the object.
+  // Adopted Deployments are exempt: only team members and admins can adopt, and they may read the
+  // object.
   if (!identity.adopted && isOwnedByAnotherUser(state, identity))
     return { ...manifests, problems: [], diff: [] };
   const plan = planRevision(change, state);
@@ -118,14 +119,14 @@ async function dryRunCall(
   };
   const target = { identity, owner: state.deployment };
   const options = { dryRun: true, deadlineMs: clusterDeadlineMs };
-  let left: KubeObject | null;
+  let result: KubeObject | null;
   try {
-    left = await sendPlanned(kube, call, target, options);
+    result = await sendPlanned(kube, call, target, options);
   } catch (error) {
     if (isOutdated(error)) throw error;
     return { problems: toClusterProblems(error), diff: [] };
   }
-  const after = call.verb === 'delete' ? null : left;
+  const after = call.verb === 'delete' ? null : result;
   const differences = diffManifests(live[call.kind], after);
   return { problems: [], diff: differences.map((each) => ({ object: call.kind, ...each })) };
 }

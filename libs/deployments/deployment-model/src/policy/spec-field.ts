@@ -9,7 +9,7 @@ export function toSpecField(spec: Fields, [root, ...path]: Path): string {
   const inList = (list: string, place: number) => [
     list,
     place,
-    ...inContainer(toItems(spec[list])[place], rest),
+    ...toContainerPath(toItems(spec[list])[place], rest),
   ];
   switch (field) {
     case 'containers':
@@ -19,7 +19,7 @@ export function toSpecField(spec: Fields, [root, ...path]: Path): string {
     case 'volumes': {
       const names = toItems(spec[field]).map(({ name }) => name);
       const place = names.indexOf([...new Set(names)][at]);
-      // The volumes of others follow those of the spec.
+      // Volumes that other tools added come after those in the spec.
       return formatPath([field, place < 0 ? Math.max(at, names.length) : place, ...rest]);
     }
     case 'imagePullSecrets':
@@ -34,11 +34,11 @@ function inMainContainer(spec: Fields, path: Path): Path {
   const isOwn = getMember(spec['containerSecurityContext'], String(member)) !== undefined;
   return field === 'securityContext' && isOwn
     ? path.with(0, 'containerSecurityContext')
-    : inContainer(spec, path);
+    : toContainerPath(spec, path);
 }
 
-/** Variables have shorthands. */
-function inContainer(container: Fields | undefined, path: Path): Path {
+/** An environment variable may have been written in its short form. */
+function toContainerPath(container: Fields | undefined, path: Path): Path {
   const [field, index, , source = '', ...rest] = path;
   const variable = field === 'env' ? toItems(container?.[field])[Number(index)] : undefined;
   if (getMember(variable, String(source)) === undefined) return path;

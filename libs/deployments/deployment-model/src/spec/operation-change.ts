@@ -14,7 +14,7 @@ export type SpecChange = {
   readonly patch: object | null;
 };
 
-/** The member `restores` of a rollback's patch. It is no field of a spec. */
+/** The `restores` entry in a rollback's patch. It isn't a spec field. */
 export type Restored = {
   /** Identifies the replica set. Null: unknown. */
   readonly podHash: string | null;
@@ -42,17 +42,17 @@ export type OperationCall =
 export function operationChange(...[operation, current, args]: OperationCall): SpecChange {
   switch (operation) {
     case 'SCALE':
-      return patched(current, { replicas: args.replicas });
+      return toPatchChange(current, { replicas: args.replicas });
     case 'RESTART':
-      return patched(current, { restartedAt: new Date(args.nowMs).toISOString() });
+      return toPatchChange(current, { restartedAt: new Date(args.nowMs).toISOString() });
     case 'PAUSE':
-      return patched(current, { paused: true });
+      return toPatchChange(current, { paused: true });
     case 'RESUME':
-      return patched(current, { paused: null });
+      return toPatchChange(current, { paused: null });
     case 'ROLLBACK': {
       const { spec, ...restores } = args;
       const patch = { ...toRollbackPatch(current, spec, restores.isNamed), restores };
-      return { spec: rolledBack(current, patch), patch };
+      return { spec: applyRollback(current, patch), patch };
     }
     default:
       return unreachable(operation);
@@ -63,23 +63,23 @@ export function operationChange(...[operation, current, args]: OperationCall): S
  * The new spec of a queued change, if an earlier change in the queue has failed. `base` is the current spec, without
  * the failed change.
  */
-export function rebasedSpec(
+export function rebaseSpec(
   base: DeploymentSpec,
   operation: string,
   { spec, patch }: SpecChange,
 ): DeploymentSpec {
   if (operation === 'DELETE' || operation === 'UNADOPT') return base;
   if (patch === null) return spec;
-  return operation === 'ROLLBACK' ? rolledBack(base, patch) : patched(base, patch).spec;
+  return operation === 'ROLLBACK' ? applyRollback(base, patch) : toPatchChange(base, patch).spec;
 }
 
-function patched(current: DeploymentSpec, patch: object): SpecChange {
+function toPatchChange(current: DeploymentSpec, patch: object): SpecChange {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a change keeps the shape
   return { spec: applyMergePatch(current, patch) as DeploymentSpec, patch };
 }
 
 /** Fields that don't belong to the pods. */
-const besidePods: ReadonlySet<string> = new Set([
+const nonPodFields: ReadonlySet<string> = new Set([
   'replicas',
   'paused',
   'service',
@@ -92,21 +92,24 @@ const besidePods: ReadonlySet<string> = new Set([
 
 /** Sets or removes each field to restore. */
 function toRollbackPatch(current: DeploymentSpec, restored: DeploymentSpec, isNamed: boolean) {
-  const absent = [...Object.keys(current), ...besidePods].map((name) => [name, null] as const);
+  const absent = [...Object.keys(current), ...nonPodFields].map((name) => [name, null] as const);
   const fields = { ...Object.fromEntries(absent), ...restored };
-  return split(fields, isNamed ? new Set(['replicas', 'paused']) : besidePods)[1];
+  return split(fields, isNamed ? new Set(['replicas', 'paused']) : nonPodFields)[1];
 }
 
-/** Replaces the pods and the fields of the patch as a whole. A merge would keep labels that the old spec didn't have. */
-function rolledBack(current: DeploymentSpec, patch: object): DeploymentSpec {
-  const fields = Object.entries({ ...split(current, besidePods)[0], ...patch }).filter(
+/**
+ * Replaces the pod fields and the patched fields entirely. A merge would keep labels that the old
+ * spec didn't have.
+ */
+function applyRollback(current: DeploymentSpec, patch: object): DeploymentSpec {
+  const fields = Object.entries({ ...split(current, nonPodFields)[0], ...patch }).filter(
     ([name, value]) => value !== null && name !== 'restores',
   );
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a rollback keeps the shape
   return Object.fromEntries(fields) as DeploymentSpec;
 }
 
-/** Undefined for other operations, and for rollbacks that an earlier version has accepted. */
+/** Undefined for other operations, and for rollbacks that an older Windlass version accepted. */
 export function readRestored(patch: SpecChange['patch']): Restored | undefined {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- only operationChange sets it
   return getMember(patch, 'restores') as Restored | undefined;
