@@ -4,7 +4,7 @@ import { eventually } from '@windlass/testkit';
 import { beforeAll, expect, it } from 'vitest';
 import { kubectl } from './cluster.ts';
 import { images } from './settings.ts';
-import { connectMember, installForTeams } from './teams.ts';
+import { connectMember, installForTeams } from './teams.test-support.ts';
 import type { Windlass } from './windlass.ts';
 
 const namespaces = ['shop-staging', 'shop-prod', 'blog-staging', 'blog-prod'];
@@ -27,7 +27,8 @@ it('runs the same file in each namespace, with its own database, secret and Serv
     namespaces.map(async (namespace) => {
       const member = namespace.startsWith('shop') ? shop : blog;
       await member.pipe(`key-of-${namespace}`, 'secret', 'set', 'keys', 'API_KEY', '-n', namespace);
-      await member.succeed('apply', file, ...values, '-n', namespace);
+      const output = await member.succeed('apply', file, ...values, '-n', namespace);
+      expect(output).toContain(`deployment web in ${namespace} created`);
     }),
   );
   for (const namespace of namespaces) await expectOwnParts(namespace);
