@@ -7,10 +7,10 @@ import {
   type DeploymentIdentity,
   type DesiredChange,
   diffManifests,
+  findLive,
   listUrlSecrets,
   obstacleCodes,
   type PlannedCall,
-  type PlannedKind,
   planRevision,
   podSelector,
   readOwnership,
@@ -101,7 +101,9 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
     return { ...manifests, problems: [problem], diff: [] };
   }
   const results = await Promise.all(
-    plan.calls.map((call) => dryRunCall(kube, call, state, identity)),
+    plan.calls
+      .filter(({ verb }) => verb !== 'own')
+      .map((call) => dryRunCall(kube, call, state, identity)),
   );
   const denials = sendsNoSpec ? [] : await checkUrlSecrets(kube, change);
   return {
@@ -135,11 +137,6 @@ async function dryRunCall(
   state: DeploymentState,
   identity: DeploymentIdentity,
 ): Promise<Pick<ClusterDryRun, 'problems' | 'diff'>> {
-  const live: Readonly<Record<PlannedKind, object | null>> = {
-    Deployment: state.deployment,
-    Service: state.service,
-    Ingress: state.ingress,
-  };
   const target = { identity, owner: state.deployment };
   const options = { dryRun: true, deadlineMs: clusterDeadlineMs };
   let result: KubeObject | null;
@@ -150,7 +147,7 @@ async function dryRunCall(
     return { problems: toClusterProblems(error), diff: [] };
   }
   const after = call.verb === 'delete' ? null : result;
-  const differences = diffManifests(live[call.kind], after);
+  const differences = diffManifests(findLive(state, call), after);
   return { problems: [], diff: differences.map((each) => ({ object: call.kind, ...each })) };
 }
 
@@ -159,10 +156,10 @@ async function dryRunCall(
  * would then show data that the caller may not read.
  */
 function isOwnedByAnotherUser(
-  { deployment, service, ingress }: DeploymentState,
+  { deployment, dependents }: DeploymentState,
   { userId }: DeploymentIdentity,
 ): boolean {
-  return [deployment, service, ingress].some((object) => {
+  return [deployment, ...Object.values(dependents).flat()].some((object) => {
     const owner = readOwnership(object?.metadata ?? {}).userId;
     return owner !== '' && owner !== userId;
   });

@@ -14,6 +14,7 @@ import {
   type DeploymentSpec,
   type DesiredChange,
   dependencyProblems,
+  dependentRows,
   findUnexpectedRevision,
   type PlannedCall,
   planDeletion,
@@ -31,6 +32,7 @@ import {
   classifyKubeError,
   type Deployment,
   deployments,
+  type Ingress,
   type KubeClient,
   KubeError,
   type KubeObject,
@@ -71,8 +73,7 @@ const conflictRereadsMax = 8;
 
 const emptyState: DeploymentState = {
   deployment: null,
-  service: null,
-  ingress: null,
+  dependents: {},
   isRevisionOurs: true,
   autoscaler: null,
   formerTemplate: null,
@@ -143,7 +144,7 @@ function takesOverBackupSecret(
 async function checkLostHost(
   { teams }: AttemptDeps,
   { namespace, spec }: ClaimedRevision,
-  { ingress: live }: DeploymentState,
+  { dependents }: DeploymentState,
   calls: readonly PlannedCall[],
 ): Promise<AttemptOutcome | null> {
   const call = calls.find(({ kind }) => kind === 'Ingress');
@@ -151,6 +152,7 @@ async function checkLostHost(
   if (!setsAddress || spec.ingress === undefined) return null;
   const found = (await teams.listNamespaces()).find((each) => each.namespace === namespace);
   if (found === undefined) return null;
+  const live: Ingress | undefined = dependents.Ingress?.[0];
   const present = (live?.spec?.rules ?? []).flatMap(({ host = '', http }) =>
     (http?.paths ?? []).map(({ path = '/' }) => ({ ingress: { host, path } })),
   );
@@ -176,7 +178,7 @@ async function readAndWrite(
   const isFirstAttempt = claim.attempt === 1 && reread === 0;
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
   const state =
-    isFirstAttempt && operation === 'CREATE' && spec.service === undefined
+    isFirstAttempt && operation === 'CREATE' && !dependentRows.some(({ field }) => spec[field])
       ? emptyState
       : await readDeploymentState(kube, change, { signal });
   const stopped = await checkRecords(deps, claim, state, isFirstAttempt);

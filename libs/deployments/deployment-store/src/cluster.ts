@@ -1,5 +1,5 @@
 /**
- * Reads and writes the Deployment, its Service and its Ingress in Kubernetes. In between,
+ * Reads and writes the Deployment and its dependent objects in Kubernetes. In between,
  * deployment-model plans the writes from the state that was read.
  */
 
@@ -9,9 +9,12 @@ import {
   annotationNames,
   type ClusterState,
   containerName,
+  type DependentRow,
+  type DeploymentIdentity,
   type DeploymentNames,
   type DeploymentSpec,
   type DesiredChange,
+  dependentRows,
   formerTemplate,
   objectName,
   type PlannedCall,
@@ -21,6 +24,8 @@ import {
 } from '@windlass/deployment-model';
 import {
   type CallOptions,
+  configMaps,
+  cronJobs,
   type Deployment,
   deployments,
   fieldManager,
@@ -34,9 +39,11 @@ import {
   type KubeObject,
   type ObjectKey,
   ownsField,
+  podDisruptionBudgets,
   type ReplicaSet,
   type Resource,
   replicaSets,
+  serviceAccounts,
   services,
 } from '@windlass/kube';
 
@@ -50,13 +57,25 @@ export async function readDeploymentState(
   change: Omit<DesiredChange, 'uid'>,
   options: CallOptions,
 ): Promise<DeploymentState> {
-  const { identity, operation, spec } = change;
+  const { identity, operation, spec, applied } = change;
   const { namespace } = identity;
   const key = { namespace, name: objectName(identity) };
-  const [deployment, service] = await Promise.all([
+  // Kubernetes deletes the dependent objects with the Deployment.
+  const rows = operation === 'DELETE' ? [] : dependentRows;
+  const used = rows.filter(
+    ({ field, isAlwaysRead }) => isAlwaysRead || spec[field] || applied?.spec[field],
+  );
+  const read = (row: DependentRow) => readRow(kube, row, change, options);
+  const [deployment, ...found] = await Promise.all([
     findObject(kube, deployments, { ...key, ...options }),
-    findObject(kube, services, { namespace, name: shortName(identity.identifier), ...options }),
+    ...used.map(read),
   ]);
+  // A dead-lettered revision may have reached the cluster, and left objects that must be removed.
+  const { revision } = readOwnership(deployment?.metadata ?? {});
+  const isStray = revision > (applied?.revision ?? 0) && revision !== identity.revision;
+  const others = isStray ? rows.filter((row) => !used.includes(row)) : [];
+  const left = await Promise.all(others.map((row) => read(row).catch(nullIfDenied)));
+  const dependents = Object.fromEntries([...found, ...left].filter((each) => each !== null));
   const isScaled = deployment !== null && deployment.spec?.replicas !== spec.replicas;
   const autoscaler = isScaled ? await findAutoscaler(kube, key, options) : null;
   const isRevisionOurs = deployment !== null && isWindlassRevision(deployment);
@@ -66,11 +85,9 @@ export async function readDeploymentState(
       : null;
   const adoption = deployment !== null &&
     operation === 'ADOPT' && { podHash: computePodHash(deployment) };
-  const ingress = await findIngress(kube, change, deployment, options);
   return {
     deployment,
-    service,
-    ingress,
+    dependents,
     isRevisionOurs,
     autoscaler,
     formerTemplate: former,
@@ -78,25 +95,26 @@ export async function readDeploymentState(
   };
 }
 
-/**
- * Skipped for deployments without an Ingress: older installations lack the permission to read it.
- */
-async function findIngress(
-  kube: Pick<KubeClient, 'get'>,
-  { identity, operation, spec, applied }: Omit<DesiredChange, 'uid'>,
-  deployment: Deployment | null,
+/** Also reads the desired names that lack the row's labels, because others may have taken them. */
+async function readRow(
+  kube: Pick<KubeClient, 'get' | 'listAll'>,
+  row: DependentRow,
+  { identity, spec }: Pick<DesiredChange, 'identity' | 'spec'>,
   options: CallOptions,
-): Promise<KubeObject | null> {
-  // Kubernetes deletes it with the Deployment.
-  if (operation === 'DELETE') return null;
-  const key = { namespace: identity.namespace, name: shortName(identity.identifier), ...options };
-  const find = () => findObject(kube, ingresses, key);
-  if ((spec.ingress ?? applied?.spec.ingress) !== undefined) return find();
-  // A dead-lettered revision may have reached the cluster, and left an Ingress that must be
-  // removed.
-  const { revision } = readOwnership(deployment?.metadata ?? {});
-  if (revision <= (applied?.revision ?? 0) || revision === identity.revision) return null;
-  return find().catch(nullIfDenied);
+): Promise<readonly [PlannedKind, readonly KubeObject[]]> {
+  const resource = resources[row.kind];
+  const scope = { namespace: identity.namespace, ...options };
+  const matchLabels = row.getLabels?.(identity);
+  const { items } = matchLabels
+    ? await kube.listAll(resource, { ...scope, labelSelector: formatSelector({ matchLabels }) })
+    : { items: [] };
+  const names = (row.getNames?.(spec, identity) ?? [shortName(identity.identifier)]).filter(
+    (name) => !items.some(({ metadata }) => metadata.name === name),
+  );
+  const named = await Promise.all(
+    names.map((name) => findObject(kube, resource, { ...scope, name })),
+  );
+  return [row.kind, [...items, ...named.filter((object) => object !== null)]];
 }
 
 function nullIfDenied(error: unknown): null {
@@ -104,20 +122,22 @@ function nullIfDenied(error: unknown): null {
   throw error;
 }
 
-/** The spec that a Deployment of Windlass runs, with its Service and its Ingress. */
+/** The spec that a Deployment of Windlass runs, with its dependent objects. */
 export async function readRunningSpec(
-  kube: Pick<KubeClient, 'get'>,
+  kube: Pick<KubeClient, 'get' | 'listAll'>,
   names: DeploymentNames,
   live: Deployment,
   options: CallOptions,
 ): Promise<DeploymentSpec> {
-  const name = shortName(names.identifier);
-  const key = { namespace: live.metadata.namespace ?? null, name, ...options };
-  const [service, ingress] = await Promise.all([
-    findObject(kube, services, key),
-    findObject(kube, ingresses, key).catch(nullIfDenied),
-  ]);
-  return readOwnSpec(live, containerName(names), { service, ingress });
+  const { namespace = '' } = live.metadata;
+  const owner = { ...readOwnership(live.metadata), installation: '', userLabel: '' };
+  const identity: DeploymentIdentity = { ...names, ...owner, namespace };
+  const change = { identity, spec: readOwnSpec(live, containerName(names), {}) };
+  const found = await Promise.all(
+    dependentRows.map((row) => readRow(kube, row, change, options).catch(nullIfDenied)),
+  );
+  const dependents = Object.fromEntries(found.filter((each) => each !== null));
+  return readOwnSpec(live, containerName(names), dependents);
 }
 
 /** Shows whether the pods are still those that were checked for an adoption. */
@@ -164,8 +184,8 @@ async function findAutoscaler(
 }
 
 export type PlannedTarget = {
-  readonly identity: DeploymentNames & { readonly namespace: string };
-  /** Owns the Service and the Ingress, so Kubernetes deletes them with it. Null until it exists. */
+  readonly identity: { readonly namespace: string };
+  /** Owns the dependent objects, so Kubernetes deletes them with it. Null until it exists. */
   readonly owner: KubeObject | null;
 };
 
@@ -173,6 +193,11 @@ const resources: Readonly<Record<PlannedKind, Resource>> = {
   Deployment: deployments,
   Service: services,
   Ingress: ingresses,
+  HorizontalPodAutoscaler: horizontalPodAutoscalers,
+  PodDisruptionBudget: podDisruptionBudgets,
+  ConfigMap: configMaps,
+  ServiceAccount: serviceAccounts,
+  CronJob: cronJobs,
 };
 
 /**
@@ -186,12 +211,15 @@ export function sendPlanned(
   options: CallOptions & { readonly dryRun?: boolean },
 ): Promise<KubeObject | null> {
   const resource = resources[call.kind];
-  const name = call.kind === 'Deployment' ? objectName(identity) : shortName(identity.identifier);
-  const key = { namespace: identity.namespace, name };
+  const key = { namespace: identity.namespace, name: call.name };
   const write = { ...options, fieldManager };
   switch (call.verb) {
     case 'create':
       return kube.create(resource, withOwnerReference(call.object, call.kind, owner), write);
+    case 'own':
+      return options.dryRun
+        ? Promise.resolve(null)
+        : kube.mergePatch(resource, key, withOwnerReference({}, call.kind, owner), write);
     case 'patch':
       return kube.mergePatch(
         resource,
@@ -215,8 +243,8 @@ function withOwnerReference(
 ): KubeInput {
   const { metadata = {}, ...rest }: Partial<KubeInput> = object;
   const { name, uid } = owner?.metadata ?? {};
-  if (kind === 'Deployment' || name === undefined || uid === undefined)
-    return { metadata, ...rest };
+  const isOwned = dependentRows.some((row) => row.kind === kind && !row.isShared);
+  if (!isOwned || name === undefined || uid === undefined) return { metadata, ...rest };
   const reference = { apiVersion: 'apps/v1', kind: 'Deployment', name, uid, controller: true };
   return { ...rest, metadata: { ...metadata, ownerReferences: [reference] } };
 }

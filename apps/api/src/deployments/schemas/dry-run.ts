@@ -39,7 +39,7 @@ export const dryRunSchema = Type.Object(
     ingress: manifestSchema('The Ingress that would be sent; null if the spec has none.'),
     diff: Type.Array(
       Type.Object({
-        object: Type.String({ description: 'Deployment, Service or Ingress.' }),
+        object: Type.String({ description: 'The kind, such as `Deployment` or `Service`.' }),
         path: Type.String({ description: 'For example `spec.replicas`.' }),
         before: Type.Unsafe<unknown>({ description: 'Null if the field does not exist.' }),
         after: Type.Unsafe<unknown>({ description: 'Null if the field does not exist.' }),

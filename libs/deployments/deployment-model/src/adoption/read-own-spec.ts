@@ -3,18 +3,22 @@
 import { isObject } from '@windlass/base';
 import type { Deployment } from '@windlass/kube-types';
 import { type ClusterState, createdFor } from '../changes/index.ts';
-import { type Fields, toItems } from '../pod/fields.ts';
+import { type Fields, toFields, toItems } from '../pod/fields.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
 import { readSpec } from './read-spec.ts';
 
-/** Like `readSpec`, but also reads the Service, the Ingress, `paused` and `restartedAt`. */
+/** Like `readSpec`, but also reads the dependent objects, `paused` and `restartedAt`. */
 export function readOwnSpec(
   live: Deployment,
   container: string,
-  others: Pick<ClusterState, 'service' | 'ingress'>,
+  dependents: ClusterState['dependents'],
 ): DeploymentSpec {
-  const service = createdFor(live, others.service)?.spec;
-  const [rule] = toItems(createdFor(live, others.ingress)?.spec?.['rules']);
+  const readSpecs = (kind: keyof typeof dependents) =>
+    (dependents[kind] ?? [])
+      .filter((object) => createdFor(live, object) !== null)
+      .map((object) => toFields(toFields(object)['spec']));
+  const [service] = readSpecs('Service');
+  const [rule] = toItems(readSpecs('Ingress')[0]?.['rules']);
   const restartedAt = live.spec?.template?.metadata?.annotations?.[annotationNames.restartedAt];
   const spec = {
     ...readSpec(live, container),

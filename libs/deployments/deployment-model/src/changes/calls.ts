@@ -1,16 +1,10 @@
-/** Helpers for planning calls to the Deployment, the Service and the Ingress. */
+/** Helpers for planning calls to the Deployment and its dependent objects. */
 
 import { isObject } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
 import { type Fields, toFields } from '../pod/fields.ts';
-import {
-  type DeploymentIdentity,
-  ownAnnotations,
-  ownLabels,
-  readOwnership,
-} from '../spec/index.ts';
-import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
-import { canWrite } from './ownership.ts';
+import { type DeploymentIdentity, ownAnnotations, ownLabels } from '../spec/index.ts';
+import type { PlannedCall, PlannedKind } from './objects.ts';
 
 /**
  * Adds the Windlass labels and annotations. Every change sets them, because Helm may overwrite
@@ -32,47 +26,18 @@ export function toPatchCall(
   patch: unknown,
 ): PlannedCall | null {
   if (!isObject(patch)) return null;
-  const { resourceVersion } = live.metadata;
+  const { name = '', resourceVersion } = live.metadata;
   return {
     kind,
+    name,
     verb: 'patch',
     patch: { ...patch, metadata: { ...toFields(patch['metadata']), resourceVersion } },
   };
 }
 
 export function toDeleteCall(kind: PlannedKind, { metadata }: KubeObject): PlannedCall {
-  const { uid = '', resourceVersion = '' } = metadata;
-  return { kind, verb: 'delete', uid, resourceVersion };
-}
-
-/** Deletes an object that is no longer in the spec, but only if Windlass owns it. */
-export function planRemoval(
-  kind: PlannedKind,
-  live: KubeObject | null,
-  change: DesiredChange,
-): PlannedCall | null {
-  if (live === null || !canWrite(kind, live, change)) return null;
-  return live.metadata.deletionTimestamp === undefined ? toDeleteCall(kind, live) : null;
-}
-
-/**
- * Creates a missing object. If it was deleted outside of Windlass, it is only recreated by a change
- * that sets its field.
- */
-export function planCreateCall(
-  kind: 'Service' | 'Ingress',
-  object: object,
-  { patch, applied }: DesiredChange,
-  { deployment }: ClusterState,
-): PlannedCall | null {
-  const field = kind === 'Service' ? 'service' : 'ingress';
-  const wasRemoved =
-    deployment !== null &&
-    applied?.spec[field] !== undefined &&
-    readOwnership(deployment.metadata).revision === applied.revision;
-  return wasRemoved && patch !== null && !(field in patch)
-    ? null
-    : { kind, verb: 'create', object };
+  const { name = '', uid = '', resourceVersion = '' } = metadata;
+  return { kind, name, verb: 'delete', uid, resourceVersion };
 }
 
 /**

@@ -1,10 +1,18 @@
 /** Decides which Kubernetes calls change a deployment. Pure. Start with plan-revision.ts, then read plan-change.ts. */
 
 export { podSelector } from './calls.ts';
+export { dependentRows } from './dependents.ts';
 export { formerTemplate } from './former-template.ts';
-export type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
+export type {
+  ClusterState,
+  DependentRow,
+  DesiredChange,
+  PlannedCall,
+  PlannedKind,
+} from './objects.ts';
 export { createdFor, getPodRevision } from './ownership.ts';
 export { Obstacle, obstacleCodes, type Plan, planDeletion } from './plan-change.ts';
+export { findLive } from './plan-dependents.ts';
 export { findUnexpectedRevision } from './plan-deployment.ts';
 export { type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';

@@ -1,6 +1,7 @@
 /** The inputs of a plan (the change and the cluster state) and its output (Kubernetes calls). */
 
-import type { Deployment, Ingress, PodTemplate, Service } from '@windlass/kube-types';
+import type { Deployment, KubeObject, PodTemplate } from '@windlass/kube-types';
+import type { Fields } from '../pod/fields.ts';
 import type { DeploymentIdentity, DeploymentSpec } from '../spec/index.ts';
 
 export type DesiredChange = {
@@ -24,9 +25,8 @@ export type DesiredChange = {
 
 export type ClusterState = {
   readonly deployment: Deployment | null;
-  readonly service: Service | null;
-  /** Also null if it wasn't read, because the deployment can't have one. */
-  readonly ingress: Ingress | null;
+  /** The live objects of the kinds that were read. Some may belong to others. */
+  readonly dependents: { readonly [Kind in DependentKind]?: readonly KubeObject[] };
   /** False if an older revision was restored outside of Windlass. */
   readonly isRevisionOurs: boolean;
   /**
@@ -44,10 +44,53 @@ export type ClusterState = {
   readonly podHash?: string;
 };
 
-export type PlannedKind = 'Deployment' | 'Service' | 'Ingress';
+type DependentKind =
+  | 'Service'
+  | 'Ingress'
+  | 'HorizontalPodAutoscaler'
+  | 'PodDisruptionBudget'
+  | 'ConfigMap'
+  | 'ServiceAccount'
+  | 'CronJob';
+
+export type PlannedKind = 'Deployment' | DependentKind;
+
+/** One kind of object that belongs to a Deployment. */
+export type DependentRow<Kind extends KubeObject = KubeObject> = {
+  readonly kind: DependentKind;
+  /** The kind is only read if the desired or the applied spec has this field. */
+  readonly field: keyof DeploymentSpec;
+  readonly isAlwaysRead?: boolean;
+  /** The pods need it, so it is created before the release and the Deployment. It never changes. */
+  readonly isEarly?: boolean;
+  /** Others may use it, or have created it. It gets no owner, and is never deleted. */
+  readonly isShared?: boolean;
+  /** The names to read. By default, the deployment's short name. */
+  getNames?(spec: DeploymentSpec, identity: DeploymentIdentity): readonly string[];
+  /** Also finds the live objects that have these labels. */
+  getLabels?(identity: DeploymentIdentity): Readonly<Record<string, string>>;
+  /** The desired objects. @param deployment as it will be after the change */
+  render(spec: DeploymentSpec, identity: DeploymentIdentity, deployment: Deployment): Kind[];
+  /** Adds live fields that the merge would drop, because it replaces lists. */
+  keep?(manifest: Kind, live: Kind): Kind;
+  /**
+   * The fields of the object's `spec` that are set even if they are unchanged; a null replaces the
+   * whole field. By default all, if the change names the row's field.
+   */
+  toNamed?(manifest: Kind, named: Fields): Fields;
+  /** Delays the deletion of an object that is no longer desired. */
+  isInUse?(live: Kind, state: ClusterState): boolean;
+};
 
 /** One call to the API server. */
-export type PlannedCall = { readonly kind: PlannedKind } & (
+export type PlannedCall = {
+  readonly kind: PlannedKind;
+  readonly name: string;
+  /** These calls come first in a plan. The release runs after them. */
+  readonly isEarly?: boolean;
+} & /** Makes the Deployment the owner of an object that was created before it. Has no dry run. */
+(
+  | { readonly verb: 'own' }
   | { readonly verb: 'create'; readonly object: object }
   /** JSON Merge Patch (RFC 7396). It contains the resource version on which the plan is based. */
   | { readonly verb: 'patch'; readonly patch: object }

@@ -1,31 +1,36 @@
 import { isManaged } from '@windlass/base';
 import type { KubeObject, ReplicaSet } from '@windlass/kube-types';
-import { type DeploymentSpec, isOurs, readOwnership } from '../spec/index.ts';
-import type { DesiredChange, PlannedKind } from './objects.ts';
+import { isOurs, readOwnership } from '../spec/index.ts';
+import type { DependentRow, DesiredChange } from './objects.ts';
 
-/** Whether Windlass owns this object, and may write to it. */
+/** Whether Windlass owns this Deployment, and may write to it. */
 export function canWrite(
-  kind: PlannedKind,
   { metadata }: KubeObject,
-  change: Pick<DesiredChange, 'identity' | 'uid' | 'applied'> & { readonly spec?: DeploymentSpec },
+  { identity, uid, applied }: Pick<DesiredChange, 'identity' | 'uid' | 'applied'>,
 ): boolean {
-  const { identity, uid, applied, spec } = change;
-  if (kind === 'Deployment') {
-    // After an unadoption, `kubectl rollout undo` can restore our annotations, but not our label.
-    const isUnadopted = applied === null && !isManaged(metadata);
-    return !isUnadopted && isOurs(metadata, { ...identity, uid });
-  }
-  // `kubectl expose` copies the labels of the Deployment, but sets no owner.
+  // After an unadoption, `kubectl rollout undo` can restore our annotations, but not our label.
+  const isUnadopted = applied === null && !isManaged(metadata);
+  return !isUnadopted && isOurs(metadata, { ...identity, uid });
+}
+
+export function canWriteDependent(
+  { field, isEarly, isShared }: DependentRow,
+  { metadata }: KubeObject,
+  { identity, uid, spec }: DesiredChange,
+): boolean {
+  if (isShared) return false;
+  const isThisRequest = readOwnership(metadata).requestId === identity.requestId;
   const owner = metadata.ownerReferences?.find((reference) => reference.kind === 'Deployment');
-  // An adoption only covers the Deployment. An existing Service or Ingress, such as one left by an
-  // unadoption, isn't touched until the spec includes it.
-  const isOlder = identity.adopted && readOwnership(metadata).requestId !== identity.requestId;
-  const isDesired = spec?.[kind === 'Service' ? 'service' : 'ingress'] !== undefined;
-  if (owner === undefined || (isOlder && !(isDesired && owner.controller))) return false;
+  // `kubectl expose` copies the labels of the Deployment, but sets no owner.
+  if (owner === undefined) return isEarly === true && isThisRequest;
+  // An adoption only covers the Deployment. An existing object, such as one left by an unadoption,
+  // isn't touched until the spec includes it.
+  const isOlder = identity.adopted && !isThisRequest;
+  if (isOlder && !(spec[field] !== undefined && owner.controller)) return false;
   return isOurs({ ...metadata, uid: owner.uid }, { ...identity, uid });
 }
 
-/** The Service or Ingress, if an installation of Windlass has created it for this Deployment. Otherwise null. */
+/** The object, if an installation of Windlass has created it for this Deployment. Otherwise null. */
 export function createdFor<T extends KubeObject>(
   deployment: KubeObject,
   object: T | null,

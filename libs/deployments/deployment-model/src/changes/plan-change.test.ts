@@ -31,6 +31,7 @@ describe('a change', () => {
       calls: [
         {
           kind: 'Deployment',
+          name: 'web',
           verb: 'patch',
           patch: {
             metadata: { annotations: { 'windlass.dev/revision': '2' }, resourceVersion: '7' },

@@ -1,13 +1,13 @@
 /**
- * Plans the Kubernetes calls for one revision of a deployment: first the Deployment, then its
- * Service and its Ingress, including their deletion. The worker sends the calls, and a dry run
+ * Plans the Kubernetes calls for one revision of a deployment: the Deployment and its
+ * dependent objects, including their deletion. The worker sends the calls, and a dry run
  * validates them. No other code changes these objects.
  *
  * A call only changes the fields that the revision sets. Outside edits are preserved, such as a
  * rollback, a replica count or an environment variable that was set with kubectl.
  */
 
-import { isManaged, isObject, shortName } from '@windlass/base';
+import { isManaged, isObject } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
 import {
   belongsTo,
@@ -19,9 +19,14 @@ import {
 import { toDeleteCall } from './calls.ts';
 import { findRestoredAccess } from './node-access.ts';
 import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
-import { canWrite } from './ownership.ts';
+import { canWrite, canWriteDependent } from './ownership.ts';
+import {
+  type Dependent,
+  listDependents,
+  planDependents,
+  toMergedDeployment,
+} from './plan-dependents.ts';
 import { findBaseline, planDeployment } from './plan-deployment.ts';
-import { planIngress, planService } from './plan-service.ts';
 
 export const Obstacle = {
   /** An object with this name exists, and this installation didn't create it. */
@@ -56,26 +61,24 @@ export type Plan =
   | { readonly kind: 'obstacle'; readonly obstacle: Obstacle; readonly message: string };
 
 export function planChange(change: DesiredChange, state: ClusterState): Plan {
-  const { deployment, service, ingress } = state;
-  const { spec } = change;
-  const foreign =
-    findObstacle('Deployment', deployment, change) ??
-    (spec.service === undefined ? null : findObstacle('Service', service, change)) ??
-    (spec.ingress === undefined ? null : findObstacle('Ingress', ingress, change));
+  const { deployment } = state;
+  const foreign = deployment && findObstacle(deployment, change);
   if (foreign !== null) return foreign;
   const former = findPrivilegeObstacle(change, state);
   if (former !== null) return former;
   const baseline = findBaseline(change, state);
   const keepsReplicas =
     findActiveAutoscaler(change, state) !== null && !('replicas' in (change.patch ?? {}));
-  const calls = [
+  const call =
     deployment === null
       ? planCreation(change)
-      : planDeployment(change, baseline, deployment, { ...state, keepsReplicas }),
-    planService(change, state, baseline),
-    planIngress(change, state, baseline),
-  ];
-  return findAutoscalerObstacle(change, state, calls[0] ?? null) ?? toPlan(calls);
+      : planDeployment(change, baseline, deployment, { ...state, keepsReplicas });
+  const dependents = listDependents(change, state, toMergedDeployment(deployment, [call]));
+  return (
+    dependents.map((each) => findDependentObstacle(each, change)).find(Boolean) ??
+    findAutoscalerObstacle(change, state, call) ??
+    toPlan(planDependents(dependents, call, { change, state, baseline }))
+  );
 }
 
 export function toPlan(calls: readonly (PlannedCall | null)[]): Plan {
@@ -105,7 +108,7 @@ export function planDeletion(
 ): Plan {
   const { identity, applied } = change;
   if (live === null) return toPlan([]);
-  if (!canWrite('Deployment', live, change)) {
+  if (!canWrite(live, change)) {
     if (identity.adopted || !belongsTo(live.metadata, identity)) return toPlan([]);
     // The selector is immutable, so it still shows whether Windlass created the Deployment.
     const wasOurs = applied !== null && isManaged({ labels: live.spec?.selector?.matchLabels });
@@ -115,9 +118,10 @@ export function planDeletion(
       'Delete it with kubectl, then delete it here again.';
     return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
   }
-  if (live.metadata.deletionTimestamp !== undefined)
-    return toTerminatingObstacle('Deployment', live, identity);
-  return toPlan([toDeleteCall('Deployment', live)]);
+  return (
+    findTerminatingObstacle('Deployment', live, identity) ??
+    toPlan([toDeleteCall('Deployment', live)])
+  );
 }
 
 /**
@@ -127,44 +131,51 @@ export function planDeletion(
 function planCreation({ identity, applied, patch, spec }: DesiredChange): PlannedCall {
   const keepsPause = applied === null || patch === null || 'paused' in patch;
   const object = toDeployment(keepsPause ? spec : { ...spec, paused: false }, identity);
-  return { kind: 'Deployment', verb: 'create', object };
+  return { kind: 'Deployment', name: objectName(identity), verb: 'create', object };
 }
 
-function findObstacle(
-  kind: PlannedKind,
-  live: KubeObject | null,
+function findObstacle(live: Deployment, change: DesiredChange): Plan | null {
+  const { identity } = change;
+  if (canWrite(live, change)) return findTerminatingObstacle('Deployment', live, identity);
+  const remedy = isFromOtherInstallation(live.metadata, identity)
+    ? 'Use that installation, ask an admin to take it over if that one is lost'
+    : 'Adopt it (outside a team, that needs an admin)';
+  return toForeignObstacle('Deployment', live, identity, `${remedy}, or choose another identifier`);
+}
+
+function findDependentObstacle(
+  { row, desired, live }: Dependent,
   change: DesiredChange,
 ): Plan | null {
-  if (live === null) return null;
-  const { identity } = change;
-  if (canWrite(kind, live, change)) {
-    return live.metadata.deletionTimestamp === undefined
-      ? null
-      : toTerminatingObstacle(kind, live, identity);
-  }
-  const elsewhere = isFromOtherInstallation(live.metadata, identity);
-  const creator = elsewhere
-    ? 'another installation of Windlass created it'
-    : "Windlass didn't create it";
-  const remedy =
-    kind === 'Deployment'
-      ? `${elsewhere ? 'Use that installation, ask an admin to take it over if that one is lost' : 'Adopt it (outside a team, that needs an admin)'}, or choose another identifier.`
-      : `Choose another identifier, or remove the ${kind.toLowerCase()} from the spec.`;
-  const message =
-    `The ${kind} ${identity.namespace}/${shortName(identity.identifier)} already exists, but ${creator}. ` +
-    remedy;
-  return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
+  if (desired === null || live === null || row.isShared) return null;
+  const remedy = `Choose another identifier, or remove \`${row.field}\` from the spec`;
+  return canWriteDependent(row, live, change)
+    ? findTerminatingObstacle(row.kind, live, change.identity)
+    : toForeignObstacle(row.kind, live, change.identity, remedy);
 }
 
-function toTerminatingObstacle(
+function toForeignObstacle(
   kind: PlannedKind,
   { metadata }: KubeObject,
   identity: DeploymentIdentity,
+  remedy: string,
 ): Plan {
-  const name = kind === 'Deployment' ? objectName(identity) : shortName(identity.identifier);
+  const creator = isFromOtherInstallation(metadata, identity)
+    ? 'another installation of Windlass created it'
+    : "Windlass didn't create it";
+  const message = `The ${kind} ${identity.namespace}/${metadata.name} already exists, but ${creator}. ${remedy}.`;
+  return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
+}
+
+function findTerminatingObstacle(
+  kind: PlannedKind,
+  { metadata }: KubeObject,
+  identity: DeploymentIdentity,
+): Plan | null {
+  if (metadata.deletionTimestamp === undefined) return null;
   const finalizers = metadata.finalizers ?? [];
   const held = finalizers.length === 0 ? '' : `; finalizers block this: ${finalizers.join(', ')}`;
-  const message = `The ${kind} ${identity.namespace}/${name} is being deleted${held}.`;
+  const message = `The ${kind} ${identity.namespace}/${metadata.name} is being deleted${held}.`;
   return { kind: 'obstacle', obstacle: Obstacle.Terminating, message };
 }
 

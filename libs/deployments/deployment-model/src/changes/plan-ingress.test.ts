@@ -70,7 +70,7 @@ describe('the Ingress', () => {
   ])('is neither changed nor deleted if it was created %s', (_how, foreign) => {
     expect(planned({ ingress: { path: '/v2' } }, foreign)).toMatchObject({
       obstacle: 'foreign',
-      message: expect.stringContaining('remove the ingress from the spec'),
+      message: expect.stringContaining('remove `ingress` from the spec'),
     });
     expect(findCall({ ingress: null }, foreign)).toBeUndefined();
   });

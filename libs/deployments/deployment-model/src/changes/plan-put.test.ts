@@ -311,7 +311,7 @@ describe('the calls for a PUT', () => {
     const patch = { metadata: expect.anything(), spec: { minReadySeconds: 3 } };
     expect(planned).toEqual({
       kind: 'calls',
-      calls: [{ kind: 'Deployment', verb: 'patch', patch }],
+      calls: [{ kind: 'Deployment', name: 'web', verb: 'patch', patch }],
     });
   });
 });

@@ -2,9 +2,9 @@
 import type { Deployment } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import { applyMergePatch, type DeploymentSpec, toDeployment } from '../spec/index.ts';
-import type { ClusterState, DesiredChange } from './objects.ts';
+import type { DesiredChange } from './objects.ts';
 import { planRevision } from './plan-revision.ts';
-import { identity as created, live } from './testing/plan.ts';
+import { identity as created, live, type State, toDependents } from './testing/plan.ts';
 
 const adopted = {
   name: 'web',
@@ -66,15 +66,14 @@ const later = (operation: string, more: Partial<DesiredChange> = {}): DesiredCha
 });
 
 const state = {
-  service: null,
-  ingress: null,
   isRevisionOurs: true,
   autoscaler: null,
   formerTemplate: null,
 };
 
-function planFor(change: DesiredChange, deployment: Deployment, more: Partial<ClusterState> = {}) {
-  return planRevision(change, { ...state, deployment, podHash: 'checked', ...more });
+function planFor(change: DesiredChange, deployment: Deployment, more: State = {}) {
+  const dependents = toDependents(more, 'shop');
+  return planRevision(change, { ...state, deployment, dependents, podHash: 'checked', ...more });
 }
 
 function after(change: DesiredChange, deployment: Deployment): Deployment {

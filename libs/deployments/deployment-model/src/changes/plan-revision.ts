@@ -14,8 +14,9 @@ import {
 } from '../spec/index.ts';
 import { toPatchCall } from './calls.ts';
 import type { ClusterState, DesiredChange, PlannedKind } from './objects.ts';
-import { canWrite, createdFor } from './ownership.ts';
+import { canWrite, canWriteDependent, createdFor } from './ownership.ts';
 import { Obstacle, type Plan, planChange, planDeletion, toPlan } from './plan-change.ts';
+import { listDependents } from './plan-dependents.ts';
 
 export function planRevision(change: DesiredChange, state: ClusterState): Plan {
   const { operation, identity, applied } = change;
@@ -67,7 +68,7 @@ function findUnadoptedObstacle({ identity }: DesiredChange, live: Deployment | n
  * user only expects its record to be deleted.
  */
 function findOtherManagerObstacle(change: DesiredChange, live: Deployment | null): Plan | null {
-  if (live === null || !canWrite('Deployment', live, change)) return null;
+  if (live === null || !canWrite(live, change)) return null;
   const manager = live.metadata.labels?.[labelNames.managedBy] ?? managerName;
   if (manager === managerName) return null;
   const { identity } = change;
@@ -99,20 +100,23 @@ function planAdoption(change: DesiredChange, live: Deployment, state: ClusterSta
     object === null || isAnnotated(object) ? null : toPatchCall(kind, object, { metadata });
   return toPlan([
     annotate('Deployment', live),
-    annotate('Service', spec.service ? createdFor(live, state.service) : null),
-    annotate('Ingress', spec.ingress ? createdFor(live, state.ingress) : null),
+    ...listDependents(change, state, null)
+      .filter(({ row }) => spec[row.field] !== undefined)
+      .map((each) => annotate(each.row.kind, createdFor(live, each.live))),
   ]);
 }
 
-/** The Service and the Ingress are left in place too, because they carry traffic. */
+/** The dependent objects are left in place too, because the pods and their traffic need them. */
 function planUnadoption(change: DesiredChange, state: ClusterState): Plan {
-  const release = (kind: PlannedKind, live: KubeObject | null, managedBy: string | null) =>
-    live !== null && canWrite(kind, live, change)
-      ? toPatchCall(kind, live, { metadata: toUnadoptPatch(live.metadata, managedBy) })
-      : null;
+  const release = (kind: PlannedKind, live: KubeObject, managedBy: string | null) =>
+    toPatchCall(kind, live, { metadata: toUnadoptPatch(live.metadata, managedBy) });
+  const { deployment } = state;
   return toPlan([
-    release('Deployment', state.deployment, change.identity.adopted?.managedBy ?? null),
-    release('Service', state.service, null),
-    release('Ingress', state.ingress, null),
+    deployment !== null && canWrite(deployment, change)
+      ? release('Deployment', deployment, change.identity.adopted?.managedBy ?? null)
+      : null,
+    ...listDependents(change, state, null).map(({ row, live }) =>
+      live !== null && canWriteDependent(row, live, change) ? release(row.kind, live, null) : null,
+    ),
   ]);
 }

@@ -46,8 +46,18 @@ export function live(desired: object | null, ...edits: readonly object[]): KubeO
 
 export type Change = Partial<DesiredChange> & { readonly patch: object | null };
 
+type Exposed = Partial<Record<'service' | 'ingress', KubeObject | null | undefined>>;
+export type State = Partial<ClusterState> & Exposed;
+
+/** Objects without a name get this one. */
+export function toDependents({ service, ingress }: Exposed, name = 'web') {
+  const toList = (object?: KubeObject | null) =>
+    object ? [{ ...object, metadata: { name, ...object.metadata } }] : [];
+  return { Service: toList(service), Ingress: toList(ingress) };
+}
+
 /** Plans the second revision, after the first one was applied. */
-export function plan(change: Change, state: Partial<ClusterState> = {}) {
+export function plan(change: Change, { service, ingress, ...state }: State = {}) {
   return planChange(
     {
       identity: { ...identity, revision: 2 },
@@ -60,8 +70,7 @@ export function plan(change: Change, state: Partial<ClusterState> = {}) {
     },
     {
       deployment: live(toDeployment(spec, identity)),
-      service: null,
-      ingress: null,
+      dependents: toDependents({ service, ingress }),
       isRevisionOurs: true,
       autoscaler: null,
       formerTemplate: null,

@@ -1,0 +1,61 @@
+/** The Service and the Ingress of a deployment. */
+
+import type { Ingress, Service } from '@windlass/kube-types';
+import { toFields, toItems } from '../pod/fields.ts';
+import { toIngress, toService } from '../spec/index.ts';
+import { podSelector } from './calls.ts';
+import type { DependentRow } from './objects.ts';
+
+export const serviceRow: DependentRow<Service> = {
+  kind: 'Service',
+  field: 'service',
+  // Every installation may read Services, so a leftover is always found.
+  isAlwaysRead: true,
+  render: (spec, identity, deployment) =>
+    [toService(spec, identity, podSelector(deployment))].filter((each) => each !== null),
+  keep: withForeignPorts,
+  // The default type must not overwrite a type that was set outside of Windlass.
+  toNamed: ({ spec }, { service }) =>
+    service ? { type: toFields(service)['type'], ports: spec?.ports } : {},
+};
+
+export const ingressRow: DependentRow<Ingress> = {
+  kind: 'Ingress',
+  field: 'ingress',
+  render: (spec, identity) => [toIngress(spec, identity)].filter((each) => each !== null),
+  keep: withCertificate,
+};
+
+/**
+ * Copies fields that a spec can't set, such as `nodePort`, from the live ports. A new node port
+ * would break an external load balancer. Ports are matched by name, number or target port; the name
+ * takes precedence.
+ */
+function withForeignPorts(manifest: Service, { spec }: Service): Service {
+  const { ports = [] } = manifest.spec ?? {};
+  const live = toItems(spec?.['ports']);
+  const former = new Map<(typeof ports)[number], (typeof live)[number]>();
+  for (const field of ['name', 'port', 'targetPort'] as const) {
+    for (const port of ports) {
+      // Kubernetes fills in a missing target.
+      const value = field === 'targetPort' ? (port.targetPort ?? port.port) : port[field];
+      const isFormer = (each: (typeof live)[number]) =>
+        each[field] === value && each['protocol'] === port.protocol;
+      const taken = new Set(former.values());
+      const found = live.find((each) => !taken.has(each) && isFormer(each));
+      if (found !== undefined && !former.has(port)) former.set(port, found);
+    }
+  }
+  const merged = ports.map((port) => {
+    const { name: _name, targetPort: _targetPort, ...foreign } = former.get(port) ?? {};
+    return { ...foreign, ...port };
+  });
+  return { ...manifest, spec: { ...manifest.spec, ports: merged } };
+}
+
+/** A spec can't set a TLS certificate, so keep the one that was set outside of Windlass. */
+function withCertificate(manifest: Ingress, { spec }: Ingress): Ingress {
+  const [theirs] = spec?.tls ?? [];
+  const [ours] = manifest.spec?.tls ?? [];
+  return { ...manifest, spec: { ...manifest.spec, tls: [{ ...theirs, ...ours }] } };
+}
