@@ -1,0 +1,3 @@
+/** Commands that run to completion in a deployment's pod. Pure. Start with job-spec.ts. */
+export * from './job-result.ts';
+export * from './job-spec.ts';
