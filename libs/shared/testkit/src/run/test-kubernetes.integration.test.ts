@@ -107,6 +107,38 @@ describe('testKubernetes', { timeout: 150_000 }, () => {
     });
   });
 
+  it('ends the pods of Jobs as their commands say, or at their deadline', async () => {
+    const jobs = `/apis/batch/v1/namespaces/${kubernetes.namespace}/jobs`;
+    const start = async (name: string, script: string, pod = {}, job = {}) => {
+      const containers = [{ name: 'main', image: 'busybox:1', command: ['sh', '-c', script] }];
+      const spec = { containers, restartPolicy: 'Never', ...pod };
+      const template = { metadata: { labels: { app: name } }, spec };
+      const body = { metadata: { name }, spec: { backoffLimit: 0, template, ...job } };
+      expect(await requester.send('POST', jobs, body)).toMatchObject({ status: 201 });
+    };
+    const untilExit = (name: string, expected: object) =>
+      untilContainer(name, { state: { terminated: expect.objectContaining(expected) } });
+
+    await start('done', 'echo 7 > /dev/termination-log');
+    await start('broken', 'exit 3');
+    await start('late', 'sleep 600', { activeDeadlineSeconds: 1 });
+    await start(
+      'stopped',
+      'sleep 600',
+      {},
+      { activeDeadlineSeconds: 2, ttlSecondsAfterFinished: 0 },
+    );
+
+    await untilExit('done', { exitCode: 0, message: '7\n' });
+    await untilExit('broken', { exitCode: 3 });
+    await untilExit('late', { exitCode: 137 });
+    expect(await listPods('late')).toMatchObject([{ status: { reason: 'DeadlineExceeded' } }]);
+    await eventually(
+      async () => expect((await requester.send('GET', `${jobs}/stopped`)).status).toBe(404),
+      { deadlineMs: rolloutDeadlineMs },
+    );
+  });
+
   it('removes a deleted deployment with its pods', async () => {
     await deploy('gone');
     await untilContainer('gone', { ready: true });

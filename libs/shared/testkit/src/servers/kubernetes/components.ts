@@ -41,6 +41,7 @@ const controllers = [
   'serviceaccount-token-controller',
   'statefulset-controller',
   'taint-eviction-controller',
+  'ttl-after-finished-controller',
 ];
 
 export function buildComponentArguments(name: KubernetesComponent, plane: ControlPlane): string[] {

@@ -1,5 +1,6 @@
 /**
- * How KWOK simulates nodes and pods: with the stages of its own module, and two of ours.
+ * How KWOK simulates nodes and pods: with the stages of its own module, and ours.
+ * job-stages.ts describes the pods of Jobs.
  *
  * A label with the value "true" makes a pod fail:
  *
@@ -19,6 +20,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { assert } from '@windlass/base';
+import { buildJobStages, isJobPod } from './job-stages.ts';
 
 const ownStagesDir = fileURLToPath(new URL('stages/', import.meta.url));
 
@@ -44,13 +46,18 @@ export function writeKwokConfig(file: string, options: StagesOptions): void {
     metadata: { name: 'every-container' },
     spec: { logs: [{ logsFile: options.podLogFile, previousLogsFile: options.podLogFile }] },
   };
-  const documents = [...kwokStages(options), ...ownStages(), JSON.stringify(logs)];
+  const documents = [
+    ...kwokStages(options),
+    ...ownStages(),
+    ...buildJobStages(options.podStepMs),
+    JSON.stringify(logs),
+  ];
   writeFileSync(file, documents.map((text) => `${text.trim()}\n`).join('---\n'));
 }
 
 function kwokStages(options: StagesOptions): string[] {
   const files = readdirSync(options.stagesDir, { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.yaml'))
+    .filter((file) => file.endsWith('.yaml') && !file.endsWith('pod-complete.yaml'))
     .sort();
   return files.map((file) => {
     const text = readFileSync(join(options.stagesDir, file), 'utf8');
@@ -106,8 +113,13 @@ function listExclusions(stage: string | undefined): string[] {
     ];
   }
   if (stage !== 'pod-ready') return [];
-  return ['pod-never-ready', 'pod-image-pull-failure'].flatMap((name) => [
-    `    - key: '.metadata.labels["${name}.stage.kwok.x-k8s.io"]'`,
-    `      operator: 'DoesNotExist'`,
-  ]);
+  return [
+    ...['pod-never-ready', 'pod-image-pull-failure'].flatMap((name) => [
+      `    - key: '.metadata.labels["${name}.stage.kwok.x-k8s.io"]'`,
+      `      operator: 'DoesNotExist'`,
+    ]),
+    `    - key: '${isJobPod}'`,
+    `      operator: 'In'`,
+    `      values: ['false']`,
+  ];
 }

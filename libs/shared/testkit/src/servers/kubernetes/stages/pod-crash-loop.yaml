@@ -18,6 +18,9 @@ spec:
     matchExpressions:
       - key: ".metadata.deletionTimestamp"
         operator: "DoesNotExist"
+      - key: ".spec.restartPolicy"
+        operator: "NotIn"
+        values: ["Never"]
       - key: ".status.containerStatuses.[].state.running.startedAt"
         operator: "Exists"
   weight: 10000
@@ -63,6 +66,9 @@ spec:
     matchExpressions:
       - key: ".metadata.deletionTimestamp"
         operator: "DoesNotExist"
+      - key: ".spec.restartPolicy"
+        operator: "NotIn"
+        values: ["Never"]
       - key: ".status.containerStatuses.[] | select(.restartCount > 0) | .state.terminated.reason"
         operator: "Exists"
   weight: 10000
@@ -103,6 +109,9 @@ spec:
     matchExpressions:
       - key: ".metadata.deletionTimestamp"
         operator: "DoesNotExist"
+      - key: ".spec.restartPolicy"
+        operator: "NotIn"
+        values: ["Never"]
       - key: ".status.containerStatuses.[] | if .restartCount > 0 then .state.waiting.reason else .state.terminated.reason end"
         operator: "Exists"
   weight: 10000
