@@ -23,12 +23,23 @@ export function readOwnSpec(
   const spec = {
     ...readSpec(live, container),
     ...(live.spec?.['paused'] === true && { paused: true }),
+    ...readRelease(live),
     ...(restartedAt !== undefined && { restartedAt }),
     ...(service && { service: readService(service) }),
     ...(service && typeof rule?.['host'] === 'string' && { ingress: readRule(rule) }),
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Kubernetes has validated these fields
   return spec as DeploymentSpec;
+}
+
+function readRelease({ metadata }: Deployment): object {
+  try {
+    const release: unknown = JSON.parse(metadata.annotations?.[annotationNames.release] ?? '{}');
+    return Array.isArray(toFields(release)['command']) ? { release } : {};
+  } catch {
+    // Somebody has edited the annotation.
+    return {};
+  }
 }
 
 /** Omits fields that have the Kubernetes default. */

@@ -14,6 +14,8 @@ export type ReleaseRecord = {
   readonly exitCode: number | null;
   /** Why it failed, such as `Error`, `OOMKilled`, `ImagePullBackOff` or `Stopped`. */
   readonly reason: string | null;
+  /** The reason in words, such as "exited with code 3". */
+  readonly message?: string | null;
   /** What a successful command wrote to /dev/termination-log. */
   readonly schemaVersion: string | null;
 };

@@ -2,7 +2,7 @@
  * Converts a spec into a Kubernetes Deployment. The result only has the fields that the user or
  * Windlass sets, so it doesn't overwrite the defaults of Kubernetes or the fields of others.
  */
-import { isObject } from '@windlass/base';
+import { canonicalJson, isObject } from '@windlass/base';
 import { compact, type Fields, toFields } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import type { DeploymentManifest } from './manifest-types.ts';
@@ -36,6 +36,7 @@ export function toDeployment(
   const labels = { ...spec.labels, ...ownLabels(identity) };
   const podLabels = selector === undefined ? labels : { ...selector, ...spec.labels };
   const fields = { ...specDefaults, ...spec, labels: podLabels };
+  const release = spec.release && { [annotationNames.release]: canonicalJson(spec.release) };
   const manifest = {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
@@ -43,7 +44,7 @@ export function toDeployment(
       name: objectName(identity),
       namespace: identity.namespace,
       labels,
-      annotations: { ...spec.annotations, ...ownAnnotations(identity) },
+      annotations: { ...spec.annotations, ...ownAnnotations(identity), ...release },
     },
     spec: {
       selector: { matchLabels: selector ?? selectorLabels(identity) },

@@ -17,6 +17,8 @@ export const annotationNames = {
    * name is the identifier.
    */
   identifier: 'windlass.dev/identifier',
+  /** The spec's `release` as JSON. Without it, a restore or a takeover would drop the release. */
+  release: 'windlass.dev/release',
   restartedAt: 'windlass.dev/restarted-at',
 } as const;
 

@@ -70,7 +70,11 @@ export function rebaseSpec(
 ): DeploymentSpec {
   if (operation === 'DELETE' || operation === 'UNADOPT') return base;
   if (patch === null) return spec;
-  return operation === 'ROLLBACK' ? applyRollback(base, patch) : toPatchChange(base, patch).spec;
+  if (operation === 'ROLLBACK') return applyRollback(base, patch);
+  const rebased = toPatchChange(base, patch).spec;
+  // A new image keeps the release that it was accepted with, even if the failed change added it.
+  const { release } = spec;
+  return release && rebased.image !== base.image ? { ...rebased, release } : rebased;
 }
 
 function toPatchChange(current: DeploymentSpec, patch: object): SpecChange {

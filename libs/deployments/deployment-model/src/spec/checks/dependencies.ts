@@ -12,7 +12,12 @@ import type { DeploymentSpec } from '../types.ts';
  * fails (see `rebaseSpec`).
  */
 export function dependencyProblems(spec: DeploymentSpec): readonly SpecProblem[] {
-  return [...unknownVolumes(spec), ...incompleteIngress(spec)];
+  return [...unknownVolumes(spec), ...incompleteIngress(spec), ...incompleteRelease(spec)];
+}
+
+function incompleteRelease({ release }: DeploymentSpec): readonly SpecProblem[] {
+  const isComplete = release === undefined || Object.hasOwn(release, 'command');
+  return isComplete ? [] : [{ field: 'release.command', message: 'is required' }];
 }
 
 function incompleteIngress({ ingress, service }: DeploymentSpec): readonly SpecProblem[] {

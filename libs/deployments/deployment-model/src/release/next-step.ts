@@ -1,0 +1,109 @@
+/**
+ * Chooses the next step of a release from its record and its Job.
+ *
+ *     start → resume → wait → record ─┬─ succeeded → done
+ *                                     └─ failed → stop, if it is active → wait → fail
+ *
+ * `start` creates the Job suspended, and then records its UID, which needs the claim. Only that Job is
+ * ever resumed. So if a paused worker creates a Job late, it never runs.
+ */
+import type { Job, Pod } from '@windlass/kube-types';
+import { isTerminated } from '../health/pod-problem.ts';
+import { type JobResult, readJobResult } from '../jobs/index.ts';
+import type { ReleaseRecord } from './record.ts';
+
+/** The codes are public, as `error.code` of a request. */
+export type ReleaseFailure = {
+  readonly code: 'release-failed' | 'release-stopped' | 'release-paused';
+  readonly message: string;
+};
+
+type ObservedJob = { readonly job: Job; readonly pod: Pod | undefined; readonly result: JobResult };
+
+export type ReleaseState = {
+  readonly record: ReleaseRecord | null;
+  /** The first rollback, deletion or unadoption that is queued behind the revision. */
+  readonly stoppedBy: { readonly revision: number; readonly operation: string } | null;
+  readonly nowMs: number;
+};
+
+export type ReleaseStep =
+  | { readonly kind: 'start' | 'wait' | 'done' }
+  | { readonly kind: 'resume' | 'stop' | 'delete'; readonly job: Job }
+  | { readonly kind: 'record'; readonly record: ReleaseRecord }
+  | { readonly kind: 'fail'; readonly error: ReleaseFailure };
+
+/** A pod on a lost node is never reported as ended. It counts as ended this long after its grace period. */
+const lostPodMs = 60_000;
+
+/** A termination message that doesn't look like a version isn't stored: it may be anything. */
+const versionPattern = /^[\w.+-]{1,64}$/;
+
+const stopNames: Readonly<Record<string, string>> = { DELETE: 'deletion', UNADOPT: 'unadoption' };
+
+/** @param found the Job with the record's name */
+export function nextReleaseStep(state: ReleaseState, found: ObservedJob | undefined): ReleaseStep {
+  const { record, stoppedBy, nowMs } = state;
+  const stop = stoppedBy && {
+    reason: 'Stopped',
+    message: `was stopped by the ${stopNames[stoppedBy.operation] ?? 'rollback'} in revision ${stoppedBy.revision}`,
+  };
+  if (!record?.uid) return stop === null ? { kind: 'start' } : toFailStep(stop);
+  if (record.status === 'succeeded') return { kind: 'done' };
+  const own = found?.job.metadata.uid === record.uid ? found : undefined;
+  if (record.status === 'failed') {
+    if (!own?.result.active || isLost(own.pod, nowMs)) return toFailStep(record);
+    if (own.job.spec?.suspend) return { kind: 'delete', job: own.job };
+    const isStopping = own.job.spec?.activeDeadlineSeconds === 1;
+    return isStopping ? { kind: 'wait' } : { kind: 'stop', job: own.job };
+  }
+  // Record a failure before the Job is stopped, which removes its pod, and with it the cause.
+  const recordFailure = (cause: Partial<ReleaseRecord>): ReleaseStep => ({
+    kind: 'record',
+    record: { ...record, ...cause, status: 'failed' },
+  });
+  if (own === undefined)
+    return recordFailure({ reason: 'JobDeleted', message: 'failed, because its Job was deleted' });
+  const { job, result } = own;
+  const { exitCode, reason, message } = result;
+  if (result.state === 'failed') return recordFailure({ exitCode, reason, message });
+  if (result.state === 'succeeded') {
+    const schemaVersion = versionPattern.exec(result.terminationMessage?.trim() ?? '')?.[0] ?? null;
+    return { kind: 'record', record: { ...record, status: 'succeeded', exitCode, schemaVersion } };
+  }
+  if (stop !== null) return recordFailure(stop);
+  if (isLost(own.pod, nowMs)) return recordFailure({ reason: 'PodLost', message: 'lost its node' });
+  if (!job.spec?.suspend) return { kind: 'wait' };
+  // After a suspension by somebody else, the command would run again.
+  if (job.metadata.generation === 1) return { kind: 'resume', job };
+  return recordFailure({ reason: 'Suspended', message: 'was suspended outside of Windlass' });
+}
+
+function toFailStep({ reason, message }: Pick<ReleaseRecord, 'reason' | 'message'>): ReleaseStep {
+  const code = reason === 'Stopped' ? 'release-stopped' : 'release-failed';
+  const text = `The release ${(message ?? 'failed').replace(/\.$/, '')}. The change was not applied.`;
+  return { kind: 'fail', error: { code, message: text } };
+}
+
+/**
+ * The name of a Job or pod whose command runs, or may still start. Pods can outlive their Job.
+ *
+ * @param main the name of the main container
+ */
+export function findActiveRelease(
+  { jobs, pods }: { readonly jobs: readonly Job[]; readonly pods: readonly Pod[] },
+  main: string,
+  nowMs: number,
+): string | undefined {
+  const hasExited = ({ status }: Pod) =>
+    status?.containerStatuses?.some(({ name, state }) => name === main && state?.terminated);
+  const live = pods.filter((pod) => !isLost(pod, nowMs));
+  const isActive = (job: Job) =>
+    !job.spec?.suspend && !job.status?.failed && readJobResult(job, live, nowMs).active;
+  return (jobs.find(isActive) ?? live.find((pod) => !isTerminated(pod) && !hasExited(pod)))
+    ?.metadata.name;
+}
+
+function isLost(pod: Pod | undefined, nowMs: number): boolean {
+  return nowMs > Date.parse(pod?.metadata.deletionTimestamp ?? '') + lostPodMs;
+}

@@ -1,0 +1,82 @@
+/** Decides whether a change needs a release, and renders its Job. */
+import { compareText, fail, ok, type Result, shortName } from '@windlass/base';
+import type { Job } from '@windlass/kube-types';
+import type { ClusterState, DesiredChange, PlannedCall } from '../changes/objects.ts';
+import { toMergedDeployment } from '../changes/plan-dependents.ts';
+import { toJobLabels, toJobSpec } from '../jobs/index.ts';
+import {
+  containerName,
+  type DeploymentIdentity,
+  type DeploymentSpec,
+  databaseNames,
+  ownAnnotations,
+  selectorLabels,
+  toNormalForm,
+} from '../spec/index.ts';
+import { readRestored } from '../spec/operation-change.ts';
+import type { ReleaseFailure } from './next-step.ts';
+import type { ReleaseRecord } from './record.ts';
+
+const withoutRelease: readonly string[] = ['ROLLBACK', 'ADOPT', 'UNADOPT', 'DELETE'];
+
+/** Compares specs, because any operation may be the first to succeed, and create the Deployment. */
+export function needsRelease(change: Omit<DesiredChange, 'identity' | 'uid'>): boolean {
+  const { operation, spec, patch, applied } = change;
+  if (spec.release === undefined || withoutRelease.includes(operation)) return false;
+  // The replay of a rollback has another operation, but the same patch.
+  if (readRestored(patch) !== undefined) return false;
+  const toKey = (each: DeploymentSpec) =>
+    toNormalForm([each.image, each.release ?? null, listDatabases(each)], 'release');
+  return applied === null || toKey(spec) !== toKey(applied.spec);
+}
+
+function listDatabases(spec: DeploymentSpec): readonly string[] {
+  return databaseNames(spec).toSorted(compareText);
+}
+
+/** At most 63 characters, because pods have it as a label. @param suffix 8 characters */
+export function toReleaseName(
+  { identifier, revision }: Pick<DeploymentIdentity, 'identifier' | 'revision'>,
+  suffix: string,
+): string {
+  return `${shortName(identifier).slice(0, 30)}-release-${revision}-${suffix}`;
+}
+
+export function toReleaseRecord(job: string, spec: DeploymentSpec, nowMs: number): ReleaseRecord {
+  const result = { exitCode: null, reason: null, schemaVersion: null };
+  const startedAt = new Date(nowMs).toISOString();
+  return {
+    job,
+    startedAt,
+    databases: listDatabases(spec),
+    uid: null,
+    status: 'running',
+    ...result,
+  };
+}
+
+/** The Job, with the pod that the Deployment will have after these calls. It is suspended: see next-step.ts. */
+export function planRelease(
+  { identity, spec: { release = { command: [] } } }: DesiredChange,
+  { deployment: live }: ClusterState,
+  calls: readonly PlannedCall[],
+  name: string,
+): Result<Job, ReleaseFailure> {
+  const { template = {}, selector, paused } = toMergedDeployment(live, calls).spec ?? {};
+  if (paused === true) {
+    const message = 'This change needs a release, but the rollout is paused. Resume it first.';
+    return fail({ code: 'release-paused', message });
+  }
+  const marks = { requestId: identity.requestId, type: 'release' } as const;
+  const options = { ...release, ...marks, main: containerName(identity), selector };
+  const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: live?.metadata.name ?? '' };
+  const metadata = {
+    name,
+    namespace: identity.namespace,
+    labels: { ...selectorLabels(identity), ...toJobLabels(marks) },
+    annotations: ownAnnotations(identity),
+    ownerReferences: live?.metadata.uid ? [{ ...owner, uid: live.metadata.uid }] : [],
+  };
+  const spec = { ...toJobSpec(template, options), suspend: true };
+  return ok({ apiVersion: 'batch/v1', kind: 'Job', metadata, spec });
+}

@@ -1,0 +1,143 @@
+import type { Job, Pod } from '@windlass/kube-types';
+import { describe, expect, it } from 'vitest';
+import { readOwnSpec } from '../adoption/index.ts';
+import { toMergedDeployment } from '../changes/plan-dependents.ts';
+import { planRevision } from '../changes/plan-revision.ts';
+import { type JobResult, readJobResult } from '../jobs/index.ts';
+import { type DeploymentSpec, dependencyProblems, rebaseSpec } from '../spec/index.ts';
+import { nextReleaseStep, type ReleaseState } from './next-step.ts';
+import { needsRelease, planRelease, toReleaseName, toReleaseRecord } from './plan-release.ts';
+
+const plain = { image: 'shop:1', replicas: 1 };
+const release = { command: ['migrate'] };
+const spec: DeploymentSpec = { ...plain, release };
+const applied = { revision: 1, spec };
+const env = [{ name: 'URL', database: { name: 'orders', key: 'url' } }] as const;
+
+it.each([
+  ['a new image', true, { spec: { ...spec, image: 'shop:2' } }],
+  ['another command', true, { spec: { ...spec, release: { command: ['other'] } } }],
+  ['a new database', true, { spec: { ...spec, env } }],
+  ['a scale after a failed creation', true, { operation: 'SCALE', applied: null }],
+  ['other changes', false, { spec: { ...spec, replicas: 2, env: [{ name: 'A', value: '1' }] } }],
+  ['a new image without the release', false, { spec: { ...plain, image: 'shop:2' } }],
+  ['a rollback', false, { operation: 'ROLLBACK', spec: { ...spec, image: 'shop:0' } }],
+  ['its replay', false, { spec: { ...spec, image: 'shop:0' }, patch: { restores: {} } }],
+  ['a takeover', false, { operation: 'ADOPT', applied: null }],
+])('%s needs a release: %s', (_name, expected, change) => {
+  expect(needsRelease({ operation: 'UPDATE', spec, patch: {}, applied, ...change })).toBe(expected);
+});
+
+it('keeps the release of a queued image, if the change that added it fails', () => {
+  const rebase = (patch: object) => rebaseSpec(plain, 'UPDATE', { spec, patch });
+  expect(rebase({ image: 'shop:3' })).toEqual({ ...spec, image: 'shop:3' });
+  expect(rebase({ replicas: 2 })).toEqual({ ...plain, replicas: 2 });
+  expect(dependencyProblems(rebase({ release: { timeoutSeconds: 5 } }))).toHaveLength(1);
+});
+
+describe('a creation', () => {
+  const owner = { userId: 'ada', userLabel: 'ada', requestId: 'r', installation: 'i' };
+  const identity = { ...owner, identifier: 'web.shop', namespace: 'shop', revision: 1 };
+  const state = {
+    deployment: null,
+    dependents: {},
+    isRevisionOurs: true,
+    autoscaler: null,
+    formerTemplate: null,
+  };
+  const plan = (desired: DeploymentSpec) => {
+    const change = {
+      identity,
+      operation: 'CREATE',
+      spec: desired,
+      patch: null,
+      uid: null,
+      applied: null,
+    };
+    const planned = planRevision(change, state);
+    const calls = planned.kind === 'calls' ? planned.calls : [];
+    return { calls, job: planRelease(change, state, calls, 'job') };
+  };
+
+  it('has a suspended Job, unless it is paused', () => {
+    expect(plan(spec).job).toMatchObject({ value: { spec: { suspend: true } } });
+    expect(plan({ ...spec, paused: true }).job).toMatchObject({
+      error: { code: 'release-paused' },
+    });
+  });
+
+  it('keeps the release in the cluster, for restores and takeovers', () => {
+    const live = toMergedDeployment(null, plan(spec).calls);
+    expect(readOwnSpec(live, 'web', {}).release).toEqual(release);
+  });
+
+  it('has a name that fits in a label', () => {
+    const longest = { identifier: `${'a'.repeat(63)}.shop`, revision: 10 ** 15 - 1 };
+    expect(toReleaseName(longest, '01234567')).toHaveLength(63);
+  });
+});
+
+describe('nextReleaseStep', () => {
+  const nowMs = Date.parse('2026-01-01T01:00:00Z');
+  const running = { ...toReleaseRecord('job', spec, 0), uid: 'u' };
+  const failed = { ...running, status: 'failed' } as const;
+  const stoppedBy = { revision: 3, operation: 'ROLLBACK' };
+  const lostPod: Pod = { metadata: { deletionTimestamp: '2026-01-01T00:58:00Z' } };
+  type Found = { uid?: string; generation?: number; spec?: object; pod?: Pod } & Partial<JobResult>;
+  const step = (state: Partial<ReleaseState>, found: Found) => {
+    const { uid = 'u', generation = 1, spec: fields, pod, ...result } = found;
+    const job: Job = { metadata: { uid, generation }, spec: { template: {}, ...fields } };
+    const observed = { job, pod, result: { ...readJobResult(job, [], nowMs), ...result } };
+    return nextReleaseStep({ record: running, stoppedBy: null, nowMs, ...state }, observed);
+  };
+  const suspended = { spec: { suspend: true } };
+  const recorded = (record: object) => ({ kind: 'record', record });
+
+  it.each<[string, Partial<ReleaseState>, Found, object]>([
+    [
+      'starts again until the UID is recorded',
+      { record: { ...running, uid: null } },
+      suspended,
+      { kind: 'start' },
+    ],
+    ['does not start before a rollback', { record: null, stoppedBy }, {}, { kind: 'fail' }],
+    ['resumes its Job', {}, suspended, { kind: 'resume' }],
+    [
+      'does not resume it twice',
+      {},
+      { ...suspended, generation: 3 },
+      recorded({ reason: 'Suspended' }),
+    ],
+    [
+      'does not resume a namesake',
+      {},
+      { ...suspended, uid: 'late' },
+      recorded({ reason: 'JobDeleted' }),
+    ],
+    ['gives up a lost pod', {}, { pod: lostPod }, recorded({ reason: 'PodLost' })],
+    [
+      'stores no arbitrary text',
+      {},
+      { state: 'succeeded', terminationMessage: 'pg://a:b@c' },
+      recorded({ schemaVersion: null }),
+    ],
+    [
+      'records the cause first',
+      {},
+      { state: 'failed', reason: 'ErrImagePull' },
+      recorded({ reason: 'ErrImagePull' }),
+    ],
+    ['then stops a pod that may still start', { record: failed }, {}, { kind: 'stop' }],
+    [
+      'waits for its end',
+      { record: failed },
+      { spec: { activeDeadlineSeconds: 1 } },
+      { kind: 'wait' },
+    ],
+    ['but not for a lost node', { record: failed }, { pod: lostPod }, { kind: 'fail' }],
+    ['deletes a Job that has no deadline yet', { record: failed }, suspended, { kind: 'delete' }],
+    ['keeps the log of a failure', { record: failed }, { active: false }, { kind: 'fail' }],
+  ])('%s', (_name, state, found, expected) => {
+    expect(step(state, found)).toMatchObject(expected);
+  });
+});
