@@ -224,6 +224,7 @@ function consumeRevisions(
                 holdsClaim,
                 backupSecret: settings.backupEncryptionSecret,
                 databases,
+                revisions,
                 teams,
                 findSpec: revisions.findSpec,
                 recordFound: (object) => recordFound(sync, claim, object),
@@ -237,6 +238,7 @@ function consumeRevisions(
             recordWritten: (claim, object) => recordWritten({ ...syncDeps, signal }, claim, object),
           },
           identifier,
+          deliveries,
         ),
       ),
     ),
@@ -288,7 +290,7 @@ async function postponeOnOutage(log: Log, read: () => Promise<Verdict>): Promise
   }
 }
 
-/** Wakes open revisions whose message was lost, or whose worker has crashed. */
+/** Wakes open revisions whose message was lost or given up, or whose worker has crashed. */
 async function sweep({ settings, revisions, bus, log }: WorkerDeps): Promise<void> {
   const identifiers = await revisions.findStalled(settings.stalledAfterMs, sweepBatchMax);
   for (const identifier of identifiers) {

@@ -16,8 +16,10 @@ import {
   dependencyProblems,
   dependentRows,
   findUnexpectedRevision,
+  needsRelease,
   type PlannedCall,
   planDeletion,
+  planRelease,
   planRevision,
   readPod,
   secretNames,
@@ -32,7 +34,9 @@ import {
   classifyKubeError,
   type Deployment,
   deployments,
+  fieldManager,
   type Ingress,
+  jobs,
   type KubeClient,
   KubeError,
   type KubeObject,
@@ -50,22 +54,29 @@ import {
   toObstacleOutcome,
   toPermanent,
 } from './outcome.ts';
+import { type Prepared, type ReleaseDeps, removeLeftovers, runRelease } from './run-release.ts';
 
-export type AttemptDeps = RecordChecks & {
-  readonly kube: KubeClient;
-  readonly databases: UrlSecretDeps['databases'];
-  readonly teams: Pick<TeamStore, 'listNamespaces'>;
-  readonly signal: AbortSignal;
-  readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
-  /** Confirms that this worker still has the claim. */
-  readonly holdsClaim: () => Promise<boolean>;
-  /**
-   * Records the state that the write replaces. The watcher may not have reported the last kubectl
-   * edit yet, and a rollback must know that version. Never rejects.
-   */
-  readonly recordFound: (object: Deployment) => Promise<void>;
-  /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
-  readonly backupSecret: string | null;
+export type AttemptDeps = RecordChecks &
+  ReleaseDeps & {
+    readonly databases: UrlSecretDeps['databases'];
+    readonly teams: Pick<TeamStore, 'listNamespaces'>;
+    readonly findSpec: (identifier: string, revision: number) => Promise<DeploymentSpec | null>;
+    /** Confirms that this worker still has the claim. */
+    readonly holdsClaim: () => Promise<boolean>;
+    /**
+     * Records the state that the write replaces. The watcher may not have reported the last kubectl
+     * edit yet, and a rollback must know that version. Never rejects.
+     */
+    readonly recordFound: (object: Deployment) => Promise<void>;
+    /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
+    readonly backupSecret: string | null;
+  };
+
+type Planned = {
+  readonly kind: 'planned';
+  readonly change: DesiredChange;
+  readonly state: DeploymentState;
+  readonly calls: readonly PlannedCall[];
 };
 
 /** Rollouts often update the status between a read and a write, but not this often in a row. */
@@ -92,8 +103,15 @@ export async function attemptRevision(
   }
   for (let reread = 0; reread < conflictRereadsMax; reread += 1) {
     try {
-      const stopped = isRemoval ? null : await writeUrlSecrets(deps, claim);
-      return stopped ?? (await readAndWrite(deps, claim, reread));
+      const plan = async () =>
+        (isRemoval ? null : await writeUrlSecrets(deps, claim)) ?? readAndPlan(deps, claim, reread);
+      const prepare = async (name: string) => prepareRelease(deps, await plan(), name);
+      const unreleased = needsRelease(claim) ? await runRelease(deps, claim, prepare) : null;
+      const planned = unreleased ?? (await plan());
+      if (planned.kind !== 'planned') return planned;
+      const outcome = await send(deps, planned.change, planned.calls, planned.state.deployment);
+      const isDeleted = isRemoval && outcome.kind === 'done' && leavesNoDeployment(planned);
+      return (isDeleted ? await removeLeftovers(deps, claim) : null) ?? outcome;
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
       const kind = classifyKubeError(error);
@@ -163,11 +181,11 @@ async function checkLostHost(
   return toPermanent(FailureCode.PolicyViolation, message);
 }
 
-async function readAndWrite(
+async function readAndPlan(
   deps: AttemptDeps,
   claim: ClaimedRevision,
   reread: number,
-): Promise<AttemptOutcome> {
+): Promise<AttemptOutcome | Planned> {
   const { kube, signal } = deps;
   const { operation, spec } = claim;
   const namespaces = operation === 'ROLLBACK' ? await deps.teams.listNamespaces() : [];
@@ -192,7 +210,28 @@ async function readAndWrite(
   if (lostHost !== null) return lostHost;
   if (operation !== 'ADOPT' && state.deployment !== null) await deps.recordFound(state.deployment);
   if (!(await deps.holdsClaim())) return nothingToDo;
-  return send(deps, change, plan.calls, state.deployment);
+  return { kind: 'planned', change, state, calls: plan.calls };
+}
+
+function leavesNoDeployment({ state, calls }: Planned): boolean {
+  return state.deployment === null || calls.some(({ verb }) => verb === 'delete');
+}
+
+/** Sends everything as a dry run first, so that no migration runs for a change that Kubernetes rejects. */
+async function prepareRelease(
+  { kube, signal }: AttemptDeps,
+  planned: AttemptOutcome | Planned,
+  name: string,
+): Promise<Prepared> {
+  if (planned.kind !== 'planned') return planned;
+  const { change, state, calls } = planned;
+  const job = planRelease(change, state, calls, name);
+  if (!job.ok) return { kind: 'permanent', error: job.error };
+  const target = { identity: change.identity, owner: state.deployment };
+  for (const call of calls) await sendPlanned(kube, call, target, { signal, dryRun: true });
+  await kube.create(jobs, job.value, { fieldManager, signal, dryRun: true });
+  for (const call of calls) if (call.isEarly) await sendPlanned(kube, call, target, { signal });
+  return { kind: 'prepared', job: job.value };
 }
 
 /** All or nothing: sends the later calls as dry runs before anything is written. */

@@ -25,6 +25,41 @@ const revision: ClaimedRevision = {
 
 const notCalled = () => Promise.reject(new Error('not called'));
 
+const deps: HandleWakeDeps = {
+  revisions: {
+    claimRevision: notCalled,
+    finishRevision: notCalled,
+    releaseRevision: notCalled,
+    renewClaim: notCalled,
+  },
+  log: createLog({ app: 'test', level: 'error', format: 'json', destination: { write() {} } }),
+  metrics: createWorkerMetrics(createMetrics('test')),
+  workerId: 'w',
+  claimLeaseMs: 1_000,
+  attemptsMax: 3,
+  backoff: { initialMs: 1, maxMs: 1 },
+  attemptRevision: notCalled,
+  publishDeadLetter: notCalled,
+  recordWritten: notCalled,
+  wakeActivity: () => undefined,
+};
+
+it('returns the attempt while a release runs, and leaves it to the sweeper before the deliveries run out', async () => {
+  const releaseRevision = vi.fn<HandleWakeDeps['revisions']['releaseRevision']>(async () => true);
+  const claimRevision = async (): Promise<ClaimOutcome> => ({
+    kind: 'claimed',
+    revision: { ...revision, attempt: 900 },
+  });
+  const waiting: HandleWakeDeps = {
+    ...deps,
+    revisions: { ...deps.revisions, claimRevision, releaseRevision },
+    attemptRevision: async () => ({ kind: 'waiting' }),
+  };
+  expect(await handleWake(waiting, 'web', 1)).toMatchObject({ kind: 'retry', delayMs: 2_000 });
+  expect(releaseRevision).toHaveBeenCalledWith(expect.anything(), null, 2_000, false);
+  expect(await handleWake(waiting, 'web', 301)).toEqual({ kind: 'ack' });
+});
+
 it('counts attempts in the dead letter, not claims', async () => {
   const lastError = { code: 'kubernetes-unavailable', message: 'connection refused' };
   const exhausted: ClaimOutcome = { kind: 'exhausted', revision, attempts: 3, lastError };
@@ -37,24 +72,12 @@ it('counts attempts in the dead letter, not claims', async () => {
   }));
   const verdict = await handleWake(
     {
-      revisions: {
-        claimRevision,
-        finishRevision: endRevision,
-        releaseRevision: notCalled,
-        renewClaim: notCalled,
-      },
-      log: createLog({ app: 'test', level: 'error', format: 'json', destination: { write() {} } }),
-      metrics: createWorkerMetrics(createMetrics('test')),
-      workerId: 'w',
-      claimLeaseMs: 1_000,
-      attemptsMax: 3,
-      backoff: { initialMs: 1, maxMs: 1 },
-      attemptRevision: notCalled,
+      ...deps,
+      revisions: { ...deps.revisions, claimRevision, finishRevision: endRevision },
       publishDeadLetter,
-      recordWritten: notCalled,
-      wakeActivity: () => undefined,
     },
     'web',
+    1,
   );
   expect(verdict).toEqual({ kind: 'ack' });
   const reason = 'The change failed after 3 attempts. connection refused';

@@ -7,6 +7,7 @@
  *                   ├─ exhausted → dead letter ────────→ finish ─┐
  *                   └─ claimed → attempt ─┬─ done ─────→ finish ─┼→ claim the next one, or ack
  *                                         ├─ permanent → finish ─┘
+ *                                         ├─ waiting ──→ release ─→ requeue
  *                                         └─ transient → release ─→ requeue with back-off
  */
 import { type BackoffPolicy, backoffDelayMs, formatCount, systemRandom } from '@windlass/base';
@@ -24,7 +25,10 @@ import type { WorkerMetrics } from '../metrics.ts';
 import { type AttemptOutcome, FailureCode } from './outcome.ts';
 
 export type HandleWakeDeps = {
-  readonly revisions: Omit<RevisionQueue, 'findNamespace' | 'findSpec' | 'findStalled'>;
+  readonly revisions: Pick<
+    RevisionQueue,
+    'claimRevision' | 'renewClaim' | 'finishRevision' | 'releaseRevision'
+  >;
   readonly log: Log;
   readonly metrics: WorkerMetrics;
   readonly workerId: string;
@@ -56,6 +60,10 @@ const givenUpAfterMs = 24 * 3_600_000;
 const uncountedDelayMaxMs = 10_000;
 /** Deliveries of a message are limited. After this many, only the sweeper wakes the revision. */
 const redeliveriesMax = 50;
+/** The same for a message that only waits. A release can take longer than all its deliveries. */
+const waitingDeliveriesMax = 300;
+/** How often a running release is checked. */
+const recheckMs = 2_000;
 /** Limits Retry-After, because an API server could send a delay of days. */
 const retryAfterMaxMs = 30_000;
 
@@ -63,9 +71,23 @@ const retryAfterMaxMs = 30_000;
 const renewalsPerLease = 3;
 
 /** The label `outcome` of `revision_tries_total`. Its values are public, and must not change. */
-const outcomeLabels = { done: 'done', permanent: 'final', transient: 'passing' } as const;
+const outcomeLabels = {
+  done: 'done',
+  permanent: 'final',
+  transient: 'passing',
+  waiting: 'waiting',
+} as const;
 
-export async function handleWake(deps: HandleWakeDeps, identifier: string): Promise<Verdict> {
+export async function handleWake(
+  deps: HandleWakeDeps,
+  identifier: string,
+  deliveries: number,
+): Promise<Verdict> {
+  const verdict = await applyRevisions(deps, identifier);
+  return deliveries > waitingDeliveriesMax ? { kind: 'ack' } : verdict;
+}
+
+async function applyRevisions(deps: HandleWakeDeps, identifier: string): Promise<Verdict> {
   for (let done = 0; done < revisionsPerWakeMax; done += 1) {
     const isLeased = watchLease(deps.claimLeaseMs);
     const claimed = await deps.revisions.claimRevision({
@@ -127,6 +149,10 @@ async function runAttempt(
       deps.log.warn('revision_failed', { ...fields, ...error });
       return finishRevision(deps, claim, { kind: 'failure', error, deadLetter: null });
     }
+    case 'waiting':
+      if (!(await deps.revisions.releaseRevision(claim, null, recheckMs, false)))
+        logLostClaim(deps, claim);
+      return { kind: 'retry', delayMs: recheckMs, reason: 'the release is running' };
     case 'transient': {
       const { error, counts } = outcome;
       const delayMs = computeRetryDelayMs(claim, outcome, deps.backoff);

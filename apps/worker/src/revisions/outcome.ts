@@ -8,6 +8,8 @@ export type AttemptOutcome =
   | { readonly kind: 'done'; readonly written: Deployment | null }
   /** Retries can't help. The error has Kubernetes' message, or names the conflicting object. */
   | { readonly kind: 'permanent'; readonly error: Failure }
+  /** The release hasn't finished. */
+  | { readonly kind: 'waiting' }
   /** A retry may help. */
   | {
       readonly kind: 'transient';
@@ -33,6 +35,8 @@ export const FailureCode = {
   EarlierChangeFailed: 'earlier-change-failed',
   /** It needs the URL of a database whose operator hasn't created the credentials. */
   DatabaseNotReady: 'database-not-ready',
+  /** It waits for the release of an earlier revision. */
+  ReleaseRunning: 'release-running',
   /** Kubernetes rejected it: invalid, forbidden, or not possible. */
   Rejected: 'refused-by-kubernetes',
   /** Kubernetes is unavailable, or throttles requests. */

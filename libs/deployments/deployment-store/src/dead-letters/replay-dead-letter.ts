@@ -71,9 +71,15 @@ export async function addReplay(
     traceparent: null,
   });
   const request = required(opened, 'the identifier of a request that failed');
+  await tx.$executeRawUnsafe(copyStatement, record.identifier, record.revision, request.revision);
   await tx.deadLetter.update({ where: { id }, data: { replayedRevision: request.revision } });
   return { kind: 'replayed', request };
 }
+
+/** The replay continues the release, and doesn't start another one. */
+const copyStatement = `
+UPDATE revisions r SET release = failed.release FROM revisions failed
+ WHERE r.identifier = $1 AND r.revision = $3 AND failed.identifier = $1 AND failed.revision = $2`;
 
 type LetterRow = Pick<Model.DeadLetter, 'requestId' | 'revision'> &
   Pick<Model.Revision, 'operation'> & { readonly waiting: boolean; readonly patch: object | null };

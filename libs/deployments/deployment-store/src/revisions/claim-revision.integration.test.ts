@@ -365,6 +365,10 @@ describe('findStalled', () => {
     expect(await db.store.findStalled(3_600_000, 1)).toEqual(['still-2']);
     await expire('still-held');
     expect(await db.store.findStalled(500, 100)).toContain('still-held');
+    await db.rows(
+      `UPDATE revisions SET not_before = now() - interval '2 s' WHERE identifier = 'still-resting'`,
+    );
+    expect(await db.store.findStalled(3_600_000, 100)).toContain('still-resting');
   });
 });
 

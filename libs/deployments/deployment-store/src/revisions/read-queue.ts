@@ -5,7 +5,8 @@ import { fromJson, type Model } from '@windlass/postgres/sql';
 
 /**
  * Identifiers whose oldest open revision hasn't been touched for this time, longest first. Touched
- * means accepted, claimed, renewed or due.
+ * means accepted, claimed or renewed. One that waits for a delay is found a second after it is due:
+ * by then, its message would have woken it.
  */
 export async function findStalled(
   { prisma }: Postgres,
@@ -23,13 +24,14 @@ export async function findStalled(
 const stalledStatement = `
 WITH oldest AS (
   SELECT DISTINCT ON (identifier)
-         identifier, greatest(created_at, claimed_until, not_before) AS touched_at
+         identifier, not_before, greatest(created_at, claimed_until, not_before) AS touched_at
     FROM revisions
    WHERE status = 'OPEN'
    ORDER BY identifier, revision
 )
 SELECT identifier FROM oldest
  WHERE touched_at < now() - $1::double precision * interval '1 millisecond'
+    OR not_before < now() - interval '1 second'
  ORDER BY touched_at, identifier
  LIMIT $2`;
 

@@ -29,7 +29,7 @@ UPDATE revisions
 export async function releaseRevision(
   { prisma }: Postgres,
   claim: ClaimedRevision,
-  error: Failure,
+  error: Failure | null,
   delayMs: number,
   counts: boolean,
 ): Promise<boolean> {
@@ -39,7 +39,7 @@ export async function releaseRevision(
     claim.revision,
     claim.attempt,
     delayMs,
-    toSanitizedJson({ code: error.code, message: truncateMessage(error.message) }),
+    toSanitizedJson(error ? { code: error.code, message: truncateMessage(error.message) } : {}),
     counts,
   );
   return count > 0;
