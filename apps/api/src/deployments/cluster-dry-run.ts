@@ -9,13 +9,16 @@ import {
   diffManifests,
   findLive,
   listUrlSecrets,
+  needsRelease,
   obstacleCodes,
   type PlannedCall,
+  planRelease,
   planRevision,
   podSelector,
   readOwnership,
   toDeployment,
   toIngress,
+  toReleaseName,
   toService,
 } from '@windlass/deployment-model';
 import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlass/deployment-store';
@@ -24,6 +27,7 @@ import {
   classifyKubeError,
   fieldManager,
   isDenied,
+  jobs,
   type KubeClient,
   KubeError,
   type KubeObject,
@@ -89,6 +93,7 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
     manifest: sendsNoSpec ? null : toDeployment(spec, identity, selector),
     service: sendsNoSpec ? null : toService(spec, identity, selector),
     ingress: sendsNoSpec ? null : toIngress(spec, identity),
+    runsRelease: needsRelease(change),
   };
   // Adopted Deployments are exempt: only team members and admins can adopt, and they may read the
   // object.
@@ -106,11 +111,24 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
       .map((call) => dryRunCall(kube, call, state, identity)),
   );
   const denials = sendsNoSpec ? [] : await checkUrlSecrets(kube, change);
+  const release = manifests.runsRelease ? await dryRunRelease(kube, change, state, plan.calls) : [];
   return {
     ...manifests,
-    problems: [...denials, ...results.flatMap(({ problems }) => problems)],
+    problems: [...denials, ...release, ...results.flatMap(({ problems }) => problems)],
     diff: results.flatMap(({ diff }) => diff),
   };
+}
+
+async function dryRunRelease(
+  kube: KubeClient,
+  change: DesiredChange,
+  state: DeploymentState,
+  calls: readonly PlannedCall[],
+): Promise<readonly DryRunProblem[]> {
+  const job = planRelease(change, state, calls, toReleaseName(change.identity, 'dry-run'));
+  if (!job.ok) return [{ ...job.error, field: 'release' }];
+  const options = { fieldManager, dryRun: true, deadlineMs: clusterDeadlineMs };
+  return kube.create(jobs, job.value, options).then(() => [], toClusterProblems);
 }
 
 /** The worker needs `rbac.secrets` to write a database's URL. The API can only try its own permission. */

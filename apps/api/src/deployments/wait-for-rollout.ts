@@ -80,6 +80,8 @@ async function readProgress(
     if (own.status === 'FAILURE') {
       return { ...withoutHealth(WaitOutcome.Failed), message: own.error?.message ?? '' };
     }
+    // Later revisions wait for the release, which may still fail.
+    if (own.status === 'OPEN' && own.spec.release !== undefined) return withoutHealth(null);
     const replacement = describeReplacement(own, record);
     if (replacement !== null) return superseded(replacement);
   }

@@ -204,10 +204,11 @@ export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']
   }));
   const lines = changeLines(dryRun.changes.length > 0 ? dryRun.changes : repairs);
   const result = lines.length === 0 && verb === 'updated' ? 'unchanged' : `would be ${verb}`;
+  const release = dryRun.runsRelease ? ['  The release would run first.'] : [];
   return {
     data: { deployment: name, ...dryRun },
     names: [`deployment/${name}`],
-    lines: [`deployment ${formatIdentifier(name)} ${result}`, ...lines],
+    lines: [`deployment ${formatIdentifier(name)} ${result}`, ...lines, ...release],
   };
 }
 

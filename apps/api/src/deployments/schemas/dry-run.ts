@@ -32,6 +32,9 @@ export const dryRunSchema = Type.Object(
     warnings: Type.Optional(
       warningsSchema("Only for an adoption: what stays on the Deployment, but isn't in the spec."),
     ),
+    runsRelease: Type.Optional(
+      Type.Boolean({ description: 'Whether the `release` command would run first.' }),
+    ),
     manifest: manifestSchema(
       'The Deployment that would be sent; null for a deletion, an adoption or an unadoption.',
     ),
