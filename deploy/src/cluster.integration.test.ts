@@ -154,6 +154,17 @@ it('NATS starts with the configuration of its manifest, and passes its probes', 
   }
 });
 
+const forApplications = [
+  ...[
+    'configmaps',
+    'jobs.batch',
+    'cronjobs.batch',
+    'horizontalpodautoscalers.autoscaling',
+    'poddisruptionbudgets.policy',
+  ].flatMap((resource) => of(resource, 'get', 'list', 'create', 'patch', 'delete')),
+  ...of('serviceaccounts', 'get', 'create'),
+];
+
 const needed: Readonly<Record<(typeof appCharts)[number], readonly AccessRequest[]>> = {
   api: [
     ...of('deployments.apps', 'get', 'create', 'patch', 'delete'),
@@ -163,6 +174,7 @@ const needed: Readonly<Record<(typeof appCharts)[number], readonly AccessRequest
     ...of('pods', 'list'),
     ...of('pods/log', 'get'),
     ...of('events', 'list'),
+    ...forApplications,
   ],
   worker: [
     ...of('deployments.apps', 'get', 'list', 'create', 'patch', 'delete'),
@@ -171,7 +183,7 @@ const needed: Readonly<Record<(typeof appCharts)[number], readonly AccessRequest
     ...of('replicasets.apps', 'list'),
     ...of('pods', 'list'),
     ...of('events', 'list'),
-    ...of('horizontalpodautoscalers.autoscaling', 'list'),
+    ...forApplications,
   ],
   watcher: of('deployments.apps', 'list', 'watch'),
   reconciler: [
@@ -186,6 +198,7 @@ const everyVerb = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete'
 const forbidden: readonly AccessRequest[] = [
   ...of('secrets', ...everyVerb),
   ...of('configmaps', ...everyVerb),
+  ...of('serviceaccounts', 'list', 'update', 'patch', 'delete', 'impersonate'),
   ...of('serviceaccounts/token', 'create'),
   ...of('pods', 'get', 'watch', 'create', 'delete'),
   ...of('pods/exec', 'create'),
