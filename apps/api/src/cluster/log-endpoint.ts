@@ -13,7 +13,7 @@ const tailLinesMax = 10_000;
 
 const flag = (description: string) => Type.Optional(Type.Boolean({ description, default: false }));
 
-export function logQuery(tailLinesDefault: number) {
+export function logQuery(tailLinesDefault?: number) {
   return Type.Object(
     {
       pod: Type.Optional(
@@ -30,7 +30,7 @@ export function logQuery(tailLinesDefault: number) {
           description: 'Number of lines from the end, for each pod.',
           minimum: 1,
           maximum: tailLinesMax,
-          default: tailLinesDefault,
+          ...(tailLinesDefault && { default: tailLinesDefault }),
         }),
       ),
       sinceSeconds: Type.Optional(integer('Maximum age of the lines, in seconds.', 1, 31_536_000)),

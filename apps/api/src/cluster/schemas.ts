@@ -64,7 +64,7 @@ export const clusterSchemas = [
   createSinglePageSchema('ClusterEventList', 'ClusterEvent'),
 ];
 
-function createSinglePageSchema(id: string, itemName: string) {
+export function createSinglePageSchema(id: string, itemName: string) {
   return {
     $id: id,
     type: 'object',

@@ -6,6 +6,7 @@ import { observeDeploymentRoutes } from './observe.ts';
 import { deploymentOperationRoutes } from './operations.ts';
 import { readDeploymentRoutes } from './read.ts';
 import { readRequestRoutes } from './read-requests.ts';
+import { runRoutes } from './runs.ts';
 
 export const deploymentRoutes = [
   ...createDeploymentRoutes,
@@ -15,4 +16,5 @@ export const deploymentRoutes = [
   ...observeDeploymentRoutes,
   ...deploymentOperationRoutes,
   ...adoptionRoutes,
+  runRoutes,
 ];

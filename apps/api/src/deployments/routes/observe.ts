@@ -1,5 +1,8 @@
 /** Reads the pods, logs, events and spec of a deployment from the cluster. */
 
+import { getJobContainer } from '@windlass/deployment-model';
+import { WindlassError } from '@windlass/errors';
+import { Type } from 'typebox';
 import { auditRead } from '../../audit/audit-read.ts';
 import { clusterRateLimit, requireKube } from '../../cluster/connection.ts';
 import { eventsRateLimit } from '../../cluster/events.ts';
@@ -11,8 +14,10 @@ import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts'
 import { listClusterEvents, readDeploymentObjects, readPods } from '../cluster.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { exportDeployment } from '../export.ts';
-import { requireDeployment } from '../find.ts';
+import { requireDeployment, requireRequest } from '../find.ts';
+import { requireRun } from '../runs.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
+import { runNameSchema } from '../schemas/run.ts';
 import { mergedSpecSchema } from '../schemas/spec.ts';
 
 export const observeDeploymentRoutes = [
@@ -47,6 +52,10 @@ function deploymentPodsRoute(server: ApiServer, deps: DeploymentDeps): void {
 }
 
 const tailLinesDefault = 200;
+const logsQuery = Type.Object(
+  { ...logQuery().properties, run: Type.Optional(runNameSchema) },
+  { additionalProperties: false },
+);
 
 function deploymentLogsRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
@@ -57,15 +66,38 @@ function deploymentLogsRoute(server: ApiServer, deps: DeploymentDeps): void {
     schema: {
       operationId: 'getDeploymentLogs',
       summary: 'Get or follow the logs of a deployment',
-      description: logDescription,
+      description: `${logDescription} \`tailLines\` is ${tailLinesDefault} by default, but a run is followed from its first line.`,
       tags: ['deployments'],
       params: deploymentParams,
-      querystring: logQuery(tailLinesDefault),
+      querystring: logsQuery,
       response: logResponses,
     },
     handler: async (request, reply) => {
-      const { caller, query } = request;
+      const { caller } = request;
+      const { run, ...given } = request.query;
+      const query = run && given.follow ? given : { tailLines: tailLinesDefault, ...given };
       const { id } = request.params;
+      if (run !== undefined) {
+        // The first release runs before the Deployment exists.
+        const owner = await requireRequest(deps.requests, toScope(caller), { identifier: id });
+        await auditRead(deps, request, 'deployment.logs', id, owner.namespace);
+        const { job, pod, result } = await requireRun(deps, owner, run);
+        if (!pod)
+          throw new WindlassError('conflict', `The run ${run} has no pod, so it has no log.`);
+        // Sidecars exit with errors when they are stopped. Before the start, an init container may have failed.
+        const main = result.startedAt === null ? undefined : getJobContainer(job);
+        return sendLogs(
+          deps.logStreams,
+          reply,
+          { ...(main && { container: main }), ...query },
+          {
+            kube: requireKube(deps.kube),
+            namespace: owner.namespace,
+            pods: [pod],
+            isVisible: async (scope) => (await deps.requests.getRequest(scope, owner.id)) !== null,
+          },
+        );
+      }
       const record = await requireDeployment(deps.requests, toScope(caller), id);
       const kube = requireKube(deps.kube);
       await auditRead(deps, request, 'deployment.logs', id, record.namespace);

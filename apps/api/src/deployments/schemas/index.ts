@@ -6,6 +6,7 @@ import { deploymentSchemas } from './deployment.ts';
 import { dryRunSchema } from './dry-run.ts';
 import { podSchemas } from './pod.ts';
 import { requestSchemas } from './request.ts';
+import { runSchemas } from './run.ts';
 import { deploymentSpecSchema } from './spec.ts';
 
 export const schemasOfDeployments = [
@@ -18,4 +19,5 @@ export const schemasOfDeployments = [
   dryRunSchema,
   ...deadLetterSchemas,
   ...podSchemas,
+  ...runSchemas,
 ];

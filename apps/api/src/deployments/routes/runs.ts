@@ -1,0 +1,98 @@
+/** Starts, lists and stops runs. Read next: ../runs.ts. */
+import { newUuid } from '@windlass/base';
+import { Type } from 'typebox';
+import { clusterRateLimit } from '../../cluster/connection.ts';
+import type { ApiServer } from '../../http/api-server.ts';
+import { toScope } from '../../http/caller.ts';
+import { parseIdempotencyKey } from '../../http/parse-command.ts';
+import { createHeaders, emptyBody, noQuery } from '../../http/schemas/parameters.ts';
+import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import type { DeploymentDeps } from '../dependencies.ts';
+import { requireRequest } from '../find.ts';
+import { presentRun, readRuns, startRun, stopRun } from '../runs.ts';
+import { deploymentParams } from '../schemas/parameters.ts';
+import { runBody, runNameSchema } from '../schemas/run.ts';
+
+const url = '/api/v1/deployments/:id/runs';
+const common = { tags: ['deployments'], params: deploymentParams, querystring: noQuery };
+const problems = problemResponses('not-found', 'conflict');
+
+export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
+  server.route({
+    method: 'GET',
+    url,
+    config: { action: 'run.list', rateLimit: clusterRateLimit },
+    schema: {
+      ...common,
+      operationId: 'listRuns',
+      summary: 'List the releases, one-off commands and job runs of a deployment, newest first',
+      querystring: Type.Object(
+        { name: Type.Optional(runNameSchema) },
+        { additionalProperties: false },
+      ),
+      response: { 200: jsonResponse('The runs.', 'RunList'), ...problems },
+    },
+    handler: async ({ caller, params, query }) => {
+      const request = await requireRequest(deps.requests, toScope(caller), {
+        identifier: params.id,
+      });
+      return {
+        items: (await readRuns(deps, request, query.name)).map(presentRun),
+        nextCursor: null,
+      };
+    },
+  });
+  server.route({
+    method: 'POST',
+    url,
+    config: { action: 'run.start', rateLimit: clusterRateLimit },
+    schema: {
+      ...common,
+      operationId: 'startRun',
+      summary: 'Run a command, or one of the jobs, in a new pod of a deployment',
+      headers: createHeaders,
+      body: runBody,
+      response: {
+        200: jsonResponse('The run that this request ID has already started.', 'Run'),
+        202: jsonResponse('The new run.', 'Run'),
+        ...problemResponses(
+          'not-found',
+          'conflict',
+          'deletion-in-progress',
+          'policy-violation',
+          'idempotency-payload-mismatch',
+        ),
+      },
+    },
+    handler: async ({ caller, params, headers, body }, reply) => {
+      const key = parseIdempotencyKey(headers) ?? newUuid();
+      const request = await requireRequest(deps.requests, toScope(caller), {
+        identifier: params.id,
+      });
+      const { run, isNew } = await startRun(deps, caller, request, key, body);
+      return reply.code(isNew ? 202 : 200).send(run);
+    },
+  });
+  server.route({
+    method: 'POST',
+    url: `${url}/:name/stop`,
+    config: { action: 'run.stop', rateLimit: clusterRateLimit },
+    schema: {
+      ...common,
+      operationId: 'stopRun',
+      summary: "Stop a run that hasn't finished, and delete its pod and log",
+      params: Type.Object({ ...deploymentParams.properties, name: runNameSchema }),
+      body: emptyBody,
+      response: {
+        200: jsonResponse('The run. It is `active` until its pod ends.', 'Run'),
+        ...problems,
+      },
+    },
+    handler: async ({ caller, params }) => {
+      const request = await requireRequest(deps.requests, toScope(caller), {
+        identifier: params.id,
+      });
+      return stopRun(deps, caller, request, params.name);
+    },
+  });
+}
