@@ -182,7 +182,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a deployment
-         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
+         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail. `tailLines` is 200 by default, but a run is followed from its first line.
          */
         get: operations["getDeploymentLogs"];
         put?: never;
@@ -381,6 +381,41 @@ export interface paths {
         get: operations["listUnknownObjects"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/deployments/{id}/runs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the releases, one-off commands and job runs of a deployment, newest first */
+        get: operations["listRuns"];
+        put?: never;
+        /** Run a command, or one of the jobs, in a new pod of a deployment */
+        post: operations["startRun"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/deployments/{id}/runs/{name}/stop": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Stop a run that hasn't finished, and delete its pod and log */
+        post: operations["stopRun"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1260,9 +1295,58 @@ export interface components {
             ingress?: {
                 /** @description Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it. */
                 host: string;
+                /** @description Further hosts, with the same path. */
+                aliases?: string[];
                 /** @description Matches this path and all below it; / by default. */
                 path?: string;
             };
+            /** @description An autoscaler of the same name. Excludes `replicas`. */
+            autoscale?: {
+                /** @description Minimum number of pods. */
+                min: number;
+                /** @description Maximum number of pods. */
+                max: number;
+                /** @description Target CPU usage, in percent of the pods' requests. */
+                cpu: number;
+            };
+            /** @description A PodDisruptionBudget of the same name. */
+            disruptionBudget?: {
+                /** @description Pods that may be evicted at a time; at least 1. */
+                maxUnavailable: number | string;
+            };
+            /** @description Read-only text files; at most 64 KiB together. */
+            files?: {
+                /** @description Absolute path in the main container. */
+                path: string;
+                /** @description The text of the file. */
+                content: string;
+            }[];
+            /** @description Creates the account `serviceAccountName` if it is missing. Only in a team's namespace. */
+            createServiceAccount?: boolean;
+            /** @description A command that must succeed before pods with a new image start. */
+            release?: {
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; 10 minutes by default. */
+                timeoutSeconds?: number;
+            };
+            /** @description Commands that run on a schedule, in the deployment's pod. */
+            jobs?: {
+                /** @description Name of the job, unique within the deployment. */
+                name: string;
+                /** @description When it runs, in cron format, such as "0 3 * * *". */
+                schedule: string;
+                /** @description Such as Europe/Berlin; UTC by default. */
+                timeZone?: string;
+                /** @description If true, no new runs start. */
+                suspend?: boolean;
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; one hour by default. */
+                timeoutSeconds?: number;
+            }[];
             /** @description The rollout is paused. */
             paused?: boolean;
             /** @description When a restart was last requested. */
@@ -1558,9 +1642,58 @@ export interface components {
             ingress?: {
                 /** @description Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it. */
                 host: string;
+                /** @description Further hosts, with the same path. */
+                aliases?: string[];
                 /** @description Matches this path and all below it; / by default. */
                 path?: string;
             };
+            /** @description An autoscaler of the same name. Excludes `replicas`. */
+            autoscale?: {
+                /** @description Minimum number of pods. */
+                min: number;
+                /** @description Maximum number of pods. */
+                max: number;
+                /** @description Target CPU usage, in percent of the pods' requests. */
+                cpu: number;
+            };
+            /** @description A PodDisruptionBudget of the same name. */
+            disruptionBudget?: {
+                /** @description Pods that may be evicted at a time; at least 1. */
+                maxUnavailable: number | string;
+            };
+            /** @description Read-only text files; at most 64 KiB together. */
+            files?: {
+                /** @description Absolute path in the main container. */
+                path: string;
+                /** @description The text of the file. */
+                content: string;
+            }[];
+            /** @description Creates the account `serviceAccountName` if it is missing. Only in a team's namespace. */
+            createServiceAccount?: boolean;
+            /** @description A command that must succeed before pods with a new image start. */
+            release?: {
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; 10 minutes by default. */
+                timeoutSeconds?: number;
+            };
+            /** @description Commands that run on a schedule, in the deployment's pod. */
+            jobs?: {
+                /** @description Name of the job, unique within the deployment. */
+                name: string;
+                /** @description When it runs, in cron format, such as "0 3 * * *". */
+                schedule: string;
+                /** @description Such as Europe/Berlin; UTC by default. */
+                timeZone?: string;
+                /** @description If true, no new runs start. */
+                suspend?: boolean;
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; one hour by default. */
+                timeoutSeconds?: number;
+            }[];
         };
         /**
          * @description The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica.
@@ -1801,9 +1934,58 @@ export interface components {
             ingress?: {
                 /** @description Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it. */
                 host: string;
+                /** @description Further hosts, with the same path. */
+                aliases?: string[];
                 /** @description Matches this path and all below it; / by default. */
                 path?: string;
             };
+            /** @description An autoscaler of the same name. Excludes `replicas`. */
+            autoscale?: {
+                /** @description Minimum number of pods. */
+                min: number;
+                /** @description Maximum number of pods. */
+                max: number;
+                /** @description Target CPU usage, in percent of the pods' requests. */
+                cpu: number;
+            };
+            /** @description A PodDisruptionBudget of the same name. */
+            disruptionBudget?: {
+                /** @description Pods that may be evicted at a time; at least 1. */
+                maxUnavailable: number | string;
+            };
+            /** @description Read-only text files; at most 64 KiB together. */
+            files?: {
+                /** @description Absolute path in the main container. */
+                path: string;
+                /** @description The text of the file. */
+                content: string;
+            }[];
+            /** @description Creates the account `serviceAccountName` if it is missing. Only in a team's namespace. */
+            createServiceAccount?: boolean;
+            /** @description A command that must succeed before pods with a new image start. */
+            release?: {
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; 10 minutes by default. */
+                timeoutSeconds?: number;
+            };
+            /** @description Commands that run on a schedule, in the deployment's pod. */
+            jobs?: {
+                /** @description Name of the job, unique within the deployment. */
+                name: string;
+                /** @description When it runs, in cron format, such as "0 3 * * *". */
+                schedule: string;
+                /** @description Such as Europe/Berlin; UTC by default. */
+                timeZone?: string;
+                /** @description If true, no new runs start. */
+                suspend?: boolean;
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; one hour by default. */
+                timeoutSeconds?: number;
+            }[];
         };
         /**
          * @description A JSON merge patch (RFC 7396) of the spec: null removes a field, and lists are replaced as a whole. You can repeat identifier and namespace, but not change them.
@@ -2166,8 +2348,52 @@ export interface components {
             } | null;
             ingress?: {
                 host?: string | null;
+                aliases?: string[] | null;
                 path?: string | null;
             } | null;
+            autoscale?: {
+                min?: number | null;
+                max?: number | null;
+                cpu?: number | null;
+            } | null;
+            disruptionBudget?: {
+                maxUnavailable?: number | string | null;
+            } | null;
+            files?: {
+                /** @description Absolute path in the main container. */
+                path: string;
+                /** @description The text of the file. */
+                content: string;
+            }[] | null;
+            createServiceAccount?: boolean | null;
+            release?: {
+                command?: string[] | null;
+                resources?: {
+                    claims?: components["schemas"]["KubeResourceClaim"][] | null;
+                    limits?: {
+                        [key: string]: string | null;
+                    } | null;
+                    requests?: {
+                        [key: string]: string | null;
+                    } | null;
+                } | null;
+                timeoutSeconds?: number | null;
+            } | null;
+            jobs?: {
+                /** @description Name of the job, unique within the deployment. */
+                name: string;
+                /** @description When it runs, in cron format, such as "0 3 * * *". */
+                schedule: string;
+                /** @description Such as Europe/Berlin; UTC by default. */
+                timeZone?: string;
+                /** @description If true, no new runs start. */
+                suspend?: boolean;
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; one hour by default. */
+                timeoutSeconds?: number;
+            }[] | null;
         };
         /**
          * @description A deployment request.
@@ -3752,6 +3978,53 @@ export interface components {
             hostProcess?: boolean;
             /** @description The UserName in Windows to run the entrypoint of the container process. */
             runAsUserName?: string;
+        };
+        /** @description A command in a deployment's pod. */
+        Run: {
+            /** @description The name of its Kubernetes Job. */
+            name: string;
+            /**
+             * @description job: started by its schedule. run: started by a user.
+             * @enum {string}
+             */
+            type: "release" | "run" | "job";
+            /** @description The item of `jobs` that it runs. */
+            job: string | null;
+            /**
+             * @description It ends with the main container.
+             * @enum {string}
+             */
+            state: "pending" | "running" | "succeeded" | "failed";
+            /** @description Whether it runs or may still start, even if it failed. */
+            active: boolean;
+            /** @description Null unless the command has exited. */
+            exitCode: number | null;
+            /** @description Why it failed or is pending, such as OOMKilled or Stopped. */
+            reason: string | null;
+            /** @description The reason in words, such as "exited with code 3". */
+            message: string | null;
+            /** @description The user who started it. */
+            startedBy: string | null;
+            /**
+             * Format: date-time
+             * @description When it was created.
+             */
+            createdAt: string;
+            /**
+             * Format: date-time
+             * @description When the command started.
+             */
+            startedAt: string | null;
+            /**
+             * Format: date-time
+             * @description When it finished.
+             */
+            finishedAt: string | null;
+        };
+        RunList: {
+            items: components["schemas"]["Run"][];
+            /** @description Always null, because there is only one page. */
+            nextCursor: null;
         };
         /** @description An entry of the audit trail. Entries are never changed. */
         AuditEntry: {
@@ -6271,6 +6544,8 @@ export interface operations {
                 timestamps?: boolean;
                 /** @description Streams new lines as server-sent events, for at most an hour. */
                 follow?: boolean;
+                /** @description Name of a release, a run or a run of a job. */
+                run?: string;
             };
             header?: never;
             path: {
@@ -7765,6 +8040,319 @@ export interface operations {
             };
             405: components["responses"]["method-not-allowed"];
             408: components["responses"]["request-timeout"];
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
+    listRuns: {
+        parameters: {
+            query?: {
+                /** @description Name of a release, a run or a run of a job. */
+                name?: string;
+            };
+            header?: never;
+            path: {
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The runs. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RunList"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            403: components["responses"]["forbidden"];
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            /** @description conflict: The request conflicts with the current state. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
+    startRun: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description ID for safe retries: the same ID makes the change only once. Default: generated by the server. */
+                "X-Request-ID"?: string;
+                /** @description The same as X-Request-ID. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "command": [
+                 *         "bin/report",
+                 *         "--all"
+                 *       ]
+                 *     }
+                 */
+                "application/json": {
+                    /** @description Replaces the main container's command and arguments. */
+                    command?: string[];
+                    /** @description One of `jobs`. */
+                    job?: string;
+                    resources?: components["schemas"]["KubeResourceRequirements"];
+                    /** @description Seconds until the command is stopped; one hour by default. */
+                    timeoutSeconds?: number;
+                };
+            };
+        };
+        responses: {
+            /** @description The run that this request ID has already started. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Run"];
+                };
+            };
+            /** @description The new run. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Run"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            403: components["responses"]["forbidden"];
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            /** @description conflict: The request conflicts with the current state. deletion-in-progress: The resource is deleted or being deleted. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description policy-violation: Policy violation. idempotency-payload-mismatch: The request ID was used with a different payload. */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
+    stopRun: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /** @description A name that is unique among all users, such as web, or name.namespace, such as web.shop. In both cases, the Deployment in Kubernetes is called web. */
+                id: string;
+                /** @description Name of a release, a run or a run of a job. */
+                name: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": Record<string, never> | null;
+            };
+        };
+        responses: {
+            /** @description The run. It is `active` until its pod ends. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Run"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            403: components["responses"]["forbidden"];
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            /** @description conflict: The request conflicts with the current state. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             413: components["responses"]["body-too-large"];
             414: components["responses"]["uri-too-long"];
             415: components["responses"]["unsupported-media-type"];
