@@ -9,8 +9,8 @@ export type Io = {
   readonly isTerminal: boolean;
   /** Prompts on stderr, and returns the user's input. Null without a terminal. */
   readonly prompt: ((question: string, options?: { isHidden: true }) => Promise<string>) | null;
-  /** Prints the text if Ctrl+C terminates the process. Returns a function that cancels this. */
-  readonly onInterrupt: (text: string) => () => void;
+  /** On Ctrl+C, prints the text that `finish` returns, and exits. Returns a function that cancels this. */
+  readonly onInterrupt: (finish: () => Promise<string>) => () => void;
 };
 
 export const formats = ['json', 'yaml', 'name'] as const;

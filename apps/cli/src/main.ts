@@ -44,10 +44,10 @@ const exitCode = await runProgram(process.argv.slice(2), {
   readStdin: async () => (await import('node:stream/consumers')).buffer(stdin),
   isTerminal: stdout.isTTY,
   prompt: stdin.isTTY && stderr.isTTY ? prompt : null,
-  onInterrupt: (text) => {
+  onInterrupt: (finish) => {
     const end = () => {
       exitWithSigint();
-      stderr.write(`\n${text}\n`, () => process.exit(INTERRUPTED));
+      void finish().then((text) => stderr.write(`\n${text}\n`, () => process.exit(INTERRUPTED)));
     };
     process.once('SIGINT', end);
     return () => void process.off('SIGINT', end);

@@ -31,7 +31,7 @@ export function protectTerminal(io: Io): Io {
     stdout: (text) => io.stdout(io.isTerminal ? keepOnlyColours(text) : text),
     stderr: (text) => io.stderr(keepOnlyColours(text)),
     prompt: prompt && ((question, options) => prompt(keepOnlyColours(question), options)),
-    onInterrupt: (text) => io.onInterrupt(keepOnlyColours(text)),
+    onInterrupt: (finish) => io.onInterrupt(() => finish().then(keepOnlyColours)),
   };
 }
 

@@ -11,15 +11,17 @@ export type LogsOptions = {
   readonly allPods?: true;
   readonly timestamps?: true;
   readonly pod?: string;
+  readonly run?: string;
   readonly container?: string;
   readonly tail?: number;
   /** In milliseconds before now. */
   readonly since?: number;
 };
 
-function toLogQuery({ previous, allPods, timestamps, pod, container, tail, since }: LogsOptions) {
+function toLogQuery(options: LogsOptions) {
+  const { previous, allPods, timestamps, pod, run, container, tail: tailLines, since } = options;
   const sinceSeconds = since === undefined ? undefined : Math.ceil(since / 1_000);
-  return defined({ previous, allPods, timestamps, pod, container, tailLines: tail, sinceSeconds });
+  return defined({ previous, allPods, timestamps, pod, run, container, tailLines, sinceSeconds });
 }
 
 export async function readLog({ api }: Session, { kind, name }: Owner, options: LogsOptions) {
@@ -64,7 +66,7 @@ export async function logs(session: Session, text: string, options: LogsOptions)
     } else if (event.reason !== 'finished') {
       out.note(event.message);
       return event.reason === 'access-lost' ? ExitCode.Rejected : ExitCode.TryAgain;
-    } else if (!options.previous) {
+    } else if (!options.previous && options.run === undefined) {
       out.note('The log has ended. If the container restarts, run the command again.');
     }
   }

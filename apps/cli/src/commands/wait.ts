@@ -37,7 +37,9 @@ export async function waitWithProgress<Result>(
   waitForResult: () => Promise<Result>,
   progress: (signal: AbortSignal) => Promise<string>,
 ): Promise<Result> {
-  const forget = session.io.onInterrupt(`Stopped waiting. ${backgroundHint(session, owner)}`);
+  const forget = session.io.onInterrupt(
+    async () => `Stopped waiting. ${backgroundHint(session, owner)}`,
+  );
   const done = new AbortController();
   const report = async () => {
     for (let last = ''; ; ) {

@@ -34,7 +34,7 @@ export function parseDuration(text: string): number {
   throw new InvalidArgumentError('Use a duration such as 90s, 5m, 2h or 1d.');
 }
 
-function parseTimeout(text: string): number {
+export function parseTimeout(text: string): number {
   if (parseDuration(text) <= TIMEOUT_MS_MAX) return parseDuration(text);
   throw new InvalidArgumentError('Use at most 24h.');
 }

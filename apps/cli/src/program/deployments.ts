@@ -5,10 +5,18 @@ import type { DeleteOptions } from '../commands/databases.ts';
 import type { AdoptOptions, DeployOptions } from '../commands/deployments.ts';
 import type { FileOptions } from '../commands/files.ts';
 import type { PromoteOptions, Source } from '../commands/promote.ts';
+import type { RunOptions } from '../commands/run.ts';
 import type { TakeoverOptions } from '../commands/takeover.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import type { Document } from '../text/documents.ts';
-import { define, defineChange, defineRollout, parseCount, type Run } from './define.ts';
+import {
+  define,
+  defineChange,
+  defineRollout,
+  parseCount,
+  parseTimeout,
+  type Run,
+} from './define.ts';
 
 const load = () => import('../commands/deployments.ts');
 const files = () => import('../commands/files.ts');
@@ -16,6 +24,7 @@ const applying = () => import('../commands/apply.ts');
 const promote = () => import('../commands/promote.ts');
 const exporting = () => import('../commands/export.ts');
 const deleting = () => import('../commands/delete.ts');
+const running = () => import('../commands/run.ts');
 const takeover = () => import('../commands/takeover.ts');
 
 const DRY_RUN = 'show what would change, without applying it';
@@ -144,6 +153,7 @@ export function addOperations(program: Command, run: Run): void {
     );
   addSimple('pause', 'Pause the rollout');
   addSimple('resume', 'Resume a paused rollout');
+  addRun(program, run);
   addDelete(program, run);
   defineChange(
     program,
@@ -173,6 +183,31 @@ export function addOperations(program: Command, run: Run): void {
     .action((installation: string, options: TakeoverOptions) =>
       run(takeover, (cmd, session) => cmd.takeover(session, installation, options)),
     );
+}
+
+function addRun(program: Command, run: Run): void {
+  define(
+    program,
+    'run <name> [command...]',
+    "Run a one-off command in a new pod of a deployment\nPrints the command's log, and exits with its exit code. The command has no stdin. Ctrl+C stops it.",
+    'run checkout -- bin/console clear-cache --all',
+    'run worker --job nightly',
+  )
+    .option('--job <name>', 'run one of the scheduled jobs now')
+    .option(
+      '--timeout <duration>',
+      "when to stop the command (default: 1h, or the job's)",
+      parseTimeout,
+    )
+    .option('--stop <run>', 'stop this run instead of starting one')
+    .action((name: string, words: string[], options: RunOptions, command: Command) => {
+      if ([words[0], options.job, options.stop].filter((each) => each !== undefined).length !== 1)
+        command.error('error: specify either -- COMMAND, --job or --stop');
+      // Otherwise, the command's own -n and -o would be parsed as ours.
+      if (words.length > 0 && !program.args.slice(0, -words.length).includes('--'))
+        command.error('error: put -- before the command');
+      return run(running, (cmd, session) => cmd.run(session, name, words, options));
+    });
 }
 
 function addDelete(program: Command, run: Run): void {

@@ -46,6 +46,7 @@ export function addReadCommands(program: Command, run: Run): void {
     .option('-p, --previous', 'print the logs from before the last restart')
     .option('--all-pods', 'print the logs of all pods (at most 10)')
     .option('--pod <name>', 'print the logs of this pod')
+    .option('--run <name>', 'print the logs of this release, one-off command or job run')
     .option('-c, --container <name>', 'print the logs of this container')
     .option('--tail <lines>', 'number of recent lines to print', parseLimit)
     .option('--since <duration>', 'only print lines newer than this, such as 10m', parseDuration)

@@ -1,0 +1,59 @@
+/** `run`: starts a one-off command, follows its log, and returns its exit code. */
+import { bodyOf } from '@windlass/api-client';
+import { Failure, toFailure } from '../failure.ts';
+import type { Session } from '../session.ts';
+import { commandLine } from '../text/next-steps.ts';
+import { followRun } from './follow-run.ts';
+import { defined, resolveName, withId } from './names.ts';
+
+/** `timeout` is in milliseconds. */
+export type RunOptions = {
+  readonly job?: string;
+  readonly timeout?: number;
+  readonly stop?: string;
+};
+
+export async function run(session: Session, text: string, words: string[], options: RunOptions) {
+  const { api, io, out, endpoint, advice } = session;
+  const id = await resolveName(session, 'deployment', text);
+  const stop = async (name: string) => {
+    const init = { params: { path: { id, name } }, body: {} };
+    const { active } = await bodyOf(api.POST('/api/v1/deployments/{id}/runs/{name}/stop', init));
+    return active ? `Stopping ${name}.` : `${name} has already finished.`;
+  };
+  if (options.stop !== undefined) return out.note(await stop(options.stop));
+  const timeoutSeconds = options.timeout && Math.ceil(options.timeout / 1_000);
+  const body = defined({
+    command: words.length > 0 ? words : undefined,
+    job: options.job,
+    timeoutSeconds,
+  });
+  const started = bodyOf(api.POST('/api/v1/deployments/{id}/runs', { ...withId(id), body }));
+  const forget = io.onInterrupt(() =>
+    started
+      .then(({ name }) => stop(name))
+      .catch((error: unknown) => `The command may still run. ${toFailure(error, advice).message}`),
+  );
+  try {
+    const { name } = await started;
+    out.note(`Started ${name}. Press Ctrl+C to stop it.`);
+    const write = out.format === undefined ? io.stdout : io.stderr;
+    const result = await followRun(session, id, name, (line) => write(`${line}\n`)).catch(
+      (error: unknown) => {
+        out.note(
+          `The command may still run: ${commandLine(endpoint, 'logs', { name: id }, '--run', name, '-f')}`,
+        );
+        throw error;
+      },
+    );
+    if (result === null) throw new Failure('change-failed', `${name} was deleted.`);
+    // Otherwise, a pod that couldn't start might still run the command later.
+    if (result.active) await stop(name);
+    out.print({ data: result, names: [name], lines: [] });
+    if (result.state === 'succeeded') return 0;
+    out.note(`error: The command ${result.message}`);
+    return result.exitCode || 1;
+  } finally {
+    forget();
+  }
+}
