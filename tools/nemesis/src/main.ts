@@ -25,6 +25,7 @@ import { createDatabasesWorkload } from './workloads/databases/databases.ts';
 import { createDeploymentsWorkload } from './workloads/deployments/deployments.ts';
 import { createLocksWorkload } from './workloads/locks/locks.ts';
 import { createPeopleWorkload } from './workloads/people/people.ts';
+import { createReleasesWorkload } from './workloads/releases/releases.ts';
 
 /** An operation on a database takes seconds, a change of a deployment less than one. */
 const databasesShare = 0.25;
@@ -135,7 +136,11 @@ async function runOnStack(
     runId,
     random: random.child('people'),
   });
-  const workload = combineWorkloads([deployments, people, locks, ...databases]);
+  // The images of the releases only work on simulated pods.
+  const releases = own.includes('kwok')
+    ? [createReleasesWorkload({ apiUrls, databaseUrl, kube, runId, random: random.child('releases') })]
+    : [];
+  const workload = combineWorkloads([deployments, people, ...releases, locks, ...databases]);
   const durationMs = options.minutes * 60_000;
   const faults = [...processFaults(own, outageMs), ...workload.faults];
   print(`Running the nemesis on stack ${options.stack} with seed ${options.seed}`);
