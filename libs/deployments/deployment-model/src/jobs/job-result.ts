@@ -46,7 +46,7 @@ const pending: JobResult = {
  *
  * @param message becomes the result's, such as "was stopped by alice"
  */
-export function toStopPatch(message: string): object {
+export function toStopPatch(message: string) {
   return {
     metadata: { annotations: { [stoppedAnnotation]: message } },
     spec: { activeDeadlineSeconds: 1 },

@@ -1,0 +1,170 @@
+import type { Job, KubeEvent, LabelSelector, Pod, PodTemplate } from '@windlass/kube-types';
+import { describe, expect, it } from 'vitest';
+import { readJobResult, toJobSpec, toStopPatch } from './index.ts';
+
+const options = { main: 'web', requestId: 'r', type: 'run', command: ['migrate'] } as const;
+const own = { 'windlass.dev/request': 'r', 'windlass.dev/job-type': 'run' };
+
+describe('toJobSpec', () => {
+  it('keeps the environment, drops what serves traffic, and makes other containers sidecars', () => {
+    const probe = { tcpSocket: { port: 80 } };
+    const web = { name: 'web', image: 'shop:2', env: [{ name: 'A', value: '1' }] };
+    const serving = {
+      args: ['serve'],
+      ports: [{ containerPort: 80 }],
+      lifecycle: { preStop: { sleep: { seconds: 5 } } },
+      startupProbe: probe,
+      livenessProbe: probe,
+      readinessProbe: probe,
+      terminationMessagePolicy: 'FallbackToLogsOnError',
+      resizePolicy: [{ resourceName: 'memory', restartPolicy: 'RestartContainer' }],
+    };
+    const proxy = { name: 'proxy', startupProbe: probe };
+    const template: PodTemplate = {
+      metadata: { labels: { app: 'web', team: 'shop' } },
+      spec: {
+        initContainers: [{ name: 'prepare' }],
+        containers: [proxy, { ...web, ...serving }],
+        affinity: { podAntiAffinity: {} },
+        serviceAccountName: 'shop',
+      },
+    };
+    const selector = { matchLabels: { app: 'web' } };
+    expect(toJobSpec(template, { ...options, selector, timeoutSeconds: 60 })).toEqual({
+      backoffLimit: 0,
+      activeDeadlineSeconds: 360,
+      ttlSecondsAfterFinished: 604_800,
+      template: {
+        metadata: { labels: { team: 'shop', ...own } },
+        spec: {
+          initContainers: [{ name: 'prepare' }, { ...proxy, restartPolicy: 'Always' }],
+          containers: [{ ...web, command: ['migrate'] }],
+          serviceAccountName: 'shop',
+          restartPolicy: 'Never',
+          activeDeadlineSeconds: 60,
+          readinessGates: [{ conditionType: 'windlass.dev/serves-traffic' }],
+        },
+      },
+    });
+  });
+
+  it.each([
+    ['In', 'app', ['web'], {}],
+    ['Exists', 'app', undefined, {}],
+    ['NotIn', 'app', ['other'], { app: 'other' }],
+    ['DoesNotExist', 'tier', undefined, { app: 'web', tier: '' }],
+  ])('escapes a selector with %s', (operator, key, values, labels) => {
+    const selector: LabelSelector = {
+      matchExpressions: [{ key, operator, ...(values && { values }) }],
+    };
+    const { template } = toJobSpec(
+      { metadata: { labels: { app: 'web' } } },
+      { ...options, selector },
+    );
+    expect(template.metadata?.labels).toEqual({ ...labels, ...own });
+  });
+});
+
+describe('readJobResult', () => {
+  const at = (seconds: number) => new Date(seconds * 1_000).toISOString();
+  const metadata = { uid: 'job', creationTimestamp: at(0) };
+  const job: Job = { metadata, spec: { template: { spec: { containers: [{ name: 'web' }] } } } };
+  const ended = (type: string, more: object = {}): Job => ({
+    ...job,
+    metadata: { ...metadata, ...more },
+    status: { conditions: [{ type, status: 'True' }] },
+  });
+  const container = (name: string, state: object) => ({
+    name,
+    state,
+    ready: false,
+    restartCount: 0,
+    image: '',
+    imageID: '',
+  });
+  const exit = (exitCode: number, seconds = 5, more: object = {}) => ({
+    terminated: { exitCode, startedAt: at(1), finishedAt: at(seconds), ...more },
+  });
+  const toPod = (state: object, status: object = {}, more: object = {}): Pod => ({
+    metadata: {
+      ...metadata,
+      uid: 'pod',
+      ownerReferences: [{ apiVersion: '', kind: '', name: '', uid: 'job' }],
+      ...more,
+    },
+    spec: { containers: [], activeDeadlineSeconds: 60 },
+    status: {
+      phase: 'Running',
+      startTime: at(0),
+      containerStatuses: [container('injected', { running: {} }), container('web', state)],
+      ...status,
+    },
+  });
+  const timedOut = { phase: 'Failed', reason: 'DeadlineExceeded' };
+  const deleted = { deletionTimestamp: at(34), deletionGracePeriodSeconds: 30 };
+  const noImage = toPod({ waiting: { reason: 'ErrImagePull' } }, { phase: 'Pending' });
+  const badInit = {
+    phase: 'Failed',
+    containerStatuses: [],
+    initContainerStatuses: [container('prepare', exit(2, 5, { message: 'password=hunter2' }))],
+  };
+
+  it.each([
+    ['running', toPod({ running: {} }), 'running, active'],
+    ['a sidecar outlives it', toPod(exit(0)), 'succeeded'],
+    ['a sidecar reaches the deadline', toPod(exit(0), timedOut), 'succeeded'],
+    ['an error', toPod(exit(3)), 'failed: exited with code 3'],
+    [
+      'out of memory',
+      toPod(exit(137, 5, { reason: 'OOMKilled' })),
+      'failed: exited with code 137 (OOMKilled)',
+    ],
+    [
+      'no such program',
+      toPod(exit(128, 5, { reason: 'StartError', message: 'not found' })),
+      'failed: could not run: not found',
+    ],
+    ['exit 0 at the deadline', toPod(exit(0, 60), timedOut), 'failed: timed out after 60 s'],
+    [
+      'exit 0 in a drain',
+      toPod(exit(0), {}, deleted),
+      'failed: was interrupted: its pod was deleted',
+    ],
+    ['exit 0 before a drain', toPod(exit(0, 3), {}, deleted), 'succeeded'],
+    ['no image', noImage, 'failed, active: could not start: container web: ErrImagePull'],
+    [
+      'a log as the message',
+      toPod({}, badInit),
+      'failed: could not start: container prepare exited (exit code 2, 0 restarts)',
+    ],
+    ["another Job's pod", toPod(exit(0), {}, { ownerReferences: [] }), 'pending, active'],
+  ])('%s', (_name, pod, expected) => {
+    const { state, active, message } = readJobResult(job, [pod], 100_000);
+    expect(`${state}${active ? ', active' : ''}${message ? `: ${message}` : ''}`).toBe(expected);
+  });
+
+  it('gives a pod that cannot start a grace period, also if only events report it', () => {
+    expect(readJobResult(job, [noImage], 29_000).state).toBe('pending');
+    const rejected: KubeEvent = {
+      metadata,
+      type: 'Warning',
+      reason: 'FailedCreate',
+      involvedObject: { uid: 'job' },
+    };
+    const states = [29_000, 30_000].map((nowMs) => readJobResult(job, [], nowMs, [rejected]).state);
+    expect(states).toEqual(['pending', 'failed']);
+  });
+
+  it('outlasts the pod', () => {
+    expect(readJobResult(ended('Complete'), [], 0)).toMatchObject({
+      state: 'succeeded',
+      exitCode: 0,
+    });
+    expect(readJobResult(ended('Failed'), [], 0)).toMatchObject({ state: 'failed', active: false });
+    const stopped = ended('Failed', toStopPatch('was stopped').metadata);
+    expect(readJobResult(stopped, [], 0)).toMatchObject({
+      reason: 'Stopped',
+      message: 'was stopped',
+    });
+  });
+});
