@@ -449,7 +449,7 @@ describe('without a cluster', () => {
     expect(made.status).toBe(202);
     await finishOldestRevision(own, 'alone');
     await showDeployment(own, made.body);
-    for (const subresource of ['pods', 'events', 'logs']) {
+    for (const subresource of ['pods', 'events', 'logs', 'runs']) {
       const response = await own.call('alice', 'GET', `${deploymentsPath}/alone/${subresource}`);
       expect({ part: subresource, status: response.status }).toEqual({
         part: subresource,

@@ -39,6 +39,7 @@ function buildBodies({ name, namespace }: Target): Readonly<Record<string, objec
     'PATCH /api/v1/deployments/requests/{id}': { replicas: 2 },
     'PUT /api/v1/deployments/{id}': { namespace, image: 'nginx:1.28' },
     'POST /api/v1/deployments/{id}/scale': { replicas: 2 },
+    'POST /api/v1/deployments/{id}/runs': { command: ['true'] },
     'POST /api/v1/deployments/{id}/adopt': { namespace },
     'POST /api/v1/databases': { name, namespace, engine: 'postgres' },
     'PUT /api/v1/databases/{id}': { namespace, engine: 'postgres', replicas: 2 },
@@ -55,7 +56,7 @@ export function callRoute(
   { id = '', key, headers = {}, ...target }: Target & CallOptions,
 ) {
   const [method = '', path = ''] = route.split(' ');
-  return api.call(user, method, path.replace('{id}', id), {
+  return api.call(user, method, path.replace('{id}', id).replace('{name}', 'a-run'), {
     body: buildBodies(target)[route],
     headers: key === undefined ? headers : { ...headers, 'x-request-id': key },
   });

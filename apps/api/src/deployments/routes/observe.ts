@@ -14,8 +14,8 @@ import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts'
 import { listClusterEvents, readDeploymentObjects, readPods } from '../cluster.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
 import { exportDeployment } from '../export.ts';
-import { requireDeployment, requireRequest } from '../find.ts';
-import { requireRun } from '../runs.ts';
+import { requireDeployment } from '../find.ts';
+import { findRunContext, requireRun } from '../runs.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
 import { runNameSchema } from '../schemas/run.ts';
 import { mergedSpecSchema } from '../schemas/spec.ts';
@@ -78,25 +78,20 @@ function deploymentLogsRoute(server: ApiServer, deps: DeploymentDeps): void {
       const query = run && given.follow ? given : { tailLines: tailLinesDefault, ...given };
       const { id } = request.params;
       if (run !== undefined) {
-        // The first release runs before the Deployment exists.
-        const owner = await requireRequest(deps.requests, toScope(caller), { identifier: id });
-        await auditRead(deps, request, 'deployment.logs', id, owner.namespace);
-        const { job, pod, result } = await requireRun(deps, owner, run);
-        if (!pod)
-          throw new WindlassError('conflict', `The run ${run} has no pod, so it has no log.`);
-        // Sidecars exit with errors when they are stopped. Before the start, an init container may have failed.
-        const main = result.startedAt === null ? undefined : getJobContainer(job);
-        return sendLogs(
-          deps.logStreams,
-          reply,
-          { ...(main && { container: main }), ...query },
-          {
-            kube: requireKube(deps.kube),
-            namespace: owner.namespace,
-            pods: [pod],
-            isVisible: async (scope) => (await deps.requests.getRequest(scope, owner.id)) !== null,
-          },
-        );
+        const context = await findRunContext(deps, caller, id);
+        const { namespace, id: requestId } = context.request;
+        await auditRead(deps, request, 'deployment.logs', id, namespace);
+        const { job, pod, result } = await requireRun(context, run);
+        if (!pod) throw new WindlassError('conflict', `${run} has no pod, so it has no log.`);
+        // Once the command has started, a failing sidecar doesn't matter.
+        const container = result.startedAt && getJobContainer(job);
+        const choice = { ...(container && { container }), ...query };
+        return sendLogs(deps.logStreams, reply, choice, {
+          kube: requireKube(deps.kube),
+          namespace,
+          pods: [pod],
+          isVisible: async (scope) => (await deps.requests.getRequest(scope, requestId)) !== null,
+        });
       }
       const record = await requireDeployment(deps.requests, toScope(caller), id);
       const kube = requireKube(deps.kube);

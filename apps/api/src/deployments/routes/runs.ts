@@ -3,13 +3,11 @@ import { newUuid } from '@windlass/base';
 import { Type } from 'typebox';
 import { clusterRateLimit } from '../../cluster/connection.ts';
 import type { ApiServer } from '../../http/api-server.ts';
-import { toScope } from '../../http/caller.ts';
 import { parseIdempotencyKey } from '../../http/parse-command.ts';
 import { createHeaders, emptyBody, noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import type { DeploymentDeps } from '../dependencies.ts';
-import { requireRequest } from '../find.ts';
-import { presentRun, readRuns, startRun, stopRun } from '../runs.ts';
+import { findRunContext, presentRun, readRuns, startRun, stopRun } from '../runs.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
 import { runBody, runNameSchema } from '../schemas/run.ts';
 
@@ -33,13 +31,8 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
       response: { 200: jsonResponse('The runs.', 'RunList'), ...problems },
     },
     handler: async ({ caller, params, query }) => {
-      const request = await requireRequest(deps.requests, toScope(caller), {
-        identifier: params.id,
-      });
-      return {
-        items: (await readRuns(deps, request, query.name)).map(presentRun),
-        nextCursor: null,
-      };
+      const runs = await readRuns(await findRunContext(deps, caller, params.id), query.name);
+      return { items: runs.map(presentRun), nextCursor: null };
     },
   });
   server.route({
@@ -66,10 +59,8 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
     },
     handler: async ({ caller, params, headers, body }, reply) => {
       const key = parseIdempotencyKey(headers) ?? newUuid();
-      const request = await requireRequest(deps.requests, toScope(caller), {
-        identifier: params.id,
-      });
-      const { run, isNew } = await startRun(deps, caller, request, key, body);
+      const context = await findRunContext(deps, caller, params.id);
+      const { run, isNew } = await startRun(context, key, body);
       return reply.code(isNew ? 202 : 200).send(run);
     },
   });
@@ -88,11 +79,7 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
         ...problems,
       },
     },
-    handler: async ({ caller, params }) => {
-      const request = await requireRequest(deps.requests, toScope(caller), {
-        identifier: params.id,
-      });
-      return stopRun(deps, caller, request, params.name);
-    },
+    handler: async ({ caller, params }) =>
+      stopRun(await findRunContext(deps, caller, params.id), params.name),
   });
 }
