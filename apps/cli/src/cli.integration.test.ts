@@ -119,6 +119,14 @@ describe.concurrent('windlass', () => {
     expect(await windlass('deploy web --image nginx:1.29 --create')).toContain('created');
   });
 
+  it('runs a one-off command', async () => {
+    await windlass('deploy tool --image shop:1 --create --no-wait');
+    await eventually(() => windlass('get deployments tool'), { deadlineMs: 30_000 });
+    expect(await failing('run tool ls -n x')).toMatch(/^2 .*put -- before/);
+    expect(await failing('run tool -- exit 3 -n x')).toMatch(/^3 KWOK.*exited with code 3/s);
+    expect(await windlass('get runs tool')).toMatch(/tool-run-\w+ +run +failed +admin/);
+  });
+
   // A crash loop takes 30 s to count as degraded. The other tests run in the meantime.
   it('explains a rollout that fails', async () => {
     await windlass('deploy crash --image shop:1 --create');

@@ -25,17 +25,24 @@ afterAll(() => {
 
 /** Pings and lookups of names have fixed responses. The others come in order, and the last one is repeated. */
 async function standIn(
-  responses: readonly StubResponse[],
+  responses: readonly StubResponse[] | ((url: string) => StubResponse),
   ping: StubResponse = [200, {}],
   lookup: StubResponse = [200, { items: [], nextCursor: null }],
 ) {
   const calls: IncomingMessage[] = [];
   const server = createServer((call, response) => {
     const fixed = call.url === '/api/v1/ping' ? ping : call.url?.includes('shortName=') && lookup;
-    const stub = fixed || responses[Math.min(calls.push(call), responses.length) - 1];
+    const count = fixed ? 0 : calls.push(call);
+    const stub =
+      fixed ||
+      (typeof responses === 'function'
+        ? responses(call.url ?? '')
+        : responses[Math.min(count, responses.length) - 1]);
     if (stub === 'cut') call.socket.destroy();
     if (typeof stub !== 'object') return;
-    response.writeHead(stub[0], { 'retry-after': '0' }).end(JSON.stringify(stub[1]));
+    if (stub[0] === 200 && call.headers.accept === 'text/event-stream') {
+      response.writeHead(200, { 'content-type': call.headers.accept }).end(stub[1]);
+    } else response.writeHead(stub[0], { 'retry-after': '0' }).end(JSON.stringify(stub[1]));
   });
   servers.push(server);
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -303,6 +310,28 @@ it('ignores SIGUSR1, and reports after Ctrl+C that the change continues', async 
   expect(await exited).toEqual([null, 'SIGINT']);
   expect(seen.stderr).not.toContain('Debugger');
   expect(seen.stderr).toContain('To check on it, run: windlass why deployment/web');
+});
+
+const running = { name: 'job', state: 'running', active: true, startedAt: 'then', message: null };
+
+it('run prints each line once and returns the exit code, even if the log keeps breaking', async () => {
+  const logs = ['data: a\n\n', 'data: a\n\ndata: b\n\n'];
+  const failed = { ...running, state: 'failed', active: false, exitCode: 7, message: 'exited' };
+  const api = await standIn((url) => {
+    if (url.includes('/logs')) return [200, logs.shift()];
+    return url.endsWith('/runs') ? [202, running] : [200, { items: [logs[1] ? running : failed] }];
+  });
+  const stderr = expect.stringContaining('The log is incomplete.');
+  expect(await api.run('run web -- false')).toEqual({ code: 7, stdout: 'a\nb\n', stderr });
+});
+
+it('Ctrl+C stops a run', async () => {
+  const api = await standIn((url) => (url.includes('?') ? 'never' : [200, running]));
+  const { child, seen, exited } = start(['run', 'web', '--', 'sleep', '9'], api.env);
+  await eventually(() => expect(seen.stderr).toContain('Started'));
+  child.kill('SIGINT');
+  expect(await exited).toEqual([null, 'SIGINT']);
+  expect(api.calls.map(({ url }) => url)).toContain('/api/v1/deployments/web/runs/job/stop');
 });
 
 it('works for a user without a home folder', async () => {

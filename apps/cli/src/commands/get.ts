@@ -56,6 +56,7 @@ const LIST_LIMIT = 10_000;
 const owners: Partial<Record<KindName, Owner['kind']>> = {
   deployments: 'deployment',
   revisions: 'deployment',
+  runs: 'deployment',
   databases: 'database',
   operations: 'database',
   backups: 'database',
@@ -162,6 +163,10 @@ const readers: Readonly<Record<KindName, Reader>> = {
     const { kind, name } = await resolveOwner(session, query.name);
     const { items } = await bodyOf(session.api.GET(`/api/v1/${kind}s/{id}/events`, withId(name)));
     return toListView(tables.events, items);
+  },
+  runs: async ({ api }, { name }) => {
+    const { items } = await bodyOf(api.GET('/api/v1/deployments/{id}/runs', withId(name)));
+    return toListView(tables.runs, items);
   },
   databases: async ({ api }, { name, namespace, team, user, search, limit, ...rest }) => {
     if (name !== '') {

@@ -15,6 +15,7 @@ const all = {
   revisions: { takes: 'NAME [REVISION]', filters: ['limit'], help: 'who changed what' },
   pods: { takes: 'NAME', help: 'pods of a deployment or database' },
   events: { takes: 'NAME', help: 'Kubernetes events of a deployment or database' },
+  runs: { takes: 'NAME', help: 'releases, one-off commands and runs of jobs' },
   databases: { takes: '[NAME]', filters: owned, help: 'health, size and last backup' },
   operations: { takes: 'NAME', filters: ['limit'], help: 'operation history of a database' },
   backups: { takes: 'NAME', help: 'backups of a database' },

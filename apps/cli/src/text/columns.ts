@@ -139,6 +139,19 @@ export const pods: Table<Schemas['Pod']> = {
   },
 };
 
+export const runs: Table<Schemas['Run']> = {
+  name: (it) => it.name,
+  tone: (it) => getTone(it.state),
+  columns: {
+    NAME: (it) => it.name,
+    TYPE: (it) => (it.job === null ? it.type : `job ${it.job}`),
+    STATE: (it) => it.state,
+    BY: (it) => it.startedBy,
+    CREATED: (it, nowMs) => ago(it.createdAt, nowMs),
+    MESSAGE: (it) => it.message ?? '',
+  },
+};
+
 export const events: Table<Schemas['ClusterEvent']> = {
   name: (it) => `${it.object.kind.toLowerCase()}/${it.object.name}`,
   tone: (it) => getTone(it.type),
