@@ -1,5 +1,8 @@
 /** Reads the pods, logs, events and spec of a deployment from the cluster. */
 
+import { getJobContainer } from '@windlass/deployment-model';
+import { WindlassError } from '@windlass/errors';
+import { Type } from 'typebox';
 import { auditRead } from '../../audit/audit-read.ts';
 import { clusterRateLimit, requireKube } from '../../cluster/connection.ts';
 import { eventsRateLimit } from '../../cluster/events.ts';
@@ -12,7 +15,9 @@ import { listClusterEvents, readDeploymentObjects, readPods } from '../cluster.t
 import type { DeploymentDeps } from '../dependencies.ts';
 import { exportDeployment } from '../export.ts';
 import { requireDeployment } from '../find.ts';
+import { findRunContext, requireRun } from '../runs.ts';
 import { deploymentParams } from '../schemas/parameters.ts';
+import { runNameSchema } from '../schemas/run.ts';
 import { mergedSpecSchema } from '../schemas/spec.ts';
 
 export const observeDeploymentRoutes = [
@@ -47,6 +52,10 @@ function deploymentPodsRoute(server: ApiServer, deps: DeploymentDeps): void {
 }
 
 const tailLinesDefault = 200;
+const logsQuery = Type.Object(
+  { ...logQuery().properties, run: Type.Optional(runNameSchema) },
+  { additionalProperties: false },
+);
 
 function deploymentLogsRoute(server: ApiServer, deps: DeploymentDeps): void {
   server.route({
@@ -57,15 +66,33 @@ function deploymentLogsRoute(server: ApiServer, deps: DeploymentDeps): void {
     schema: {
       operationId: 'getDeploymentLogs',
       summary: 'Get or follow the logs of a deployment',
-      description: logDescription,
+      description: `${logDescription} \`tailLines\` is ${tailLinesDefault} by default, but a run is followed from its first line.`,
       tags: ['deployments'],
       params: deploymentParams,
-      querystring: logQuery(tailLinesDefault),
+      querystring: logsQuery,
       response: logResponses,
     },
     handler: async (request, reply) => {
-      const { caller, query } = request;
+      const { caller } = request;
+      const { run, ...given } = request.query;
+      const query = run && given.follow ? given : { tailLines: tailLinesDefault, ...given };
       const { id } = request.params;
+      if (run !== undefined) {
+        const context = await findRunContext(deps, caller, id);
+        const { namespace, id: requestId } = context.request;
+        await auditRead(deps, request, 'deployment.logs', id, namespace);
+        const { job, pod, result } = await requireRun(context, run);
+        if (!pod) throw new WindlassError('conflict', `${run} has no pod, so it has no log.`);
+        // Once the command has started, a failing sidecar doesn't matter.
+        const container = result.startedAt && getJobContainer(job);
+        const choice = { ...(container && { container }), ...query };
+        return sendLogs(deps.logStreams, reply, choice, {
+          kube: requireKube(deps.kube),
+          namespace,
+          pods: [pod],
+          isVisible: async (scope) => (await deps.requests.getRequest(scope, requestId)) !== null,
+        });
+      }
       const record = await requireDeployment(deps.requests, toScope(caller), id);
       const kube = requireKube(deps.kube);
       await auditRead(deps, request, 'deployment.logs', id, record.namespace);
