@@ -34,7 +34,7 @@ export async function pullBase(): Promise<void> {
 }
 
 /** Resolves with the ID of the image. It has no name, so that `cleanUp` deletes it. */
-export async function buildImage(dockerfile: string): Promise<string> {
+export async function buildImage(dockerfile: string, context = '.'): Promise<string> {
   const options = ['--pull=never', '--network=host', ...ulimits, ...(await npmOptions())];
   const log = await podman(
     'build',
@@ -42,7 +42,7 @@ export async function buildImage(dockerfile: string): Promise<string> {
     `--build-arg=NODE_IMAGE=${images.node}`,
     '-f',
     dockerfile,
-    '.',
+    context,
   );
   // The last line is the ID, sometimes after an arrow.
   return required(/[0-9a-f]+$/.exec(log.trim())?.[0], 'the ID of the image');

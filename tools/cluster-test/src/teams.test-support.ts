@@ -8,7 +8,10 @@ import { settings } from './settings.ts';
 import { connectWindlass, type Windlass } from './windlass.ts';
 
 /** Registers the hooks of a suite. `shop-prod` belongs to the team `shop`. */
-export function installForTeams(namespaces: readonly string[]): void {
+export function installForTeams(
+  namespaces: readonly string[],
+  ...helmArgs: readonly string[]
+): void {
   let removeOperator: (() => Promise<void>) | undefined;
   beforeAll(async () => {
     [removeOperator] = await Promise.all([
@@ -19,6 +22,7 @@ export function installForTeams(namespaces: readonly string[]): void {
     await installSinglePod(
       '--set=rbac.databases=true,rbac.secrets=true',
       `--set=rbac.namespaces={default,${namespaces.join(',')}}`,
+      ...helmArgs,
     );
   });
   afterAll(async () => {
