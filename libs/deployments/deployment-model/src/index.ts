@@ -5,5 +5,6 @@ export * from './health/index.ts';
 export * from './jobs/index.ts';
 export * from './pod/index.ts';
 export * from './policy/index.ts';
+export * from './release/index.ts';
 export * from './requests/index.ts';
 export * from './spec/index.ts';
