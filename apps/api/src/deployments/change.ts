@@ -19,11 +19,12 @@ import { applyPatch, type SpecValidator } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
-import { noRollbackTarget, notFound, type Outcome } from './errors.ts';
+import { noRollbackTarget, notFound, notReleased, type Outcome } from './errors.ts';
 import { planReadoption, type Readoption } from './plan-readoption.ts';
 import { admitChange } from './policy.ts';
 import { checkUnadoption } from './read-adoption.ts';
 import type { PatchBody } from './schemas/request.ts';
+import { warnAboutData } from './warn-about-data.ts';
 
 /** `body` is what the client sent. Its hash identifies a retry. */
 export type Change =
@@ -67,7 +68,8 @@ export async function changeDeployment(
     if (!planned.ok) return { kind: 'rejected', error: planned.error };
     return addRevision(tx, locked, input, planned.value);
   });
-  return await completeChange(deps, command, slot, outcome);
+  const warning = operation === Operation.Rollback ? await warnAboutData(deps, outcome) : {};
+  return { ...(await completeChange(deps, command, slot, outcome)), ...warning };
 }
 
 /** Computes the new spec, and checks it against the policy where the operation needs that. */
@@ -107,8 +109,10 @@ async function planChange(
       return admitIfAbsent(operationChange(change.operation, spec));
     case Operation.Rollback: {
       const revision = change.body?.revision ?? null;
-      const restored = await findRollbackSpec(tx, current, revision);
-      if (restored === null) throw noRollbackTarget(current, revision);
+      const target = await findRollbackSpec(tx, current, revision);
+      if (target === null) throw noRollbackTarget(current, revision);
+      const { isReleased, ...restored } = target;
+      if (!isReleased) return fail(notReleased(revision));
       // The policy may have changed since that revision.
       return admit(operationChange('ROLLBACK', spec, restored));
     }

@@ -8,6 +8,7 @@ import { dryRunChange } from './dry-run.ts';
 import { type Outcome, toError } from './errors.ts';
 import { requireRequest } from './find.ts';
 import type { DryRun } from './schemas/dry-run.ts';
+import type { DataWarning } from './schemas/release.ts';
 import type { Waited } from './schemas/request.ts';
 import { waitForRollout } from './wait-for-rollout.ts';
 
@@ -17,6 +18,7 @@ type RequestResult = {
   readonly isAccepted: boolean;
   /** Only set after a wait. */
   readonly waited?: Waited;
+  readonly dataWarning?: DataWarning;
 };
 
 export type ChangeResult = RequestResult | DryRun;

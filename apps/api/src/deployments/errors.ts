@@ -78,6 +78,11 @@ export function noRollbackTarget(
   return new WindlassError('not-found', `No earlier version has run with ready pods.${note}`);
 }
 
+export function notReleased(revision: number | null): WindlassError {
+  const detail = `The release of revision ${revision} has not succeeded, and a rollback does not run it. Choose a revision that was applied, or deploy that version again.`;
+  return new WindlassError('conflict', detail);
+}
+
 export function quotaExceeded(quota: keyof Quota, limit: number): WindlassError {
   const field = quota === 'deploymentsMax' ? 'identifier' : 'replicas';
   const message =

@@ -35,12 +35,14 @@ export function createDeploymentReports(deps: Deps): JobReports {
     changes: async (scope, ageMs, limit) =>
       (await status.listRecentRevisions(scope, ageMs, limit)).map((each) => {
         const change = describeRevision(each.operation, each.previousSpec, each.spec);
+        const isReleasing = each.status === 'OPEN' && each.release?.status === 'running';
+        const state = each.status === 'FAILURE' ? ' (failed)' : isReleasing ? ' (releasing)' : '';
         return {
           kind: 'deployment',
           name: each.identifier,
           at: each.createdAt.toISOString(),
           userId: each.createdBy,
-          summary: `revision ${each.revision}: ${change}${each.status === 'FAILURE' ? ' (failed)' : ''}`,
+          summary: `revision ${each.revision}: ${change}${state}`,
         };
       }),
   };
@@ -55,7 +57,7 @@ async function report({ status, nowMs }: Deps, scope: Scope) {
   const unhealthy = selectUnhealthy(candidates, nowMs());
   const statuses = await status.readStatuses(scope, unhealthy.slice(0, problemsShownMax));
   return {
-    ...summarizeDeployments(byHealth),
+    ...summarizeDeployments(byHealth, candidates, nowMs()),
     problems: statuses
       .map((each) => diagnoseDeployment({ ...each, pods: null }, nowMs()))
       // It may have recovered between the two reads.

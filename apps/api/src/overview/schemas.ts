@@ -24,6 +24,7 @@ const stepSchema = schemaFor<NextStep>()(
     {
       action: oneOf('What to do with the resource. Clients should ignore unknown actions.', [
         'logs',
+        'run-logs',
         'events',
         'compare',
         'rollback',
@@ -54,7 +55,7 @@ const stepSchema = schemaFor<NextStep>()(
       previous: Type.Optional(
         Type.Boolean({ description: 'For `logs`: read the logs of the crashed container.' }),
       ),
-      id: Type.Optional(Type.String({ description: 'The ID of the operation or dead letter.' })),
+      id: Type.Optional(Type.String({ description: 'The operation, dead letter or run.' })),
       path: Type.Optional(Type.String({ description: 'For `runbook`: its path on this server.' })),
     },
     { $id: 'NextStep', description: 'A suggested action.' },

@@ -64,6 +64,8 @@ function toCommandWords(
   switch (step.action) {
     case 'logs':
       return ['logs', owner, step.previous ? '--previous' : undefined];
+    case 'run-logs':
+      return ['logs', owner, '--run', step.id];
     case 'events':
       return ['get', 'events', owner];
     case 'compare':

@@ -32,6 +32,7 @@ import { checkAddress } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
 import { countUsage } from './requests/quotas.ts';
+import { listReleases } from './requests/list-releases.ts';
 import { getDeployment, listDeployments } from './requests/read-deployments.ts';
 import { getRequest, listRequests, listRevisions } from './requests/read-requests.ts';
 import type { RequestStore } from './requests/requests.ts';
@@ -75,6 +76,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       getDeployment: bound(getDeployment),
       listDeployments: bound(listDeployments),
       listRevisions: bound(listRevisions),
+      listReleases: bound(listReleases),
       getAwaited: bound(getAwaited),
       findRevisionByKey: bound(findRevisionByKey),
       getAdopted: bound(getAdopted),

@@ -4,7 +4,7 @@
  */
 import { formatAge, formatNumber } from '@windlass/base';
 
-const readActions = ['logs', 'events', 'compare', 'backups', 'runbook'] as const;
+const readActions = ['logs', 'run-logs', 'events', 'compare', 'backups', 'runbook'] as const;
 
 export type NextStep = {
   readonly action:

@@ -13,14 +13,13 @@ const retryAfterSeconds = '1';
 
 export function sendResult(reply: FastifyReply, result: ChangeResult): FastifyReply {
   if (!('record' in result)) return asPlainJson(reply).send(result);
-  const { record, isAccepted, waited } = result;
+  const { record, isAccepted, ...details } = result;
   reply
     .header('location', toRelativeUrl(reply.request, `${requestsPath}/${record.id}`))
     .header('etag', entityTag(record.version))
     .header('x-request-id', record.requestId);
   if (record.status === RequestStatus.Created) reply.header('retry-after', retryAfterSeconds);
-  const presented = presentRequest(record, reply.request.caller.teams);
-  const body = waited === undefined ? presented : { ...presented, waited };
+  const body = { ...presentRequest(record, reply.request.caller.teams), ...details };
   return (isAccepted ? reply.code(202) : asPlainJson(reply)).send(body);
 }
 

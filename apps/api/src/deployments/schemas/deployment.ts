@@ -24,6 +24,7 @@ import {
   timestamp,
 } from '../../http/schemas/primitives.ts';
 import { specChangesSchema, warningsSchema } from './dry-run.ts';
+import { releaseSchema } from './release.ts';
 
 const conditionSchema = Type.Object({
   type: Type.String(),
@@ -159,6 +160,7 @@ const revisionSchema = Type.Object(
       required: ['code', 'message'],
       properties: { code: { type: 'string' }, message: { type: 'string' } },
     }),
+    release: Type.Optional(releaseSchema),
     attempts: Type.Integer(),
     createdBy: Type.String({ description: 'The user who requested it.' }),
     createdAt: timestamp('When it was accepted.'),
@@ -181,6 +183,7 @@ export function presentRevision(record: ListedRevision): Revision {
     spec: record.spec,
     healthy: record.healthy,
     error: record.error,
+    ...(record.release !== null && { release: record.release }),
     attempts: record.attempts,
     createdBy: record.createdBy,
     createdAt: record.createdAt.toISOString(),

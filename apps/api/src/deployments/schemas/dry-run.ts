@@ -2,6 +2,7 @@
 import { type Static, Type } from 'typebox';
 import { dryRunProperties } from '../../http/dry-run.ts';
 import { nullableText } from '../../http/schemas/primitives.ts';
+import { dataWarningSchema } from './release.ts';
 
 /** Differences between two specs, in readable form. */
 export function specChangesSchema(description: string) {
@@ -32,6 +33,7 @@ export const dryRunSchema = Type.Object(
     warnings: Type.Optional(
       warningsSchema("Only for an adoption: what stays on the Deployment, but isn't in the spec."),
     ),
+    dataWarning: Type.Optional(dataWarningSchema),
     manifest: manifestSchema(
       'The Deployment that would be sent; null for a deletion, an adoption or an unadoption.',
     ),

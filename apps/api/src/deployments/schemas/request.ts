@@ -20,6 +20,7 @@ import {
   teamSchema,
   timestamp,
 } from '../../http/schemas/primitives.ts';
+import { dataWarningSchema } from './release.ts';
 import { specPatchProperties, specProperties } from './spec.ts';
 
 export const identifierSchema = qualifiedName(
@@ -138,6 +139,7 @@ const requestSchema = Type.Object(
     createdAt: timestamp('When it was created.'),
     updatedAt: timestamp('When it last changed.'),
     completedAt: nullableTimestamp('When the newest revision finished; null until then.'),
+    dataWarning: Type.Optional(dataWarningSchema),
     waited: Type.Optional(
       Type.Object(
         {

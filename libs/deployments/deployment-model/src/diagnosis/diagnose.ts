@@ -14,6 +14,7 @@ import {
   toDiagnosis,
 } from '@windlass/diagnosis';
 import { getShownHealth, ShownHealth, stoppedMessage } from '../health/index.ts';
+import { addDataWarning } from './data-warning.ts';
 import {
   describeLastChange,
   findCause,
@@ -21,7 +22,7 @@ import {
   listEditsSince,
   showChanges,
 } from './find-cause.ts';
-import { findChangeProblem, getHealthSeverity, isNamespaceDeleted } from './problems.ts';
+import { type DeploymentFacts, findChangeProblem, getHealthSeverity, isNamespaceDeleted, isReleasing } from './problems.ts';
 import { getSteps, getTitle, isQuotaError } from './reasons.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
 
@@ -29,6 +30,10 @@ type Context = DeploymentDetails & { readonly nowMs: number };
 type Explanation = Omit<Finding, 'severity' | 'state' | 'since'>;
 
 export function diagnoseDeployment(details: DeploymentDetails, nowMs: number): Diagnosis {
+  return addDataWarning(explainState(details, nowMs), details.revisions, nowMs);
+}
+
+function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
   const { request, deployment } = details;
   const context = { ...details, nowMs };
   const { identifier: name, namespace, userId } = request;
@@ -50,11 +55,15 @@ export function diagnoseDeployment(details: DeploymentDetails, nowMs: number): D
 }
 
 /** The summary line for deployments in the overview. */
-export function summarizeDeployments(byHealth: Readonly<Partial<Record<ShownHealth, number>>>) {
-  const total = Object.values(byHealth).reduce((sum, count) => sum + count, 0);
+export function summarizeDeployments(byHealth: Readonly<Partial<Record<ShownHealth, number>>>, candidates: readonly DeploymentFacts[], nowMs: number) {
+  const releasing = candidates.filter((each) => isReleasing(each, nowMs));
+  // During its first release, a deployment has no health yet.
+  const created = releasing.filter(({ deployment }) => deployment === null).length;
+  const total = Object.values(byHealth).reduce((sum, count) => sum + count, created);
   const counts = {
     degraded: byHealth.Degraded ?? 0,
     missing: byHealth.Missing ?? 0,
+    releasing: releasing.length,
     rolling: byHealth.Progressing ?? 0,
     paused: byHealth.Suspended ?? 0,
     deleting: byHealth.Deleting ?? 0,
@@ -218,6 +227,17 @@ function explainChange(context: Context): Finding | null {
   const revision = revisions.findLast(({ status }) => status === 'OPEN') ?? revisions[0];
   // An old failure is no longer a problem, but it still explains why nothing is running.
   const explainsAbsence = request.status === 'FAILURE' && deployment === null;
+  if (revision?.release && isReleasing(context, nowMs)) {
+    const since = new Date(revision.release.startedAt);
+    return {
+      severity: 'none',
+      state: 'releasing',
+      since,
+      title: `Releasing for ${formatSince(since, nowMs)}`,
+      summary: `New pods start when the release of ${formatRevision(revision, nowMs)} has succeeded`,
+      next: [showReleaseLog(revision.release)],
+    };
+  }
   if (revision === undefined || (problem === null && !explainsAbsence)) return null;
   const since = problem?.since ?? request.updatedAt;
   const age = formatSince(since, nowMs);
@@ -244,13 +264,19 @@ function explainChange(context: Context): Finding | null {
           runbook('dead-letters'),
         ] as const)
       : [];
+  const failed = revision.release?.status === 'failed' ? revision.release : null;
+  const release = failed === null ? [] : [showReleaseLog(failed), runbook('release-failed')];
   return {
     ...finding,
     state: 'change-failed',
-    title: 'The last change failed',
+    title: failed === null ? 'The last change failed' : 'The last release failed',
     summary: `Revision ${revision.revision} failed ${age} ago: ${reason}`,
-    next: [showChanges(revision), ...replay, ...(isQuotaError(reason) ? [runbook('quota')] : [])],
+    next: [...release, showChanges(revision), ...replay, ...(isQuotaError(reason) ? [runbook('quota')] : [])],
   };
+}
+
+function showReleaseLog({ job }: { readonly job: string }) {
+  return { action: 'run-logs', label: 'View the log of the release', id: job } as const;
 }
 
 /** Such as `3 pods of revision 40 are serving traffic`. Null if none is, or if that is unknown. */

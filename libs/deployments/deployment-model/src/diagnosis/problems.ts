@@ -5,7 +5,10 @@
 import { namespaceDeletedReason } from '@windlass/base';
 import { problemThresholds } from '@windlass/diagnosis';
 import type { Health } from '../health/index.ts';
+import { timeoutSecondsDefault } from '../jobs/index.ts';
+import type { ReleaseRecord } from '../release/index.ts';
 import type { Operation, RequestStatus, RequestType, RevisionStatus } from '../requests/index.ts';
+import type { DeploymentSpec } from '../spec/index.ts';
 
 export type DeploymentFacts = {
   readonly request: {
@@ -28,6 +31,8 @@ export type DeploymentFacts = {
     readonly operation: Operation;
     readonly status: RevisionStatus;
     readonly createdAt: Date;
+    readonly spec: Pick<DeploymentSpec, 'release'>;
+    readonly release: ReleaseRecord | null;
   }[];
   /** The ID of the newest revision's dead letter. It is open while the request is `deadLettered`. */
   readonly deadLetter: string | null;
@@ -83,10 +88,18 @@ type ChangeProblem = {
   readonly since: Date;
 };
 
+/** Whether the oldest open revision waits for its release. A release past its timeout is stuck. */
+export function isReleasing({ revisions }: DeploymentFacts, nowMs: number): boolean {
+  const open = revisions.findLast(({ status }) => status === 'OPEN');
+  if (open?.release?.status !== 'running') return false;
+  const timeoutMs = (open.spec.release?.timeoutSeconds ?? timeoutSecondsDefault.release) * 1_000;
+  return nowMs - Date.parse(open.release.startedAt) < timeoutMs + problemThresholds.pendingMs;
+}
+
 /** A change that is pending for too long, or that has failed and wasn't followed by another one. */
 export function findChangeProblem(facts: DeploymentFacts, nowMs: number): ChangeProblem | null {
   const { request, revisions, deadLetter, deployment } = facts;
-  if (isNamespaceDeleted(facts)) return null;
+  if (isNamespaceDeleted(facts) || isReleasing(facts, nowMs)) return null;
   const open = revisions.findLast(({ status }) => status === 'OPEN');
   if (open !== undefined) {
     // The health explains a slow deletion. Once the object is gone, the worker's retry finishes it.

@@ -7,6 +7,7 @@ export type Revision = DeploymentFacts['revisions'][number] & {
   readonly revision: number;
   readonly spec: DeploymentSpec;
   readonly previousSpec: DeploymentSpec | null;
+  readonly restoredRevision: number | null;
   /** Whether its pods have been ready. */
   readonly healthy: boolean;
   readonly error: Failure | null;

@@ -20,6 +20,8 @@ export type Restored = {
   readonly podHash: string | null;
   /** Whether the user has named the revision. */
   readonly isNamed: boolean;
+  /** The revision that introduced the pods, or the named one. Older versions don't store it. */
+  readonly revision?: number;
 };
 
 export type OperationCall =

@@ -4,8 +4,10 @@ import {
   type DeploymentSpec,
   findPodHash,
   findRollbackTarget,
+  hasSamePodFields,
   type NewestRevision,
   Operation,
+  type ReleaseRecord,
   type Restored,
   type RunningSpec,
   restoreDatabases,
@@ -14,6 +16,12 @@ import {
 import { fromJson, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { hasCrashed, selectVersionSpec, workingSpecsMax } from '../observed/working-specs.ts';
 import type { RequestRecord } from './requests.ts';
+
+type Target = Restored & {
+  readonly spec: DeploymentSpec;
+  /** False if its pods still need a release, which a rollback never runs. */
+  readonly isReleased: boolean;
+};
 
 /**
  * Only finds revisions of the same request, so a rollback can't restore a deleted deployment.
@@ -24,7 +32,7 @@ export async function findRollbackSpec(
   tx: Queryable,
   { identifier, id }: RequestRecord,
   revision: number | null,
-): Promise<(Restored & { readonly spec: DeploymentSpec }) | null> {
+): Promise<Target | null> {
   const versions = await tx.$queryRawUnsafe<Version[]>(workingSpecsStatement, id);
   if (revision !== null) {
     const row = await tx.revision.findUnique({
@@ -33,11 +41,13 @@ export async function findRollbackSpec(
         requestId: id,
         operation: { not: Operation.Delete },
       },
-      select: { spec: true },
+      select: { spec: true, status: true, release: true },
     });
     if (row === null) return null;
     const spec: DeploymentSpec = fromJson(row.spec);
-    return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true };
+    const release: ReleaseRecord | null = fromJson(row.release);
+    const isReleased = row.status === 'SUCCESS' || spec.release === undefined || release?.status === 'succeeded';
+    return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true, revision, isReleased };
   }
   const newest = await queryOne<NewestRevision>(tx, newestStatement, identifier, id);
   if (newest === null) return null;
@@ -47,7 +57,15 @@ export async function findRollbackSpec(
   );
   if (target === null) return null;
   const earlier = await tx.$queryRawUnsafe<VariableUser[]>(variablesStatement, identifier, id);
-  return { spec: restoreDatabases(target.spec, earlier), podHash: target.podHash, isNamed: false };
+  const spec = restoreDatabases(target.spec, earlier);
+  const { podHash } = target;
+  return { spec, podHash, isNamed: false, revision: findRevision(target, versions), isReleased: true };
+}
+
+/** A version that was made with kubectl has no revision, so it gets that of an older one, or 0. */
+function findRevision({ spec }: RunningSpec, versions: readonly Version[]): number {
+  const index = versions.findIndex((each) => hasSamePodFields(each.spec, spec));
+  return versions.slice(Math.max(index, 0)).flatMap(({ revisions }) => revisions)[0] ?? 0;
 }
 
 type Version = RunningSpec & { readonly revisions: number[]; readonly hasCrashed: boolean };

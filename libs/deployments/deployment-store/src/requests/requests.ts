@@ -13,6 +13,7 @@ import type {
   ShownHealth,
   SpecChange,
 } from '@windlass/deployment-model';
+import type { ReleaseHistory } from '@windlass/deployment-model/diagnosis';
 import type { Actor, Failure, Page, PageInput, Scope, WriteContext } from '@windlass/postgres';
 import type { RunTransaction } from '@windlass/postgres/sql';
 
@@ -39,6 +40,8 @@ export type RequestStore = {
     identifier: string,
     page: PageInput,
   ) => Promise<Page<ListedRevision>>;
+  /** The request's revisions that have a release or are rollbacks, newest first. */
+  readonly listReleases: (request: RequestRecord) => Promise<ReleaseHistory>;
   /**
    * A revision of the request, and the Deployment as last observed. Null if there is no such
    * revision.
@@ -119,6 +122,8 @@ export type ListedRevision = {
   readonly endedAt: Date | null;
   /** The spec of the last earlier revision that hasn't failed. Null if there is none. */
   readonly previousSpec: DeploymentSpec | null;
+  /** The target of a rollback. Null for other operations, or if that is unknown. */
+  readonly restoredRevision: number | null;
 };
 
 /** State of a deployment in the cluster, at one resource version. */

@@ -23,14 +23,15 @@ export async function listCandidates(
     revisions:
       row.createdAt === null
         ? []
-        : [{ operation: row.operation, status: 'OPEN', createdAt: row.createdAt }],
+        : [{ operation: row.operation, status: 'OPEN', createdAt: row.createdAt, spec: row.spec, release: row.release }],
     deadLetter: row.deadLetter,
   }));
 }
 
 const statement = `
 WITH oldest_open AS (
-  SELECT DISTINCT ON (identifier) identifier, operation, created_at
+  SELECT DISTINCT ON (identifier) identifier, operation, created_at, release,
+         CASE WHEN release IS NOT NULL THEN spec -> 'release' END AS command
     FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision
 ), candidates AS (
   SELECT identifier FROM deployments d WHERE NOT tombstone AND health <> 'Healthy' AND ${inScope('d')}
@@ -43,6 +44,7 @@ SELECT DISTINCT ON (q.identifier)
        q.identifier, q.type, q.status, q.dead_lettered AS "deadLettered", q.updated_at AS "updatedAt",
        d.health, d.health_reason AS "healthReason", d.health_since AS "healthSince", d.replicas,
        d.ready_replicas AS "readyReplicas", o.operation, o.created_at AS "createdAt",
+       o.release, jsonb_strip_nulls(jsonb_build_object('release', o.command)) AS spec,
        l.id AS "deadLetter"
   FROM candidates c
   JOIN identifiers x ON x.identifier = c.identifier AND x.released_at IS NULL
