@@ -22,7 +22,13 @@ import {
   listEditsSince,
   showChanges,
 } from './find-cause.ts';
-import { type DeploymentFacts, findChangeProblem, getHealthSeverity, isNamespaceDeleted, isReleasing } from './problems.ts';
+import {
+  type DeploymentFacts,
+  findChangeProblem,
+  getHealthSeverity,
+  isNamespaceDeleted,
+  isReleasing,
+} from './problems.ts';
 import { getSteps, getTitle, isQuotaError } from './reasons.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
 
@@ -55,7 +61,11 @@ function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
 }
 
 /** The summary line for deployments in the overview. */
-export function summarizeDeployments(byHealth: Readonly<Partial<Record<ShownHealth, number>>>, candidates: readonly DeploymentFacts[], nowMs: number) {
+export function summarizeDeployments(
+  byHealth: Readonly<Partial<Record<ShownHealth, number>>>,
+  candidates: readonly DeploymentFacts[],
+  nowMs: number,
+) {
   const releasing = candidates.filter((each) => isReleasing(each, nowMs));
   // During its first release, a deployment has no health yet.
   const created = releasing.filter(({ deployment }) => deployment === null).length;
@@ -271,7 +281,12 @@ function explainChange(context: Context): Finding | null {
     state: 'change-failed',
     title: failed === null ? 'The last change failed' : 'The last release failed',
     summary: `Revision ${revision.revision} failed ${age} ago: ${reason}`,
-    next: [...release, showChanges(revision), ...replay, ...(isQuotaError(reason) ? [runbook('quota')] : [])],
+    next: [
+      ...release,
+      showChanges(revision),
+      ...replay,
+      ...(isQuotaError(reason) ? [runbook('quota')] : []),
+    ],
   };
 }
 

@@ -46,8 +46,15 @@ export async function findRollbackSpec(
     if (row === null) return null;
     const spec: DeploymentSpec = fromJson(row.spec);
     const release: ReleaseRecord | null = fromJson(row.release);
-    const isReleased = row.status === 'SUCCESS' || spec.release === undefined || release?.status === 'succeeded';
-    return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true, revision, isReleased };
+    const isReleased =
+      row.status === 'SUCCESS' || spec.release === undefined || release?.status === 'succeeded';
+    return {
+      spec,
+      podHash: findPodHash({ revision, spec }, versions),
+      isNamed: true,
+      revision,
+      isReleased,
+    };
   }
   const newest = await queryOne<NewestRevision>(tx, newestStatement, identifier, id);
   if (newest === null) return null;
@@ -59,7 +66,13 @@ export async function findRollbackSpec(
   const earlier = await tx.$queryRawUnsafe<VariableUser[]>(variablesStatement, identifier, id);
   const spec = restoreDatabases(target.spec, earlier);
   const { podHash } = target;
-  return { spec, podHash, isNamed: false, revision: findRevision(target, versions), isReleased: true };
+  return {
+    spec,
+    podHash,
+    isNamed: false,
+    revision: findRevision(target, versions),
+    isReleased: true,
+  };
 }
 
 /** A version that was made with kubectl has no revision, so it gets that of an older one, or 0. */

@@ -23,7 +23,15 @@ export async function listCandidates(
     revisions:
       row.createdAt === null
         ? []
-        : [{ operation: row.operation, status: 'OPEN', createdAt: row.createdAt, spec: row.spec, release: row.release }],
+        : [
+            {
+              operation: row.operation,
+              status: 'OPEN',
+              createdAt: row.createdAt,
+              spec: row.spec,
+              release: row.release,
+            },
+          ],
     deadLetter: row.deadLetter,
   }));
 }

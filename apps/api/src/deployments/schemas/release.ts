@@ -1,0 +1,32 @@
+/** The release of a revision, and the warning of a rollback that goes back past releases. */
+import { type Static, Type } from 'typebox';
+import { nullableInteger, nullableText, oneOf, timestamp } from '../../http/schemas/primitives.ts';
+
+export const releaseSchema = Type.Object({
+  job: Type.String({ description: 'The name of its Job. `logs?run=` returns its log.' }),
+  startedAt: timestamp('The command did not run before this time.'),
+  databases: Type.Unsafe<readonly string[]>(
+    Type.Array(Type.String(), { description: 'The databases that its variables name.' }),
+  ),
+  uid: nullableText('The UID of its Job; null until that exists.'),
+  status: oneOf('Its last known state.', ['running', 'succeeded', 'failed']),
+  exitCode: nullableInteger('Null if the command has not exited.'),
+  reason: nullableText('Why it failed, such as `OOMKilled`.'),
+  schemaVersion: nullableText('What it wrote to /dev/termination-log, if it succeeded.'),
+});
+
+export const dataWarningSchema = Type.Object(
+  {
+    message: Type.String(),
+    releases: Type.Array(
+      Type.Object({
+        revision: Type.Integer(),
+        message: Type.String(),
+        ...releaseSchema.properties,
+      }),
+      { description: 'Newest first, including failed ones.' },
+    ),
+  },
+  { description: 'Only for a rollback past releases that may have changed data.' },
+);
+export type DataWarning = Static<typeof dataWarningSchema>;

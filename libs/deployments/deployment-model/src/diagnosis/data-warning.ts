@@ -1,0 +1,120 @@
+/** A rollback restores pods, but not data. This finds the releases that are newer than the pods. */
+import { formatCount, formatNames, shortName } from '@windlass/base';
+import { addCause, type Diagnosis, formatSince } from '@windlass/diagnosis';
+import type { ReleaseRecord } from '../release/index.ts';
+import type { Revision } from './types.ts';
+
+export type ReleaseHistory = readonly (Pick<
+  Revision,
+  'revision' | 'status' | 'release' | 'restoredRevision'
+> & { readonly spec: { readonly image: string } })[];
+
+type Version = { readonly revision: number; readonly image: string };
+
+/** More would hide the rest of a diagnosis. Older ones are only listed by number. */
+const releasesDescribedMax = 3;
+
+/** With these reasons, the command has never started. */
+const notStarted = /Image|^(?:CreateContainerConfigError|FailedCreate|FailedMount|Unschedulable)$/;
+
+/**
+ * The warning for a rollback to `target`. Null if no release since then may have changed data.
+ *
+ * @param history newest first
+ */
+export function findDataWarning(history: ReleaseHistory, target: Version, nowMs: number) {
+  const releases = listLaterReleases(history, target, nowMs);
+  if (releases.length === 0) return null;
+  const count = formatCount(releases.length, 'release');
+  const message = `This rollback goes back past ${count}. It restores the pods, but not the data: ${advise(target)}.`;
+  return { message, releases };
+}
+
+/** Adds the releases that a suggested rollback would go back past, or else those newer than the pods. */
+export function addDataWarning(found: Diagnosis, revisions: readonly Revision[], nowMs: number) {
+  const rollback = found.next.find(({ action }) => action === 'rollback');
+  const applied = revisions.filter(({ status }) => status === 'SUCCESS');
+  const pods = applied.find(({ revision, healthy }) =>
+    rollback?.revision === undefined ? healthy || !rollback : revision === rollback.revision,
+  );
+  const target = { revision: pods?.revision ?? 0, image: pods?.spec.image ?? 'the earlier image' };
+  const finished = revisions.filter(({ status }) => status !== 'OPEN');
+  const releases = listLaterReleases(finished, target, nowMs);
+  if (releases.length === 0) return found;
+  const causes = releases.slice(0, releasesDescribedMax).map(({ message }) => message);
+  const older = releases.slice(releasesDescribedMax).map(({ revision }) => String(revision));
+  if (older.length > 0) causes.push(`So may these earlier revisions: ${formatNames(older)}`);
+  if (rollback) causes.push(`A rollback restores the pods, but not the data: ${advise(target)}`);
+  else if (pods) causes.push(`Windlass has not undone this: ${advise(target)}`);
+  return causes.reduce(addCause, found);
+}
+
+function advise({ image }: Version): string {
+  return `check that ${image} works with the current schema`;
+}
+
+/** Newest first. Omits those that have never started, or report an unchanged schema version. */
+function listLaterReleases(history: ReleaseHistory, target: Version, nowMs: number) {
+  const origin = findOrigin(history, target);
+  const later = history.filter(({ revision }) => revision > origin.revision);
+  // A replay has a copy of the record, with the final result.
+  const runs = later.flatMap(({ revision, status, release }) =>
+    release !== null &&
+    later.find((each) => each.release?.job === release.job)?.revision === revision
+      ? { revision, release, isOpen: status === 'OPEN' }
+      : [],
+  );
+  return runs.flatMap(({ revision, release, isOpen }, index) => {
+    const { uid, exitCode, reason, databases, schemaVersion } = release;
+    if ((uid === null && !isOpen) || (exitCode === null && notStarted.test(reason ?? '')))
+      return [];
+    const before =
+      runs.slice(index + 1).find((each) => each.release.status === 'succeeded')?.release ??
+      origin.release;
+    const previous = before?.databases.join() === databases.join() ? before.schemaVersion : null;
+    if (release.status === 'succeeded' && previous !== null && previous === schemaVersion)
+      return [];
+    const result = describeResult(release, previous, isOpen, nowMs);
+    const message = `Revision ${revision} may have changed ${formatDatabases(databases)}: its release ${result}`;
+    return { revision, ...release, message };
+  });
+}
+
+/** Pods that a rollback has restored are as old as that rollback's target. */
+function findOrigin(
+  history: ReleaseHistory,
+  { revision, image }: Version,
+): { readonly revision: number; readonly release: ReleaseRecord | null } {
+  const last = history.find(
+    (each) =>
+      each.revision <= revision &&
+      each.status !== 'FAILURE' &&
+      (each.restoredRevision !== null || each.release?.status === 'succeeded'),
+  );
+  if (last === undefined || last.spec.image !== image) return { revision, release: null };
+  if (last.restoredRevision === null) return { revision, release: last.release };
+  return findOrigin(history, { revision: last.restoredRevision, image });
+}
+
+/** A release can also reach databases that Windlass doesn't manage. */
+function formatDatabases(databases: readonly string[]): string {
+  if (databases.length === 0) return 'data';
+  return `the database${databases.length > 1 ? 's' : ''} ${formatNames(databases.map(shortName))}`;
+}
+
+function describeResult(
+  { status, startedAt, exitCode, reason, schemaVersion }: ReleaseRecord,
+  previous: string | null,
+  isOpen: boolean,
+  nowMs: number,
+): string {
+  const age = `${formatSince(new Date(startedAt), nowMs)} ago`;
+  if (status === 'running')
+    return `started ${age} and ${isOpen ? 'is still running' : 'has no known result'}`;
+  if (status === 'failed') {
+    const cause = reason === 'Error' ? `exit code ${exitCode}` : reason;
+    return `started ${age} and failed (${cause})`;
+  }
+  if (schemaVersion === null) return `ran ${age}`;
+  return `ran ${age} (schema version ${previous === null ? '' : `${previous} -> `}${schemaVersion})`;
+}
