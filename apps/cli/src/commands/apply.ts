@@ -43,12 +43,19 @@ async function* applyEach(session: Session, documents: readonly Document[], opti
       if (document.kind === 'database') return applyDatabase(session, document, options, isNeeded);
       const change = await session.api.putDeployment(document.name, deploymentBody(document.body));
       changes.push(change);
-      return finish(session, change, options);
+      // The next documents may need the new schema.
+      const mustWait = change.request.spec.release !== undefined && document !== documents.at(-1);
+      if (options.wait || !mustWait) return finish(session, change, options);
+      return finish(session, change, { ...options, wait: true, until: 'applied' });
     });
     await soak(session, changes, options);
   } catch (error) {
-    const isUndone = options.rollbackOnFailure && error instanceof Failure && error.isDegraded;
-    throw isUndone ? await undoChanges(session, changes, error, options) : error;
+    if (!options.rollbackOnFailure || !(error instanceof Failure)) throw error;
+    if (error.isDegraded) throw await undoChanges(session, changes, error, options);
+    if (error.code !== 'change-failed' || changes.length === 0) throw error;
+    // For example after a failed release, where a rollback would remove the version that works.
+    const note = `Nothing was rolled back, because its rollout never started.${changes.length > 1 ? ' The earlier documents stay applied.' : ''}`;
+    throw new Failure(error.code, error.message, { notes: [note, ...error.notes] });
   }
 }
 

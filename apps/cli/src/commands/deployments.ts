@@ -1,6 +1,6 @@
 /** The commands that change one deployment, and those for dead letters. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { canonicalJson, formatIdentifier } from '@windlass/base';
+import { formatIdentifier } from '@windlass/base';
 import { Failure, isProblem, orNull } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -37,7 +37,7 @@ function toChange(response: ChangeResponse): Change {
   return { request: response, changed: true };
 }
 
-async function report(session: Session, response: ChangeResponse, options: WaitOptions) {
+export async function report(session: Session, response: ChangeResponse, options: WaitOptions) {
   session.out.print(await finish(session, toChange(response), options));
 }
 
@@ -121,24 +121,6 @@ export async function scale(
   const init = { ...withId(await resolveName(session, 'deployment', name)), body: { replicas } };
   const call = session.api.POST('/api/v1/deployments/{id}/scale', init);
   await report(session, await bodyOf(call), options);
-}
-
-export async function rollback(
-  session: Session,
-  name: string,
-  revision: number | undefined,
-  options: WaitOptions,
-) {
-  const id = await resolveName(session, 'deployment', name);
-  const before = await fetchRequest(session, id);
-  const init = { ...withId(id), body: defined({ revision }) };
-  const response = await bodyOf(session.api.POST('/api/v1/deployments/{id}/rollback', init));
-  if ('spec' in response && canonicalJson(response.spec) === canonicalJson(before?.spec ?? null)) {
-    session.out.note(
-      'warning: The spec is unchanged, so this only undoes changes made with kubectl. To roll back further, specify an earlier revision.',
-    );
-  }
-  await report(session, response, options);
 }
 
 export async function remove(session: Session, text: string, options: DeleteOptions) {

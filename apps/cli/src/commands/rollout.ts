@@ -8,6 +8,7 @@ import type { Session } from '../session.ts';
 import { commandLine } from '../text/next-steps.ts';
 import { readLog } from './logs.ts';
 import { inNamespace, withId } from './names.ts';
+import { withReleaseLog } from './release.ts';
 import { readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Request = Schemas['DeploymentRequest'];
@@ -34,7 +35,7 @@ const verbs: Readonly<Record<Request['operation'], string>> = {
 export async function finish(
   anywhere: Session,
   { request, changed }: Change,
-  options: WaitOptions,
+  options: WaitOptions & { readonly until?: 'applied' },
 ): Promise<View> {
   const session = inNamespace(anywhere, request.namespace);
   const { identifier: name, revision, operation } = request;
@@ -47,20 +48,22 @@ export async function finish(
   if (!options.wait) return view(request, accepted);
   const owner = { kind: 'deployment', name } as const;
   // The result of these operations doesn't depend on the pods.
-  const until =
-    ['PAUSE', 'ADOPT', 'UNADOPT'].includes(operation) && changed ? 'applied' : 'rollout';
+  const isPodless = ['PAUSE', 'ADOPT', 'UNADOPT'].includes(operation) && changed;
+  const until = options.until ?? (isPodless ? 'applied' : 'rollout');
   const last = await waitWithProgress(
     session,
     owner,
     () => {
       if (changed)
         session.out.note(`Waiting for revision ${revision} of ${formatIdentifier(name)}…`);
-      return follow(session, { request, changed }, until, options.timeout);
+      const waiting = follow(session, { request, changed }, until, options.timeout);
+      return withReleaseLog(session, { request, changed }, waiting);
     },
     async (signal) => {
       const call = session.api.GET('/api/v1/deployments/{id}', { ...withId(name), signal });
       const now = await bodyOf(call);
-      return now.revision < revision ? 'not applied yet' : now.healthMessage;
+      if (now.revision >= revision) return now.healthMessage;
+      return request.spec.release === undefined ? 'not applied yet' : '';
     },
   );
   const { outcome } = last.waited;

@@ -5,6 +5,7 @@ import { formatIdentifier } from '@windlass/base';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { withId } from './names.ts';
+import { formatDataWarning } from './release.ts';
 import { type Change, finish } from './rollout.ts';
 import type { WaitOptions } from './wait.ts';
 
@@ -29,23 +30,30 @@ export async function undoChanges(
   // Together, so that one that hangs doesn't delay the others.
   const results = await Promise.all(
     requests.map(async (request) => {
-      const result = await undo(session, request, options).catch(
+      const warnings: string[] = [];
+      const result = await undo(session, request, options, warnings).catch(
         (error: unknown) => `could not be rolled back: ${toFailure(error, session.advice).message}`,
       );
-      return `Deployment ${formatIdentifier(request.identifier)} ${result}`;
+      return [`Deployment ${formatIdentifier(request.identifier)} ${result}`, ...warnings];
     }),
   );
   const causes = failure.notes.filter((note) => !/^(?:next:| {5}) /.test(note));
-  return new Failure(failure.code, failure.message, { notes: [...causes, ...results] });
+  return new Failure(failure.code, failure.message, { notes: [...causes, ...results.flat()] });
 }
 
-async function undo(session: Session, own: Request, options: WaitOptions): Promise<string> {
+async function undo(
+  session: Session,
+  own: Request,
+  options: WaitOptions,
+  warnings: string[],
+): Promise<string> {
   const { api } = session;
   const target = own.operation === 'CREATE' ? null : await findEarlierRevision(session, own);
   if (target === null) return 'is new, and was left as it is.';
   const body = { revision: target.revision };
   let params = await requireLatest(session, own);
   let request = await bodyOf(api.POST('/api/v1/deployments/{id}/rollback', { params, body }));
+  warnings.push(...formatDataWarning(request));
   // A rollback keeps the number of replicas.
   const { replicas } = target.spec;
   if ('spec' in request && replicas !== own.spec.replicas) {

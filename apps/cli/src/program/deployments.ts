@@ -5,6 +5,7 @@ import type { DeleteOptions } from '../commands/databases.ts';
 import type { AdoptOptions, DeployOptions } from '../commands/deployments.ts';
 import type { FileOptions } from '../commands/files.ts';
 import type { PromoteOptions, Source } from '../commands/promote.ts';
+import type { RollbackOptions } from '../commands/rollback.ts';
 import type { TakeoverOptions } from '../commands/takeover.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import type { Document } from '../text/documents.ts';
@@ -14,6 +15,7 @@ const load = () => import('../commands/deployments.ts');
 const files = () => import('../commands/files.ts');
 const applying = () => import('../commands/apply.ts');
 const promote = () => import('../commands/promote.ts');
+const rollback = () => import('../commands/rollback.ts');
 const exporting = () => import('../commands/export.ts');
 const deleting = () => import('../commands/delete.ts');
 const takeover = () => import('../commands/takeover.ts');
@@ -73,7 +75,7 @@ function addApply(program: Command, run: Run): void {
       'A document can also have a list of `items`, which merge in YAML anchors from `shared`.',
       'Values need no quotes: `version: 17.10` is read as a string. Files can be UTF-8 or UTF-16.',
       '',
-      'All documents are checked before the first change. Databases are applied first, and must be ready before deployments start, even with --no-wait. The command stops at the first error, and is safe to rerun. It never deletes a deployment or database, but it does remove the fields that you omit from a deployment.',
+      'All documents are checked before the first change. Databases are applied first, and must be ready before deployments start, even with --no-wait. Likewise, a release must succeed before the next document is applied. The command stops at the first error, and is safe to rerun. It never deletes a deployment or database, but it does remove the fields that you omit from a deployment.',
     ].join('\n'),
     'apply -f shop.yaml --dry-run',
     'apply -f shop.yaml -n shop-staging --set TAG=2.4 --rollback-on-failure',
@@ -128,13 +130,15 @@ export function addOperations(program: Command, run: Run): void {
   defineChange(
     program,
     'rollback <name>',
-    'Roll back to the last healthy version, or to a specific revision',
+    'Roll back to the last healthy version, or to a specific revision\nA rollback restores pods, but not data. It first names the releases that it goes back past, and the databases that they may have changed. If there are any, it asks for confirmation, except in scripts.',
     'rollback checkout',
     'rollback checkout 40',
   )
     .argument('[revision]', '', parseCount)
-    .action((name: string, revision: number | undefined, options: WaitOptions) =>
-      run(load, (cmd, session) => cmd.rollback(session, name, revision, options)),
+    .option('-y, --yes', 'skip the confirmation prompt')
+    .option('--dry-run', DRY_RUN)
+    .action((name: string, revision: number | undefined, options: RollbackOptions) =>
+      run(rollback, (cmd, session) => cmd.rollback(session, name, revision, options)),
     );
   addSimple('restart', 'Replace all pods');
   defineChange(program, 'scale <name>', 'Set the number of pods', 'scale checkout 3')

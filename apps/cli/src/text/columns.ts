@@ -56,7 +56,10 @@ export const revisions: Table<Schemas['Revision']> = {
   tone: (it) => getTone(it.status),
   columns: {
     REVISION: (it) => it.revision,
-    STATUS: (it) => ({ OPEN: 'waiting', SUCCESS: 'applied', FAILURE: 'failed' })[it.status],
+    STATUS: (it) =>
+      ({ OPEN: it.release ? 'releasing' : 'waiting', SUCCESS: 'applied', FAILURE: 'failed' })[
+        it.status
+      ],
     HEALTHY: (it) => (it.healthy ? 'yes' : '-'),
     BY: (it) => it.createdBy,
     CREATED: (it, nowMs) => ago(it.createdAt, nowMs),

@@ -126,7 +126,7 @@ export function DeploymentDialog(change: Change) {
 }
 
 function Consequences(props: { readonly of: Schemas['DryRun'] }) {
-  const { valid, problems, changes, diff } = props.of;
+  const { valid, problems, changes, diff, dataWarning } = props.of;
   // The spec can be the same while the cluster differs, as after an edit with kubectl.
   const inCluster = diff.map(({ object, path, before, after }) => ({
     field: `${object} ${path}`,
@@ -139,6 +139,14 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
         of={changes.length > 0 ? changes : inCluster}
         empty={valid ? 'Nothing would change.' : ''}
       />
+      {dataWarning && (
+        <div data-tone="warning">
+          {dataWarning.message}
+          {dataWarning.releases.map(({ job, message }) => (
+            <div key={job}>{message}.</div>
+          ))}
+        </div>
+      )}
       {valid && <div>The cluster would accept this change.</div>}
       {problems.map(({ field, message }) => (
         <Failure key={`${field} ${message}`}>
