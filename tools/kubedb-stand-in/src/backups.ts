@@ -2,8 +2,8 @@
  * A stand-in for KubeStash. It makes backups on demand and on a schedule, and restores them into
  * new databases. If a database has a real server, its backup is a copy of the server's files.
  */
-import { pause } from '@windlass/base';
-import { kubeStashKinds, nextRun } from '@windlass/database-model';
+import { nextRun, pause } from '@windlass/base';
+import { kubeStashKinds } from '@windlass/database-model';
 import { findObject, type KubeObject, listAndWatch, type Resource } from '@windlass/kube';
 import { fieldManager } from './definitions.ts';
 import { kubeDbDrivers } from './drivers.ts';

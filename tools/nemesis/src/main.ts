@@ -138,7 +138,15 @@ async function runOnStack(
   });
   // The images of the releases only work on simulated pods.
   const releases = own.includes('kwok')
-    ? [createReleasesWorkload({ apiUrls, databaseUrl, kube, runId, random: random.child('releases') })]
+    ? [
+        createReleasesWorkload({
+          apiUrls,
+          databaseUrl,
+          kube,
+          runId,
+          random: random.child('releases'),
+        }),
+      ]
     : [];
   const workload = combineWorkloads([deployments, people, ...releases, locks, ...databases]);
   const durationMs = options.minutes * 60_000;

@@ -1,6 +1,6 @@
 /** Backup schedules, and the backups that a new database can be restored from. */
-import { shortName } from '@windlass/base';
-import { type Backup, type BackupDriver, getDriver, nextRun } from '@windlass/database-model';
+import { nextRun, shortName } from '@windlass/base';
+import { type Backup, type BackupDriver, getDriver } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { isUnsafeName, type KubeClient } from '@windlass/kube';

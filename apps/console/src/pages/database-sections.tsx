@@ -1,6 +1,5 @@
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatAge } from '@windlass/base';
-import { describeSchedule } from '@windlass/database-model';
+import { describeSchedule, formatAge } from '@windlass/base';
 import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
 import { Note, Section } from '../components/page.tsx';
 import { Age, Ago, PageLink, Quiet, RunbookLink, State, Time } from '../components/text.tsx';

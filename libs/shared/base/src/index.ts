@@ -5,6 +5,7 @@ export { ByteReader, BytesError, readBytes } from './byte-reader.ts';
 export { ByteWriter } from './byte-writer.ts';
 export { canonicalJson } from './canonical-json.ts';
 export { type Clock, systemClock } from './clock.ts';
+export { describeSchedule, isTimeZone, nextRun } from './cron.ts';
 export { decodeText } from './decode-text.ts';
 export {
   formatIdentifier,

@@ -1,5 +1,11 @@
 /** The only rule for what counts as a problem of a database. The store only preselects candidates. */
-import { canonicalJson, formatCount, namespaceDeletedReason, shortName } from '@windlass/base';
+import {
+  canonicalJson,
+  describeSchedule,
+  formatCount,
+  namespaceDeletedReason,
+  shortName,
+} from '@windlass/base';
 import {
   capitalize,
   type Diagnosis,
@@ -17,12 +23,7 @@ import {
   toDiagnosis,
 } from '@windlass/diagnosis';
 import { repairsPerHourMax } from '../drift/index.ts';
-import {
-  countMissedBackups,
-  describeSchedule,
-  isCreation,
-  missedBackupsMax,
-} from '../spec/index.ts';
+import { countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
 import type { Database, DatabaseFacts, Operation } from './types.ts';
 
 type Context = DatabaseFacts & { readonly nowMs: number };

@@ -1,9 +1,7 @@
 /** The spec of a database, and the operations that change it. Pure. Start with types.ts. */
 export {
   countMissedBackups,
-  describeSchedule,
   missedBackupsMax,
-  nextRun,
 } from './backup-schedule.ts';
 export {
   checkDatabaseVersion,

@@ -88,8 +88,7 @@ export type PlannedCall = {
   readonly name: string;
   /** These calls come first in a plan. The release runs after them. */
   readonly isEarly?: boolean;
-} & /** Makes the Deployment the owner of an object that was created before it. Has no dry run. */
-(
+} /** Makes the Deployment the owner of an object that was created before it. Has no dry run. */ & (
   | { readonly verb: 'own' }
   | { readonly verb: 'create'; readonly object: object }
   /** JSON Merge Patch (RFC 7396). It contains the resource version on which the plan is based. */
