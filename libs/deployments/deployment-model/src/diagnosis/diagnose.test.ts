@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
-import { diagnoseDeployment } from './diagnose.ts';
+import type { ReleaseRecord } from '../release/index.ts';
+import { findDataWarning } from './data-warning.ts';
+import { diagnoseDeployment, summarizeDeployments } from './diagnose.ts';
 import { selectUnhealthy } from './problems.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
 
@@ -18,6 +20,8 @@ const revision = (number: number, minutes: number, fields: Partial<Revision>): R
   previousSpec: good,
   healthy: false,
   error: null,
+  release: null,
+  restoredRevision: null,
   ...fields,
 });
 const worked = revision(40, 9_000, { spec: good, previousSpec: null, healthy: true });
@@ -182,4 +186,118 @@ it('selects outages first, and leaves dead letters to their own entry in the ove
     createDetails([broke], { readyReplicas: 0 }, { identifier: 'down' }),
   ];
   expect(selectUnhealthy(candidates, nowMs)).toEqual(['down', 'degraded', 'failed']);
+});
+
+/** A revision with its own image and release. */
+const released = (
+  number: number,
+  record: Partial<ReleaseRecord> = {},
+  fields: Partial<Revision> = {},
+) =>
+  revision(number, 15, {
+    spec: { ...good, image: `shop:${number}` },
+    status: record.status === 'failed' ? 'FAILURE' : 'SUCCESS',
+    release: {
+      job: `web-release-${number}`,
+      startedAt: ago(15).toISOString(),
+      databases: ['orders.shop'],
+      uid: 'uid',
+      status: 'succeeded',
+      exitCode: 0,
+      reason: null,
+      schemaVersion: null,
+      ...record,
+    },
+    ...fields,
+  });
+const exited = { status: 'failed', exitCode: 3, reason: 'Error' } as const;
+const at = (number: number, schemaVersion: string) => released(number, { schemaVersion });
+const back = (number: number, to: number) =>
+  revision(number, 5, { operation: 'ROLLBACK', spec: released(to).spec, restoredRevision: to });
+
+function warn(oldestFirst: readonly Revision[], target: number) {
+  const image = oldestFirst.find((each) => each.revision === target)?.spec.image ?? '';
+  return findDataWarning(oldestFirst.toReversed(), { revision: target, image }, nowMs);
+}
+
+it('names the releases that a rollback goes back past, and their databases', () => {
+  const running = { status: 'running', exitCode: null, databases: [] } as const;
+  const history = [
+    at(1, '7'),
+    at(2, '8'),
+    released(3, { ...exited, databases: ['a', 'b'] }),
+    released(4, running, { status: 'FAILURE' }),
+    released(5, running, { status: 'OPEN' }),
+  ];
+  const warning = warn(history, 1);
+  expect([warning?.message, ...(warning?.releases.map(({ message }) => message) ?? [])]).toEqual([
+    'This rollback goes back past 4 releases. It restores the pods, but not the data: check that shop:1 works with the current schema.',
+    'Revision 5 may have changed data: its release started 15 min ago and is still running',
+    'Revision 4 may have changed data: its release started 15 min ago and has no known result',
+    'Revision 3 may have changed the databases a, b: its release started 15 min ago and failed (exit code 3)',
+    'Revision 2 may have changed the database orders: its release ran 15 min ago (schema version 7 -> 8)',
+  ]);
+  expect(warning?.releases.at(-1)).toMatchObject({ startedAt: ago(15).toISOString() });
+});
+
+const neverPulled = { ...exited, exitCode: null, reason: 'ImagePullBackOff' };
+const replayed = [released(2, {}, { status: 'FAILURE' }), released(3, { job: 'web-release-2' })];
+
+it.each<[string, readonly Revision[], number, readonly number[]]>([
+  ['its own release', [released(2)], 2, []],
+  ['no schema version', [released(2)], 1, [2]],
+  ['an unchanged version', [at(2, '7'), at(3, '7')], 1, []],
+  ['a change, then none', [at(2, '8'), at(3, '8')], 1, [2]],
+  ['a change and its reversal', [at(2, '8'), at(3, '7')], 1, [3, 2]],
+  ['a failure between equal versions', [released(2, exited), at(3, '7')], 1, [2]],
+  ['another database', [released(2, { schemaVersion: '7', databases: ['new'] })], 1, [2]],
+  ['a command that never started', [released(2, neverPulled)], 1, []],
+  ['a Job that never existed', [released(2, { ...exited, uid: null })], 1, []],
+  ['a replay', replayed, 1, [3]],
+  ['a target that is a rollback', [at(2, '8'), back(3, 1), at(4, '8')], 3, [2]],
+  ['a return to the newest release', [at(2, '8'), back(3, 1)], 2, []],
+  ['a new image after a rollback', [at(2, '8'), back(3, 1), revision(4, 1, {})], 4, []],
+])('decides which releases to name: %s', (_, later, target, expected) => {
+  const releases = warn([at(1, '7'), ...later], target)?.releases ?? [];
+  expect(releases.map((each) => each.revision)).toEqual(expected);
+});
+
+it('warns about the data where it suggests a rollback, and after one', () => {
+  const line =
+    'Revision 41 may have changed the database orders: its release ran 15 min ago (schema version 7 -> 8)';
+  const history = [at(41, '8'), { ...at(40, '7'), healthy: true }];
+  expect(diagnose(history).slice(3, 5)).toEqual([
+    line,
+    'A rollback restores the pods, but not the data: check that shop:40 works with the current schema',
+  ]);
+  expect(diagnose([back(42, 40), ...history], healthy).slice(3, 5)).toEqual([
+    line,
+    'Windlass has not undone this: check that shop:40 works with the current schema',
+  ]);
+  expect(diagnose(history, healthy).join()).not.toContain('may have changed');
+});
+
+it('explains a failed release, and suggests no rollback', () => {
+  const error = { code: 'release-failed', message: 'The release exited with code 3.' };
+  expect(diagnose([released(41, exited), worked], healthy, { ...failed(5), error })).toEqual([
+    'warning: The last release failed',
+    'Revision 41 failed 5 min ago: The release exited with code 3.',
+    expect.stringMatching(/^Affected change: revision 41/),
+    'Revision 41 may have changed the database orders: its release started 15 min ago and failed (exit code 3)',
+    'Windlass has not undone this: check that shop/co:1.9.2 works with the current schema',
+    '3 pods are serving traffic',
+    'View the log of the release; View changes in revision 41; /runbooks/release-failed',
+  ]);
+});
+
+it('reports a release as releasing, and only as stuck after its timeout', () => {
+  const releasing = (timeoutSeconds: number) => {
+    const spec = { ...bad, release: { command: ['migrate'], timeoutSeconds } };
+    const waiting = released(41, { status: 'running' }, { status: 'OPEN', spec });
+    return createDetails([revision(42, 10, { status: 'OPEN' }), waiting, worked], healthy);
+  };
+  expect(render(releasing(900))[0]).toBe('none: Releasing for 15 min');
+  expect(render(releasing(600))[0]).toBe('warning: A change has been pending for 15 min');
+  const first = { ...releasing(900), deployment: null };
+  expect(summarizeDeployments({}, [first], nowMs).summary).toBe('1 in total, 1 releasing');
 });

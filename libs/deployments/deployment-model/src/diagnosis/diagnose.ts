@@ -245,6 +245,7 @@ function explainChange(context: Context): Finding | null {
       since,
       title: `Releasing for ${formatSince(since, nowMs)}`,
       summary: `New pods start when the release of ${formatRevision(revision, nowMs)} has succeeded`,
+      causes: revision.error === null ? [] : [describePending(revision)],
       next: [showReleaseLog(revision.release)],
     };
   }

@@ -32,7 +32,9 @@ export type ListedRevisionRow = Omit<
   Model.Revision,
   'patch' | 'claims' | 'claimedBy' | 'claimedUntil' | 'notBefore' | 'traceparent'
 > &
-  Pick<ListedRevision, 'previousSpec'>;
+  Pick<ListedRevision, 'restoredRevision' | 'previousSpec'>;
+
+export const restoredRevisionColumn = `(r.patch #>> '{restores,revision}')::int AS "restoredRevision"`;
 
 /** The columns of ListedRevisionRow, for SQL on revisions as r. */
 export const listedRevisionColumns = `
@@ -43,6 +45,7 @@ export const listedRevisionColumns = `
   ) AS healthy,
   r.error_code AS "errorCode", r.error_message AS "errorMessage", r.attempts, r.release,
   r.created_by AS "createdBy", r.created_at AS "createdAt", r.ended_at AS "endedAt",
+  ${restoredRevisionColumn},
   (SELECT p.spec FROM revisions p
     WHERE p.identifier = r.identifier AND p.request_id = r.request_id AND p.revision < r.revision
       AND p.status <> 'FAILURE'
