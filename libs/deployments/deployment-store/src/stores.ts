@@ -31,6 +31,7 @@ import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddress } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
+import { listReleases } from './requests/list-releases.ts';
 import { countUsage } from './requests/quotas.ts';
 import { getDeployment, listDeployments } from './requests/read-deployments.ts';
 import { getRequest, listRequests, listRevisions } from './requests/read-requests.ts';
@@ -76,6 +77,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       getDeployment: bound(getDeployment),
       listDeployments: bound(listDeployments),
       listRevisions: bound(listRevisions),
+      listReleases: bound(listReleases),
       getAwaited: bound(getAwaited),
       findRevisionByKey: bound(findRevisionByKey),
       getAdopted: bound(getAdopted),
