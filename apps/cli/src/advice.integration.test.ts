@@ -227,6 +227,28 @@ describe.concurrent('advice about deployments', () => {
     }, waitOptions);
   });
 
+  it('shows the log of a failed release, and warns before a rollback past releases', async () => {
+    const apply = (tag: number, script: string, flags = '', more = '') => {
+      const file = `deployment: app\nimage: a:${tag}\nrelease: {command: [sh, -c, "${script}"]}`;
+      return run('ada', `apply -f - -n ${shop}${flags}`, file + more);
+    };
+    expect(await apply(1, 'echo 7 > /dev/termination-log')).toMatch(/\| .*release has succeeded/s);
+    await apply(2, 'echo 8 > /dev/termination-log');
+    const failed = await apply(3, 'exit 3', ' --no-wait', '\n---\ndeployment: next\nimage: a:3');
+    expect(failed).toMatch(/\| .*Revision 3 of app.* failed.*Revision 3 may have changed data/s);
+    expect(await run('ada', 'why next')).toContain('not found');
+    expect(await follow('viewer', failed, /--run/)).toHaveLength(1);
+    expect(await run('ada', 'rollback app 3')).toContain('revision 3 has not succeeded');
+    const warning = /past 2 releases.*a:1.*Revision 3 .*exit code 3.*Revision 2 .*7 -> 8/s;
+    const env = { WINDLASS_URL: url, WINDLASS_USER: 'ada' };
+    const declined = await runWindlass('rollback app', env, '', { prompt: async () => 'n' });
+    expect(declined.stderr).toMatch(warning);
+    const { stdout } = await start('ada', 'rollback app 1 --no-wait -o json');
+    const releases = [{ revision: 3 }, { revision: 2, startedAt: expect.any(String) }];
+    expect(JSON.parse(stdout)).toMatchObject({ revision: 4, dataWarning: { releases } });
+    await why('ada', 'app', /Revision 2 may have changed.*has not undone this: check that a:1/s);
+  });
+
   it('resumes a paused deployment, and recreates a missing one', async () => {
     await deploy('paused');
     await succeed('ada', 'pause paused');
