@@ -1,5 +1,5 @@
 /** The endpoints for secrets, and their schemas. Read next: secrets.ts. */
-import { secretKeyPattern } from '@windlass/base';
+import { secretKeyForm, secretKeyPattern } from '@windlass/base';
 import { type Static, Type } from 'typebox';
 import { clusterRateLimit } from '../cluster/connection.ts';
 import type { ApiServer } from '../http/api-server.ts';
@@ -60,7 +60,7 @@ const patchBody = Type.Object(
     values: Type.Unsafe<Values>({
       type: 'object',
       description: 'Text, `{"base64": …}` for binary data, or null to remove the key.',
-      propertyNames: { pattern: secretKeyPattern.source },
+      propertyNames: { pattern: secretKeyPattern.source, 'x-form': secretKeyForm },
       additionalProperties: {
         anyOf: [
           Type.String(),
