@@ -218,6 +218,7 @@ function buildRouteDeps(
       deadLetters,
       installation,
       dryRuns: createSlots(dryRunLimits),
+      ingressSettings: settings,
       admission: createAdmission(policy),
       policy,
       readDatabaseOwners,

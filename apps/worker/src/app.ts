@@ -222,6 +222,7 @@ function consumeRevisions(
                 kube,
                 signal,
                 holdsClaim,
+                ingressSettings: settings,
                 backupSecret: settings.backupEncryptionSecret,
                 databases,
                 teams,

@@ -2,6 +2,7 @@ import {
   defineSettings,
   httpSettings,
   type InferSettings,
+  ingressSettings,
   kubeSettings,
   lifecycleSettings,
   natsSettings,
@@ -19,6 +20,7 @@ export const settings = defineSettings(
     ...postgresSettings,
     ...natsSettings,
     ...kubeSettings,
+    ...ingressSettings,
     ...telemetrySettings,
     ...lifecycleSettings,
     revisionConcurrency: setting.integer({

@@ -26,9 +26,11 @@ export function applyPatch(
   if (!validateSpec(merged)) return fail(invalidChange(listSchemaProblems(validateSpec)));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the shape was checked above
   const spec = merged as DeploymentSpec;
-  // The patch names both host and path. Otherwise, if an earlier change fails, the result could be
+  // The patch names all hosts and the path. Otherwise, if an earlier change fails, the result could be
   // an address that was never checked.
-  const address = isObject(changes['ingress']) && { ingress: { path: null, ...spec.ingress } };
+  const address = isObject(changes['ingress']) && {
+    ingress: { aliases: null, path: null, ...spec.ingress },
+  };
   return ok({ spec, patch: { ...changes, ...address } });
 }
 

@@ -17,6 +17,7 @@ import {
   toDeployment,
   toIngress,
   toService,
+  withIngressSettings,
 } from '@windlass/deployment-model';
 import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
@@ -80,15 +81,18 @@ function isOutdated(error: unknown): boolean {
 
 async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<ClusterDryRun> {
   const identity = { ...input.identity, userLabel: toUserLabel(input.identity.userId) };
-  const change = { ...input, identity };
-  const { spec } = change;
+  // Only workers may read and create service accounts.
+  const spec = { ...input.spec, createServiceAccount: false };
+  const change = { ...input, identity, spec };
   const sendsNoSpec = ['DELETE', 'ADOPT', 'UNADOPT'].includes(change.operation);
   const state = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
   const selector = identity.adopted && state.deployment ? podSelector(state.deployment) : undefined;
+  const ingress = sendsNoSpec ? null : toIngress(spec, identity);
+  const settings = state.dependents.Ingress?.length ? undefined : change.ingressSettings;
   const manifests = {
     manifest: sendsNoSpec ? null : toDeployment(spec, identity, selector),
     service: sendsNoSpec ? null : toService(spec, identity, selector),
-    ingress: sendsNoSpec ? null : toIngress(spec, identity),
+    ingress: ingress && withIngressSettings(ingress, settings),
   };
   // Adopted Deployments are exempt: only team members and admins can adopt, and they may read the
   // object.

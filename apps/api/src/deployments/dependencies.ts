@@ -3,6 +3,7 @@ import type {
   DatabaseConnections,
   DeploymentNames,
   DeploymentSpec,
+  IngressSettings,
   PolicyContext,
   SafetyPolicy,
 } from '@windlass/deployment-model';
@@ -25,6 +26,7 @@ export type DeploymentDeps = {
   readonly kube: KubeClient | null;
   readonly waits: WaitSlots;
   readonly dryRuns: Slots;
+  readonly ingressSettings: IngressSettings;
   readonly logStreams: LogStreams;
   /** Call after a commit. Wakes the relay and all clients that wait for changes. */
   readonly onCommitted: (identifier: string) => void;

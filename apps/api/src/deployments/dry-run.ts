@@ -65,6 +65,7 @@ export async function dryRunChange(
     applied,
     uid: seen?.uid ?? null,
     operation: input.operation,
+    ingressSettings: deps.ingressSettings,
     isTeam: caller.teams.findTeam(namespace) !== null,
   });
   // An adoption only records what already runs.
@@ -90,7 +91,7 @@ export async function dryRunCreation(
     return toRejectedDryRun(objectTaken(managing));
   const [holders, usedAddress, used, installation] = await Promise.all([
     requests.listRequests({ userId: null }, { identifier }, { limit: 1, after: null }),
-    requests.checkAddress(scope, requestId, spec),
+    requests.checkAddresses(scope, requestId, spec),
     requests.countUsage(userId),
     deps.installation(),
   ]);
@@ -105,6 +106,7 @@ export async function dryRunCreation(
     patch: null,
     applied: null,
     uid: null,
+    ingressSettings: deps.ingressSettings,
     operation: adopted === null ? Operation.Create : Operation.Adopt,
   });
   const problems = [

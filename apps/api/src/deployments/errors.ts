@@ -108,12 +108,12 @@ export function objectTaken({
   return new WindlassError(code, detail, { extra: { request } });
 }
 
-export function addressTaken({ address, identifier }: AddressTaken): WindlassError {
+export function addressTaken({ address, field, identifier }: AddressTaken): WindlassError {
   const other =
     identifier === null ? 'another deployment' : `the deployment ${formatIdentifier(identifier)}`;
   const detail = `The address ${address} belongs to ${other}. Choose another host or path.`;
   return new WindlassError('conflict', detail, {
-    fields: [{ field: 'ingress.host', message: `is used with the same path by ${other}` }],
+    fields: [{ field, message: `is used with the same path by ${other}` }],
   });
 }
 

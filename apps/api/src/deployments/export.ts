@@ -3,6 +3,7 @@
 import {
   chooseExport,
   type DeploymentSpec,
+  hasFiles,
   isDeleted,
   listOmissions,
   RequestStatus,
@@ -60,7 +61,10 @@ async function readExport(deps: DeploymentDeps, request: RequestRecord): Promise
   if (live === null) throw new WindlassError('not-found', 'The Deployment is not in the cluster.');
   const options = { deadlineMs: clusterDeadlineMs };
   const running = await fromCluster(readRunningSpec(requireKube(deps.kube), names, live, options));
-  const { spec, warnings } = chooseExport(request.spec, running);
+  // The ConfigMap's name proves its contents, even if it is missing or can't be read.
+  const { files } = request.spec;
+  const proven = files && hasFiles(live.spec?.template, files, names) && { files };
+  const { spec, warnings } = chooseExport(request.spec, { ...running, ...proven });
   return { spec, warnings: [...warnings, ...listOmissions(live, spec, names)] };
 }
 

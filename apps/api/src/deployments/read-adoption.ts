@@ -6,6 +6,7 @@ import {
   checkAdopter,
   checkAdoption,
   type DeploymentSpec,
+  findFilesName,
   listObjectNames,
   listOmissions,
   type Ownership,
@@ -87,7 +88,10 @@ export async function readAdoption(
   const adopted = { ...found, name, uid, podHash: computePodHash(live) };
   const names = { identifier, adopted };
   const options = { deadlineMs: clusterDeadlineMs };
-  const spec = takeover ? await fromCluster(readRunningSpec(kube, names, live, options)) : podsSpec;
+  // A Deployment that was unadopted still has its files.
+  const isKnown = takeover || findFilesName(live.spec?.template) !== undefined;
+  const own = isKnown ? await fromCluster(readRunningSpec(kube, names, live, options)) : podsSpec;
+  const spec = takeover ? own : { ...podsSpec, ...(own.files && { files: own.files }) };
   // An invalid spec would block all later changes. Values that the pods already have are allowed.
   if (!validateSpec(podsSpec)) {
     const detail = `The ${title} has values that Windlass does not support. Change them with kubectl first.`;

@@ -4,6 +4,7 @@ import { databaseNameSchema } from '../databases/schemas/fields.ts';
 import { putDatabaseSchema } from '../databases/schemas/put.ts';
 import { podSchemas } from '../deployments/schemas/pod.ts';
 import { identifierSchema, putBodySchema } from '../deployments/schemas/request.ts';
+import { files } from '../deployments/schemas/spec.ts';
 
 type Body = { readonly properties: object; readonly required?: readonly string[] };
 
@@ -19,6 +20,19 @@ const list = {
   },
 };
 
+/** The command line replaces `from` with `content`. */
+const from = { type: 'string', description: 'A local text file, relative to this file.' };
+const file = {
+  ...files.items,
+  required: ['path'],
+  properties: { ...files.items.properties, from },
+  oneOf: [{ required: ['content'] }, { required: ['from'] }],
+};
+const deployment = {
+  ...putBodySchema,
+  properties: { ...putBodySchema.properties, files: { ...files, items: file } },
+};
+
 /** A value with `${KEY}` can only be checked after `--set` has replaced it. */
 const placeholder = String.raw`\$\{[\w.-]+\}`;
 
@@ -28,7 +42,7 @@ export function formatFileSchema(): string {
     title: 'A document for windlass apply',
     anyOf: [...documents, list],
     definitions: {
-      deployment: toDocumentSchema('deployment', identifierSchema, putBodySchema),
+      deployment: toDocumentSchema('deployment', identifierSchema, deployment),
       database: toDocumentSchema('database', databaseNameSchema, putDatabaseSchema),
       ...Object.fromEntries(podSchemas.map(({ $id, ...type }) => [$id, type])),
     },

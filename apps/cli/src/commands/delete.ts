@@ -21,7 +21,7 @@ import { confirm } from './wait.ts';
 type Step = { readonly document: Document; readonly deletes: boolean; readonly notes: string[] };
 
 export async function deleteAll(session: Session, options: DeleteOptions & FileOptions) {
-  const documents = await resolveDocuments(session, await readFiles(session, options));
+  const documents = await resolveDocuments(session, await readFiles(session, options, 'delete'));
   const steps: Step[] = [];
   const plan = (each: Document) => planDeletion(session, each, options);
   for await (const step of mapDocuments(session, documents.toReversed(), plan)) steps.push(step);

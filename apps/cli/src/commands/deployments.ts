@@ -197,10 +197,12 @@ export function assertValid({ problems }: Pick<Schemas['DryRun'], 'problems'>): 
 export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']): View {
   assertValid(dryRun);
   // If the spec stays the same, the cluster may still be repaired.
+  const format = (value: unknown) =>
+    value === null ? null : formatValue(value).replace(/(?<=^.{200}).+/s, '…');
   const repairs = dryRun.diff.map(({ path, before, after }) => ({
     field: path,
-    before: formatValue(before ?? undefined),
-    after: formatValue(after ?? undefined),
+    before: format(before),
+    after: format(after),
   }));
   const lines = changeLines(dryRun.changes.length > 0 ? dryRun.changes : repairs);
   const result = lines.length === 0 && verb === 'updated' ? 'unchanged' : `would be ${verb}`;

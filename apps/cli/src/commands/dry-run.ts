@@ -9,8 +9,8 @@ import {
   type Document,
   databaseBody,
   deploymentBody,
-  findAddress,
   formatDocument,
+  listAddresses,
   mapDatabaseVariables,
 } from '../text/documents.ts';
 import { formatFields } from '../text/lines.ts';
@@ -25,7 +25,7 @@ type Problem = Schemas['DryRun']['problems'][number];
 type Earlier = {
   readonly newDatabases: Set<string>;
   /** The addresses that their deployments have now. No two documents claim the same one. */
-  readonly addresses: Set<string | null>;
+  readonly addresses: Set<string>;
   scalesDown: boolean;
 };
 
@@ -109,7 +109,7 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
     dryRun = await send(known);
   }
   const problems = dryRun.problems.filter((each) => !isSolved(each, body, earlier));
-  earlier.addresses.add(findAddress(request?.spec.ingress));
+  for (const address of listAddresses(request?.spec.ingress)) earlier.addresses.add(address);
   earlier.scalesDown ||= dryRun.changes.some(
     ({ field, before, after }) => field === 'replicas' && Number(after) < Number(before),
   );
@@ -121,6 +121,8 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
 /** An earlier deployment can give up its address, or a part of the quota. */
 function isSolved({ code, field }: Problem, body: Document['body'], earlier: Earlier): boolean {
   if (code === 'quota-exceeded') return field === 'replicas' && earlier.scalesDown;
-  const isTaken = code === 'conflict' && field === 'ingress.host';
-  return isTaken && earlier.addresses.has(findAddress(body['ingress']));
+  const index =
+    field === 'ingress.host' ? -1 : /^ingress\.aliases\[(\d+)\]$/.exec(field ?? '')?.[1];
+  const address = listAddresses(body['ingress'])[Number(index) + 1] ?? '';
+  return code === 'conflict' && earlier.addresses.has(address);
 }

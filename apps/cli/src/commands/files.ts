@@ -1,10 +1,11 @@
 /** Reads the files of `apply` and `delete -f`, and finds what their documents refer to. */
 import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { shortName, splitIdentifier } from '@windlass/base';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { type Document, orderDocuments, parseDocuments } from '../text/documents.ts';
+import { readContents } from './file-contents.ts';
 import { formatFile, readText } from './input.ts';
 import { assertNamespace, inNamespace, resolveName } from './names.ts';
 
@@ -13,7 +14,12 @@ export type FileOptions = {
   readonly set?: ReadonlyMap<string, string>;
 };
 
-export async function readFiles(session: Session, options: FileOptions): Promise<Document[]> {
+/** @param command a deletion doesn't need the contents of `files` */
+export async function readFiles(
+  session: Session,
+  options: FileOptions,
+  command: 'apply' | 'delete',
+): Promise<Document[]> {
   const { set: values = new Map<string, string>() } = options;
   const unused = new Set(values.keys());
   const getValue = (key: string) => {
@@ -26,7 +32,8 @@ export async function readFiles(session: Session, options: FileOptions): Promise
     const found = parseDocuments(formatFile(file), await readText(session, file), getValue);
     if (found.length === 0 && files.length > 1)
       session.out.note(`warning: ${formatFile(file)} contains no documents.`);
-    read.push(...found);
+    for (const each of found)
+      read.push(command === 'apply' ? await readContents(each, dirname(file)) : each);
   }
   const errors = [...unused].map((key) => ({
     field: `--set ${key}`,

@@ -92,7 +92,7 @@ function addApply(program: Command, run: Run): void {
       // All contexts get the same documents, even if a file changes in the meantime.
       let documents: readonly Document[] | undefined;
       return run(applying, async (cmd, session) => {
-        documents ??= await (await files()).readFiles(session, options);
+        documents ??= await (await files()).readFiles(session, options, 'apply');
         await cmd.apply(session, documents, options);
       });
     });

@@ -67,10 +67,11 @@ export function formatDocument({ kind, name }: Document): string {
   return `${kind} ${formatIdentifier(name)}`;
 }
 
-/** Such as `shop.example.com/api`. */
-export function findAddress(ingress: unknown): string | null {
-  const { host, path = '/' } = isObject(ingress) ? ingress : {};
-  return typeof host === 'string' ? host + String(path) : null;
+/** Those of the host and the aliases, such as `shop.example.com/api`. */
+export function listAddresses(ingress: unknown): string[] {
+  const { host, aliases = [], path = '/' } = isObject(ingress) ? ingress : {};
+  const hosts = [host, aliases].flat().filter((each) => typeof each === 'string');
+  return hosts.map((each) => each + String(path).replace(/(?<=.)\/$/, ''));
 }
 
 /** Databases first. Rejects documents that claim the same name or address, which no dry run notices. */
@@ -79,11 +80,9 @@ export function orderDocuments(documents: readonly Document[]): Document[] {
   const locations = new Map<string, string>();
   for (const document of documents) {
     const { location, body } = document;
-    const address = findAddress(body['ingress']);
-    for (const claim of [
-      formatDocument(document),
-      ...(address ? [`the address ${address}`] : []),
-    ]) {
+    // The API reports a host that one document repeats.
+    const addresses = listAddresses(body['ingress']).map((address) => `the address ${address}`);
+    for (const claim of new Set([formatDocument(document), ...addresses])) {
       const first = locations.get(claim);
       if (first)
         throw new Failure('usage', `${location}: ${claim} is already defined in ${first}.`);

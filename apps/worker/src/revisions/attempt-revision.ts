@@ -16,6 +16,7 @@ import {
   dependencyProblems,
   dependentRows,
   findUnexpectedRevision,
+  type IngressSettings,
   type PlannedCall,
   planDeletion,
   planRevision,
@@ -66,6 +67,7 @@ export type AttemptDeps = RecordChecks & {
   readonly recordFound: (object: Deployment) => Promise<void>;
   /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
   readonly backupSecret: string | null;
+  readonly ingressSettings: IngressSettings;
 };
 
 /** Rollouts often update the status between a read and a write, but not this often in a row. */
@@ -174,7 +176,12 @@ async function readAndWrite(
   const isTeam = namespaces.some(
     ({ namespace, team }) => namespace === claim.namespace && team !== null,
   );
-  const change = { ...claim, identity: toIdentity(claim), isTeam };
+  const change = {
+    ...claim,
+    identity: toIdentity(claim),
+    isTeam,
+    ingressSettings: deps.ingressSettings,
+  };
   const isFirstAttempt = claim.attempt === 1 && reread === 0;
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
   const state =

@@ -15,6 +15,8 @@ import {
   type DeploymentSpec,
   type DesiredChange,
   dependentRows,
+  findFilesName,
+  formatJobSelector,
   formerTemplate,
   objectName,
   type PlannedCall,
@@ -33,6 +35,7 @@ import {
   formatSelector,
   horizontalPodAutoscalers,
   ingresses,
+  jobs,
   type KubeClient,
   KubeError,
   type KubeInput,
@@ -85,14 +88,35 @@ export async function readDeploymentState(
       : null;
   const adoption = deployment !== null &&
     operation === 'ADOPT' && { podHash: computePodHash(deployment) };
+  const hasOldFiles = dependents['ConfigMap']?.some(
+    ({ metadata }) => metadata.name !== findFilesName(deployment?.spec?.template),
+  );
   return {
     deployment,
     dependents,
+    ...(hasOldFiles && { templates: await listTemplates(kube, identity, deployment, options) }),
     isRevisionOurs,
     autoscaler,
     formerTemplate: former,
     ...adoption,
   };
+}
+
+/** The templates from which Kubernetes may still start pods. */
+async function listTemplates(
+  kube: Pick<KubeClient, 'listAll'>,
+  { namespace, requestId }: DeploymentIdentity,
+  live: Deployment | null,
+  options: CallOptions,
+) {
+  const scope = { namespace, labelSelector: formatJobSelector(requestId), ...options };
+  const [sets, started, scheduled] = await Promise.all([
+    live === null ? [] : listReplicaSets(kube, live, options),
+    kube.listAll(jobs, scope),
+    kube.listAll(cronJobs, scope),
+  ]);
+  const planned = scheduled.items.map(({ spec }) => spec?.jobTemplate);
+  return [live, ...sets, ...started.items, ...planned].map((each) => each?.spec?.template);
 }
 
 /** Also reads the desired names that lack the row's labels, because others may have taken them. */

@@ -56,7 +56,7 @@ describe('statements of the hot paths', () => {
       const name = `plans-${newUuid()}`;
       await accept(store, name);
       const spec = { image: 'nginx:1.27', replicas: 1, ingress: { host: 'plans' } };
-      await store.checkAddress({ userId: null }, newUuid(), spec);
+      await store.checkAddresses({ userId: null }, newUuid(), spec);
       await finish(store, name);
       await observe(name);
       await store.recordAbsent('default', name, '2');

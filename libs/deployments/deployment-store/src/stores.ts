@@ -28,7 +28,7 @@ import { recordAbsent } from './observed/record-absent.ts';
 import { createRecordObserved } from './observed/record-observed.ts';
 import { reopenRevision } from './observed/reopen-revision.ts';
 import { createAcceptRequest } from './requests/accept-request.ts';
-import { checkAddress } from './requests/addresses.ts';
+import { checkAddresses } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
 import { countUsage } from './requests/quotas.ts';
@@ -79,7 +79,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       findRevisionByKey: bound(findRevisionByKey),
       getAdopted: bound(getAdopted),
       findManaging: withErrorConversion((...args) => findManaging(postgres.prisma, ...args)),
-      checkAddress: withErrorConversion((...args) => checkAddress(postgres.prisma, ...args)),
+      checkAddresses: withErrorConversion((...args) => checkAddresses(postgres.prisma, ...args)),
       countUsage: bound(countUsage),
     },
     secretUsers: {

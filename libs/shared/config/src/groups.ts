@@ -125,6 +125,27 @@ export const kubeSettings = {
   }),
 };
 
+const objectName = { maxLength: 253, pattern: /^[a-z0-9](?:[a-z0-9.-]*[a-z0-9])?$/ };
+
+/** The worker applies them, and the API needs the same values for dry runs. */
+export const ingressSettings = {
+  ingressClass: setting.string({
+    env: 'INGRESS_CLASS',
+    optional: true,
+    ...objectName,
+    form: 'name of an IngressClass',
+    description: "Class of new Ingresses. Unset: the cluster's default.",
+  }),
+  certificateIssuer: setting.string({
+    env: 'CERTIFICATE_ISSUER',
+    optional: true,
+    ...objectName,
+    form: 'name of a ClusterIssuer',
+    description:
+      "cert-manager's issuer for new Ingresses. Unset: they use the controller's default certificate.",
+  }),
+};
+
 export const telemetrySettings = {
   logLevel: setting.oneOf({
     env: 'LOG_LEVEL',

@@ -8,6 +8,7 @@ export {
 export {
   configFileSettings,
   httpSettings,
+  ingressSettings,
   kubeSettings,
   lifecycleSettings,
   natsSettings,

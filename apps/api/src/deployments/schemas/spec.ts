@@ -106,7 +106,7 @@ const disruptionBudget = Type.Object(
   { ...closed, description: 'A PodDisruptionBudget of the same name.' },
 );
 
-const files = Type.Array(
+export const files = Type.Array(
   Type.Object(
     {
       path: text('Absolute path in the main container.', pathLengthMax, 1),

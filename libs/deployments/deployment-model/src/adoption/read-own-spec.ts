@@ -1,9 +1,10 @@
 /** Rebuilds the spec of a deployment that Windlass created, but no longer has a record of. */
 
-import { isObject } from '@windlass/base';
-import type { Deployment } from '@windlass/kube-types';
+import { canonicalJson, isObject } from '@windlass/base';
+import type { ConfigMap, Deployment } from '@windlass/kube-types';
 import { type ClusterState, createdFor } from '../changes/index.ts';
-import { type Fields, toFields, toItems } from '../pod/fields.ts';
+import { compact, type Fields, getMember, toFields, toItems } from '../pod/fields.ts';
+import { findFilesName, listFilesMounts } from '../spec/files.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
 import { readSpec } from './read-spec.ts';
 
@@ -18,17 +19,27 @@ export function readOwnSpec(
       .filter((object) => createdFor(live, object) !== null)
       .map((object) => toFields(toFields(object)['spec']));
   const [service] = readSpecs('Service');
-  const [rule] = toItems(readSpecs('Ingress')[0]?.['rules']);
+  const [rule, ...rules] = toItems(readSpecs('Ingress')[0]?.['rules']);
   const restartedAt = live.spec?.template?.metadata?.annotations?.[annotationNames.restartedAt];
   const spec = {
     ...readSpec(live, container),
+    ...readFiles(live, container, dependents.ConfigMap),
     ...(live.spec?.['paused'] === true && { paused: true }),
     ...(restartedAt !== undefined && { restartedAt }),
     ...(service && { service: readService(service) }),
-    ...(service && typeof rule?.['host'] === 'string' && { ingress: readRule(rule) }),
+    ...(service && typeof rule?.['host'] === 'string' && { ingress: readRule(rule, rules) }),
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Kubernetes has validated these fields
   return spec as DeploymentSpec;
+}
+
+function readFiles({ spec }: Deployment, container: string, all: readonly ConfigMap[] = []) {
+  const name = findFilesName(spec?.template);
+  const { data = {} } = all.find(({ metadata }) => metadata.name === name) ?? {};
+  const files = listFilesMounts(spec?.template, container)
+    .map(({ mountPath, subPath = '' }) => ({ path: mountPath, content: getMember(data, subPath) }))
+    .filter(({ content }) => content !== undefined);
+  return compact({ files });
 }
 
 /** Omits fields that have the Kubernetes default. */
@@ -44,7 +55,11 @@ function readService({ type, ports }: Fields): object {
   };
 }
 
-function readRule({ host, http }: Fields): object {
+function readRule({ host, http }: Fields, others: readonly Fields[]): object {
   const [{ path = '/' } = {}] = isObject(http) ? toItems(http['paths']) : [];
-  return { host, ...(path !== '/' && { path }) };
+  const aliases = others
+    .filter((rule) => canonicalJson(rule['http']) === canonicalJson(http))
+    .map((rule) => rule['host'])
+    .filter((alias) => typeof alias === 'string' && alias !== host && !alias.startsWith('*'));
+  return compact({ host, aliases, path: path === '/' ? undefined : path });
 }

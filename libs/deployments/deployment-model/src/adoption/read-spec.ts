@@ -1,5 +1,6 @@
 import type { Deployment } from '@windlass/kube-types';
 import { readPod } from '../pod/index.ts';
+import { withoutFiles } from '../spec/files.ts';
 import { type DeploymentSpec, readRolloutFields } from '../spec/index.ts';
 
 /**
@@ -11,7 +12,7 @@ export function readSpec(
   container: string,
 ): DeploymentSpec {
   const fields = Object.entries({
-    ...readPod(spec.template, container),
+    ...readPod(withoutFiles(spec.template, container), container),
     ...readRolloutFields(spec),
     replicas: spec.replicas ?? 1,
   }).filter(([, value]) => value !== null);

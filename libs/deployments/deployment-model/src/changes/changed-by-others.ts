@@ -10,7 +10,8 @@
  */
 import { canonicalJson, isObject } from '@windlass/base';
 import { type Fields, getMember, toFields } from '../pod/fields.ts';
-import { readPod } from '../pod/index.ts';
+import { readPod, toPod } from '../pod/index.ts';
+import { findFilesName, listFilesMounts } from '../spec/files.ts';
 import {
   annotationNames,
   type DeploymentSpec,
@@ -47,11 +48,17 @@ export function wasDeletedOrReverted({ isMissing, outsideFields }: ObservedState
  */
 export function wasEdited(fields: Fields, last: DeploymentSpec, seen: ObservedState): boolean {
   if (Object.keys(seen.beforeEdits).length === 0) return false;
+  if ('files' in fields && toFilesKey(seen.running) !== toFilesKey(seen.beforeEdits)) return true;
   const [now, next] = predict(fields, last, seen).map((spec) => ({
     ...readPod(toFields(spec['template']), seen.container),
     ...readRolloutFields(spec),
   }));
   return differsFromBoth(next, seen.beforeEdits, now);
+}
+
+function toFilesKey(running: object): string {
+  const pod = toPod({ ...running }, '');
+  return canonicalJson([findFilesName(pod) ?? null, listFilesMounts(pod, '')]);
 }
 
 /** Whether the live value differs from both others. Compares objects by field, and lists whole. */

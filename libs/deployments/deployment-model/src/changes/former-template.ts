@@ -6,6 +6,7 @@ import { canonicalJson } from '@windlass/base';
 import type { PodTemplate, ReplicaSet } from '@windlass/kube-types';
 import { toFields } from '../pod/fields.ts';
 import { readPod } from '../pod/index.ts';
+import { withFiles } from '../spec/files.ts';
 import {
   containerName,
   type DeploymentIdentity,
@@ -38,7 +39,8 @@ export function formerTemplate(
   if (found === undefined || !restored?.isNamed) return found ?? null;
   // The user named this revision, so its spec overrides outside changes, except for `restartedAt`.
   const { restartedAt: _restartedAt, ...fields } = spec;
-  return toFields(reapply({ template: found }, fields, containerName(identity))['template']);
+  const { template } = reapply({ template: found }, fields, containerName(identity));
+  return spec.files ? withFiles(toFields(template), spec.files, identity) : toFields(template);
 }
 
 function toMetadataKey({ labels = {}, annotations = {} }): string {

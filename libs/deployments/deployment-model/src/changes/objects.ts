@@ -2,7 +2,7 @@
 
 import type { Deployment, KubeObject, PodTemplate } from '@windlass/kube-types';
 import type { Fields } from '../pod/fields.ts';
-import type { DeploymentIdentity, DeploymentSpec } from '../spec/index.ts';
+import type { DeploymentIdentity, DeploymentSpec, IngressSettings } from '../spec/index.ts';
 
 export type DesiredChange = {
   readonly identity: DeploymentIdentity;
@@ -17,6 +17,7 @@ export type DesiredChange = {
    * rollbacks.
    */
   readonly isTeam?: boolean;
+  readonly ingressSettings?: IngressSettings;
   /** UID of the Deployment when it was last seen; null if there was none. */
   readonly uid: string | null;
   /** The revision that was applied last; null if there is none. */
@@ -38,6 +39,8 @@ export type ClusterState = {
    * The pod template that a rollback restores. Null for other changes, or if it no longer exists.
    */
   readonly formerTemplate: PodTemplate | null;
+  /** Those of the Deployment and its replica sets, Jobs and CronJobs. Only if it has old files. */
+  readonly templates?: readonly (PodTemplate | undefined)[];
   /** The spec of the revision that `findUnexpectedRevision` finds, if there is a record of it. */
   readonly unexpectedSpec?: DeploymentSpec;
   /** Hash of the Deployment's pod template. Only for an adoption. */
@@ -71,6 +74,8 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   getLabels?(identity: DeploymentIdentity): Readonly<Record<string, string>>;
   /** The desired objects. @param deployment as it will be after the change */
   render(spec: DeploymentSpec, identity: DeploymentIdentity, deployment: Deployment): Kind[];
+  /** Adds fields that are only set when the object is created. */
+  toNew?(manifest: Kind, change: DesiredChange): Kind;
   /** Adds live fields that the merge would drop, because it replaces lists. */
   keep?(manifest: Kind, live: Kind): Kind;
   /**
@@ -88,8 +93,7 @@ export type PlannedCall = {
   readonly name: string;
   /** These calls come first in a plan. The release runs after them. */
   readonly isEarly?: boolean;
-} & /** Makes the Deployment the owner of an object that was created before it. Has no dry run. */
-(
+} /** Makes the Deployment the owner of an object that was created before it. Has no dry run. */ & (
   | { readonly verb: 'own' }
   | { readonly verb: 'create'; readonly object: object }
   /** JSON Merge Patch (RFC 7396). It contains the resource version on which the plan is based. */

@@ -102,7 +102,7 @@ function planWrite(
   if (live === null) {
     return staysDeleted(row, change, state)
       ? null
-      : { kind, name, verb: 'create', object: desired };
+      : { kind, name, verb: 'create', object: row.toNew?.(desired, change) ?? desired };
   }
   if (row.isEarly) return null;
   const { identity } = change;

@@ -3,6 +3,7 @@ import { canonicalJson } from '@windlass/base';
 import type { Deployment, PodTemplate } from '@windlass/kube-types';
 import { type Fields, getMember, toFields, toItems } from '../pod/fields.ts';
 import { isUserName } from '../pod/user-names.ts';
+import { withFiles } from '../spec/files.ts';
 import {
   applyMergePatch,
   containerName,
@@ -78,12 +79,14 @@ export function planDeployment(
     isContainerList(list) && (Boolean(identity.adopted) || name === main);
   const merged = toFields(merge(live, sides, isMerged));
   const { template, replicas, ...settings } = toFields(merged['spec']);
+  // The files' volume and mounts only fit each other, so a change replaces all of them.
+  const pods = 'files' in named ? withFiles(toFields(template), spec.files, identity) : template;
   const desired = {
     ...settings,
     replicas: keepsReplicas ? live.spec?.replicas : replicas,
     template: formerTemplate
       ? withoutRemovedLabels(formerTemplate, live)
-      : withMountedVolumes(template, live),
+      : withMountedVolumes(pods, live),
   };
   return toPatchCall('Deployment', live, toMergePatch(live, { ...merged, spec: desired }));
 }

@@ -2,7 +2,7 @@
 
 import type { Ingress, Service } from '@windlass/kube-types';
 import { toFields, toItems } from '../pod/fields.ts';
-import { toIngress, toService } from '../spec/index.ts';
+import { toIngress, toService, withIngressSettings } from '../spec/index.ts';
 import { podSelector } from './calls.ts';
 import type { DependentRow } from './objects.ts';
 
@@ -23,7 +23,8 @@ export const ingressRow: DependentRow<Ingress> = {
   kind: 'Ingress',
   field: 'ingress',
   render: (spec, identity) => [toIngress(spec, identity)].filter((each) => each !== null),
-  keep: withCertificate,
+  toNew: (manifest, { ingressSettings }) => withIngressSettings(manifest, ingressSettings),
+  keep: withCertificates,
 };
 
 /**
@@ -53,9 +54,15 @@ function withForeignPorts(manifest: Service, { spec }: Service): Service {
   return { ...manifest, spec: { ...manifest.spec, ports: merged } };
 }
 
-/** A spec can't set a TLS certificate, so keep the one that was set outside of Windlass. */
-function withCertificate(manifest: Ingress, { spec }: Ingress): Ingress {
-  const [theirs] = spec?.tls ?? [];
-  const [ours] = manifest.spec?.tls ?? [];
-  return { ...manifest, spec: { ...manifest.spec, tls: [{ ...theirs, ...ours }] } };
+/** A spec can't name a certificate, so each host keeps its own. New hosts get the first one. */
+function withCertificates(manifest: Ingress, { spec }: Ingress): Ingress {
+  const [first, ...others] = spec?.tls ?? [];
+  const desired = manifest.spec?.tls?.[0]?.hosts ?? [];
+  const kept = others.map((each) => ({
+    ...each,
+    hosts: desired.filter((host) => each.hosts?.includes(host)),
+  }));
+  const hosts = desired.filter((host) => !kept.some((each) => each.hosts.includes(host)));
+  const tls = [{ ...first, hosts }, ...kept].filter((each) => each.hosts.length > 0);
+  return { ...manifest, spec: { ...manifest.spec, tls } };
 }

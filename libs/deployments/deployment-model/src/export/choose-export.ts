@@ -12,7 +12,13 @@ export function chooseExport(
   stored: DeploymentSpec,
   live: DeploymentSpec,
 ): { readonly spec: DeploymentSpec; readonly warnings: readonly SpecProblem[] } {
-  const spec = restoreDatabases(live, [stored]);
+  // The cluster doesn't show who has created an account.
+  const creates =
+    stored.createServiceAccount && stored.serviceAccountName === live.serviceAccountName;
+  const spec = {
+    ...restoreDatabases(live, [stored]),
+    ...(creates && { createServiceAccount: true }),
+  };
   const [before, after] = [toComparable(stored), toComparable(live)];
   const changed = Object.keys({ ...before, ...after }).filter((name) => {
     const pick = (fields: object) => compact({ [name]: toFields(fields)[name] });
@@ -27,7 +33,14 @@ export function chooseExport(
 /** A pod can be written in several ways, for example with or without shorthands. */
 function toComparable(spec: DeploymentSpec): object {
   const { replicas, strategy, minReadySeconds, progressDeadlineSeconds } = spec;
-  const { revisionHistoryLimit, service, ingress } = spec;
+  const { revisionHistoryLimit, service, ingress, files } = spec;
   const rollout = { replicas, strategy, minReadySeconds, progressDeadlineSeconds };
-  return { ...readPod(toPod(spec, ''), ''), ...rollout, revisionHistoryLimit, service, ingress };
+  return {
+    ...readPod(toPod(spec, ''), ''),
+    ...rollout,
+    revisionHistoryLimit,
+    service,
+    ingress,
+    files,
+  };
 }

@@ -5,6 +5,7 @@ import {
   containerName,
   type DeploymentNames,
   type DeploymentSpec,
+  findFilesName,
   memberPath,
   objectName,
   selectorLabels,
@@ -30,7 +31,9 @@ export function listOmissions(
   const main = containerName(names);
   const renamed = 'In a copy, it is the name of the deployment';
   const pod = 'spec.template.spec';
+  const files = spec.files ? undefined : findFilesName(template);
   const others = [
+    files !== undefined && omit('files', `ConfigMap ${files}`, 'A copy lacks them'),
     objectName(names) !== copyName && omit('metadata.name', objectName(names), renamed),
     canonicalJson(selector ?? null) !== canonicalJson({ matchLabels }) &&
       omit('spec.selector', selector, 'A copy selects its pods by the labels of Windlass'),

@@ -6,6 +6,7 @@ import { checkMetadata, checkServiceType } from './allow-lists.ts';
 import { checkPod } from './check-pod.ts';
 import { checkHost } from './hosts.ts';
 import { checkNamespace, type NamespaceContext } from './namespaces.ts';
+import { checkConfigMaps, checkServiceAccount } from './own-objects.ts';
 import type { SafetyPolicy, Violation } from './policy.ts';
 import type { ReferenceContext } from './references.ts';
 import { toSpecField } from './spec-field.ts';
@@ -45,13 +46,16 @@ export function checkPolicy(
       message,
     }));
   };
-  const ofSpec = check(toPod(spec, ''), present, true);
+  const rendered = toPod(spec, '');
+  const ofSpec = check(rendered, present, true);
   const ofPods = () =>
     pods?.predicted.map((pod) => check(pod, [pods.running], false)).find((all) => all.length > 0);
   const canStay = present.length > 0 && team?.isOpen !== false;
   return [
     ...(canStay ? [] : checkNamespace(context, policy)),
     ...(ofSpec.length === 0 ? (ofPods() ?? []) : ofSpec),
+    ...checkConfigMaps(spec, rendered),
+    ...checkServiceAccount(spec, context),
     ...checkMetadata(spec, present, policy),
     ...checkServiceType(spec, present, policy),
     ...checkHost(spec, context),

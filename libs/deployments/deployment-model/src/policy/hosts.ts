@@ -1,5 +1,5 @@
-/** Checks the host of an Ingress, so that one team can't take over another team's address. */
-import { type DeploymentSpec, ingressAddress } from '../spec/index.ts';
+/** Checks the hosts of an Ingress, so that one team can't take over another team's address. */
+import { type DeploymentSpec, listAddresses } from '../spec/index.ts';
 import type { NamespaceContext } from './namespaces.ts';
 import type { Violation } from './policy.ts';
 
@@ -13,11 +13,12 @@ export function checkHost(
   { ingress }: DeploymentSpec,
   context: NamespaceContext & { readonly present: readonly Partial<DeploymentSpec>[] },
 ): readonly Violation[] {
-  if (ingress === undefined) return [];
-  const had = context.present.flatMap((spec) => spec.ingress ?? []).map(ingressAddress);
-  if (had.includes(ingressAddress(ingress))) return [];
-  const message = describeRejection(ingress.host, context);
-  return message === null ? [] : [{ rule: 'Ingress Hosts', field: 'ingress.host', message }];
+  const had = context.present.flatMap((spec) => listAddresses(spec.ingress));
+  return listAddresses(ingress).flatMap(({ field, host, address }) => {
+    const isKept = had.some((each) => each.address === address);
+    const message = isKept ? null : describeRejection(host, context);
+    return message === null ? [] : [{ rule: 'Ingress Hosts', field, message }];
+  });
 }
 
 function describeRejection(host: string, { namespace, team }: NamespaceContext): string | null {

@@ -8,6 +8,7 @@ import { listOtherContainers } from '../pod/index.ts';
 import { containerProblems } from './checks/containers.ts';
 import { dependencyProblems } from './checks/dependencies.ts';
 import { environmentProblems, pullSecretProblems } from './checks/environment.ts';
+import { fileProblems } from './checks/files.ts';
 import { ingressProblems } from './checks/ingress.ts';
 import { metadataProblems } from './checks/metadata.ts';
 import { portProblems } from './checks/ports.ts';
@@ -28,6 +29,7 @@ const checks = [
   probeProblems,
   metadataProblems,
   volumeProblems,
+  fileProblems,
   securityProblems,
   containerProblems,
   schedulingProblems,

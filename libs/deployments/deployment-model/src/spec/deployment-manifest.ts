@@ -5,6 +5,7 @@
 import { isObject } from '@windlass/base';
 import { compact, type Fields, toFields } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
+import { withFiles } from './files.ts';
 import type { DeploymentManifest } from './manifest-types.ts';
 import {
   annotationNames,
@@ -36,6 +37,7 @@ export function toDeployment(
   const labels = { ...spec.labels, ...ownLabels(identity) };
   const podLabels = selector === undefined ? labels : { ...selector, ...spec.labels };
   const fields = { ...specDefaults, ...spec, labels: podLabels };
+  const rendered = toDeploymentSpec(fields, containerName(identity));
   const manifest = {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
@@ -47,7 +49,8 @@ export function toDeployment(
     },
     spec: {
       selector: { matchLabels: selector ?? selectorLabels(identity) },
-      ...toDeploymentSpec(fields, containerName(identity)),
+      ...rendered,
+      template: withFiles(toFields(rendered['template']), spec.files, identity),
     },
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a whole spec has all required fields

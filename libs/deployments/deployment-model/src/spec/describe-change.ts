@@ -4,13 +4,14 @@
  */
 import { canonicalJson, isObject } from '@windlass/base';
 import type { EnvironmentVariable } from '../pod/index.ts';
+import { sortFiles } from './files.ts';
 import { sameIfEmpty } from './same-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
 export type SpecDifference = {
   /** Such as `image`, `env.DB_URL` or `resources.limits.memory`. */
   readonly field: string;
-  /** Null if the field isn't set. */
+  /** Null if the field isn't set. For a file, it only describes the contents. */
   readonly before: string | null;
   readonly after: string | null;
 };
@@ -30,7 +31,27 @@ export function diffSpecs(
   const others = [...old.keys(), ...next.keys()].sort();
   return [...new Set(['image', ...others])]
     .map((field) => ({ field, before: old.get(field) ?? null, after: next.get(field) ?? null }))
-    .filter((each) => each.before !== each.after);
+    .filter((each) => each.before !== each.after)
+    .map((each) => (each.field.startsWith('files.') ? shortenFile(each) : each));
+}
+
+function shortenFile({ field, before, after }: SpecDifference): SpecDifference {
+  return { field, before: describeFile(before, after), after: describeFile(after, before) };
+}
+
+/** The first line that differs, such as `line 3: "port = 80\n" and 2 more`. */
+function describeFile(text: string | null, other: string | null): string | null {
+  if (text === null) return null;
+  if (other === null) return `${new TextEncoder().encode(text).length} bytes`;
+  let at = 0;
+  while (at < text.length && text[at] === other[at]) at += 1;
+  const earlier = text.slice(0, at).split('\n');
+  const [line = '', ...later] = text.slice(at).split(/(?<=\n)/);
+  const start = (earlier.at(-1) ?? '').replace(/^.+(?=.{30}$)/s, '…');
+  const shown = JSON.stringify(start + line.replace(/(?<=^.{30}).+/s, '…'));
+  const known = new Set(other.split(/(?<=\n)/));
+  const more = later.filter((each) => !known.has(each)).length;
+  return `line ${earlier.length}: ${shown}${more > 0 ? ` and ${more} more` : ''}`;
 }
 
 /**
@@ -67,7 +88,7 @@ const operationSummaries: Readonly<Record<string, string>> = {
 };
 
 function toPhrase({ field, before, after }: SpecDifference): string {
-  const name = field.replace(/(?<=^|\d\.)env\./, 'env ');
+  const name = field.replace(/(?<=^|\d\.)env\./, 'env ').replace(/^files\./, 'file ');
   if (after === null) return `${name} removed`;
   const isShown = (value: string) => name === field && value.length <= valueLengthMax;
   if (before === null) return isShown(after) ? `${name} set to ${after}` : `${name} added`;
@@ -96,6 +117,8 @@ function flatten(value: unknown, path = ''): readonly Field[] {
       formatSource(variable),
     ]);
   }
+  if (path === 'files' && Array.isArray(value))
+    return sortFiles(value).map((file) => [`files.${file.path}`, file.content]);
   if (typeof value === 'string') return [[path, value]];
   const isListOfObjects = Array.isArray(value) && value.some(isObject);
   if (!isListOfObjects && !isObject(value)) return [[path, JSON.stringify(value)]];

@@ -16,6 +16,7 @@ export {
 export { specDefaults, toDeployment, toDeploymentSpec } from './deployment-manifest.ts';
 export { describeRevision, diffSpecs } from './describe-change.ts';
 export { diffManifests } from './diff-manifests.ts';
+export { findFilesName, hasFiles } from './files.ts';
 export type * from './manifest-types.ts';
 export { applyMergePatch } from './merge-spec.ts';
 export {
@@ -48,6 +49,13 @@ export {
 } from './rollback-target.ts';
 export { readRolloutFields, readRunningFields } from './running-fields.ts';
 export { hasSamePodFields, isEquivalent, isSameSpec, toNormalForm } from './same-spec.ts';
-export { ingressAddress, ingressUrl, toIngress, toService } from './service-manifest.ts';
+export {
+  type IngressSettings,
+  ingressUrl,
+  listAddresses,
+  toIngress,
+  toService,
+  withIngressSettings,
+} from './service-manifest.ts';
 export { memberPath } from './spec-problem.ts';
 export * from './types.ts';

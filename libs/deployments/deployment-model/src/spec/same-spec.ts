@@ -7,6 +7,7 @@ import { withoutDefaults } from '../pod/defaults.ts';
 import { getMember } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
 import { specDefaults } from './deployment-manifest.ts';
+import { sortFiles } from './files.ts';
 import type { DeploymentSpec } from './types.ts';
 
 /**
@@ -15,6 +16,7 @@ import type { DeploymentSpec } from './types.ts';
  * unchanged PUT may add a revision.
  */
 const implied: Readonly<Record<string, readonly unknown[]>> = {
+  createServiceAccount: [false],
   effect: [''],
   enableServiceLinks: [true],
   hostIPC: [false],
@@ -52,7 +54,10 @@ export function isSameSpec(left: DeploymentSpec, right: DeploymentSpec): boolean
 /** Whether both specs have the same pods, apart from the time of the last restart. */
 export function hasSamePodFields(left: DeploymentSpec, right: DeploymentSpec): boolean {
   const [first, second] = [left, right].map((spec) => toPod({ ...specDefaults, ...spec }, ''));
-  return isEquivalent(first, second, 'template');
+  return (
+    isEquivalent(first, second, 'template') &&
+    isEquivalent(left.files ?? [], right.files ?? [], 'files')
+  );
 }
 
 /** @param name the key of both values in their parent, such as `containers` */
@@ -66,7 +71,8 @@ export function toNormalForm(value: unknown, name: string): string {
 }
 
 function normalize(value: unknown, name: string, parent = ''): unknown {
-  if (Array.isArray(value)) return value.map((item) => normalize(item, name));
+  if (Array.isArray(value))
+    return name === 'files' ? sortFiles(value) : value.map((item) => normalize(item, name));
   if (
     typeof value === 'string' &&
     (/^(?:sizeLimit|divisor)$/.test(name) || /^(?:requests|limits)$/.test(parent))

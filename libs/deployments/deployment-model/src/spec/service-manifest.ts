@@ -1,5 +1,6 @@
 /** The optional Service in front of a deployment's pods, and the optional Ingress in front of that. */
 import { shortName } from '@windlass/base';
+import type { Ingress } from '@windlass/kube-types';
 import type { IngressManifest, ServiceManifest } from './manifest-types.ts';
 import { ownAnnotations, ownLabels, selectorLabels } from './names.ts';
 import type { DeploymentIdentity, DeploymentSpec, IngressSpec } from './types.ts';
@@ -32,7 +33,7 @@ export function toService(
 }
 
 /**
- * Null if the spec has no Ingress. It names no class and no certificate, so it gets the cluster's defaults.
+ * Null if the spec has no Ingress.
  * It doesn't get the user's annotations, because they would configure the controller that all teams share.
  */
 export function toIngress(
@@ -41,7 +42,8 @@ export function toIngress(
 ): IngressManifest | null {
   const [port] = spec.service?.ports ?? [];
   if (spec.ingress === undefined || port === undefined) return null;
-  const { host, path = '/' } = spec.ingress;
+  const { host, aliases = [], path = '/' } = spec.ingress;
+  const hosts = [host, ...aliases];
   const backend = {
     service: { name: shortName(identity.identifier), port: { number: port.port } },
   };
@@ -50,8 +52,38 @@ export function toIngress(
     kind: 'Ingress',
     metadata: toMetadata(spec, identity),
     spec: {
-      tls: [{ hosts: [host] }],
-      rules: [{ host, http: { paths: [{ path, pathType: 'Prefix', backend }] } }],
+      tls: [{ hosts }],
+      rules: hosts.map((each) => ({
+        host: each,
+        http: { paths: [{ path, pathType: 'Prefix', backend }] },
+      })),
+    },
+  };
+}
+
+/** The settings INGRESS_CLASS and CERTIFICATE_ISSUER. Null: the cluster's default. */
+export type IngressSettings = {
+  readonly ingressClass: string | null;
+  readonly certificateIssuer: string | null;
+};
+
+/** Only for a new Ingress. Another class or certificate could take an existing one offline. */
+export function withIngressSettings(ingress: Ingress, settings?: IngressSettings): Ingress {
+  const { ingressClass, certificateIssuer: issuer } = settings ?? {};
+  const { metadata, spec } = ingress;
+  // cert-manager would overwrite a Secret with a common name such as `web-tls`.
+  const secretName = `${metadata.name}-windlass-tls`;
+  const annotations = {
+    ...metadata.annotations,
+    ...(issuer && { 'cert-manager.io/cluster-issuer': issuer }),
+  };
+  return {
+    ...ingress,
+    metadata: { ...metadata, annotations },
+    spec: {
+      ...spec,
+      ...(ingressClass && { ingressClassName: ingressClass }),
+      ...(issuer && { tls: [{ ...spec?.tls?.[0], secretName }] }),
     },
   };
 }
@@ -70,7 +102,13 @@ export function ingressUrl(ingress: Partial<IngressSpec> | null | undefined): st
   return ingress?.host === undefined ? null : `https://${ingress.host}${ingress.path ?? '/'}`;
 }
 
-/** Host and path. Equal for two Ingresses that match the same requests: Kubernetes ignores a slash at the end. */
-export function ingressAddress({ host, path = '/' }: IngressSpec): string {
-  return `${host}${path.replace(/(?<=.)\/$/, '')}`;
+/** The host and the aliases. An address has host and path, without a final slash, which Kubernetes ignores. */
+export function listAddresses(ingress: IngressSpec | undefined) {
+  if (ingress === undefined) return [];
+  const { aliases = [], path = '/' } = ingress;
+  return [ingress.host, ...aliases].map((host, index) => ({
+    field: index === 0 ? 'ingress.host' : `ingress.aliases[${index - 1}]`,
+    host,
+    address: `${host}${path.replace(/(?<=.)\/$/, '')}`,
+  }));
 }

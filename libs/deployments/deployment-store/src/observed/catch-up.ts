@@ -6,7 +6,7 @@
 import { isDeleted, Operation, RequestType, restoreDatabases } from '@windlass/deployment-model';
 import type { Postgres } from '@windlass/postgres';
 import { catchUpActions, type Queryable, retryRaces } from '@windlass/postgres/sql';
-import { claimAddress } from '../requests/addresses.ts';
+import { claimAddresses } from '../requests/addresses.ts';
 import { replaceAdopted } from '../requests/adopted.ts';
 import { lockRequest } from '../requests/locked-request.ts';
 import { openRevision } from '../requests/open-revision.ts';
@@ -32,7 +32,7 @@ async function adoptNewer(client: Queryable, newer: NewerObject): Promise<boolea
   const spec = restoreDatabases(newer.spec, [base]);
   // The Ingress already exists, so ignore it if the records assign its address to another
   // deployment.
-  await claimAddress(client, everything, record.id, spec);
+  await claimAddresses(client, everything, record.id, spec);
   await client.$executeRawUnsafe(skipStatement, identifier, revision);
   if (adopted !== null) await replaceAdopted(client, identifier, { ...adopted, uid, podHash });
   await openRevision(client, {

@@ -19,7 +19,7 @@ import {
   retryRaces,
   toStrictJson,
 } from '@windlass/postgres/sql';
-import { claimAddress } from './addresses.ts';
+import { claimAddresses } from './addresses.ts';
 import { selectManaging } from './adopted.ts';
 import { explainRejection, firstOperation } from './explain-rejection.ts';
 import { type QuotaColumns, quotaColumns, quotaWithin } from './quotas.ts';
@@ -88,7 +88,7 @@ async function acceptItems(
 /** Not in a batch, so that other requests don't wait for the address. */
 function acceptWithIngress({ prisma }: Postgres, { input, json }: Item): Promise<Accepted> {
   return prisma.$transaction(async (client) => {
-    const taken = await claimAddress(client, input.scope, input.id, input.spec);
+    const taken = await claimAddresses(client, input.scope, input.id, input.spec);
     // Also for a rejection: `explainRejection` needs the user's row.
     await lockUsers(client, [input.actor.userId]);
     if (taken !== null) return null;

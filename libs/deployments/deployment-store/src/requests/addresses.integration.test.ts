@@ -24,7 +24,7 @@ const at = (host: string, path = '/') => ({
 
 async function isFree(host: string): Promise<boolean> {
   const { id, scope } = accepting('other');
-  return (await db.store.checkAddress(scope, id, at(host).spec)) === null;
+  return (await db.store.checkAddresses(scope, id, at(host).spec)) === null;
 }
 
 it('rejects a second deployment, and names the first one only within the scope', async () => {

@@ -5,52 +5,69 @@
  * released: the next claim checks whether that request still uses the address. So requests without
  * an Ingress never touch the table.
  */
-import { type DeploymentSpec, type IngressSpec, ingressAddress } from '@windlass/deployment-model';
+import { type DeploymentSpec, type IngressSpec, listAddresses } from '@windlass/deployment-model';
 import { isInScope, type Scope } from '@windlass/postgres';
 import { type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
 import type { AddressTaken } from './requests.ts';
 
 /**
- * Null if the request now has the address, or needs none. The address stays locked, so add the
- * revision in the same transaction. Call this after locking the request, and before locking the
- * user.
+ * Null if the request now has its addresses, or needs none. They stay locked, so add the revision
+ * in the same transaction. Call this after locking the request, and before locking the user.
  */
-export async function claimAddress(
+export async function claimAddresses(
   transaction: Queryable,
   scope: Scope,
   requestId: string,
-  spec: DeploymentSpec,
+  { ingress }: DeploymentSpec,
 ): Promise<AddressTaken | null> {
-  if (spec.ingress === undefined) return null;
-  const address = ingressAddress(spec.ingress);
-  const last = await queryOne<Pick<Model.IngressAddress, 'requestId'>>(
-    transaction,
-    lockStatement,
-    address,
-    requestId,
-  );
-  if (last?.requestId === requestId) return null;
-  const taken = await checkAddress(transaction, scope, requestId, spec);
-  if (taken === null) {
-    await transaction.ingressAddress.update({ where: { address }, data: { requestId } });
+  let first: AddressTaken | null = null;
+  // All requests lock in the same order, so they can't deadlock.
+  const sorted = listAddresses(ingress).toSorted((a, b) => (a.address < b.address ? -1 : 1));
+  for (const wanted of sorted) {
+    const { address } = wanted;
+    const last = await queryOne<Pick<Model.IngressAddress, 'requestId'>>(
+      transaction,
+      lockStatement,
+      address,
+      requestId,
+    );
+    if (last?.requestId === requestId) continue;
+    const taken = await findHolder(transaction, scope, requestId, wanted);
+    if (taken === null) {
+      await transaction.ingressAddress.update({ where: { address }, data: { requestId } });
+    }
+    first ??= taken;
   }
-  return taken;
+  return first;
 }
 
-/** Like `claimAddress`, but without the claim. */
-export async function checkAddress(
+/** Like `claimAddresses`, but without the claims. */
+export async function checkAddresses(
   target: Queryable,
   scope: Scope,
   requestId: string,
   { ingress }: DeploymentSpec,
 ): Promise<AddressTaken | null> {
-  if (ingress === undefined) return null;
-  const address = ingressAddress(ingress);
+  for (const wanted of listAddresses(ingress)) {
+    const taken = await findHolder(target, scope, requestId, wanted);
+    if (taken !== null) return taken;
+  }
+  return null;
+}
+
+async function findHolder(
+  target: Queryable,
+  scope: Scope,
+  requestId: string,
+  { address, field }: Pick<AddressTaken, 'address' | 'field'>,
+): Promise<AddressTaken | null> {
   const uses = await target.$queryRawUnsafe<UseRow[]>(usesStatement, address, requestId);
-  const holder = uses.find((use) => ingressAddress(use.ingress) === address);
+  const holder = uses.find((use) =>
+    listAddresses(use.ingress).some((each) => each.address === address),
+  );
   if (holder === undefined) return null;
   const identifier = isInScope(scope, holder) ? holder.identifier : null;
-  return { kind: 'address-taken', address, identifier };
+  return { kind: 'address-taken', address, field, identifier };
 }
 
 /** The update changes nothing. It locks the row, and returns it. */

@@ -14,7 +14,7 @@ import {
   type SpecChange,
 } from '@windlass/deployment-model';
 import { fromJson, lockUsers, type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
-import { checkAddress, claimAddress } from './addresses.ts';
+import { checkAddresses, claimAddresses } from './addresses.ts';
 import { isAdoptedLater, replaceAdopted } from './adopted.ts';
 import type { LockedRequest } from './locked-request.ts';
 import { openRevision } from './open-revision.ts';
@@ -126,7 +126,7 @@ export async function addRevision(
   const { operation, key, payloadHash } = input;
   const type = operationType(operation, record.type);
   if (type !== RequestType.Delete) {
-    const check = input.isDryRun ? checkAddress : claimAddress;
+    const check = input.isDryRun ? checkAddresses : claimAddresses;
     const rejection =
       (await check(tx, input.scope, record.id, change.spec)) ??
       (await checkQuota(tx, locked, input, change.spec));

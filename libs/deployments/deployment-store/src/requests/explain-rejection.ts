@@ -2,7 +2,7 @@
 import { isDeleted, Operation, objectName } from '@windlass/deployment-model';
 import { isInScope } from '@windlass/postgres';
 import { type Model, type OuterJoined, type Queryable, queryOne } from '@windlass/postgres/sql';
-import { checkAddress } from './addresses.ts';
+import { checkAddresses } from './addresses.ts';
 import { findManaging, selectManaging } from './adopted.ts';
 import { findExceededQuota } from './quotas.ts';
 import { requestById } from './read-requests.ts';
@@ -38,7 +38,7 @@ export async function explainRejection(
     const own = isInScope(input.scope, { userId: found.userId, namespace: found.namespace });
     return { kind: 'identifier-taken', ownRequest: own ? found.requestId : null };
   }
-  const taken = await checkAddress(target, input.scope, input.id, input.spec);
+  const taken = await checkAddresses(target, input.scope, input.id, input.spec);
   if (taken !== null) return taken;
   const exceeded = await findExceededQuota(target, input.actor.userId, input.quota, {
     deployments: 1,

@@ -65,7 +65,7 @@ export type RequestStore = {
     names: DeploymentNames,
   ) => Promise<ObjectHolder | null>;
   /** For dry runs. Null if no other request uses the address of the spec's ingress. */
-  readonly checkAddress: (
+  readonly checkAddresses: (
     scope: Scope,
     requestId: string,
     spec: DeploymentSpec,
@@ -247,10 +247,12 @@ export type ObjectHolder = {
   readonly isInScope: boolean;
 };
 
-/** Another deployment has the host and path of the spec's ingress. */
+/** Another deployment has a host and the path of the spec's ingress. */
 export type AddressTaken = {
   readonly kind: 'address-taken';
   readonly address: string;
+  /** `ingress.host`, or one of the aliases. */
+  readonly field: string;
   /** The other deployment's identifier. Null if it isn't in the scope. */
   readonly identifier: string | null;
 };

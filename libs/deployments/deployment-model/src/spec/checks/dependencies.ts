@@ -12,7 +12,13 @@ import type { DeploymentSpec } from '../types.ts';
  * fails (see `rebaseSpec`).
  */
 export function dependencyProblems(spec: DeploymentSpec): readonly SpecProblem[] {
-  return [...unknownVolumes(spec), ...incompleteIngress(spec)];
+  return [...unknownVolumes(spec), ...incompleteIngress(spec), ...unnamedAccount(spec)];
+}
+
+function unnamedAccount(spec: DeploymentSpec): readonly SpecProblem[] {
+  return spec.createServiceAccount && !spec.serviceAccountName
+    ? [{ field: 'serviceAccountName', message: 'is required if createServiceAccount is true' }]
+    : [];
 }
 
 function incompleteIngress({ ingress, service }: DeploymentSpec): readonly SpecProblem[] {

@@ -1,5 +1,7 @@
 /** The rules of Kubernetes for an Ingress. */
 import type { SpecProblem } from '@windlass/base';
+import { listAddresses } from '../service-manifest.ts';
+import { duplicateProblems } from '../spec-problem.ts';
 import type { DeploymentSpec } from '../types.ts';
 
 /** RFC 1035, for each part between the dots. */
@@ -7,13 +9,16 @@ const hostPartLengthMax = 63;
 
 export function ingressProblems({ ingress, service }: DeploymentSpec): readonly SpecProblem[] {
   if (ingress === undefined) return [];
-  const problems: SpecProblem[] = [];
-  if (/^[0-9.]+$/.test(ingress.host)) {
-    problems.push({ field: 'ingress.host', message: 'must be a name, not an IP address' });
-  }
-  if (ingress.host.split('.').some((part) => part.length > hostPartLengthMax)) {
-    const message = `must have at most ${hostPartLengthMax} characters between two dots`;
-    problems.push({ field: 'ingress.host', message, limit: hostPartLengthMax });
+  const addresses = listAddresses(ingress);
+  const hosts = addresses.map(({ host }) => host);
+  const problems = [...duplicateProblems('host', hosts, (index) => addresses[index]?.field ?? '')];
+  for (const { field, host } of addresses) {
+    if (/^[0-9.]+$/.test(host))
+      problems.push({ field, message: 'must be a name, not an IP address' });
+    if (host.split('.').some((part) => part.length > hostPartLengthMax)) {
+      const message = `must have at most ${hostPartLengthMax} characters between two dots`;
+      problems.push({ field, message, limit: hostPartLengthMax });
+    }
   }
   if (/\/\/|\/\.\.?(?:\/|$)/.test(ingress.path ?? '')) {
     problems.push({ field: 'ingress.path', message: "must not have empty parts, '.' or '..'" });

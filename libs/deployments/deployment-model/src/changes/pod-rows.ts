@@ -1,0 +1,60 @@
+/** The objects that must exist before a pod can start: the ConfigMap of `files`, and the account. */
+
+import { shortName } from '@windlass/base';
+import type { ConfigMap } from '@windlass/kube-types';
+import { jobLabelNames } from '../jobs/index.ts';
+import { findFilesName, hasFiles, toFilesData, toFilesName } from '../spec/files.ts';
+import {
+  type DeploymentIdentity,
+  type DeploymentSpec,
+  ownAnnotations,
+  ownLabels,
+} from '../spec/index.ts';
+import type { DependentRow } from './objects.ts';
+
+export const filesRow: DependentRow<ConfigMap> = {
+  kind: 'ConfigMap',
+  field: 'files',
+  isEarly: true,
+  getNames: ({ files }, identity) => (files?.length ? [toFilesName(files, identity)] : []),
+  getLabels: toFilesLabels,
+  render: ({ files }, identity, { spec }) => {
+    // After `kubectl rollout undo`, the pods can have the files of another revision.
+    if (!hasFiles(spec?.template, files, identity)) return [];
+    const request = { [jobLabelNames.request]: identity.requestId };
+    const metadata = {
+      name: findFilesName(spec?.template) ?? '',
+      namespace: identity.namespace,
+      labels: { ...ownLabels(identity), ...toFilesLabels(identity), ...request },
+      annotations: ownAnnotations(identity),
+    };
+    const data = toFilesData(files);
+    return [{ apiVersion: 'v1', kind: 'ConfigMap', metadata, immutable: true, data }];
+  },
+  isInUse: ({ metadata }, { templates }) =>
+    templates?.some((template) => findFilesName(template) === metadata.name) ?? true,
+};
+
+/** Unlike the request ID, the name survives a takeover. */
+function toFilesLabels({ identifier }: DeploymentIdentity) {
+  return { 'windlass.dev/files': shortName(identifier) };
+}
+
+/** It gets no labels or annotations, because it doesn't belong to the deployment. */
+export const serviceAccountRow: DependentRow = {
+  kind: 'ServiceAccount',
+  field: 'createServiceAccount',
+  isEarly: true,
+  isShared: true,
+  getNames: listAccounts,
+  render: (spec, { namespace }) =>
+    listAccounts(spec).map((name) => ({
+      apiVersion: 'v1',
+      kind: 'ServiceAccount',
+      metadata: { name, namespace },
+    })),
+};
+
+function listAccounts({ createServiceAccount, serviceAccountName }: DeploymentSpec): string[] {
+  return createServiceAccount && serviceAccountName ? [serviceAccountName] : [];
+}

@@ -1,0 +1,36 @@
+/** The rules for the objects that Windlass creates for a pod. */
+import type { PodTemplate } from '@windlass/kube-types';
+import { filesVolume } from '../spec/files.ts';
+import type { DeploymentSpec } from '../spec/index.ts';
+import type { PolicyContext } from './check-policy.ts';
+import { find } from './paths.ts';
+import type { Violation } from './policy.ts';
+import { toSpecField } from './spec-field.ts';
+
+const configMapNames = [
+  'containers|initContainers.*.env.*.valueFrom.configMapKeyRef.name',
+  'containers|initContainers.*.envFrom.*.configMapRef.name',
+  'volumes.*.configMap.name',
+  'volumes.*.projected.sources.*.configMap.name',
+];
+
+/** Keeps users from reading each other's files. @param pod the rendered spec */
+export function checkConfigMaps(spec: DeploymentSpec, pod: PodTemplate): readonly Violation[] {
+  const message = `must not start with ${filesVolume}-, because these ConfigMaps hold the files of deployments`;
+  return configMapNames
+    .flatMap((pattern) => find({ path: ['spec'], value: pod.spec }, pattern))
+    .filter(({ value }) => String(value).startsWith(`${filesVolume}-`))
+    .map(({ path }) => ({ rule: 'Files', field: toSpecField(spec, path), message }));
+}
+
+export function checkServiceAccount(
+  { createServiceAccount, serviceAccountName }: DeploymentSpec,
+  { team, present }: PolicyContext,
+): readonly Violation[] {
+  const isKept = present.some(
+    (each) => each.createServiceAccount && each.serviceAccountName === serviceAccountName,
+  );
+  if (!createServiceAccount || team?.isOpen === true || isKept) return [];
+  const message = 'can only be set in a namespace of your team';
+  return [{ rule: 'Service Accounts', field: 'createServiceAccount', message }];
+}
