@@ -208,7 +208,7 @@ function buildRouteDeps(
   const { settings, requests, secretUsers, deadLetters, installation } = deps;
   const { databases, journal, recovery, kube } = deps;
   const policy = toSafetyPolicy(settings);
-  const { defaultNamespace, openRevisionsMax } = settings;
+  const { defaultNamespace, openRevisionsMax, ingressClass, certificateIssuer } = settings;
   const readDatabaseOwners = readObjectOwners.bind(null, databases);
   const shared = { ...running, journal, recovery, kube, defaultNamespace };
   return {
@@ -218,7 +218,7 @@ function buildRouteDeps(
       deadLetters,
       installation,
       dryRuns: createSlots(dryRunLimits),
-      ingressSettings: settings,
+      ingressSettings: { ingressClass, certificateIssuer },
       admission: createAdmission(policy),
       policy,
       readDatabaseOwners,

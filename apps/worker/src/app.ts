@@ -81,6 +81,8 @@ export type WorkerDeps = Omit<DeploymentStores, 'requests'> & {
     | 'statusSyncIntervalSeconds'
     | 'backupEncryptionSecret'
     | 'otherInstallations'
+    | 'ingressClass'
+    | 'certificateIssuer'
   >;
   readonly databases: DatabaseStore;
   readonly teams: TeamStore;
@@ -222,7 +224,10 @@ function consumeRevisions(
                 kube,
                 signal,
                 holdsClaim,
-                ingressSettings: settings,
+                ingressSettings: {
+                  ingressClass: settings.ingressClass,
+                  certificateIssuer: settings.certificateIssuer,
+                },
                 backupSecret: settings.backupEncryptionSecret,
                 databases,
                 teams,

@@ -81,9 +81,8 @@ function isOutdated(error: unknown): boolean {
 
 async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<ClusterDryRun> {
   const identity = { ...input.identity, userLabel: toUserLabel(input.identity.userId) };
-  // Only workers may read and create service accounts.
-  const spec = { ...input.spec, createServiceAccount: false };
-  const change = { ...input, identity, spec };
+  const change = { ...input, identity };
+  const { spec } = change;
   const sendsNoSpec = ['DELETE', 'ADOPT', 'UNADOPT'].includes(change.operation);
   const state = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
   const selector = identity.adopted && state.deployment ? podSelector(state.deployment) : undefined;

@@ -83,6 +83,8 @@ const finishDeadlineMs = 60_000;
 export const testSettings = {
   revisionConcurrency: 8,
   syncConcurrency: 4,
+  ingressClass: null,
+  certificateIssuer: null,
   attemptsMax: 4,
   retryInitialMs: 50,
   retryMaxMs: 200,
