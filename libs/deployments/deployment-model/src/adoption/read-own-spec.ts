@@ -25,6 +25,7 @@ export function readOwnSpec(
     ...readSpec(live, container),
     ...readFiles(live, container, dependents.ConfigMap),
     ...(live.spec?.['paused'] === true && { paused: true }),
+    ...readRelease(live),
     ...(restartedAt !== undefined && { restartedAt }),
     ...(service && { service: readService(service) }),
     ...(service && typeof rule?.['host'] === 'string' && { ingress: readRule(rule, rules) }),
@@ -40,6 +41,16 @@ function readFiles({ spec }: Deployment, container: string, all: readonly Config
     .map(({ mountPath, subPath = '' }) => ({ path: mountPath, content: getMember(data, subPath) }))
     .filter(({ content }) => content !== undefined);
   return compact({ files });
+}
+
+function readRelease({ metadata }: Deployment): object {
+  try {
+    const release: unknown = JSON.parse(metadata.annotations?.[annotationNames.release] ?? '{}');
+    return Array.isArray(toFields(release)['command']) ? { release } : {};
+  } catch {
+    // Somebody has edited the annotation.
+    return {};
+  }
 }
 
 /** Omits fields that have the Kubernetes default. */

@@ -12,13 +12,23 @@ import type { DeploymentSpec } from '../types.ts';
  * fails (see `rebaseSpec`).
  */
 export function dependencyProblems(spec: DeploymentSpec): readonly SpecProblem[] {
-  return [...unknownVolumes(spec), ...incompleteIngress(spec), ...unnamedAccount(spec)];
+  return [
+    ...unknownVolumes(spec),
+    ...incompleteIngress(spec),
+    ...incompleteRelease(spec),
+    ...unnamedAccount(spec),
+  ];
 }
 
 function unnamedAccount(spec: DeploymentSpec): readonly SpecProblem[] {
   return spec.createServiceAccount && !spec.serviceAccountName
     ? [{ field: 'serviceAccountName', message: 'is required if createServiceAccount is true' }]
     : [];
+}
+
+function incompleteRelease({ release }: DeploymentSpec): readonly SpecProblem[] {
+  const isComplete = release === undefined || Object.hasOwn(release, 'command');
+  return isComplete ? [] : [{ field: 'release.command', message: 'is required' }];
 }
 
 function incompleteIngress({ ingress, service }: DeploymentSpec): readonly SpecProblem[] {
