@@ -186,6 +186,10 @@ it.each([
     'items: [{deployment: a, ingress: &i {host: h}}, {deployment: b, ingress: *i}]',
     'item 2: the address h/ is already defined in a.yaml, document 1, item 1',
   ],
+  [
+    'items: [{deployment: a, ingress: {host: h, path: /a/}}, {deployment: b, ingress: {host: i, aliases: [h], path: /a}}]',
+    'item 2: the address h/a is already defined',
+  ],
   ['# nothing', 'no documents'],
 ])('rejects the file %j', (text, message) => {
   expect(() => orderDocuments(parseDocuments('a.yaml', text))).toThrow(message);

@@ -1,5 +1,5 @@
 /** Adopts Deployments on a real API server, with the steps of docs/adopt.md. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   eventually,
@@ -344,4 +344,53 @@ it('uses the short name of name.namespace in the cluster', { timeout: 240_000 },
   await call('POST', `${identifier}/unadopt?wait=applied`);
   await rollOut('POST', `${identifier}/adopt`, { namespace });
   expect((await call('GET', `${identifier}/pods`)).items).toHaveLength(1);
+});
+
+it('keeps the files of each version, also without Windlass', { timeout: 240_000 }, async () => {
+  mkdirSync(join(folder.path, 'wiki'));
+  const save = (name: string, text: string) => writeFileSync(join(folder.path, 'wiki', name), text);
+  const document = `image: "wiki:\${TAG}", revisionHistoryLimit: 1, files: [{path: /a, from: a}]`;
+  save('wiki.yaml', `{deployment: wiki, ${document}}`);
+  const apply = (content: string) => {
+    save('a', content);
+    return shell('windlass apply -f wiki/wiki.yaml --set TAG=1');
+  };
+  const listConfigMaps = async () =>
+    JSON.parse(await kubectl('get configmaps -l windlass.dev/files=wiki -o json')).items;
+  const readMounted = async () => {
+    const { name } = (await deployment('wiki')).spec.template.spec.volumes[0].configMap;
+    return (await listConfigMaps()).find(({ metadata }: Json) => metadata.name === name);
+  };
+  const first = `\uFEFFtag = "\${TAG}"\r\n`;
+  await apply(first);
+  const original = await deployment('wiki');
+  const { metadata, ...configMap } = await readMounted();
+  expect(configMap).toMatchObject({ immutable: true, data: { 'file-0': first } });
+  expect(metadata.ownerReferences).toMatchObject([{ uid: original.uid }]);
+  expect(await apply(first)).toContain('unchanged');
+
+  await apply('second');
+  await kubectl(`delete configmap ${metadata.name}`);
+  await rollOut('POST', 'wiki/rollback', {});
+  expect((await deployment('wiki')).spec).toEqual(original.spec);
+  expect(await readMounted()).toMatchObject(configMap);
+
+  // Kubernetes now deletes the second replica set, and the next change deletes its ConfigMap.
+  const spec = { image: 'wiki:1', replicas: 1, revisionHistoryLimit: 1 };
+  await rollOut('PATCH', 'wiki', { files: [{ path: '/a', content: 'third' }] });
+  await eventually(async () => {
+    await call('POST', 'wiki/scale?wait=applied', { replicas: 1 });
+    const contents = (await listConfigMaps()).map(({ data }: Json) => data['file-0']);
+    expect(contents.toSorted()).toEqual(['third', first]);
+  });
+
+  const before = await deployment('wiki');
+  await call('POST', 'wiki/unadopt?wait=applied');
+  await rollOut('POST', 'wiki/adopt', { namespace });
+  const exported = await call('GET', 'wiki/export');
+  expect(exported.spec).toEqual({ ...spec, files: [{ path: '/a', content: 'third' }] });
+  await rollOut('PUT', 'wiki', { ...exported.spec, revisionHistoryLimit: 2 });
+  expect((await deployment('wiki')).spec.template).toEqual(before.spec.template);
+  await call('DELETE', 'wiki?wait=applied');
+  await eventually(async () => expect(await listConfigMaps()).toEqual([]));
 });

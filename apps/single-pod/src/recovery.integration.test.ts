@@ -33,7 +33,8 @@ const exposed = {
   image: 'nginx:2',
   replicas: 2,
   service: { ports: [{ port: 80, targetPort: 8080 }] },
-  ingress: { host: 'web.example.com', path: '/shop' },
+  ingress: { host: 'web.example.com', aliases: ['www.example.com'], path: '/shop' },
+  files: [{ path: '/etc/shop.toml', content: 'port = 80' }],
   lifecycle: { preStop: { sleep: { seconds: 1 } } },
   containers: [{ name: 'proxy', image: 'nginx:2' }],
 };

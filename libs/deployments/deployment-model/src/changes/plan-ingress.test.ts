@@ -55,6 +55,37 @@ describe('the Ingress', () => {
     });
   });
 
+  it('only gets the class and the issuer when it is created', () => {
+    const ingressSettings = { ingressClass: 'public', certificateIssuer: 'acme' };
+    const patch = { service, ingress: { host: 'a.test', aliases: ['b.test'] } };
+    const findIngressCall = (ingress: KubeObject | null) => {
+      const result = plan({ patch, ingressSettings }, { ingress });
+      return result.kind === 'calls' && result.calls.at(-1);
+    };
+    expect(findIngressCall(null)).toMatchObject({
+      object: {
+        metadata: { annotations: { 'cert-manager.io/cluster-issuer': 'acme' } },
+        spec: {
+          ingressClassName: 'public',
+          tls: [{ hosts: ['a.test', 'b.test'], secretName: 'web-windlass-tls' }],
+          rules: [{ host: 'a.test' }, { host: 'b.test' }],
+        },
+      },
+    });
+    expect(findIngressCall(ours)).toMatchObject({ kind: 'Ingress', verb: 'patch' });
+    expect(JSON.stringify(findIngressCall(ours))).not.toMatch(/acme|public|secretName/);
+  });
+
+  it('keeps the certificate of a host that becomes an alias', () => {
+    const first = { hosts: ['shop.example.com'], secretName: 'shop' };
+    const second = { hosts: ['a.test'], secretName: 'a' };
+    const edited = live(ours, { spec: { tls: [first, second, { hosts: ['removed.test'] }] } });
+    expect(after({ ingress: { aliases: ['a.test', 'b.test'] } }, edited)).toHaveProperty(
+      'spec.tls',
+      [{ ...first, hosts: ['shop.example.com', 'b.test'] }, second],
+    );
+  });
+
   it('is only created again after a deletion if the change contains it', () => {
     expect(findCall({ image: 'b' }, null)).toBeUndefined();
     expect(findCall({ ingress: published.ingress }, null)).toMatchObject({ verb: 'create' });

@@ -62,3 +62,20 @@ it('describes any field, and never shows the value of a variable of a sidecar', 
     'containers.0.env TOKEN changed, env IP changed, lifecycle.preStop.sleep.seconds set to 5',
   );
 });
+
+it('shows where a file differs, but not all of it', () => {
+  const [long, same] = ['x'.repeat(5_000), 'same\n'.repeat(100)];
+  const toSpec = (content: string) => ({ ...before, files: [{ path: '/a.toml', content }] });
+  const [old, next] = [toSpec(`${same}port = 80\n`), toSpec(`${same}port = 81\n${same}new\n`)];
+  expect(diffSpecs(old, next)).toEqual([
+    {
+      field: 'files./a.toml',
+      before: String.raw`line 101: "port = 80\n"`,
+      after: String.raw`line 101: "port = 81\n" and 1 more`,
+    },
+  ]);
+  expect(diffSpecs(before, toSpec('ä'))).toMatchObject([{ before: null, after: '2 bytes' }]);
+  const [inLine] = diffSpecs(toSpec(`${long}a${long}`), toSpec(`${long}b${long}`));
+  expect(inLine?.after).toMatch(/^line 1: "…x{30}bx{29}…"$/);
+  expect(describeRevision('UPDATE', old, next)).toBe('file /a.toml changed');
+});

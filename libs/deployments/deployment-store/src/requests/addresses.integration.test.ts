@@ -31,7 +31,7 @@ it('rejects a second deployment, and names the first one only within the scope',
   await accept(db.store, 'first', at('shop', '/cart'));
   const again = (identifier: string, more = {}) =>
     db.store.acceptRequest(accepting(identifier, { ...at('shop', '/cart/'), ...more }));
-  const taken = { kind: 'address-taken', address: 'shop/cart' };
+  const taken = { kind: 'address-taken', address: 'shop/cart', field: 'ingress.host' };
   expect(await again('second')).toEqual({ ...taken, identifier: 'first' });
   const actor = { ...accepting('').actor, userId: 'newcomer' };
   const quota = { deploymentsMax: 1, replicasMax: 0 };
@@ -60,6 +60,21 @@ it.each(['new', 'used-before'])(
     expect(kinds.toSorted()).toEqual(['accepted', ...Array(7).fill('address-taken')]);
   },
 );
+
+it('claims aliases like the host, in any order', async () => {
+  const withAlias = (host: string, alias: string) => ({
+    spec: { ...at(host).spec, ingress: { host, aliases: [alias] } },
+  });
+  const outcomes = await Promise.all([
+    db.store.acceptRequest(accepting('left', withAlias('one', 'two'))),
+    db.store.acceptRequest(accepting('right', withAlias('two', 'one'))),
+  ]);
+  expect(outcomes.map(({ kind }) => kind).toSorted()).toEqual(['accepted', 'address-taken']);
+  expect([await isFree('one'), await isFree('two')]).toEqual([false, false]);
+  const late = await db.store.acceptRequest(accepting('late', withAlias('three', 'two')));
+  expect(late).toMatchObject({ address: 'two/', field: 'ingress.aliases[0]' });
+  expect(await isFree('three')).toBe(true);
+});
 
 it('keeps an address as long as the cluster has it, or may get it', async () => {
   const move = (host: string) => change(db.store, updating('moving', at(host).spec));
