@@ -70,12 +70,16 @@ export function noDeadLetter(): WindlassError {
 }
 
 export function noRollbackTarget(
-  { adopted }: CurrentRequest,
+  { adopted, spec }: CurrentRequest,
   revision: number | null,
 ): WindlassError {
   if (revision !== null) return new WindlassError('not-found', 'There is no such revision.');
   const note = adopted === null ? '' : ' Versions from before an adoption are not kept.';
-  return new WindlassError('not-found', `No earlier version has run with ready pods.${note}`);
+  const advice = spec.replicas === 0 ? ' With 0 replicas, specify the revision to restore.' : '';
+  return new WindlassError(
+    'not-found',
+    `No earlier version has run with ready pods.${note}${advice}`,
+  );
 }
 
 export function notReleased(revision: number | null): WindlassError {

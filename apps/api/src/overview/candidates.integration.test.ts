@@ -6,7 +6,7 @@ import { namespaceDeletedReason, newUuid } from '@windlass/base';
 import { DatabaseHealth, defaultSpec } from '@windlass/database-model';
 import { diagnoseDatabase } from '@windlass/database-model/diagnosis';
 import { createDatabaseStore } from '@windlass/database-store';
-import { Health } from '@windlass/deployment-model';
+import { Health, scheduleStates } from '@windlass/deployment-model';
 import { diagnoseDeployment, selectUnhealthy } from '@windlass/deployment-model/diagnosis';
 import { createDeploymentStores } from '@windlass/deployment-store';
 import { problemThresholds } from '@windlass/diagnosis';
@@ -45,8 +45,15 @@ it('misses no deployment with a problem', async () => {
     { health: Health.Progressing, health_reason: 'NotReady' },
     { health: Health.Missing, health_reason: namespaceDeletedReason },
   ];
+  const jobs = cross(scheduleStates, ['succeeded', 'failed']).map(([state, result]) => ({
+    health: Health.Healthy,
+    health_reason: '',
+    ready_replicas: 2,
+    job_results: [{ name: 'a', state, lastRun: { state: result, at: ago(1) } }],
+  }));
   const observations = [
     null,
+    ...jobs,
     ...cross(healths, [0, 2]).map(([health, ready]) => ({ ...health, ready_replicas: ready })),
   ];
   const changes = [
@@ -56,7 +63,7 @@ it('misses no deployment with a problem', async () => {
   ];
   const cases = cross(cross(observations, changes), cross(['UPDATE', 'DELETE'], times)).map(
     ([[observed, change], [type, at]], index) => {
-      const key = { identifier: `d${index}`, request_id: newUuid(), revision: 1 };
+      const key = { identifier: `d${index}`, request_id: newUuid(), revision: 2 };
       return { key, observed, ...change, type, at };
     },
   );
@@ -67,7 +74,7 @@ it('misses no deployment with a problem', async () => {
       identifier,
       request_id,
       first_revision: 1,
-      last_revision: 1,
+      last_revision: 2,
       replicas: 2,
     })),
   );
@@ -94,6 +101,12 @@ it('misses no deployment with a problem', async () => {
       created_at: at,
       ended_at: status === 'OPEN' ? null : at,
     })),
+  );
+  // The spec that was applied last names the jobs.
+  await database.postgres.prisma.$executeRawUnsafe(
+    `INSERT INTO revisions (identifier, request_id, revision, operation, status, spec, created_by, ended_at)
+     SELECT identifier, request_id, 1, 'CREATE', 'SUCCESS', spec || '{"jobs": [{"name": "a"}]}', created_by, now()
+       FROM revisions`,
   );
   await insert(
     'dead_letters',

@@ -29,6 +29,7 @@ const stepSchema = schemaFor<NextStep>()(
         'compare',
         'rollback',
         'restart',
+        'run-job',
         'resume',
         'recreate',
         'retry',
@@ -55,7 +56,7 @@ const stepSchema = schemaFor<NextStep>()(
       previous: Type.Optional(
         Type.Boolean({ description: 'For `logs`: read the logs of the crashed container.' }),
       ),
-      id: Type.Optional(Type.String({ description: 'The operation, dead letter or run.' })),
+      id: Type.Optional(Type.String({ description: 'The operation, dead letter, run or job.' })),
       path: Type.Optional(Type.String({ description: 'For `runbook`: its path on this server.' })),
     },
     { $id: 'NextStep', description: 'A suggested action.' },

@@ -56,6 +56,7 @@ const LIST_LIMIT = 10_000;
 const owners: Partial<Record<KindName, Owner['kind']>> = {
   deployments: 'deployment',
   revisions: 'deployment',
+  jobs: 'deployment',
   databases: 'database',
   operations: 'database',
   backups: 'database',
@@ -152,6 +153,18 @@ const readers: Readonly<Record<KindName, Reader>> = {
       if (each.revision === revision) return one(tables.revisions, each, changeLines(each.changes));
     }
     throw new Failure('not-found', `${formatIdentifier(name)} has no revision ${revision}.`);
+  },
+  jobs: async ({ api }, { name, namespace, team, user }) => {
+    const query = defined({ ...PAGE, namespace, team, user });
+    const found =
+      name === ''
+        ? await Array.fromAsync(api.list('/api/v1/deployments', { query }))
+        : [await bodyOf(api.GET('/api/v1/deployments/{id}', withId(name)))];
+    // An older API has no jobs.
+    const items = found.flatMap(({ jobs = [], identifier: deployment, namespace: where }) =>
+      jobs.map((job) => ({ deployment, namespace: where, ...job })),
+    );
+    return toListView(tables.jobs, items);
   },
   pods: async (session, query) => {
     const { kind, name } = await resolveOwner(session, query.name);

@@ -13,6 +13,11 @@ const owned = ['all-namespaces', 'team', 'user', 'health', 'search', 'limit'];
 const all = {
   deployments: { takes: '[NAME]', filters: owned, help: 'health, image and pods' },
   revisions: { takes: 'NAME [REVISION]', filters: ['limit'], help: 'who changed what' },
+  jobs: {
+    takes: '[NAME]',
+    filters: ['all-namespaces', 'team', 'user'],
+    help: 'scheduled jobs and their last results',
+  },
   pods: { takes: 'NAME', help: 'pods of a deployment or database' },
   events: { takes: 'NAME', help: 'Kubernetes events of a deployment or database' },
   databases: { takes: '[NAME]', filters: owned, help: 'health, size and last backup' },
@@ -42,6 +47,8 @@ export const kinds: Readonly<Record<KindName, Kind>> = all;
 
 const aliases: Readonly<Record<string, KindName>> = {
   deploy: 'deployments',
+  cronjob: 'jobs',
+  cronjobs: 'jobs',
   db: 'databases',
   dbs: 'databases',
   history: 'revisions',

@@ -22,6 +22,7 @@ const tones: Readonly<Record<string, Tone>> = {
   unknown: 'warning',
   warning: 'warning',
   behind: 'warning',
+  overdue: 'warning',
 };
 const getTone = (state: string) => tones[state.toLowerCase()];
 
@@ -38,6 +39,27 @@ export const deployments: Table<Schemas['Deployment']> = {
     BY: (it) => it.changedBy,
     CHANGED: (it, nowMs) => ago(it.changedAt, nowMs),
     MESSAGE: (it) => (it.health === 'Healthy' ? '' : it.healthMessage),
+  },
+};
+
+type Job = Schemas['Deployment']['jobs'][number] & { deployment: string; namespace: string };
+
+export const jobs: Table<Job> = {
+  name: (it) => it.name,
+  tone: (it) => getTone(it.state) ?? getTone(it.lastRun?.state ?? ''),
+  columns: {
+    NAME: (it) => it.name,
+    DEPLOYMENT: (it) => shortName(it.deployment),
+    NAMESPACE: (it) => it.namespace,
+    SCHEDULE: (it) => (it.timeZone === 'UTC' ? it.schedule : `${it.schedule} (${it.timeZone})`),
+    STATE: (it) => it.state,
+    NEXT: ({ nextRunAt }, nowMs) => {
+      const ms = Date.parse(nextRunAt ?? '') - nowMs;
+      return nextRunAt && (ms > 0 ? `in ${formatAge(ms)}` : 'due');
+    },
+    LAST: (it, nowMs) => it.lastRun && `${it.lastRun.state} ${ago(it.lastRun.at, nowMs)}`,
+    RUN: (it) => it.lastRun?.name ?? null,
+    MESSAGE: (it) => it.lastRun?.message ?? '',
   },
 };
 

@@ -66,6 +66,8 @@ function toCommandWords(
       return ['logs', owner, step.previous ? '--previous' : undefined];
     case 'run-logs':
       return ['logs', owner, '--run', step.id];
+    case 'run-job':
+      return ['run', owner, '--job', step.id];
     case 'events':
       return ['get', 'events', owner];
     case 'compare':

@@ -42,7 +42,16 @@ function syncDeps(failure: Error = createForbiddenError('pods')) {
   const store = {
     findHolder: async (namespace: string, identifier: string) =>
       namespace === 'foreign' ? null : { namespace, identifier, adopted: null },
-    takeDueRechecks: async () => [{ namespace: 'closed', identifier: 'web', adopted: null }],
+    takeDueRechecks: async () => [
+      {
+        namespace: 'closed',
+        identifier: 'web',
+        adopted: null,
+        requestId: '',
+        jobs: null,
+        jobResults: null,
+      },
+    ],
     newestObservedVersion: async () => '1',
     listObservedVersions: async () => [],
     recordObserved: async ({ identifier }: { identifier: string }) => {

@@ -7,6 +7,7 @@ import { belongsTo, objectName, readOwnership } from '@windlass/deployment-model
 import {
   computePodHash,
   type DeploymentName,
+  type DueRecheck,
   isWindlassRevision,
   type NewerObject,
   type ObservedStore,
@@ -24,6 +25,7 @@ import {
 import type { Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import type { WorkerMetrics } from '../metrics.ts';
+import { checkJobs } from './check-jobs.ts';
 import { toObservedDeployment } from './observe.ts';
 import {
   type HealthAssessment,
@@ -71,7 +73,7 @@ export function matchesDeployment(target: DeploymentName, { metadata }: Deployme
   return isManaged(metadata) && belongsTo(metadata, target);
 }
 
-/** Rechecks unsettled rollouts until none is due. PostgreSQL gives each one to a single worker. */
+/** Rechecks unsettled rollouts and jobs until none is due. PostgreSQL gives each one to a single worker. */
 export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<void> {
   for (;;) {
     const due = await deps.store.takeDueRechecks(concurrency);
@@ -84,10 +86,11 @@ export async function recheckDue(deps: SyncDeps, concurrency: number): Promise<v
  * Checks an unsettled rollout again, because its pods can change without its Deployment. Only throws
  * for a PostgreSQL outage. Other failures are logged, and retried later.
  */
-async function recheckIfPossible(deps: SyncDeps, target: DeploymentName): Promise<void> {
+async function recheckIfPossible(deps: SyncDeps, target: DueRecheck): Promise<void> {
   try {
     const object = await find(deps, target);
     await (object === null ? syncAbsent(deps, target) : syncPresent(deps, target, object));
+    if (object !== null) await checkJobs(deps, target, object);
   } catch (error) {
     if (!(error instanceof KubeError) && isTransient(error)) throw error;
     const { namespace, identifier } = target;

@@ -16,7 +16,7 @@ import {
 } from './dead-letters/read-dead-letters.ts';
 import { dropDeadLetter, recordDeadLetter } from './dead-letters/write-dead-letters.ts';
 import { catchUp } from './observed/catch-up.ts';
-import { takeDueRechecks } from './observed/due-rechecks.ts';
+import { recordJobResults, takeDueRechecks } from './observed/due-rechecks.ts';
 import { compareRevision, findHolder } from './observed/installation.ts';
 import type { ObservedStore } from './observed/observed.ts';
 import {
@@ -106,6 +106,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       ),
       findHolder: bound(findHolder),
       takeDueRechecks: bound(takeDueRechecks),
+      recordJobResults: bound(recordJobResults),
       listObservedVersions: bound(listObservedVersions),
       newestObservedVersion: bound(newestObservedVersion),
       forgetObservedVersions: bound(forgetObservedVersions),

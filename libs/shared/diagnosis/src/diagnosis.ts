@@ -9,7 +9,7 @@ const readActions = ['logs', 'run-logs', 'events', 'compare', 'backups', 'runboo
 export type NextStep = {
   readonly action:
     | (typeof readActions)[number]
-    | ('rollback' | 'restart' | 'resume' | 'recreate' | 'retry' | 'backup' | 'delete')
+    | ('rollback' | 'restart' | 'resume' | 'recreate' | 'retry' | 'backup' | 'delete' | 'run-job')
     | ('dead-letters' | 'replay' | 'drop' | 'lock' | 'locks' | 'streams');
   readonly label: string;
   readonly revision?: number;

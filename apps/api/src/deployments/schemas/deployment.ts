@@ -1,4 +1,5 @@
 /** Deployments as observed in the cluster, and their revisions. */
+import { crc32 } from 'node:zlib';
 import {
   type DeploymentSpec,
   describeRevision,
@@ -7,6 +8,7 @@ import {
   Operation,
   RevisionStatus,
   ShownHealth,
+  scheduleStates,
   stoppedMessage,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
@@ -16,6 +18,7 @@ import type { CallerTeams } from '../../http/caller.ts';
 import { entityTag } from '../../http/entity-tag.ts';
 import { pageSchema } from '../../http/page.ts';
 import {
+  nullableInteger,
   nullableText,
   nullableTimestamp,
   oneOf,
@@ -32,6 +35,29 @@ const conditionSchema = Type.Object({
   reason: Type.String(),
   message: Type.String(),
   lastTransitionTime: nullableTimestamp('When it last changed.'),
+});
+
+const lastRunSchema = Type.Object({
+  name: Type.String(),
+  state: oneOf('Its result.', ['succeeded', 'failed'] as const),
+  exitCode: nullableInteger('Null unless the command has exited.'),
+  message: nullableText('Why it failed, such as "exited with code 3".'),
+  at: timestamp('When it finished, or was created if its pod cannot start.'),
+});
+
+const jobSchema = Type.Object({
+  name: Type.String(),
+  schedule: Type.String(),
+  timeZone: Type.String(),
+  state: oneOf(
+    'overdue: a run has not started in time. missing: it has no CronJob.',
+    scheduleStates,
+  ),
+  nextRunAt: nullableTimestamp('When the next run is due.'),
+  lastRun: Type.Unsafe<Static<typeof lastRunSchema> | null>({
+    ...lastRunSchema,
+    type: ['object', 'null'],
+  }),
 });
 
 const deploymentSchema = Type.Object(
@@ -59,6 +85,7 @@ const deploymentSchema = Type.Object(
     }),
     healthMessage: Type.String({ description: 'The reason for the health, as text.' }),
     healthSince: timestamp('When the health last changed. A new reason or message does not count.'),
+    jobs: Type.Array(jobSchema, { description: 'Its scheduled jobs. Checked every minute.' }),
     conditions: Type.Array(conditionSchema, { description: "The Deployment's own conditions." }),
     labels: Type.Unsafe<Record<string, string>>({
       type: 'object',
@@ -110,6 +137,7 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
     availableReplicas: record.availableReplicas,
     paused: record.paused,
     ...presentHealth(record),
+    jobs: [...record.jobs],
     conditions: record.conditions.map((condition) => ({ ...condition })),
     labels: { ...record.labels },
     outsideChanges: record.outsideChanges.map((each) => ({ ...each, fields: [...each.fields] })),
@@ -122,13 +150,14 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
   };
 }
 
-/** The ETag also changes with the health, even if the Deployment itself hasn't changed. */
+/** The ETag also changes with the health and the jobs, even if the Deployment itself hasn't changed. */
 export function getDeploymentEtag(
   requestVersion: number,
-  { resourceVersion, healthVersion, unreadSince }: DeploymentRecord,
+  { resourceVersion, healthVersion, unreadSince, jobs }: DeploymentRecord,
 ): string {
   const newest = BigInt(healthVersion) > BigInt(resourceVersion) ? healthVersion : resourceVersion;
-  return entityTag(requestVersion, unreadSince?.getTime() ?? newest);
+  const suffix = jobs.length === 0 ? '' : crc32(JSON.stringify(jobs)) % 1e6;
+  return entityTag(requestVersion, `${unreadSince?.getTime() ?? newest}${suffix}`);
 }
 
 export function presentHealth(

@@ -2,7 +2,7 @@
 
 import { isObject } from '@windlass/base';
 import type { Deployment } from '@windlass/kube-types';
-import { type ClusterState, createdFor } from '../changes/index.ts';
+import { type ClusterState, createdFor, readScheduledJobs } from '../changes/index.ts';
 import { type Fields, toFields, toItems } from '../pod/fields.ts';
 import { annotationNames, type DeploymentSpec } from '../spec/index.ts';
 import { readSpec } from './read-spec.ts';
@@ -19,6 +19,7 @@ export function readOwnSpec(
       .map((object) => toFields(toFields(object)['spec']));
   const [service] = readSpecs('Service');
   const [rule] = toItems(readSpecs('Ingress')[0]?.['rules']);
+  const cronJobs = dependents.CronJob?.filter((object) => createdFor(live, object)) ?? [];
   const restartedAt = live.spec?.template?.metadata?.annotations?.[annotationNames.restartedAt];
   const spec = {
     ...readSpec(live, container),
@@ -26,6 +27,7 @@ export function readOwnSpec(
     ...(restartedAt !== undefined && { restartedAt }),
     ...(service && { service: readService(service) }),
     ...(service && typeof rule?.['host'] === 'string' && { ingress: readRule(rule) }),
+    ...(cronJobs.length > 0 && { jobs: readScheduledJobs(cronJobs, live) }),
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Kubernetes has validated these fields
   return spec as DeploymentSpec;

@@ -65,6 +65,8 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   readonly isEarly?: boolean;
   /** Others may use it, or have created it. It gets no owner, and is never deleted. */
   readonly isShared?: boolean;
+  /** It runs the Deployment's pod. Every revision creates it if it is missing, unless paused. */
+  readonly hasPods?: boolean;
   /** The names to read. By default, the deployment's short name. */
   getNames?(spec: DeploymentSpec, identity: DeploymentIdentity): readonly string[];
   /** Also finds the live objects that have these labels. */
@@ -72,12 +74,14 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   /** The desired objects. @param deployment as it will be after the change */
   render(spec: DeploymentSpec, identity: DeploymentIdentity, deployment: Deployment): Kind[];
   /** Adds live fields that the merge would drop, because it replaces lists. */
-  keep?(manifest: Kind, live: Kind): Kind;
+  keep?(manifest: Kind, live: Kind, isPaused: boolean): Kind;
   /**
    * The fields of the object's `spec` that are set even if they are unchanged; a null replaces the
    * whole field. By default all, if the change names the row's field.
    */
   toNamed?(manifest: Kind, named: Fields): Fields;
+  /** What an adoption changes, besides our labels and annotations. */
+  toAdoptPatch?(identity: DeploymentIdentity): Fields;
   /** Delays the deletion of an object that is no longer desired. */
   isInUse?(live: Kind, state: ClusterState): boolean;
 };

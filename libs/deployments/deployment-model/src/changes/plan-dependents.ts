@@ -72,7 +72,8 @@ export function planDependents(
   deploymentCall: PlannedCall | null,
   { change, state, baseline }: PlanInput,
 ): readonly (PlannedCall | null)[] {
-  const write = (each: Dependent) => planWrite(each, { change, state, baseline });
+  const isPaused = toMergedDeployment(state.deployment, [deploymentCall]).spec?.paused === true;
+  const write = (each: Dependent) => planWrite(each, { change, state, baseline }, isPaused);
   const early = dependents.filter(({ row, desired }) => row.isEarly && desired !== null);
   const isOrphan = ({ row, live }: Dependent) =>
     !row.isShared && (live === null ? state.deployment === null : !live.metadata.ownerReferences);
@@ -96,11 +97,12 @@ type PlanInput = {
 function planWrite(
   { row, name, desired, live }: Dependent,
   { change, state, baseline: { before, named } }: PlanInput,
+  isPaused: boolean,
 ): PlannedCall | null {
   const { kind, field, keep = (manifest) => manifest } = row;
   if (desired === null) return null;
   if (live === null) {
-    return staysDeleted(row, change, state)
+    return (row.hasPods ? isPaused : staysDeleted(row, change, state))
       ? null
       : { kind, name, verb: 'create', object: desired };
   }
@@ -109,8 +111,8 @@ function planWrite(
   const deployment = state.deployment ?? toDeployment(before, identity);
   const old = findByName(row.render(before, identity, deployment), name);
   const sides = {
-    before: old && keep(old, live),
-    after: keep(desired, live),
+    before: old && keep(old, live, isPaused),
+    after: keep(desired, live, isPaused),
     named: {
       metadata: withOwnMetadata(identity, { labels: named['labels'] }),
       spec: row.toNamed?.(desired, named) ?? (named[field] && toFields(desired)['spec']),

@@ -5,6 +5,7 @@
 import { isManaged, labelNames, managerName } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
 import {
+  applyMergePatch,
   isFromOtherInstallation,
   objectName,
   ownAnnotations,
@@ -96,13 +97,17 @@ function planAdoption(change: DesiredChange, live: Deployment, state: ClusterSta
     return { kind: 'obstacle', obstacle: Obstacle.Unchecked, message };
   }
   const metadata = { labels: ownLabels(identity), annotations: ownAnnotations(identity) };
-  const annotate = (kind: PlannedKind, object: KubeObject | null) =>
-    object === null || isAnnotated(object) ? null : toPatchCall(kind, object, { metadata });
+  const annotate = (kind: PlannedKind, object: KubeObject | null, more = {}) =>
+    object === null || isAnnotated(object)
+      ? null
+      : toPatchCall(kind, object, applyMergePatch(more, { metadata }));
   return toPlan([
     annotate('Deployment', live),
     ...listDependents(change, state, null)
       .filter(({ row }) => spec[row.field] !== undefined)
-      .map((each) => annotate(each.row.kind, createdFor(live, each.live))),
+      .map(({ row, live: object }) =>
+        annotate(row.kind, createdFor(live, object), row.toAdoptPatch?.(identity)),
+      ),
   ]);
 }
 

@@ -55,6 +55,7 @@ const createDetails = (
     readyReplicas: 3,
     unreadSince: null,
     outsideChanges: [],
+    jobs: [],
     ...observed,
   },
   revisions,
@@ -300,4 +301,35 @@ it('reports a release as releasing, and only as stuck after its timeout', () => 
   expect(render(releasing(600))[0]).toBe('warning: A change has been pending for 15 min');
   const first = { ...releasing(900), deployment: null };
   expect(summarizeDeployments({}, [first], nowMs).summary).toBe('1 in total, 1 releasing');
+});
+
+it('reports failed, overdue and missing jobs', () => {
+  const at = ago(12).toISOString();
+  const lastRun = {
+    name: 'web-a-1',
+    state: 'failed',
+    exitCode: 3,
+    message: 'exited with code 3',
+    at,
+  } as const;
+  const job = { name: 'a', schedule: '0 3 * * *', timeZone: 'UTC', nextRunAt: at, lastRun };
+  const withJob = (state: Observed['jobs'][number]['state']) =>
+    diagnose([worked], {
+      health: 'Healthy',
+      replicas: 0,
+      readyReplicas: 0,
+      jobs: [{ ...job, state }],
+    });
+  expect(withJob('running')).toEqual([
+    'warning: The job a failed',
+    'The run web-a-1 failed 12 min ago: it exited with code 3',
+    'View the log of a; Run a now; /runbooks/job-failed',
+  ]);
+  expect(withJob('overdue')).toEqual([
+    'warning: The job a is overdue',
+    'A run was due 12 min ago (0 3 * * *, UTC), but Kubernetes has not started it',
+    'Run a now; /runbooks/job-failed',
+  ]);
+  expect(withJob('missing')[0]).toBe('warning: The job a is not scheduled');
+  expect(withJob('suspended')[0]).toBe('none: Only runs jobs');
 });

@@ -22,12 +22,14 @@ import {
   listEditsSince,
   showChanges,
 } from './find-cause.ts';
+import { describeJob, explainJobProblem } from './jobs.ts';
 import {
   type DeploymentFacts,
   findChangeProblem,
   getHealthSeverity,
   isNamespaceDeleted,
   isReleasing,
+  listJobProblems,
 } from './problems.ts';
 import { getSteps, getTitle, isQuotaError } from './reasons.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
@@ -54,10 +56,11 @@ function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
   }
   const health = deployment === null ? explainAbsence(context) : explainHealth(deployment, context);
   const change = explainChange(context);
-  if (change === null) return toDiagnosis(subject, addPendingRevision(health, details));
-  return health.severity === 'none'
-    ? toDiagnosis(subject, change)
-    : toDiagnosis(subject, health, [change]);
+  const jobs = listJobProblems(details).map((each) => explainJobProblem(each, nowMs));
+  const [main = change ?? health, ...others] = [health, change ?? [], jobs]
+    .flat()
+    .filter(({ severity }) => severity !== 'none');
+  return toDiagnosis(subject, change ? main : addPendingRevision(main, details), others);
 }
 
 /** The summary line for deployments in the overview. */
@@ -153,10 +156,14 @@ function explainLastKnownHealth(
     return { title, summary: observed.healthMessage, next: [runbook('deletion-blocked')] };
   }
   if (isProblem) return explainFailure(observed, context);
+  const hasOnlyJobs = health === ShownHealth.Stopped && observed.jobs.length > 0;
   return {
-    title: `${health} for ${age}`,
+    title: hasOnlyJobs ? 'Only runs jobs' : `${health} for ${age}`,
     summary: health === ShownHealth.Stopped ? stoppedMessage : observed.healthMessage,
-    causes: revisions.slice(0, 1).map((each) => describeLastChange(each, nowMs)),
+    causes: [
+      ...revisions.slice(0, 1).map((each) => describeLastChange(each, nowMs)),
+      ...observed.jobs.map((job) => describeJob(job, nowMs)),
+    ],
   };
 }
 

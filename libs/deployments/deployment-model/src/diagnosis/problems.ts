@@ -5,6 +5,7 @@
 import { namespaceDeletedReason } from '@windlass/base';
 import { problemThresholds } from '@windlass/diagnosis';
 import type { Health } from '../health/index.ts';
+import type { JobStatus } from '../jobs/index.ts';
 import { timeoutSecondsDefault } from '../jobs/index.ts';
 import type { ReleaseRecord } from '../release/index.ts';
 import type { Operation, RequestStatus, RequestType, RevisionStatus } from '../requests/index.ts';
@@ -25,6 +26,7 @@ export type DeploymentFacts = {
     readonly healthSince: Date;
     readonly replicas: number;
     readonly readyReplicas: number;
+    readonly jobs: readonly JobStatus[];
   } | null;
   /** Newest first. Only the oldest open one is required. */
   readonly revisions: readonly {
@@ -114,6 +116,26 @@ export function findChangeProblem(facts: DeploymentFacts, nowMs: number): Change
   return nowMs - since.getTime() < problemThresholds.failureMs ? { kind: 'failed', since } : null;
 }
 
+export type JobProblem = {
+  readonly kind: 'failed' | 'overdue' | 'missing';
+  readonly job: JobStatus;
+  readonly since: Date;
+};
+
+/** A failure is a problem until a run succeeds, or the job is suspended. */
+export function listJobProblems({ deployment }: DeploymentFacts): readonly JobProblem[] {
+  if (deployment === null || ['Missing', 'Deleting'].includes(deployment.health)) return [];
+  return deployment.jobs.flatMap((job): JobProblem[] => {
+    const { state, nextRunAt, lastRun } = job;
+    if (state === 'overdue' || state === 'missing') {
+      const since = new Date(nextRunAt ?? lastRun?.at ?? deployment.healthSince);
+      return [{ kind: state, job, since }];
+    }
+    const hasFailed = lastRun?.state === 'failed' && state !== 'suspended';
+    return hasFailed ? [{ kind: 'failed', job, since: new Date(lastRun.at) }] : [];
+  });
+}
+
 /** The identifiers that the overview lists: the most urgent first, then the newest. */
 export function selectUnhealthy(candidates: readonly DeploymentFacts[], nowMs: number): string[] {
   return candidates
@@ -143,6 +165,6 @@ function getPriority(facts: DeploymentFacts, nowMs: number) {
   }
   const change = findChangeProblem(facts, nowMs);
   // The overview shows all dead letters together, as one problem.
-  if (change === null || change.kind === 'dead-lettered') return null;
-  return { rank: ranks.warning, since: change.since };
+  const problem = change && change.kind !== 'dead-lettered' ? change : listJobProblems(facts)[0];
+  return problem === undefined ? null : { rank: ranks.warning, since: problem.since };
 }

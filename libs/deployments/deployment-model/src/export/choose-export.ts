@@ -1,4 +1,4 @@
-import type { SpecProblem } from '@windlass/base';
+import { compareText, type SpecProblem } from '@windlass/base';
 import { compact, toFields } from '../pod/fields.ts';
 import { readPod, toPod } from '../pod/index.ts';
 import { type DeploymentSpec, isSameSpec, restoreDatabases } from '../spec/index.ts';
@@ -29,5 +29,13 @@ function toComparable(spec: DeploymentSpec): object {
   const { replicas, strategy, minReadySeconds, progressDeadlineSeconds } = spec;
   const { revisionHistoryLimit, service, ingress } = spec;
   const rollout = { replicas, strategy, minReadySeconds, progressDeadlineSeconds };
-  return { ...readPod(toPod(spec, ''), ''), ...rollout, revisionHistoryLimit, service, ingress };
+  const jobs = spec.jobs?.toSorted((left, right) => compareText(left.name, right.name));
+  return {
+    ...readPod(toPod(spec, ''), ''),
+    ...rollout,
+    jobs,
+    revisionHistoryLimit,
+    service,
+    ingress,
+  };
 }

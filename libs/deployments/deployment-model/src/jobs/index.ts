@@ -1,3 +1,4 @@
 /** Commands that run to completion in a deployment's pod. Pure. Start with job-spec.ts. */
 export * from './job-result.ts';
 export * from './job-spec.ts';
+export * from './job-status.ts';

@@ -30,6 +30,8 @@ type Cause = Pick<JobResult, 'reason' | 'message'>;
 
 const stoppedAnnotation = 'windlass.dev/stopped';
 
+const exitCodeAnnotation = 'windlass.dev/exit-code';
+
 const pending: JobResult = {
   state: 'pending',
   active: true,
@@ -51,6 +53,14 @@ export function toStopPatch(message: string): object {
     metadata: { annotations: { [stoppedAnnotation]: message } },
     spec: { activeDeadlineSeconds: 1 },
   };
+}
+
+/** A merge patch that ends the sidecars of a finished command, and keeps its exit code. Null if there are none. */
+export function toEndPatch(job: Job, pod: Pod | undefined, { exitCode }: JobResult): object | null {
+  const hasSidecars = (pod?.spec?.containers.length ?? 0) > 1 && pod?.status?.phase === 'Running';
+  if (exitCode === null || !hasSidecars || job.spec?.activeDeadlineSeconds === 1) return null;
+  const metadata = { annotations: { [exitCodeAnnotation]: String(exitCode) } };
+  return { metadata, spec: { activeDeadlineSeconds: 1 } };
 }
 
 /** The name of the container that runs the command. Injected containers may precede it in the pod. */
@@ -93,7 +103,11 @@ export function readJobResult(
     return { ...pending, ...toCause(problem), state: isStuck ? 'failed' : 'pending' };
   }
   const ended = { ...pending, active: false, finishedAt: end?.lastTransitionTime ?? null };
-  if (end?.type === 'Complete') return { ...ended, state: 'succeeded', exitCode: 0 };
+  const exitCode = Number(job.metadata.annotations?.[exitCodeAnnotation]);
+  if (end?.type === 'Complete' || exitCode === 0)
+    return { ...ended, state: 'succeeded', exitCode: 0 };
+  const message = `exited with code ${exitCode}`;
+  if (exitCode > 0) return { ...ended, state: 'failed', exitCode, reason: 'Error', message };
   const lost =
     end?.reason === 'DeadlineExceeded'
       ? { reason: end.reason, message: 'did not finish in time' }

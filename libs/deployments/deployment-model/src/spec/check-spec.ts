@@ -9,6 +9,7 @@ import { containerProblems } from './checks/containers.ts';
 import { dependencyProblems } from './checks/dependencies.ts';
 import { environmentProblems, pullSecretProblems } from './checks/environment.ts';
 import { ingressProblems } from './checks/ingress.ts';
+import { jobProblems } from './checks/jobs.ts';
 import { metadataProblems } from './checks/metadata.ts';
 import { portProblems } from './checks/ports.ts';
 import { probeProblems } from './checks/probes.ts';
@@ -33,6 +34,7 @@ const checks = [
   schedulingProblems,
   rolloutProblems,
   ingressProblems,
+  jobProblems,
   dependencyProblems,
 ] as const;
 

@@ -3,6 +3,7 @@
  * 500m.
  */
 import { canonicalJson, isObject, parseQuantityNanos } from '@windlass/base';
+import { timeoutSecondsDefault } from '../jobs/job-spec.ts';
 import { withoutDefaults } from '../pod/defaults.ts';
 import { getMember } from '../pod/fields.ts';
 import { toPod } from '../pod/index.ts';
@@ -33,6 +34,8 @@ const implied: Readonly<Record<string, readonly unknown[]>> = {
   serviceAccountName: ['default'],
   stdin: [false],
   subPath: [''],
+  suspend: [false],
+  timeZone: ['UTC'],
   tty: [false],
   type: ['ClusterIP', 'RollingUpdate'],
   value: [''],
@@ -80,6 +83,7 @@ function normalize(value: unknown, name: string, parent = ''): unknown {
       if (Array.isArray(member)) return member.length > 0;
       if (isObject(member)) return Object.keys(member).length > 0 || !sameIfEmpty.test(key);
       if (key === 'targetPort') return member !== value['port'];
+      if (name === 'jobs' && key === 'timeoutSeconds') return member !== timeoutSecondsDefault.job;
       if (name === 'ingress' && key === 'path') return member !== '/';
       return ![getMember(implied, key)].flat().includes(member);
     });

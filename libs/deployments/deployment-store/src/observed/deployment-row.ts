@@ -64,6 +64,7 @@ export const writeNewer = `
            ELSE d.running_before_edits END,
          looks = CASE WHEN d.resource_version = excluded.resource_version THEN d.looks ELSE 0 END,
          look_again_at = excluded.look_again_at,
+         job_results = CASE WHEN d.request_id = excluded.request_id THEN d.job_results END,
          shown_txid = CASE
            WHEN d.tombstone AND excluded.tombstone THEN d.shown_txid
            WHEN d.tombstone <> excluded.tombstone
@@ -76,5 +77,6 @@ export const writeNewer = `
           OR ((d.resource_version, d.health_version)
                 = (excluded.resource_version, excluded.health_version)
               AND d.look_again_at IS NOT NULL
-              AND (d.health, d.health_reason) <> (excluded.health, excluded.health_reason)))
+              AND (excluded.look_again_at IS NULL
+                   OR (d.health, d.health_reason) <> (excluded.health, excluded.health_reason))))
      AND d.first_revision <= excluded.first_revision`;

@@ -1,5 +1,5 @@
 /** The copy of the cluster's state, as the workers write it. Resource versions order the writes. */
-import type { Adopted, DeploymentSpec, PodFields } from '@windlass/deployment-model';
+import type { Adopted, DeploymentSpec, JobStatus, PodFields } from '@windlass/deployment-model';
 import type { DeploymentRecord } from '../requests/requests.ts';
 
 export type ObservedStore = {
@@ -26,8 +26,13 @@ export type ObservedStore = {
    * since. Null if there is none: other installations may use the same cluster.
    */
   readonly findHolder: (namespace: string, name: string) => Promise<Holder | null>;
-  /** Deployments with an unfinished rollout that are due to be read again. Each has one reader. */
-  readonly takeDueRechecks: (limit: number) => Promise<readonly DeploymentName[]>;
+  /** Deployments with jobs or an unfinished rollout that are due to be read again. Each has one reader. */
+  readonly takeDueRechecks: (limit: number) => Promise<readonly DueRecheck[]>;
+  /** Null: it has no jobs any more. */
+  readonly recordJobResults: (
+    due: DueRecheck,
+    results: readonly JobStatus[] | null,
+  ) => Promise<void>;
   /** Deployments recorded as present, by identifier, to compare them with the cluster. */
   readonly listObservedVersions: (
     afterIdentifier: string | null,
@@ -63,7 +68,7 @@ export type ObservedStore = {
 /** What a worker has read in the cluster. */
 export type ObservedDeployment = Omit<
   DeploymentRecord,
-  'changedAt' | 'changedBy' | 'healthSince' | 'syncedAt' | 'unreadSince' | 'url'
+  'changedAt' | 'changedBy' | 'healthSince' | 'jobs' | 'syncedAt' | 'unreadSince' | 'url'
 > & {
   /** The windlass.dev/installation annotation. Null if it is absent. */
   readonly installation: string | null;
@@ -81,6 +86,12 @@ export type ObservedDeployment = Omit<
 
 export type DeploymentName = Pick<ObservedDeployment, 'namespace' | 'identifier'> & {
   readonly adopted: Adopted | null;
+};
+export type DueRecheck = DeploymentName & {
+  readonly requestId: string;
+  /** Of the spec that was applied last. */
+  readonly jobs: DeploymentSpec['jobs'] | null;
+  readonly jobResults: readonly JobStatus[] | null;
 };
 export type Holder = DeploymentName & { readonly isDegraded: boolean };
 export type ObservedVersion = DeploymentName & Pick<ObservedDeployment, 'resourceVersion'>;

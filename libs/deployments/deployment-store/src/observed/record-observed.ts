@@ -98,6 +98,12 @@ function toInputRow(observed: ObservedDeployment) {
   };
 }
 
+/** After the last job was removed, one more recheck deletes the results. */
+const hasJobs = `(
+  (SELECT r.spec -> 'jobs' -> 0 FROM revisions r
+    WHERE r.identifier = i.identifier AND r.revision = i.revision) IS NOT NULL
+  OR (SELECT o.job_results FROM deployments o WHERE o.identifier = i.identifier) IS NOT NULL)`;
+
 const observedStatement = `
 WITH input AS MATERIALIZED (
   SELECT * FROM jsonb_to_recordset($1::jsonb) AS i(
@@ -113,7 +119,7 @@ WITH input AS MATERIALIZED (
   INSERT INTO deployments AS d (${readingColumns.join(', ')}, ${holderColumns})
   SELECT ${readingColumns.map((column) => `i.${column}`).join(', ')},
          x.user_id, x.first_revision, false, pg_current_xact_id(),
-         CASE WHEN NOT i.settled THEN least(
+         CASE WHEN NOT i.settled OR ${hasJobs} THEN least(
            now() + i.recheck_in_ms * interval '1 millisecond',
            coalesce((SELECT o.look_again_at FROM deployments o
                       WHERE o.identifier = i.identifier AND o.resource_version = i.resource_version),

@@ -1,5 +1,13 @@
 /** Converts rows of deployments to records. */
-import { Health, type IngressSpec, ingressUrl, ShownHealth } from '@windlass/deployment-model';
+import {
+  Health,
+  type IngressSpec,
+  ingressUrl,
+  type JobStatus,
+  type ScheduledJob,
+  ShownHealth,
+  toInitialStatus,
+} from '@windlass/deployment-model';
 import { deploymentsUnreadSince, fromJson, type Model, oneOf } from '@windlass/postgres/sql';
 import type { DeploymentRecord } from './requests.ts';
 
@@ -16,9 +24,17 @@ export type DeploymentRow = Omit<
 > &
   Pick<DeploymentRecord, 'changedBy' | 'changedAt' | 'unreadSince'> & {
     readonly ingress: IngressSpec | null;
+    readonly jobs: readonly ScheduledJob[] | null;
   };
 
 const ofRevision = 'FROM revisions r WHERE r.identifier = d.identifier AND r.revision = d.revision';
+
+/** SQL on deployments as d: a field of the spec that was applied last. */
+export const selectApplied = (field: 'ingress' | 'jobs') => `
+  (SELECT r.spec -> '${field}' FROM revisions r
+    WHERE r.identifier = d.identifier AND r.request_id::text = d.request_id AND r.status = 'SUCCESS'
+    ORDER BY r.revision DESC
+    LIMIT 1)`;
 
 /** The columns of DeploymentRow, for SQL on deployments as d. */
 export const deploymentColumns = `
@@ -32,10 +48,7 @@ export const deploymentColumns = `
   d.health_since AS "healthSince", ${deploymentsUnreadSince} AS "unreadSince",
   (SELECT r.created_by ${ofRevision}) AS "changedBy",
   (SELECT r.created_at ${ofRevision}) AS "changedAt",
-  (SELECT r.spec -> 'ingress' FROM revisions r
-    WHERE r.identifier = d.identifier AND r.request_id::text = d.request_id AND r.status = 'SUCCESS'
-    ORDER BY r.revision DESC
-    LIMIT 1) AS ingress`;
+  ${selectApplied('ingress')} AS ingress, ${selectApplied('jobs')} AS jobs, d.job_results AS "jobResults"`;
 
 /** SQL on deployments as d: the health that users see, as in `getShownHealth`. */
 export const shownHealth = `
@@ -43,7 +56,13 @@ export const shownHealth = `
        WHEN d.health = '${Health.Healthy}' AND d.replicas = 0 THEN '${ShownHealth.Stopped}'
        ELSE d.health END`;
 
-export function toDeploymentRecord({ ingress, ...row }: DeploymentRow): DeploymentRecord {
+export function toDeploymentRecord({
+  ingress,
+  jobs,
+  jobResults,
+  ...row
+}: DeploymentRow): DeploymentRecord {
+  const results: readonly JobStatus[] = fromJson(jobResults ?? []);
   return {
     ...row,
     resourceVersion: row.resourceVersion.toFixed(),
@@ -51,6 +70,9 @@ export function toDeploymentRecord({ ingress, ...row }: DeploymentRow): Deployme
     observedGeneration: Number(row.observedGeneration),
     revision: Number(row.revision),
     url: ingressUrl(ingress),
+    jobs: (jobs ?? []).map(
+      (job) => results.find(({ name }) => name === job.name) ?? toInitialStatus(job),
+    ),
     health: oneOf(Health, row.health),
     healthVersion: row.healthVersion.toFixed(),
     conditions: fromJson(row.conditions),

@@ -5,6 +5,7 @@ import type {
   DeploymentNames,
   DeploymentSpec,
   Health,
+  JobStatus,
   Operation,
   PutState,
   ReleaseRecord,
@@ -148,6 +149,8 @@ export type DeploymentRecord = {
   readonly image: string;
   /** Address of the `ingress` in the spec that was applied last. Null if it has none. */
   readonly url: string | null;
+  /** The `jobs` of that spec, as they were last checked. */
+  readonly jobs: readonly JobStatus[];
   readonly replicas: number;
   readonly readyReplicas: number;
   readonly updatedReplicas: number;

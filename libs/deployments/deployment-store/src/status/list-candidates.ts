@@ -42,7 +42,10 @@ WITH oldest_open AS (
          CASE WHEN release IS NOT NULL THEN spec -> 'release' END AS command
     FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision
 ), candidates AS (
-  SELECT identifier FROM deployments d WHERE NOT tombstone AND health <> 'Healthy' AND ${inScope('d')}
+  SELECT identifier FROM deployments d
+   WHERE NOT tombstone AND ${inScope('d')}
+     AND (health <> 'Healthy' OR job_results @> '[{"lastRun": {"state": "failed"}}]'
+          OR job_results @> '[{"state": "overdue"}]' OR job_results @> '[{"state": "missing"}]')
   UNION
   SELECT identifier FROM deployment_requests q WHERE status = 'FAILURE' AND ${inScope('q')}
   UNION
@@ -53,7 +56,7 @@ SELECT DISTINCT ON (q.identifier)
        d.health, d.health_reason AS "healthReason", d.health_since AS "healthSince", d.replicas,
        d.ready_replicas AS "readyReplicas", o.operation, o.created_at AS "createdAt",
        o.release, jsonb_strip_nulls(jsonb_build_object('release', o.command)) AS spec,
-       l.id AS "deadLetter"
+       coalesce(d.job_results, '[]') AS jobs, l.id AS "deadLetter"
   FROM candidates c
   JOIN identifiers x ON x.identifier = c.identifier AND x.released_at IS NULL
   JOIN deployment_requests q ON q.id = x.request_id

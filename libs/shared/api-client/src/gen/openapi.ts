@@ -318,7 +318,7 @@ export interface paths {
         put?: never;
         /**
          * Roll back to an earlier revision
-         * @description Restores the spec of an earlier revision. Without a revision in the body, it only restores the pods: those of the last version that ran with ready pods, or of the one before if that version is running now. A second rollback in a row changes nothing. The number of replicas does not change, and a paused rollout stays paused.
+         * @description Restores the spec of an earlier revision. Without a revision in the body, it only restores the pods: those of the last version that ran with ready pods, or of the one before if that version is running now. A second rollback in a row changes nothing. The number of replicas does not change, and a paused rollout stays paused. A rollback runs no release and restores no data: `dataWarning` names the releases that it goes back past.
          */
         post: operations["rollbackDeployment"];
         delete?: never;
@@ -2481,6 +2481,37 @@ export interface components {
              * @description When the newest revision finished; null until then.
              */
             completedAt: string | null;
+            /** @description Only for a rollback past releases that may have changed data. */
+            dataWarning?: {
+                message: string;
+                /** @description Newest first, including failed ones. */
+                releases: {
+                    revision: number;
+                    message: string;
+                    /** @description The name of its Job. `logs?run=` returns its log. */
+                    job: string;
+                    /**
+                     * Format: date-time
+                     * @description The command did not run before this time.
+                     */
+                    startedAt: string;
+                    /** @description The databases that its variables name. */
+                    databases: string[];
+                    /** @description The UID of its Job; null until that exists. */
+                    uid: string | null;
+                    /**
+                     * @description Its last known state.
+                     * @enum {string}
+                     */
+                    status: "running" | "succeeded" | "failed";
+                    /** @description Null if the command has not exited. */
+                    exitCode: number | null;
+                    /** @description Why it failed, such as `OOMKilled`. */
+                    reason: string | null;
+                    /** @description What it wrote to /dev/termination-log, if it succeeded. */
+                    schemaVersion: string | null;
+                }[];
+            };
             /** @description Only with ?wait. */
             waited?: {
                 /**
@@ -2598,6 +2629,39 @@ export interface components {
              * @description When the health last changed. A new reason or message does not count.
              */
             healthSince: string;
+            /** @description Its scheduled jobs. Checked every minute. */
+            jobs: {
+                name: string;
+                schedule: string;
+                timeZone: string;
+                /**
+                 * @description overdue: a run has not started in time. missing: it has no CronJob.
+                 * @enum {string}
+                 */
+                state: "scheduled" | "running" | "suspended" | "overdue" | "missing";
+                /**
+                 * Format: date-time
+                 * @description When the next run is due.
+                 */
+                nextRunAt: string | null;
+                lastRun: {
+                    name: string;
+                    /**
+                     * @description Its result.
+                     * @enum {string}
+                     */
+                    state: "succeeded" | "failed";
+                    /** @description Null unless the command has exited. */
+                    exitCode: number | null;
+                    /** @description Why it failed, such as "exited with code 3". */
+                    message: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When it finished, or was created if its pod cannot start.
+                     */
+                    at: string;
+                } | null;
+            }[];
             /** @description The Deployment's own conditions. */
             conditions: {
                 type: string;
@@ -2681,6 +2745,30 @@ export interface components {
                 code: string;
                 message: string;
             } | null;
+            release?: {
+                /** @description The name of its Job. `logs?run=` returns its log. */
+                job: string;
+                /**
+                 * Format: date-time
+                 * @description The command did not run before this time.
+                 */
+                startedAt: string;
+                /** @description The databases that its variables name. */
+                databases: string[];
+                /** @description The UID of its Job; null until that exists. */
+                uid: string | null;
+                /**
+                 * @description Its last known state.
+                 * @enum {string}
+                 */
+                status: "running" | "succeeded" | "failed";
+                /** @description Null if the command has not exited. */
+                exitCode: number | null;
+                /** @description Why it failed, such as `OOMKilled`. */
+                reason: string | null;
+                /** @description What it wrote to /dev/termination-log, if it succeeded. */
+                schemaVersion: string | null;
+            };
             attempts: number;
             /** @description The user who requested it. */
             createdBy: string;
@@ -2803,6 +2891,37 @@ export interface components {
                 field: string;
                 message: string;
             }[];
+            /** @description Only for a rollback past releases that may have changed data. */
+            dataWarning?: {
+                message: string;
+                /** @description Newest first, including failed ones. */
+                releases: {
+                    revision: number;
+                    message: string;
+                    /** @description The name of its Job. `logs?run=` returns its log. */
+                    job: string;
+                    /**
+                     * Format: date-time
+                     * @description The command did not run before this time.
+                     */
+                    startedAt: string;
+                    /** @description The databases that its variables name. */
+                    databases: string[];
+                    /** @description The UID of its Job; null until that exists. */
+                    uid: string | null;
+                    /**
+                     * @description Its last known state.
+                     * @enum {string}
+                     */
+                    status: "running" | "succeeded" | "failed";
+                    /** @description Null if the command has not exited. */
+                    exitCode: number | null;
+                    /** @description Why it failed, such as `OOMKilled`. */
+                    reason: string | null;
+                    /** @description What it wrote to /dev/termination-log, if it succeeded. */
+                    schemaVersion: string | null;
+                }[];
+            };
             /** @description The Deployment that would be sent; null for a deletion, an adoption or an unadoption. */
             manifest: {
                 [key: string]: unknown;
@@ -2817,7 +2936,7 @@ export interface components {
             } | null;
             /** @description What would change in the cluster, sorted by path. */
             diff: {
-                /** @description Deployment, Service or Ingress. */
+                /** @description The kind, such as `Deployment` or `Service`. */
                 object: string;
                 /** @description For example `spec.replicas`. */
                 path: string;
@@ -4735,14 +4854,14 @@ export interface components {
              * @description What to do with the resource. Clients should ignore unknown actions.
              * @enum {string}
              */
-            action: "logs" | "events" | "compare" | "rollback" | "restart" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
+            action: "logs" | "run-logs" | "events" | "compare" | "rollback" | "restart" | "run-job" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
             /** @description A label for a link or button, such as `Roll back to revision 40`. */
             label: string;
             /** @description For `compare` and `rollback`. A rollback without it only restores the pods. */
             revision?: number;
             /** @description For `logs`: read the logs of the crashed container. */
             previous?: boolean;
-            /** @description The ID of the operation or dead letter. */
+            /** @description The operation, dead letter, run or job. */
             id?: string;
             /** @description For `runbook`: its path on this server. */
             path?: string;

@@ -1,0 +1,65 @@
+/** Stores the last results of a deployment's scheduled jobs. Part of each recheck. */
+import {
+  assessJob,
+  createdFor,
+  jobLabelNames,
+  toCronJobLabels,
+  toEndPatch,
+} from '@windlass/deployment-model';
+import { type DueRecheck, type ObservedStore, readJobs } from '@windlass/deployment-store';
+import {
+  cronJobs,
+  type Deployment,
+  fieldManager,
+  formatSelector,
+  jobs,
+  type KubeClient,
+  type KubeObject,
+} from '@windlass/kube';
+
+type Deps = { kube: KubeClient; store: ObservedStore; signal: AbortSignal };
+
+/** The time until the next recheck. */
+const recheckMs = 60_000;
+
+export async function checkJobs(
+  { kube, store, signal }: Deps,
+  due: DueRecheck,
+  deployment: Deployment,
+): Promise<void> {
+  const { namespace, requestId, jobResults } = due;
+  if (!due.jobs?.length) {
+    if (jobResults) await store.recordJobResults(due, null);
+    return;
+  }
+  const nowMs = Date.now();
+  const labelSelector = formatSelector({ matchLabels: toCronJobLabels(due) });
+  const { items } = await kube.listAll(cronJobs, { namespace, labelSelector, signal });
+  const all = await readJobs(kube, { namespace, requestId }, nowMs, { signal });
+  const checked = due.jobs.map((job) => {
+    const isOwn = ({ metadata }: KubeObject) => metadata.labels?.[jobLabelNames.job] === job.name;
+    const seen = {
+      cronJob: items.find((each) => isOwn(each) && createdFor(deployment, each)),
+      runs: all.filter((run) => isOwn(run.job)),
+      previous: jobResults?.find(({ name }) => name === job.name),
+      isPaused: deployment.spec?.paused === true,
+    };
+    return { ...seen, status: assessJob(job, seen, nowMs) };
+  });
+  const statuses = checked.map(({ status }) => status);
+  await store.recordJobResults(due, statuses);
+  // An injected sidecar keeps a finished run active, which blocks the next one. Ending it deletes
+  // its log, so that waits until the next run is near.
+  const blocking = checked
+    .filter(({ status }) => Date.parse(status.nextRunAt ?? '') <= nowMs + recheckMs)
+    .flatMap(({ cronJob, runs }) =>
+      runs.filter(({ job }) =>
+        cronJob?.status?.active?.some(({ uid }) => uid === job.metadata.uid),
+      ),
+    );
+  for (const { job, pod, result } of blocking) {
+    const patch = toEndPatch(job, pod, result);
+    const key = { namespace, name: job.metadata.name ?? '' };
+    if (patch !== null) await kube.mergePatch(jobs, key, patch, { fieldManager, signal });
+  }
+}

@@ -1,0 +1,102 @@
+/** A CronJob for each item of `jobs`. */
+
+import { compareText, labelNames, shortName } from '@windlass/base';
+import type { CronJob, Deployment } from '@windlass/kube-types';
+import { jobLabelNames, timeoutSecondsDefault, toJobLabels, toJobSpec } from '../jobs/index.ts';
+import { compact } from '../pod/fields.ts';
+import {
+  annotationNames,
+  containerName,
+  isEquivalent,
+  ownAnnotations,
+  ownLabels,
+} from '../spec/index.ts';
+import type { DependentRow } from './objects.ts';
+
+/** These don't contain the request ID, which an adoption changes. */
+export function toCronJobLabels({ identifier }: { readonly identifier: string }) {
+  return { [labelNames.name]: shortName(identifier), [jobLabelNames.type]: 'job' };
+}
+
+export const cronJobRow: DependentRow<CronJob> = {
+  kind: 'CronJob',
+  field: 'jobs',
+  hasPods: true,
+  getNames: ({ jobs = [] }, { identifier }) => jobs.map(({ name }) => toName(identifier, name)),
+  getLabels: toCronJobLabels,
+  render: ({ jobs = [], labels: userLabels }, identity, { spec }) =>
+    jobs.map((job) => {
+      const { identifier, namespace, requestId } = identity;
+      const options = { ...job, requestId, type: 'job', main: containerName(identity) } as const;
+      const labels = toJobLabels(options);
+      return {
+        apiVersion: 'batch/v1',
+        kind: 'CronJob',
+        metadata: {
+          name: toName(identifier, job.name),
+          namespace,
+          labels: {
+            ...userLabels,
+            ...ownLabels(identity),
+            ...labels,
+            ...toCronJobLabels(identity),
+          },
+          // Even with a forged hash, no other deployment can then write to this object.
+          annotations: { ...ownAnnotations(identity), [annotationNames.identifier]: identifier },
+        },
+        spec: {
+          schedule: job.schedule,
+          timeZone: job.timeZone ?? 'UTC',
+          suspend: job.suspend ?? false,
+          concurrencyPolicy: 'Forbid',
+          failedJobsHistoryLimit: 3,
+          jobTemplate: {
+            metadata: { labels },
+            spec: toJobSpec(spec?.template ?? {}, { ...options, selector: spec?.selector }),
+          },
+        },
+      };
+    }),
+  keep: (manifest, { spec }, isPaused) =>
+    isPaused && manifest.spec && spec
+      ? { ...manifest, spec: { ...manifest.spec, jobTemplate: spec.jobTemplate } }
+      : manifest,
+  toNamed: ({ spec }, { jobs }) => ({ ...(Boolean(jobs) && spec), jobTemplate: null }),
+  // Runs are found by their request ID.
+  toAdoptPatch: ({ requestId }) => {
+    const metadata = { labels: toJobLabels({ requestId, type: 'job' }) };
+    return { metadata, spec: { jobTemplate: { metadata, spec: { template: { metadata } } } } };
+  },
+};
+
+/** At most 52 characters. The hash (FNV-1a) tells `web-a` and `b` from `web` and `a-b`. */
+function toName(identifier: string, job: string): string {
+  const name = shortName(identifier);
+  let hash = 0x81_1c_9d_c5;
+  for (const char of `${name}/${job}`) hash = Math.imul(hash ^ char.charCodeAt(0), 0x01_00_01_93);
+  return `${`${name}-${job}`.slice(0, 43)}-${(hash >>> 0).toString(16).padStart(8, '0')}`;
+}
+
+/** The items of `jobs` that these CronJobs run, by name, and without defaults. */
+export function readScheduledJobs(cronJobs: readonly Partial<CronJob>[], live: Deployment) {
+  const containers = live.spec?.template.spec?.containers;
+  return cronJobs
+    .map(({ metadata, spec }) => {
+      const pod = spec?.jobTemplate.spec?.template.spec;
+      const { name: main, command, resources } = pod?.containers[0] ?? {};
+      const shared = containers?.find(({ name }) => name === main)?.resources;
+      const seconds = pod?.activeDeadlineSeconds;
+      return {
+        name: metadata?.labels?.[jobLabelNames.job] ?? '',
+        ...compact({
+          schedule: spec?.schedule,
+          timeZone: spec?.timeZone === 'UTC' ? undefined : spec?.timeZone,
+          suspend: spec?.suspend || undefined,
+          command,
+          resources: isEquivalent(resources, shared, 'resources') ? undefined : resources,
+          timeoutSeconds: seconds === timeoutSecondsDefault.job ? undefined : seconds,
+        }),
+      };
+    })
+    .toSorted((left, right) => compareText(left.name, right.name));
+}
