@@ -1,4 +1,4 @@
-import type { SpecProblem } from '@windlass/base';
+import { compareText, type SpecProblem } from '@windlass/base';
 import { compact, toFields } from '../pod/fields.ts';
 import { readPod, toPod } from '../pod/index.ts';
 import { type DeploymentSpec, isSameSpec, restoreDatabases } from '../spec/index.ts';
@@ -35,9 +35,11 @@ function toComparable(spec: DeploymentSpec): object {
   const { replicas, strategy, minReadySeconds, progressDeadlineSeconds } = spec;
   const { revisionHistoryLimit, service, ingress, files } = spec;
   const rollout = { replicas, strategy, minReadySeconds, progressDeadlineSeconds };
+  const jobs = spec.jobs?.toSorted((left, right) => compareText(left.name, right.name));
   return {
     ...readPod(toPod(spec, ''), ''),
     ...rollout,
+    jobs,
     revisionHistoryLimit,
     service,
     ingress,

@@ -10,6 +10,7 @@ import { dependencyProblems } from './checks/dependencies.ts';
 import { environmentProblems, pullSecretProblems } from './checks/environment.ts';
 import { fileProblems } from './checks/files.ts';
 import { ingressProblems } from './checks/ingress.ts';
+import { jobProblems } from './checks/jobs.ts';
 import { metadataProblems } from './checks/metadata.ts';
 import { portProblems } from './checks/ports.ts';
 import { probeProblems } from './checks/probes.ts';
@@ -35,6 +36,7 @@ const checks = [
   schedulingProblems,
   rolloutProblems,
   ingressProblems,
+  jobProblems,
   dependencyProblems,
 ] as const;
 
