@@ -2891,6 +2891,8 @@ export interface components {
                 field: string;
                 message: string;
             }[];
+            /** @description Whether the `release` command would run first. */
+            runsRelease?: boolean;
             /** @description Only for a rollback past releases that may have changed data. */
             dataWarning?: {
                 message: string;
