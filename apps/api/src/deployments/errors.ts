@@ -70,12 +70,16 @@ export function noDeadLetter(): WindlassError {
 }
 
 export function noRollbackTarget(
-  { adopted }: CurrentRequest,
+  { adopted, spec }: CurrentRequest,
   revision: number | null,
 ): WindlassError {
   if (revision !== null) return new WindlassError('not-found', 'There is no such revision.');
   const note = adopted === null ? '' : ' Versions from before an adoption are not kept.';
-  return new WindlassError('not-found', `No earlier version has run with ready pods.${note}`);
+  const advice = spec.replicas === 0 ? ' With 0 replicas, specify the revision to restore.' : '';
+  return new WindlassError(
+    'not-found',
+    `No earlier version has run with ready pods.${note}${advice}`,
+  );
 }
 
 export function notReleased(revision: number | null): WindlassError {
@@ -113,12 +117,12 @@ export function objectTaken({
   return new WindlassError(code, detail, { extra: { request } });
 }
 
-export function addressTaken({ address, identifier }: AddressTaken): WindlassError {
+export function addressTaken({ address, field, identifier }: AddressTaken): WindlassError {
   const other =
     identifier === null ? 'another deployment' : `the deployment ${formatIdentifier(identifier)}`;
   const detail = `The address ${address} belongs to ${other}. Choose another host or path.`;
   return new WindlassError('conflict', detail, {
-    fields: [{ field: 'ingress.host', message: `is used with the same path by ${other}` }],
+    fields: [{ field, message: `is used with the same path by ${other}` }],
   });
 }
 

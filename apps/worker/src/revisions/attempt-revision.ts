@@ -16,6 +16,7 @@ import {
   dependencyProblems,
   dependentRows,
   findUnexpectedRevision,
+  type IngressSettings,
   needsRelease,
   type PlannedCall,
   planDeletion,
@@ -70,6 +71,7 @@ export type AttemptDeps = RecordChecks &
     readonly recordFound: (object: Deployment) => Promise<void>;
     /** The setting BACKUP_ENCRYPTION_SECRET: namespace/name, or null. */
     readonly backupSecret: string | null;
+    readonly ingressSettings: IngressSettings;
   };
 
 type Planned = {
@@ -192,7 +194,12 @@ async function readAndPlan(
   const isTeam = namespaces.some(
     ({ namespace, team }) => namespace === claim.namespace && team !== null,
   );
-  const change = { ...claim, identity: toIdentity(claim), isTeam };
+  const change = {
+    ...claim,
+    identity: toIdentity(claim),
+    isTeam,
+    ingressSettings: deps.ingressSettings,
+  };
   const isFirstAttempt = claim.attempt === 1 && reread === 0;
   // A new deployment shouldn't exist yet. If it does, the POST reports it.
   const state =

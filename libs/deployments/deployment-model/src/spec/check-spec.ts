@@ -8,7 +8,9 @@ import { listOtherContainers } from '../pod/index.ts';
 import { containerProblems } from './checks/containers.ts';
 import { dependencyProblems } from './checks/dependencies.ts';
 import { environmentProblems, pullSecretProblems } from './checks/environment.ts';
+import { fileProblems } from './checks/files.ts';
 import { ingressProblems } from './checks/ingress.ts';
+import { jobProblems } from './checks/jobs.ts';
 import { metadataProblems } from './checks/metadata.ts';
 import { portProblems } from './checks/ports.ts';
 import { probeProblems } from './checks/probes.ts';
@@ -28,11 +30,13 @@ const checks = [
   probeProblems,
   metadataProblems,
   volumeProblems,
+  fileProblems,
   securityProblems,
   containerProblems,
   schedulingProblems,
   rolloutProblems,
   ingressProblems,
+  jobProblems,
   dependencyProblems,
 ] as const;
 

@@ -5,6 +5,7 @@ import type {
   DeploymentNames,
   DeploymentSpec,
   Health,
+  JobStatus,
   Operation,
   PutState,
   ReleaseRecord,
@@ -68,7 +69,7 @@ export type RequestStore = {
     names: DeploymentNames,
   ) => Promise<ObjectHolder | null>;
   /** For dry runs. Null if no other request uses the address of the spec's ingress. */
-  readonly checkAddress: (
+  readonly checkAddresses: (
     scope: Scope,
     requestId: string,
     spec: DeploymentSpec,
@@ -148,6 +149,8 @@ export type DeploymentRecord = {
   readonly image: string;
   /** Address of the `ingress` in the spec that was applied last. Null if it has none. */
   readonly url: string | null;
+  /** The `jobs` of that spec, as they were last checked. */
+  readonly jobs: readonly JobStatus[];
   readonly replicas: number;
   readonly readyReplicas: number;
   readonly updatedReplicas: number;
@@ -252,10 +255,12 @@ export type ObjectHolder = {
   readonly isInScope: boolean;
 };
 
-/** Another deployment has the host and path of the spec's ingress. */
+/** Another deployment has a host and the path of the spec's ingress. */
 export type AddressTaken = {
   readonly kind: 'address-taken';
   readonly address: string;
+  /** `ingress.host`, or one of the aliases. */
+  readonly field: string;
   /** The other deployment's identifier. Null if it isn't in the scope. */
   readonly identifier: string | null;
 };

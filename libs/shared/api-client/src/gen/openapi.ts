@@ -2629,6 +2629,39 @@ export interface components {
              * @description When the health last changed. A new reason or message does not count.
              */
             healthSince: string;
+            /** @description Its scheduled jobs. Checked every minute. */
+            jobs: {
+                name: string;
+                schedule: string;
+                timeZone: string;
+                /**
+                 * @description overdue: a run has not started in time. missing: it has no CronJob.
+                 * @enum {string}
+                 */
+                state: "scheduled" | "running" | "suspended" | "overdue" | "missing";
+                /**
+                 * Format: date-time
+                 * @description When the next run is due.
+                 */
+                nextRunAt: string | null;
+                lastRun: {
+                    name: string;
+                    /**
+                     * @description Its result.
+                     * @enum {string}
+                     */
+                    state: "succeeded" | "failed";
+                    /** @description Null unless the command has exited. */
+                    exitCode: number | null;
+                    /** @description Why it failed, such as "exited with code 3". */
+                    message: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When it finished, or was created if its pod cannot start.
+                     */
+                    at: string;
+                } | null;
+            }[];
             /** @description The Deployment's own conditions. */
             conditions: {
                 type: string;
@@ -2858,6 +2891,8 @@ export interface components {
                 field: string;
                 message: string;
             }[];
+            /** @description Whether the `release` command would run first. */
+            runsRelease?: boolean;
             /** @description Only for a rollback past releases that may have changed data. */
             dataWarning?: {
                 message: string;
@@ -4821,14 +4856,14 @@ export interface components {
              * @description What to do with the resource. Clients should ignore unknown actions.
              * @enum {string}
              */
-            action: "logs" | "run-logs" | "events" | "compare" | "rollback" | "restart" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
+            action: "logs" | "run-logs" | "events" | "compare" | "rollback" | "restart" | "run-job" | "resume" | "recreate" | "retry" | "backups" | "backup" | "dead-letters" | "replay" | "drop" | "delete" | "lock" | "locks" | "streams" | "runbook";
             /** @description A label for a link or button, such as `Roll back to revision 40`. */
             label: string;
             /** @description For `compare` and `rollback`. A rollback without it only restores the pods. */
             revision?: number;
             /** @description For `logs`: read the logs of the crashed container. */
             previous?: boolean;
-            /** @description The operation, dead letter or run. */
+            /** @description The operation, dead letter, run or job. */
             id?: string;
             /** @description For `runbook`: its path on this server. */
             path?: string;
