@@ -16,7 +16,7 @@ import {
 } from './dead-letters/read-dead-letters.ts';
 import { dropDeadLetter, recordDeadLetter } from './dead-letters/write-dead-letters.ts';
 import { catchUp } from './observed/catch-up.ts';
-import { takeDueRechecks } from './observed/due-rechecks.ts';
+import { recordJobResults, takeDueRechecks } from './observed/due-rechecks.ts';
 import { compareRevision, findHolder } from './observed/installation.ts';
 import type { ObservedStore } from './observed/observed.ts';
 import {
@@ -28,7 +28,7 @@ import { recordAbsent } from './observed/record-absent.ts';
 import { createRecordObserved } from './observed/record-observed.ts';
 import { reopenRevision } from './observed/reopen-revision.ts';
 import { createAcceptRequest } from './requests/accept-request.ts';
-import { checkAddress } from './requests/addresses.ts';
+import { checkAddresses } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
 import { listReleases } from './requests/list-releases.ts';
@@ -82,7 +82,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       findRevisionByKey: bound(findRevisionByKey),
       getAdopted: bound(getAdopted),
       findManaging: withErrorConversion((...args) => findManaging(postgres.prisma, ...args)),
-      checkAddress: withErrorConversion((...args) => checkAddress(postgres.prisma, ...args)),
+      checkAddresses: withErrorConversion((...args) => checkAddresses(postgres.prisma, ...args)),
       countUsage: bound(countUsage),
     },
     secretUsers: {
@@ -110,6 +110,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       ),
       findHolder: bound(findHolder),
       takeDueRechecks: bound(takeDueRechecks),
+      recordJobResults: bound(recordJobResults),
       listObservedVersions: bound(listObservedVersions),
       newestObservedVersion: bound(newestObservedVersion),
       forgetObservedVersions: bound(forgetObservedVersions),

@@ -2,7 +2,7 @@
 
 import type { Deployment, KubeObject, PodTemplate } from '@windlass/kube-types';
 import type { Fields } from '../pod/fields.ts';
-import type { DeploymentIdentity, DeploymentSpec } from '../spec/index.ts';
+import type { DeploymentIdentity, DeploymentSpec, IngressSettings } from '../spec/index.ts';
 
 export type DesiredChange = {
   readonly identity: DeploymentIdentity;
@@ -17,6 +17,7 @@ export type DesiredChange = {
    * rollbacks.
    */
   readonly isTeam?: boolean;
+  readonly ingressSettings?: IngressSettings;
   /** UID of the Deployment when it was last seen; null if there was none. */
   readonly uid: string | null;
   /** The revision that was applied last; null if there is none. */
@@ -38,6 +39,8 @@ export type ClusterState = {
    * The pod template that a rollback restores. Null for other changes, or if it no longer exists.
    */
   readonly formerTemplate: PodTemplate | null;
+  /** Those of the Deployment and its replica sets, Jobs and CronJobs. Only if it has old files. */
+  readonly templates?: readonly (PodTemplate | undefined)[];
   /** The spec of the revision that `findUnexpectedRevision` finds, if there is a record of it. */
   readonly unexpectedSpec?: DeploymentSpec;
   /** Hash of the Deployment's pod template. Only for an adoption. */
@@ -65,19 +68,25 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   readonly isEarly?: boolean;
   /** Others may use it, or have created it. It gets no owner, and is never deleted. */
   readonly isShared?: boolean;
+  /** It runs the Deployment's pod. Every revision creates it if it is missing, unless paused. */
+  readonly hasPods?: boolean;
   /** The names to read. By default, the deployment's short name. */
   getNames?(spec: DeploymentSpec, identity: DeploymentIdentity): readonly string[];
   /** Also finds the live objects that have these labels. */
   getLabels?(identity: DeploymentIdentity): Readonly<Record<string, string>>;
   /** The desired objects. @param deployment as it will be after the change */
   render(spec: DeploymentSpec, identity: DeploymentIdentity, deployment: Deployment): Kind[];
+  /** Adds fields that are only set when the object is created. */
+  toNew?(manifest: Kind, change: DesiredChange): Kind;
   /** Adds live fields that the merge would drop, because it replaces lists. */
-  keep?(manifest: Kind, live: Kind): Kind;
+  keep?(manifest: Kind, live: Kind, isPaused: boolean): Kind;
   /**
    * The fields of the object's `spec` that are set even if they are unchanged; a null replaces the
    * whole field. By default all, if the change names the row's field.
    */
   toNamed?(manifest: Kind, named: Fields): Fields;
+  /** What an adoption changes, besides our labels and annotations. */
+  toAdoptPatch?(identity: DeploymentIdentity): Fields;
   /** Delays the deletion of an object that is no longer desired. */
   isInUse?(live: Kind, state: ClusterState): boolean;
 };

@@ -24,14 +24,14 @@ const at = (host: string, path = '/') => ({
 
 async function isFree(host: string): Promise<boolean> {
   const { id, scope } = accepting('other');
-  return (await db.store.checkAddress(scope, id, at(host).spec)) === null;
+  return (await db.store.checkAddresses(scope, id, at(host).spec)) === null;
 }
 
 it('rejects a second deployment, and names the first one only within the scope', async () => {
   await accept(db.store, 'first', at('shop', '/cart'));
   const again = (identifier: string, more = {}) =>
     db.store.acceptRequest(accepting(identifier, { ...at('shop', '/cart/'), ...more }));
-  const taken = { kind: 'address-taken', address: 'shop/cart' };
+  const taken = { kind: 'address-taken', address: 'shop/cart', field: 'ingress.host' };
   expect(await again('second')).toEqual({ ...taken, identifier: 'first' });
   const actor = { ...accepting('').actor, userId: 'newcomer' };
   const quota = { deploymentsMax: 1, replicasMax: 0 };
@@ -60,6 +60,21 @@ it.each(['new', 'used-before'])(
     expect(kinds.toSorted()).toEqual(['accepted', ...Array(7).fill('address-taken')]);
   },
 );
+
+it('claims aliases like the host, in any order', async () => {
+  const withAlias = (host: string, alias: string) => ({
+    spec: { ...at(host).spec, ingress: { host, aliases: [alias] } },
+  });
+  const outcomes = await Promise.all([
+    db.store.acceptRequest(accepting('left', withAlias('one', 'two'))),
+    db.store.acceptRequest(accepting('right', withAlias('two', 'one'))),
+  ]);
+  expect(outcomes.map(({ kind }) => kind).toSorted()).toEqual(['accepted', 'address-taken']);
+  expect([await isFree('one'), await isFree('two')]).toEqual([false, false]);
+  const late = await db.store.acceptRequest(accepting('late', withAlias('three', 'two')));
+  expect(late).toMatchObject({ address: 'two/', field: 'ingress.aliases[0]' });
+  expect(await isFree('three')).toBe(true);
+});
 
 it('keeps an address as long as the cluster has it, or may get it', async () => {
   const move = (host: string) => change(db.store, updating('moving', at(host).spec));

@@ -12,7 +12,18 @@ import type { DeploymentSpec } from '../types.ts';
  * fails (see `rebaseSpec`).
  */
 export function dependencyProblems(spec: DeploymentSpec): readonly SpecProblem[] {
-  return [...unknownVolumes(spec), ...incompleteIngress(spec), ...incompleteRelease(spec)];
+  return [
+    ...unknownVolumes(spec),
+    ...incompleteIngress(spec),
+    ...incompleteRelease(spec),
+    ...unnamedAccount(spec),
+  ];
+}
+
+function unnamedAccount(spec: DeploymentSpec): readonly SpecProblem[] {
+  return spec.createServiceAccount && !spec.serviceAccountName
+    ? [{ field: 'serviceAccountName', message: 'is required if createServiceAccount is true' }]
+    : [];
 }
 
 function incompleteRelease({ release }: DeploymentSpec): readonly SpecProblem[] {
