@@ -193,3 +193,41 @@ describe('50 concurrent identical PUTs create one revision', {
     expect(containers).toMatchObject([{ image: `${mirror}${image}` }]);
   });
 });
+
+it('keeps the number of its own autoscaler, even after removing it', {
+  timeout: 240_000,
+}, async () => {
+  const pods = { image: web.image, resources: { requests: { cpu: '10m' } } };
+  const autoscale = { min: 2, max: 5, cpu: 70 };
+  const body = { ...pods, autoscale, disruptionBudget: { maxUnavailable: '25%' } };
+  const listObjects = () => kubectl('get hpa,pdb -l app.kubernetes.io/name=elastic -o name');
+  const run = async (operation: string, args: object) => {
+    const response = await call('POST', `elastic/${operation}?wait=applied`, args);
+    expect(response.body).toMatchObject({ status: 'SUCCESS' });
+    return (await liveSpec('elastic')).replicas;
+  };
+  const { diff } = (await call('PUT', 'elastic?dryRun=server', body)).body;
+  expect(new Set(diff.map(({ object }: Json) => object))).toEqual(
+    new Set(['Deployment', 'HorizontalPodAutoscaler', 'PodDisruptionBudget']),
+  );
+  expect(await deploy('elastic', body)).toBe('202 1');
+  expect((await liveSpec('elastic')).replicas).toBe(2);
+  await edit('elastic', 'scale deployment elastic --replicas=4');
+  expect(await deploy('elastic', body)).toBe('200 1');
+  expect((await call('GET', 'elastic/export')).body).toEqual({ spec: body, warnings: [] });
+
+  expect(await deploy('elastic', pods)).toBe('202 2');
+  expect(await listObjects()).toBe('');
+  expect((await liveSpec('elastic')).replicas).toBe(4);
+  expect(await run('rollback', { revision: 1 })).toBe(4);
+  expect(await listObjects()).toMatch(/autoscaler.*\n.*budget/);
+  expect(await run('scale', { replicas: 0 })).toBe(0);
+  expect(await run('scale', { replicas: 1 })).toBe(2);
+
+  await kubectl('delete hpa elastic');
+  await kubectl('autoscale deployment elastic --name=theirs --max=3');
+  const changed = { ...body, autoscale: { ...autoscale, max: 6 } };
+  expect((await call('PUT', 'elastic?dryRun=server', changed)).body.problems).toMatchObject([
+    { code: 'foreign-object', message: expect.stringContaining('/theirs already applies') },
+  ]);
+});

@@ -17,19 +17,36 @@ export function applyPatch(
   patch: PatchBody,
   validateSpec: SpecValidator,
 ): Result<SpecChange, WindlassError> {
-  const { identifier: _identifier, namespace: _namespace, ...changes } = patch;
+  const { identifier: _identifier, namespace: _namespace, replicas, ...fields } = patch;
   const immutable = (['identifier', 'namespace'] as const)
     .filter((field) => patch[field] !== undefined && patch[field] !== current[field])
     .map((field) => immutableProblem(field, current[field]));
   if (immutable.length > 0) return fail(invalidChange(immutable));
+  const { autoscale = current.spec.autoscale } = fields;
+  const conflict = checkReplicas({ autoscale, replicas });
+  if (conflict !== null) return fail(conflict);
+  // With an autoscaler, `replicas: null` has nothing to remove.
+  const changes = autoscale || replicas === undefined ? fields : { ...fields, replicas };
   const merged = applyMergePatch(current.spec, changes);
   if (!validateSpec(merged)) return fail(invalidChange(listSchemaProblems(validateSpec)));
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the shape was checked above
   const spec = merged as DeploymentSpec;
-  // The patch names both host and path. Otherwise, if an earlier change fails, the result could be
-  // an address that was never checked.
-  const address = isObject(changes['ingress']) && { ingress: { path: null, ...spec.ingress } };
-  return ok({ spec, patch: { ...changes, ...address } });
+  // The patch names both host and path, and all limits. Otherwise, if an earlier change fails, the
+  // result could be a combination that was never checked.
+  const address = isObject(fields['ingress']) && { ingress: { path: null, ...spec.ingress } };
+  const limits = isObject(fields['autoscale']) && { autoscale: spec.autoscale };
+  return ok({ spec, patch: { ...changes, ...address, ...limits } });
+}
+
+/** Null unless a request sets the number of replicas of a deployment that has an autoscaler. */
+export function checkReplicas(fields: {
+  readonly autoscale?: unknown;
+  readonly replicas?: unknown;
+}): WindlassError | null {
+  if (!fields.autoscale || typeof fields.replicas !== 'number') return null;
+  const message =
+    "can't be set with autoscale. Change autoscale.min and autoscale.max instead, or scale to 0 to stop the pods";
+  return invalidChange([{ field: 'replicas', message }]);
 }
 
 export function immutableProblem(field: string, present: string): FieldProblem {

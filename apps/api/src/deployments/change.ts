@@ -1,6 +1,11 @@
 /** Changes an existing deployment: a patch, an operation or a deletion. Each one adds a revision. */
 import { fail, ok, type Result } from '@windlass/base';
-import { Operation, operationChange, type SpecChange } from '@windlass/deployment-model';
+import {
+  Operation,
+  operationChange,
+  type SpecChange,
+  settleReplicas,
+} from '@windlass/deployment-model';
 import {
   addRevision,
   type CurrentRequest,
@@ -15,7 +20,7 @@ import type { Transaction } from '@windlass/postgres';
 import { requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
-import { applyPatch, type SpecValidator } from './apply-patch.ts';
+import { applyPatch, checkReplicas, type SpecValidator } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
@@ -65,7 +70,7 @@ export async function changeDeployment(
     if (blocked !== null) return blocked;
     const planned = await planChange(deps, tx, command.caller, locked.current, change);
     if (!planned.ok) return { kind: 'rejected', error: planned.error };
-    return addRevision(tx, locked, input, planned.value);
+    return addRevision(tx, locked, input, settleReplicas(locked.current, planned.value));
   });
   return await completeChange(deps, command, slot, outcome);
 }
@@ -98,8 +103,12 @@ async function planChange(
       const patched = applyPatch(current, filled, change.validateSpec);
       return patched.ok ? admit(patched.value) : patched;
     }
-    case Operation.Scale:
-      return admitIfAbsent(operationChange('SCALE', spec, change.body));
+    case Operation.Scale: {
+      // Scaling to 0 turns an autoscaler off, and scaling from 0 turns it on again.
+      const isSwitch = [change.body.replicas, spec.replicas, current.liveReplicas].includes(0);
+      const error = isSwitch ? null : checkReplicas(spec);
+      return error ? fail(error) : admitIfAbsent(operationChange('SCALE', spec, change.body));
+    }
     case Operation.Restart:
       return admitIfAbsent(operationChange('RESTART', spec, { nowMs: deps.nowMs() }));
     case Operation.Pause:

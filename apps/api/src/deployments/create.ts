@@ -7,6 +7,7 @@ import { buildNamespaceContext } from '../auth/namespaces.ts';
 import type { Caller } from '../http/caller.ts';
 import { type Command, toWriteContext } from '../use-cases/command.ts';
 import { chooseNamespace } from '../use-cases/names.ts';
+import { checkReplicas } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { fillVariables } from './database-variables.ts';
 import type { DeploymentDeps } from './dependencies.ts';
@@ -51,7 +52,8 @@ export async function checkCreation(
   { identifier, namespace: inBody, ...fields }: CreateBody,
 ): Promise<Creation> {
   const namespace = chooseNamespace(identifier, inBody) ?? deps.defaultNamespace;
-  const withDefaults = { ...fields, replicas: fields.replicas ?? replicasDefault };
+  const replicas = fields.replicas ?? fields.autoscale?.min ?? replicasDefault;
+  const withDefaults = { ...fields, replicas };
   const { filled: spec, error } = await fillVariables(deps, caller, withDefaults, namespace);
   const name = shortName(identifier);
   const owners = await deps.readDatabaseOwners(namespace, [...listObjectNames(spec), name]);
@@ -59,6 +61,7 @@ export async function checkCreation(
   const context = { ...buildNamespaceContext(caller, namespace), databaseOwners, present: [] };
   const rejection =
     error ??
+    checkReplicas(fields) ??
     deps.admission(spec, { identifier }, context) ??
     // A Service with the name of a halted database would get its clients' passwords.
     (owners.has(name) ? identifierTaken(null) : null);

@@ -2,6 +2,7 @@
 import { newUuid } from '@windlass/base';
 import {
   type Adopted,
+  countReplicasMax,
   type DeploymentSpec,
   diffSpecs,
   Operation,
@@ -134,13 +135,15 @@ const noChange: DryRun = {
 function listQuotaProblems(
   { deploymentsMax, replicasMax }: Quota,
   used: { readonly deployments: number; readonly replicas: number },
-  { replicas }: DeploymentSpec,
+  spec: DeploymentSpec,
 ): readonly DryRunProblem[] {
+  const replicas = countReplicasMax(spec);
   const errors = [
-    isOver(deploymentsMax, used.deployments + 1) && quotaExceeded('deploymentsMax', deploymentsMax),
+    isOver(deploymentsMax, used.deployments + 1) &&
+      quotaExceeded('deploymentsMax', deploymentsMax, spec),
     replicas > 0 &&
       isOver(replicasMax, used.replicas + replicas) &&
-      quotaExceeded('replicasMax', replicasMax),
+      quotaExceeded('replicasMax', replicasMax, spec),
   ];
   return errors.filter((error) => error !== false).flatMap(toDryRunProblems);
 }

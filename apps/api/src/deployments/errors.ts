@@ -1,5 +1,7 @@
 /** The errors that the use cases of deployments throw. */
+
 import { formatIdentifier, toNameArguments } from '@windlass/base';
+import type { DeploymentSpec } from '@windlass/deployment-model';
 import type {
   AcceptOutcome,
   AddressTaken,
@@ -49,7 +51,7 @@ export function toError(outcome: Exclude<Outcome, { readonly request: unknown }>
         `${outcome.limit} changes to this deployment are already waiting.`,
       );
     case 'quota-exceeded':
-      return quotaExceeded(outcome.quota, outcome.limit);
+      return quotaExceeded(outcome.quota, outcome.limit, outcome.spec);
     case 'rejected':
       return outcome.error;
     default:
@@ -78,8 +80,13 @@ export function noRollbackTarget(
   return new WindlassError('not-found', `No earlier version has run with ready pods.${note}`);
 }
 
-export function quotaExceeded(quota: keyof Quota, limit: number): WindlassError {
-  const field = quota === 'deploymentsMax' ? 'identifier' : 'replicas';
+export function quotaExceeded(
+  quota: keyof Quota,
+  limit: number,
+  { autoscale }: DeploymentSpec,
+): WindlassError {
+  const replicas = autoscale ? 'autoscale.max' : 'replicas';
+  const field = quota === 'deploymentsMax' ? 'identifier' : replicas;
   const message =
     quota === 'deploymentsMax'
       ? `would exceed your limit of ${limit} deployments`

@@ -17,16 +17,19 @@ import { checkCreation } from './create.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 import { notFound } from './errors.ts';
 import { requireRequest } from './find.ts';
-import type { CreateBody } from './schemas/request.ts';
+import type { CreateBody, PutBody } from './schemas/request.ts';
 
-type Export = { readonly spec: DeploymentSpec; readonly warnings: readonly FieldProblem[] };
+type Export<Spec = DeploymentSpec> = {
+  readonly spec: Spec;
+  readonly warnings: readonly FieldProblem[];
+};
 
 export async function exportDeployment(
   deps: DeploymentDeps,
   caller: Caller,
   identifier: string,
   validateSpec: SpecValidator,
-): Promise<Export> {
+): Promise<Export<PutBody>> {
   const request = await requireRequest(deps.requests, toScope(caller), { identifier });
   if (isDeleted(request) && request.status === RequestStatus.Success)
     throw notFound({ identifier });
@@ -39,8 +42,9 @@ export async function exportDeployment(
       warnings: [{ field: 'spec', message: message.replace(/\.$/, '') }],
     };
   });
-  const { paused: _paused, restartedAt: _restartedAt, ...spec } = found.spec;
-  const problems = validateSpec(spec)
+  const { paused: _paused, restartedAt: _restartedAt, replicas, ...fields } = found.spec;
+  const spec = fields.autoscale ? fields : { ...fields, replicas };
+  const problems = validateSpec({ ...fields, replicas })
     ? await listRejections(deps, caller, { ...spec, identifier, namespace: request.namespace })
     : listSchemaProblems(validateSpec);
   const rejections = problems.map(({ field, message }) => ({
@@ -59,7 +63,9 @@ async function readExport(deps: DeploymentDeps, request: RequestRecord): Promise
   const { names, live } = await readLiveDeployment(deps, known);
   if (live === null) throw new WindlassError('not-found', 'The Deployment is not in the cluster.');
   const options = { deadlineMs: clusterDeadlineMs };
-  const running = await fromCluster(readRunningSpec(requireKube(deps.kube), names, live, options));
+  const applied = request.status === RequestStatus.Success ? request.spec : undefined;
+  const kube = requireKube(deps.kube);
+  const running = await fromCluster(readRunningSpec(kube, names, live, options, applied));
   const { spec, warnings } = chooseExport(request.spec, running);
   return { spec, warnings: [...warnings, ...listOmissions(live, spec, names)] };
 }

@@ -397,3 +397,40 @@ it('shows a deployment without pods as stopped, and not as healthy', async () =>
   expect((await get('why/idle')).items).toMatchObject([{ state: 'stopped' }]);
   expect(JSON.stringify(await get('overview'))).toContain('1 in total, 1 stopped');
 });
+
+describe('autoscale', () => {
+  const autoscale = { min: 2, max: 90, cpu: 70 };
+  const pods = { image: web.image, resources: { requests: { cpu: '250m' } } };
+  const send = (method: 'PUT' | 'PATCH' | 'POST', path: string, body: object) =>
+    api.call('scaler', method, `${deployments}/${path}`, { body });
+  const rejected = async (...args: Parameters<typeof send>) =>
+    (await send(...args)).body.errors?.map(({ field }: { field: string }) => field);
+
+  it('excludes replicas, and counts its max for the quota until it is removed', async () => {
+    const body = { ...pods, autoscale };
+    expect(await rejected('PUT', 'auto', { ...body, replicas: 2 })).toEqual(['replicas']);
+    const created = (await send('PUT', 'auto', body)).body;
+    await finishOldestRevision(api, 'auto');
+    await showDeployment(api, created, { replicas: 7 });
+    const request = `requests/${created.id}`;
+    expect(await rejected('PUT', 'auto', { ...body, replicas: 2 })).toEqual(['replicas']);
+    expect(await rejected('PATCH', request, { replicas: 3 })).toEqual(['replicas']);
+    expect(await rejected('POST', 'auto/scale', { replicas: 3 })).toEqual(['replicas']);
+    expect(await rejected('PATCH', request, { autoscale: { max: 101 } })).toEqual([
+      'autoscale.max',
+    ]);
+    expect(await rejected('PUT', 'second', body)).toEqual(['autoscale.max']);
+
+    expect((await send('PATCH', request, { autoscale: null })).body.spec.replicas).toBe(7);
+    expect(await rejected('PUT', 'second', { ...pods, replicas: 94 })).toEqual(['replicas']);
+    expect((await send('PUT', 'second', body)).status).toBe(202);
+  });
+
+  it('starts a deployment that had 0 replicas', async () => {
+    await applied('idle', { ...pods, replicas: 0 });
+    const body = { autoscale: { ...autoscale, max: 3 }, replicas: null };
+    const { id } = (await put('idle', pods)).body;
+    const patched = await api.call('alice', 'PATCH', `${deployments}/requests/${id}`, { body });
+    expect(patched.body.spec.replicas).toBe(2);
+  });
+});

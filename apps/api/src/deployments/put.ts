@@ -2,7 +2,13 @@
  * Creates a deployment, or updates it if it differs from the body. `planPut` of deployment-model
  * decides what an update changes.
  */
-import { isDeleted, Operation, planPut, RequestStatus } from '@windlass/deployment-model';
+import {
+  isDeleted,
+  Operation,
+  planPut,
+  RequestStatus,
+  settleReplicas,
+} from '@windlass/deployment-model';
 import {
   addRevision,
   type ChangeInput,
@@ -15,7 +21,7 @@ import {
 import { requireKube } from '../cluster/connection.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
 import { chooseNamespace } from '../use-cases/names.ts';
-import { immutableProblem, invalidChange } from './apply-patch.ts';
+import { checkReplicas, immutableProblem, invalidChange } from './apply-patch.ts';
 import { type ChangeResult, completeChange } from './complete.ts';
 import { acceptCreation, checkCreation } from './create.ts';
 import { fillVariables } from './database-variables.ts';
@@ -82,14 +88,17 @@ function updateExisting(
     if (namespace !== undefined && namespace !== record.namespace) {
       throw invalidChange([immutableProblem('namespace', record.namespace)]);
     }
+    const conflict = checkReplicas(spec);
+    if (conflict !== null) return { kind: 'rejected', error: conflict };
     const variables = await fillVariables(deps, command.caller, spec, record.namespace, tx);
-    const change = planPut(variables.filled, await readPutState(tx, locked));
-    if (change === null) {
+    const planned = planPut(variables.filled, await readPutState(tx, locked));
+    if (planned === null) {
       await recordPutKey(tx, locked, input);
       return { kind: 'unchanged', request: record };
     }
     const blocked = checkRequestState(locked, input);
     if (blocked !== null) return blocked;
+    const change = settleReplicas(current, planned);
     const error = variables.error ?? (await admitChange(deps, tx, command.caller, current, change));
     if (error !== null) return { kind: 'rejected', error };
     return addRevision(tx, locked, input, change);

@@ -104,7 +104,10 @@ async function readProgress(
   const isCurrent =
     deployment.revision >= record.revision &&
     deployment.observedGeneration >= deployment.generation;
-  const isRescaled = isScaling(own) && deployment.replicas !== own.spec.replicas;
+  const { replicas, autoscale } = own.spec;
+  const isExpected =
+    autoscale && replicas > 0 ? deployment.replicas > 0 : deployment.replicas === replicas;
+  const isRescaled = isScaling(own) && !isExpected;
   if (isCurrent && isOwn && isRescaled && !isAutoscaled(deployment)) {
     return superseded(`The Deployment was scaled to ${deployment.replicas} outside of Windlass.`);
   }

@@ -111,16 +111,20 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
   const problems = dryRun.problems.filter((each) => !isSolved(each, body, earlier));
   earlier.addresses.add(findAddress(request?.spec.ingress));
   earlier.scalesDown ||= dryRun.changes.some(
-    ({ field, before, after }) => field === 'replicas' && Number(after) < Number(before),
+    ({ field, before, after }) => countsReplicas(field) && Number(after) < Number(before),
   );
   // The API lists no changes for a document that it rejects.
   const verb = request === null ? 'created' : dryRun.valid ? 'updated' : 'changed';
   return dryRunView(name, verb, { ...dryRun, problems, valid: problems.length === 0 });
 }
 
+function countsReplicas(field: string | null): boolean {
+  return field === 'replicas' || field === 'autoscale.max';
+}
+
 /** An earlier deployment can give up its address, or a part of the quota. */
 function isSolved({ code, field }: Problem, body: Document['body'], earlier: Earlier): boolean {
-  if (code === 'quota-exceeded') return field === 'replicas' && earlier.scalesDown;
+  if (code === 'quota-exceeded') return countsReplicas(field) && earlier.scalesDown;
   const isTaken = code === 'conflict' && field === 'ingress.host';
   return isTaken && earlier.addresses.has(findAddress(body['ingress']));
 }

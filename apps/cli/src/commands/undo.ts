@@ -47,8 +47,9 @@ async function undo(session: Session, own: Request, options: WaitOptions): Promi
   let params = await requireLatest(session, own);
   let request = await bodyOf(api.POST('/api/v1/deployments/{id}/rollback', { params, body }));
   // A rollback keeps the number of replicas.
-  const { replicas } = target.spec;
-  if ('spec' in request && replicas !== own.spec.replicas) {
+  const { replicas, autoscale } = target.spec;
+  const isAutoscaled = autoscale !== undefined && replicas > 0 && own.spec.replicas > 0;
+  if ('spec' in request && replicas !== request.spec.replicas && !isAutoscaled) {
     const { id, revision } = request;
     await api.waitForRequest(id, { until: 'applied', deadlineMs: options.timeout, revision });
     params = await requireLatest(session, request);

@@ -121,7 +121,9 @@ export function mapDatabaseVariables(
 
 /** Omits the fields that operations set, and the hosts and Secrets of this region's databases. */
 export function deploymentDocument(
-  request: Pick<Schemas['DeploymentRequest'], 'identifier' | 'namespace' | 'spec'>,
+  request: Pick<Schemas['DeploymentRequest'], 'identifier' | 'namespace'> & {
+    readonly spec: Readonly<Record<string, unknown>>;
+  },
 ): object {
   const { paused: _paused, restartedAt: _restartedAt, ...spec } = request.spec;
   const portable = mapDatabaseVariables(spec, ({ name, database }) => ({ name, database }));

@@ -1,6 +1,6 @@
 import { type KubeClient, KubeError } from '@windlass/kube';
 import { expect, it } from 'vitest';
-import { readDeploymentState } from './cluster.ts';
+import { readDeploymentState, readRunningSpec } from './cluster.ts';
 
 const owner = { userId: 'ada', userLabel: 'ada', requestId: 'r', installation: 'i' };
 const identity = { identifier: 'web', namespace: 'shop', revision: 1, ...owner };
@@ -34,6 +34,25 @@ it('checks for an autoscaler if the cluster has a different number of replicas',
     );
   expect((await read(1)).autoscaler).toBe('scaler');
   expect((await read(10)).autoscaler).toBeNull();
+});
+
+it('reads no other kind for a spec with only a Service', async () => {
+  const calls: string[] = [];
+  const record = async ({ plural }: { readonly plural: string }) => {
+    calls.push(plural);
+    const metadata = { annotations: { 'windlass.dev/revision': '1' } };
+    return { metadata, spec: { replicas: 1, template: {} }, items: [] };
+  };
+  const kube = { get: record, listAll: record } as unknown as KubeClient;
+  const spec = { image: 'nginx', replicas: 1, service: { ports: [{ port: 80 }] } };
+  const applied = { revision: 1, spec };
+  const change = { identity: { ...identity, revision: 2 }, spec, patch: {}, applied };
+  for (const operation of ['UPDATE', 'UNADOPT']) {
+    await readDeploymentState(kube, { ...change, operation }, {});
+    expect(calls.splice(0)).toEqual(['deployments', 'services']);
+  }
+  await readRunningSpec(kube, identity, { metadata: {} }, {}, spec);
+  expect(calls).toEqual(['services']);
 });
 
 it('only reads an Ingress if the deployment may have one, and only needs the permission if it does', async () => {

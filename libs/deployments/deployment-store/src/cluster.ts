@@ -9,6 +9,7 @@ import {
   annotationNames,
   type ClusterState,
   containerName,
+  createdFor,
   type DependentRow,
   type DeploymentIdentity,
   type DeploymentNames,
@@ -37,7 +38,6 @@ import {
   KubeError,
   type KubeInput,
   type KubeObject,
-  type ObjectKey,
   ownsField,
   podDisruptionBudgets,
   type ReplicaSet,
@@ -76,8 +76,17 @@ export async function readDeploymentState(
   const others = isStray ? rows.filter((row) => !used.includes(row)) : [];
   const left = await Promise.all(others.map((row) => read(row).catch(nullIfDenied)));
   const dependents = Object.fromEntries([...found, ...left].filter((each) => each !== null));
+  const missing = used.filter(
+    (row) => row.isRival !== undefined && spec[row.field] && !dependents[row.kind]?.length,
+  );
+  const list = async ({ kind }: DependentRow) =>
+    [kind, (await kube.listAll(resources[kind], { namespace, ...options })).items] as const;
+  const neighbors = Object.fromEntries(await Promise.all(missing.map(list)));
   const isScaled = deployment !== null && deployment.spec?.replicas !== spec.replicas;
-  const autoscaler = isScaled ? await findAutoscaler(kube, key, options) : null;
+  const autoscaler =
+    isScaled && !spec.autoscale
+      ? await findAutoscaler(kube, deployment, dependents, options)
+      : null;
   const isRevisionOurs = deployment !== null && isWindlassRevision(deployment);
   const former =
     deployment !== null && operation === 'ROLLBACK'
@@ -88,6 +97,7 @@ export async function readDeploymentState(
   return {
     deployment,
     dependents,
+    neighbors,
     isRevisionOurs,
     autoscaler,
     formerTemplate: former,
@@ -122,19 +132,27 @@ function nullIfDenied(error: unknown): null {
   throw error;
 }
 
-/** The spec that a Deployment of Windlass runs, with its dependent objects. */
+/**
+ * The spec that a Deployment of Windlass runs, with its dependent objects.
+ *
+ * @param applied if known, only its kinds are read. Otherwise, all that we may read
+ */
 export async function readRunningSpec(
   kube: Pick<KubeClient, 'get' | 'listAll'>,
   names: DeploymentNames,
   live: Deployment,
   options: CallOptions,
+  applied?: DeploymentSpec,
 ): Promise<DeploymentSpec> {
   const { namespace = '' } = live.metadata;
   const owner = { ...readOwnership(live.metadata), installation: '', userLabel: '' };
   const identity: DeploymentIdentity = { ...names, ...owner, namespace };
   const change = { identity, spec: readOwnSpec(live, containerName(names), {}) };
   const found = await Promise.all(
-    dependentRows.map((row) => readRow(kube, row, change, options).catch(nullIfDenied)),
+    dependentRows.map(async (row) => {
+      if (row.isAlwaysRead || applied?.[row.field]) return readRow(kube, row, change, options);
+      return applied ? null : readRow(kube, row, change, options).catch(nullIfDenied);
+    }),
   );
   const dependents = Object.fromEntries(found.filter((each) => each !== null));
   return readOwnSpec(live, containerName(names), dependents);
@@ -170,15 +188,19 @@ export function isWindlassRevision(deployment: Deployment): boolean {
   return ownsField(deployment, fieldManager, ['metadata', 'annotations', annotationNames.revision]);
 }
 
+/** Ignores our own autoscaler, which this change deletes. */
 async function findAutoscaler(
   kube: Pick<KubeClient, 'listAll'>,
-  { namespace, name }: ObjectKey,
+  deployment: Deployment,
+  { HorizontalPodAutoscaler: [own = null] = [] }: ClusterState['dependents'],
   options: CallOptions,
 ): Promise<string | null> {
+  const { namespace = null, name } = deployment.metadata;
   const { items } = await kube.listAll(horizontalPodAutoscalers, { namespace, ...options });
-  const found = items.find(({ spec }) => {
+  const found = items.find(({ metadata, spec }) => {
     const target = spec?.scaleTargetRef;
-    return target?.kind === 'Deployment' && target.name === name;
+    const isOurs = metadata.name === createdFor(deployment, own)?.metadata.name;
+    return target?.kind === 'Deployment' && target.name === name && !isOurs;
   });
   return found?.metadata.name ?? null;
 }

@@ -38,6 +38,7 @@ export type KubeNode = Stored<k8s.V1Node>;
 export type NetworkPolicy = Stored<k8s.V1NetworkPolicy>;
 export type PersistentVolumeClaim = Stored<k8s.V1PersistentVolumeClaim>;
 export type Pod = Stored<k8s.V1Pod>;
+export type PodDisruptionBudget = Stored<k8s.V1PodDisruptionBudget>;
 export type ReplicaSet = Stored<k8s.V1ReplicaSet>;
 export type RoleBinding = Stored<k8s.V1RoleBinding>;
 export type Secret = Stored<k8s.V1Secret>;

@@ -24,6 +24,7 @@ import {
   timestamp,
 } from '../../http/schemas/primitives.ts';
 import { specChangesSchema, warningsSchema } from './dry-run.ts';
+import { putBodyReference } from './request.ts';
 
 const conditionSchema = Type.Object({
   type: Type.String(),
@@ -190,7 +191,7 @@ export function presentRevision(record: ListedRevision): Revision {
 
 const exportSchema = Type.Object(
   {
-    spec: reference<DeploymentSpec>('DeploymentSpec'),
+    spec: putBodyReference,
     warnings: warningsSchema(
       "What differs from the stored spec, what a spec can't express, and what a new deployment can't have.",
     ),

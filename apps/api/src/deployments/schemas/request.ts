@@ -67,8 +67,9 @@ export const putBodySchema = {
   required: ['image'],
   properties: { namespace: namespaceSchema, ...specProperties },
   description:
-    'The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica.',
+    'The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica, or `autoscale.min`.',
   examples: [{ image: 'nginx:1.27', replicas: 2 }],
+  'x-verbatim': true,
 };
 
 export const putBodyReference = reference<PutBody>('PutDeploymentRequest');

@@ -19,6 +19,8 @@ export function readOwnSpec(
       .map((object) => toFields(toFields(object)['spec']));
   const [service] = readSpecs('Service');
   const [rule] = toItems(readSpecs('Ingress')[0]?.['rules']);
+  const [autoscaler] = readSpecs('HorizontalPodAutoscaler');
+  const { maxUnavailable } = readSpecs('PodDisruptionBudget')[0] ?? {};
   const restartedAt = live.spec?.template?.metadata?.annotations?.[annotationNames.restartedAt];
   const spec = {
     ...readSpec(live, container),
@@ -26,6 +28,8 @@ export function readOwnSpec(
     ...(restartedAt !== undefined && { restartedAt }),
     ...(service && { service: readService(service) }),
     ...(service && typeof rule?.['host'] === 'string' && { ingress: readRule(rule) }),
+    ...(autoscaler && readAutoscaler(autoscaler)),
+    ...(maxUnavailable !== undefined && { disruptionBudget: { maxUnavailable } }),
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Kubernetes has validated these fields
   return spec as DeploymentSpec;
@@ -42,6 +46,13 @@ function readService({ type, ports }: Fields): object {
       ...(protocol !== 'TCP' && { protocol }),
     })),
   };
+}
+
+function readAutoscaler({ minReplicas: min, maxReplicas: max, metrics }: Fields): object {
+  const resources = toItems(metrics).map(({ resource }) => toFields(resource));
+  const { target } = resources.find(({ name }) => name === 'cpu') ?? {};
+  const cpu = toFields(target)['averageUtilization'];
+  return cpu === undefined ? {} : { autoscale: { min, max, cpu } };
 }
 
 function readRule({ host, http }: Fields): object {

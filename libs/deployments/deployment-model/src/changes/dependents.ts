@@ -1,7 +1,21 @@
 /** The table of the objects that belong to a Deployment. plan-dependents.ts plans them. See ADR 0066. */
 
+import { type Fields, split } from '../pod/fields.ts';
+import type { DeploymentSpec } from '../spec/index.ts';
 import type { DependentRow } from './objects.ts';
+import { autoscalerRow, budgetRow } from './scaling-rows.ts';
 import { ingressRow, serviceRow } from './service-rows.ts';
 
 /** In the order in which they are written. */
-export const dependentRows: readonly DependentRow[] = [serviceRow, ingressRow];
+export const dependentRows: readonly DependentRow[] = [
+  serviceRow,
+  ingressRow,
+  autoscalerRow,
+  budgetRow,
+];
+
+/** The fields of a spec that describe objects other than the Deployment and what its pods need. */
+export function pickDependentFields(spec: DeploymentSpec): Fields {
+  const fields = dependentRows.filter(({ isEarly }) => !isEarly).map(({ field }) => field);
+  return split(spec, new Set(fields))[0];
+}

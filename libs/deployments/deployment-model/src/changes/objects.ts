@@ -27,11 +27,13 @@ export type ClusterState = {
   readonly deployment: Deployment | null;
   /** The live objects of the kinds that were read. Some may belong to others. */
   readonly dependents: { readonly [Kind in DependentKind]?: readonly KubeObject[] };
+  /** All objects in the namespace, for the rows with `isRival` whose own object is missing. */
+  readonly neighbors?: ClusterState['dependents'];
   /** False if an older revision was restored outside of Windlass. */
   readonly isRevisionOurs: boolean;
   /**
-   * The HorizontalPodAutoscaler that controls the replicas. Null if there is none, or if the
-   * replica count wouldn't change.
+   * Somebody else's HorizontalPodAutoscaler that controls the replicas. Null if there is none, or
+   * if the replica count wouldn't change.
    */
   readonly autoscaler: string | null;
   /**
@@ -78,6 +80,8 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
    * whole field. By default all, if the change names the row's field.
    */
   toNamed?(manifest: Kind, named: Fields): Fields;
+  /** Whether an object with another name already does the same, so that ours can't be created. */
+  isRival?(other: Kind, deployment: Deployment): boolean;
   /** Delays the deletion of an object that is no longer desired. */
   isInUse?(live: Kind, state: ClusterState): boolean;
 };
@@ -88,8 +92,7 @@ export type PlannedCall = {
   readonly name: string;
   /** These calls come first in a plan. The release runs after them. */
   readonly isEarly?: boolean;
-} & /** Makes the Deployment the owner of an object that was created before it. Has no dry run. */
-(
+} /** Makes the Deployment the owner of an object that was created before it. Has no dry run. */ & (
   | { readonly verb: 'own' }
   | { readonly verb: 'create'; readonly object: object }
   /** JSON Merge Patch (RFC 7396). It contains the resource version on which the plan is based. */

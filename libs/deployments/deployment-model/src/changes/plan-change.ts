@@ -11,12 +11,14 @@ import { isManaged, isObject } from '@windlass/base';
 import type { Deployment, KubeObject } from '@windlass/kube-types';
 import {
   belongsTo,
+  clampReplicas,
   type DeploymentIdentity,
   isFromOtherInstallation,
   objectName,
   toDeployment,
 } from '../spec/index.ts';
 import { toDeleteCall } from './calls.ts';
+import { dependentRows } from './dependents.ts';
 import { findRestoredAccess } from './node-access.ts';
 import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
 import { canWrite, canWriteDependent } from './ownership.ts';
@@ -67,17 +69,18 @@ export function planChange(change: DesiredChange, state: ClusterState): Plan {
   const former = findPrivilegeObstacle(change, state);
   if (former !== null) return former;
   const baseline = findBaseline(change, state);
-  const keepsReplicas =
-    findActiveAutoscaler(change, state) !== null && !('replicas' in (change.patch ?? {}));
   const call =
     deployment === null
       ? planCreation(change)
-      : planDeployment(change, baseline, deployment, { ...state, keepsReplicas });
-  const dependents = listDependents(change, state, toMergedDeployment(deployment, [call]));
+      : planDeployment(change, baseline, deployment, state, findAutoscaledReplicas(change, state));
+  const merged = toMergedDeployment(deployment, [call]);
+  const dependents = listDependents(change, state, merged);
+  const calls = planDependents(dependents, call, { change, state, baseline });
   return (
     dependents.map((each) => findDependentObstacle(each, change)).find(Boolean) ??
     findAutoscalerObstacle(change, state, call) ??
-    toPlan(planDependents(dependents, call, { change, state, baseline }))
+    findRivalObstacle(calls, state, merged) ??
+    toPlan(calls)
   );
 }
 
@@ -130,7 +133,9 @@ export function planDeletion(
  */
 function planCreation({ identity, applied, patch, spec }: DesiredChange): PlannedCall {
   const keepsPause = applied === null || patch === null || 'paused' in patch;
-  const object = toDeployment(keepsPause ? spec : { ...spec, paused: false }, identity);
+  const replicas = spec.replicas && (spec.autoscale?.min ?? spec.replicas);
+  const paused = keepsPause ? {} : { paused: false };
+  const object = toDeployment({ ...spec, replicas, ...paused }, identity);
   return { kind: 'Deployment', name: objectName(identity), verb: 'create', object };
 }
 
@@ -152,6 +157,22 @@ function findDependentObstacle(
   return canWriteDependent(row, live, change)
     ? findTerminatingObstacle(row.kind, live, change.identity)
     : toForeignObstacle(row.kind, live, change.identity, remedy);
+}
+
+function findRivalObstacle(
+  calls: readonly (PlannedCall | null)[],
+  { neighbors }: ClusterState,
+  deployment: Deployment,
+): Plan | null {
+  for (const row of dependentRows) {
+    const rival = neighbors?.[row.kind]?.find((other) => row.isRival?.(other, deployment));
+    if (rival === undefined || !calls.some((call) => call?.kind === row.kind)) continue;
+    const message =
+      `The ${row.kind} ${rival.metadata.namespace}/${rival.metadata.name} already applies to these pods. ` +
+      `Delete it, or remove \`${row.field}\` from the spec.`;
+    return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
+  }
+  return null;
 }
 
 function toForeignObstacle(
@@ -177,6 +198,20 @@ function findTerminatingObstacle(
   const held = finalizers.length === 0 ? '' : `; finalizers block this: ${finalizers.join(', ')}`;
   const message = `The ${kind} ${identity.namespace}/${metadata.name} is being deleted${held}.`;
   return { kind: 'obstacle', obstacle: Obstacle.Terminating, message };
+}
+
+/** The replica count that an autoscaler has set, also one that this change removes. Null if the spec decides. */
+function findAutoscaledReplicas(change: DesiredChange, state: ClusterState): number | null {
+  const { spec, patch, applied } = change;
+  const live = state.deployment?.spec?.replicas ?? 1;
+  const isNamed = 'replicas' in (patch ?? {});
+  if (spec.replicas === 0) return null;
+  if (live === 0 && (isNamed || applied?.spec.replicas === 0))
+    return clampReplicas(spec, spec.replicas);
+  // New limits take effect at once, so that the rollout waits for the right number of pods.
+  if (spec.autoscale) return 'autoscale' in (patch ?? spec) ? clampReplicas(spec, live) : live;
+  const isAutoscaled = applied?.spec.autoscale || findActiveAutoscaler(change, state) !== null;
+  return isAutoscaled && !isNamed ? live : null;
 }
 
 /** Scaling to 0 turns an autoscaler off, and scaling from 0 turns it on again. Both are allowed. */

@@ -50,15 +50,13 @@ export function findUnexpectedRevision(
   return revision === applied?.revision || revision === identity.revision ? null : revision;
 }
 
-/** @param keepsReplicas whether an autoscaler controls the replica count */
+/** @param autoscaled the replica count, if an autoscaler decides it */
 export function planDeployment(
   { identity, spec }: DesiredChange,
   { before, named }: Baseline,
   live: Deployment,
-  {
-    formerTemplate,
-    keepsReplicas,
-  }: Pick<ClusterState, 'formerTemplate'> & { readonly keepsReplicas: boolean },
+  { formerTemplate }: ClusterState,
+  autoscaled: number | null,
 ): PlannedCall | null {
   const main = containerName(identity);
   // After an adoption or a rollback, the spec's labels and annotations describe the pods. The
@@ -80,7 +78,7 @@ export function planDeployment(
   const { template, replicas, ...settings } = toFields(merged['spec']);
   const desired = {
     ...settings,
-    replicas: keepsReplicas ? live.spec?.replicas : replicas,
+    replicas: autoscaled ?? replicas,
     template: formerTemplate
       ? withoutRemovedLabels(formerTemplate, live)
       : withMountedVolumes(template, live),

@@ -51,8 +51,9 @@ export function planPut(body: PutSpec, state: PutState): SpecChange | null {
   // An open revision may fail and leave its removed fields in place, so remove those here too.
   const earlier = [last, applied, ...open.map((each) => each.spec)];
   const [, patch] = split(withRemovals(fields, earlier), new Set(['replicas', ...operated]));
-  // Omit an unchanged replica count, which would overwrite an autoscaler's.
-  return { spec, patch: replicas === last.replicas ? patch : { ...patch, replicas } };
+  // Omit an unchanged replica count, which would overwrite that of somebody else's autoscaler.
+  const isNamed = last.autoscale ? 'replicas' in body : replicas !== last.replicas;
+  return { spec, patch: isNamed ? { ...patch, replicas } : patch };
 }
 
 /** Fields that an open revision sets don't count: the cluster will get them anyway. */

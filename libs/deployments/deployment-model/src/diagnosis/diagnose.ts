@@ -207,8 +207,9 @@ function listOutsideEdits(observed: Observed, { request, revisions, nowMs }: Con
         `${manager} changed an image outside of Windlass ${formatSince(at, nowMs)} ago`,
     );
   // Kubernetes doesn't record who has scaled to 0.
-  const desired = revisions.find((each) => each.revision === revision)?.spec.replicas ?? replicas;
-  if (desired === replicas) return images;
+  const { spec } = revisions.find((each) => each.revision === revision) ?? {};
+  const desired = spec?.replicas ?? replicas;
+  if (desired === replicas || (spec?.autoscale && desired > 0 && replicas > 0)) return images;
   return [`It was scaled from ${desired} to ${replicas} outside of Windlass`, ...images];
 }
 

@@ -1,6 +1,7 @@
 /** Finds the change that introduced the failing pods, and the steps that undo it. */
 import { canonicalJson } from '@windlass/base';
 import { formatSince, type NextStep } from '@windlass/diagnosis';
+import { pickDependentFields } from '../changes/index.ts';
 import { describeRevision, hasSamePodFields } from '../spec/index.ts';
 import type { Observed, Revision } from './types.ts';
 
@@ -60,10 +61,10 @@ function isPodField(field: string): boolean {
   return field.startsWith('spec.template.');
 }
 
-/** A rollback to a revision restores its whole spec. Keep later replicas, Service and Ingress. */
+/** A rollback to a revision restores its whole spec. Keep later replicas and dependent objects. */
 function suggestRollback({ revision, spec }: Revision, current: Revision): NextStep[] {
-  const [before, now] = [spec, current.spec].map(({ replicas, service = null, ingress = null }) =>
-    canonicalJson({ replicas, service, ingress }),
+  const [before, now] = [spec, current.spec].map((each) =>
+    canonicalJson([each.replicas, pickDependentFields(each)]),
   );
   if (before === now) {
     return [{ action: 'rollback', label: `Roll back to revision ${revision}`, revision }];

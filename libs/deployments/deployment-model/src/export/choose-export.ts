@@ -1,4 +1,5 @@
 import type { SpecProblem } from '@windlass/base';
+import { pickDependentFields } from '../changes/index.ts';
 import { compact, toFields } from '../pod/fields.ts';
 import { readPod, toPod } from '../pod/index.ts';
 import { type DeploymentSpec, isSameSpec, restoreDatabases } from '../spec/index.ts';
@@ -26,8 +27,8 @@ export function chooseExport(
 
 /** A pod can be written in several ways, for example with or without shorthands. */
 function toComparable(spec: DeploymentSpec): object {
-  const { replicas, strategy, minReadySeconds, progressDeadlineSeconds } = spec;
-  const { revisionHistoryLimit, service, ingress } = spec;
-  const rollout = { replicas, strategy, minReadySeconds, progressDeadlineSeconds };
-  return { ...readPod(toPod(spec, ''), ''), ...rollout, revisionHistoryLimit, service, ingress };
+  const { strategy, minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit } = spec;
+  const rollout = { strategy, minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit };
+  const replicas = spec.autoscale ? undefined : spec.replicas;
+  return { ...readPod(toPod(spec, ''), ''), ...rollout, replicas, ...pickDependentFields(spec) };
 }

@@ -14,6 +14,7 @@ import { portProblems } from './checks/ports.ts';
 import { probeProblems } from './checks/probes.ts';
 import { resourceProblems } from './checks/resources.ts';
 import { rolloutProblems } from './checks/rollout.ts';
+import { autoscaleProblems, budgetProblems } from './checks/scaling.ts';
 import { schedulingProblems } from './checks/scheduling.ts';
 import { securityProblems } from './checks/security.ts';
 import { volumeProblems } from './checks/volumes.ts';
@@ -32,6 +33,8 @@ const checks = [
   containerProblems,
   schedulingProblems,
   rolloutProblems,
+  autoscaleProblems,
+  budgetProblems,
   ingressProblems,
   dependencyProblems,
 ] as const;

@@ -2,6 +2,7 @@
  * The spec of a deployment, its rules, the operations that change it, and its Kubernetes objects.
  * Pure. Start with types.ts, then read deployment-manifest.ts.
  */
+export { clampReplicas, countReplicasMax, settleReplicas } from './autoscale.ts';
 export { checkIdentifier, checkSpec } from './check-spec.ts';
 export { dependencyProblems } from './checks/dependencies.ts';
 export {
@@ -48,6 +49,12 @@ export {
 } from './rollback-target.ts';
 export { readRolloutFields, readRunningFields } from './running-fields.ts';
 export { hasSamePodFields, isEquivalent, isSameSpec, toNormalForm } from './same-spec.ts';
-export { ingressAddress, ingressUrl, toIngress, toService } from './service-manifest.ts';
+export {
+  ingressAddress,
+  ingressUrl,
+  toIngress,
+  toMetadata,
+  toService,
+} from './service-manifest.ts';
 export { memberPath } from './spec-problem.ts';
 export * from './types.ts';

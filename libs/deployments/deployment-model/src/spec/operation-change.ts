@@ -1,6 +1,7 @@
 /** How the operations on a deployment change its spec. Each one creates a new revision. */
 import { unreachable } from '@windlass/base';
 import { getMember, split } from '../pod/fields.ts';
+import { listMissingCpuRequests } from './checks/scaling.ts';
 import { applyMergePatch } from './merge-spec.ts';
 import type { DeploymentSpec } from './types.ts';
 
@@ -84,6 +85,8 @@ const nonPodFields: ReadonlySet<string> = new Set([
   'paused',
   'service',
   'ingress',
+  'autoscale',
+  'disruptionBudget',
   'strategy',
   'minReadySeconds',
   'progressDeadlineSeconds',
@@ -94,7 +97,10 @@ const nonPodFields: ReadonlySet<string> = new Set([
 function toRollbackPatch(current: DeploymentSpec, restored: DeploymentSpec, isNamed: boolean) {
   const absent = [...Object.keys(current), ...nonPodFields].map((name) => [name, null] as const);
   const fields = { ...Object.fromEntries(absent), ...restored };
-  return split(fields, isNamed ? new Set(['replicas', 'paused']) : nonPodFields)[1];
+  const [, patch] = split(fields, isNamed ? new Set(['replicas', 'paused']) : nonPodFields);
+  // An autoscaler can't scale pods without a CPU request, and that must not block the rollback.
+  const isUnscalable = current.autoscale && listMissingCpuRequests(restored).length > 0;
+  return isUnscalable ? { ...patch, autoscale: null } : patch;
 }
 
 /**

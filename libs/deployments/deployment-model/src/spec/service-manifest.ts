@@ -56,7 +56,8 @@ export function toIngress(
   };
 }
 
-function toMetadata(spec: DeploymentSpec, identity: DeploymentIdentity) {
+/** For an object that has the deployment's name. */
+export function toMetadata(spec: DeploymentSpec, identity: DeploymentIdentity) {
   return {
     name: shortName(identity.identifier),
     namespace: identity.namespace,

@@ -2,7 +2,7 @@ import type { PodFields } from '../pod/index.ts';
 
 /** The spec that a user requests: the fields of its pods, and those of the Deployment. The API has validated them. */
 export type DeploymentSpec = PodFields & {
-  /** 0 to 1,000; 1 by default. If an autoscaler sets the number, Windlass doesn't overwrite it. */
+  /** 0 to 1,000; 1 by default. An autoscaler's number is never overwritten: see autoscale.ts. */
   readonly replicas: number;
   readonly strategy?: Strategy;
   readonly minReadySeconds?: number;

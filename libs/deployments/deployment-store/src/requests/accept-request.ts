@@ -7,7 +7,12 @@
  * winner of a race was rolled back, the request is retried.
  */
 import { newUuid, shortName } from '@windlass/base';
-import { objectName, RequestStatus, RequestType } from '@windlass/deployment-model';
+import {
+  countReplicasMax,
+  objectName,
+  RequestStatus,
+  RequestType,
+} from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import type { Postgres } from '@windlass/postgres';
 import {
@@ -131,7 +136,7 @@ function toInputRow(input: AcceptInput): InputRow {
     spec: input.spec,
     operation: firstOperation(input),
     adopted: input.adopted,
-    replicas: input.spec.replicas,
+    replicas: countReplicasMax(input.spec),
     outbox_id: newUuid(),
     traceparent: input.traceparent,
     deployments_max: input.quota.deploymentsMax,

@@ -4,6 +4,7 @@
  */
 import { assert, required } from '@windlass/base';
 import {
+  countReplicasMax,
   type DeploymentSpec,
   nextRequestState,
   operationType,
@@ -158,14 +159,15 @@ async function checkQuota(
   { quota }: ChangeInput,
   spec: DeploymentSpec,
 ): Promise<ChangeOutcome | null> {
-  const more = { deployments: 1 - counted.deployments, replicas: spec.replicas - counted.replicas };
+  const replicas = countReplicasMax(spec) - counted.replicas;
+  const more = { deployments: 1 - counted.deployments, replicas };
   const isLimited =
     (quota.replicasMax > 0 && more.replicas > 0) ||
     (quota.deploymentsMax > 0 && more.deployments > 0);
   if (!isLimited) return null;
   await lockUsers(tx, [record.userId]);
   const exceeded = await findExceededQuota(tx, record.userId, quota, more);
-  return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded };
+  return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded, spec };
 }
 
 async function findApplied(

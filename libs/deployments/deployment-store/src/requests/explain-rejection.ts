@@ -1,5 +1,5 @@
 /** Finds the reason why a new request wasn't accepted. */
-import { isDeleted, Operation, objectName } from '@windlass/deployment-model';
+import { countReplicasMax, isDeleted, Operation, objectName } from '@windlass/deployment-model';
 import { isInScope } from '@windlass/postgres';
 import { type Model, type OuterJoined, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { checkAddress } from './addresses.ts';
@@ -42,9 +42,9 @@ export async function explainRejection(
   if (taken !== null) return taken;
   const exceeded = await findExceededQuota(target, input.actor.userId, input.quota, {
     deployments: 1,
-    replicas: input.spec.replicas,
+    replicas: countReplicasMax(input.spec),
   });
-  return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded };
+  return exceeded === null ? null : { kind: 'quota-exceeded', ...exceeded, spec: input.spec };
 }
 
 type RejectionRow = OuterJoined<

@@ -50,6 +50,7 @@ export async function lockRequest(
       ...record,
       spec: held.base ?? record.spec,
       running: held.running ?? {},
+      liveReplicas: held.isMissing ? null : held.liveReplicas,
       fallbackSpec: held.open > 0 ? held.fallbackSpec : null,
       adopted,
       isDeployed: adopted !== null || (held.base !== null && !held.isMissing),
@@ -61,7 +62,9 @@ export async function lockRequest(
 
 type HeldRow = { readonly open: number; readonly isMissing: boolean } & OuterJoined<
   Pick<Model.Identifier, 'replicas' | 'counted'> &
-    Pick<CurrentRequest, 'adopted' | 'running' | 'fallbackSpec'> & { readonly base: DeploymentSpec }
+    Pick<CurrentRequest, 'adopted' | 'running' | 'liveReplicas' | 'fallbackSpec'> & {
+      readonly base: DeploymentSpec;
+    }
 >;
 
 async function lockTarget(
@@ -114,7 +117,7 @@ SELECT (SELECT count(*)::int FROM revisions r
          ORDER BY r.revision DESC
          LIMIT 1) AS "fallbackSpec",
        jsonb_strip_nulls(d.running) AS running, (d.health = 'Missing') IS TRUE AS "isMissing",
-       x.replicas, x.counted, x.adopted
+       d.replicas AS "liveReplicas", x.replicas, x.counted, x.adopted
   FROM (VALUES (true)) AS one(present)
   LEFT JOIN deployments d
     ON d.identifier = $1 AND d.request_id = $2::uuid::text AND NOT d.tombstone

@@ -4,7 +4,12 @@
  * one.
  */
 import { newUuid } from '@windlass/base';
-import { Operation, RequestStatus, type RequestType } from '@windlass/deployment-model';
+import {
+  countReplicasMax,
+  Operation,
+  RequestStatus,
+  type RequestType,
+} from '@windlass/deployment-model';
 import type { Actor } from '@windlass/postgres';
 import { type Model, type Queryable, queryOne, toStrictJson } from '@windlass/postgres/sql';
 import { selectOtherForm } from './adopted.ts';
@@ -47,7 +52,7 @@ export async function openRevision(
     revision.type,
     revision.operation,
     toStrictJson(revision.spec),
-    revision.spec.replicas,
+    countReplicasMax(revision.spec),
     newUuid(),
     revision.traceparent,
     actor.userId,

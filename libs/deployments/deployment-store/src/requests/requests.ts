@@ -231,7 +231,12 @@ type CommonOutcome =
   /** The same ID with another payload, or for a request that has left the scope. */
   | { readonly kind: 'payload-mismatch' }
   | AddressTaken
-  | { readonly kind: 'quota-exceeded'; readonly quota: keyof Quota; readonly limit: number };
+  | {
+      readonly kind: 'quota-exceeded';
+      readonly quota: keyof Quota;
+      readonly limit: number;
+      readonly spec: DeploymentSpec;
+    };
 
 /** A request holds the name of its Deployment, even if its creation or adoption has failed. */
 export type ObjectHolder = {
@@ -256,6 +261,8 @@ export type AddressTaken = {
 export type CurrentRequest = RequestRecord & {
   /** What the pods run with, including changes with kubectl. Empty without a Deployment. */
   readonly running: Partial<DeploymentSpec>;
+  /** The Deployment's replica count when it was last read. Null if it never was. */
+  readonly liveReplicas: number | null;
   /** The spec if all open revisions fail. Null if none is open, or none was applied. */
   readonly fallbackSpec: DeploymentSpec | null;
   readonly adopted: Adopted | null;

@@ -1,5 +1,10 @@
 /** After a failure, corrects the revisions that were accepted on top of the failed one. */
-import { type DeploymentSpec, RevisionStatus, rebaseSpec } from '@windlass/deployment-model';
+import {
+  countReplicasMax,
+  type DeploymentSpec,
+  RevisionStatus,
+  rebaseSpec,
+} from '@windlass/deployment-model';
 import { type Model, type Queryable } from '@windlass/postgres/sql';
 import type { ClaimedRevision } from './revisions.ts';
 
@@ -21,8 +26,8 @@ export async function rebaseOpen(
   // A dead letter may or may not have reached the cluster.
   const isUncertain = rows.at(-1)?.status === RevisionStatus.Failure;
   const replicas = isUncertain
-    ? Math.max(...rows.map(({ spec }) => spec.replicas))
-    : newest?.replicas;
+    ? Math.max(...rows.map(({ spec }) => countReplicasMax(spec)))
+    : newest && countReplicasMax(newest);
   await client.$executeRawUnsafe(
     rebaseStatement,
     identifier,

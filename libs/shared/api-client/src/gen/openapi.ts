@@ -1260,9 +1260,58 @@ export interface components {
             ingress?: {
                 /** @description Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it. */
                 host: string;
+                /** @description Further hosts, with the same path. */
+                aliases?: string[];
                 /** @description Matches this path and all below it; / by default. */
                 path?: string;
             };
+            /** @description An autoscaler of the same name. Excludes `replicas`. */
+            autoscale?: {
+                /** @description Minimum number of pods. */
+                min: number;
+                /** @description Maximum number of pods. */
+                max: number;
+                /** @description Target CPU usage, in percent of the pods' requests. */
+                cpu: number;
+            };
+            /** @description A PodDisruptionBudget of the same name. */
+            disruptionBudget?: {
+                /** @description Pods that may be evicted at a time; at least 1. */
+                maxUnavailable: number | string;
+            };
+            /** @description Read-only text files; at most 64 KiB together. */
+            files?: {
+                /** @description Absolute path in the main container. */
+                path: string;
+                /** @description The text of the file. */
+                content: string;
+            }[];
+            /** @description Creates the account `serviceAccountName` if it is missing. Only in a team's namespace. */
+            createServiceAccount?: boolean;
+            /** @description A command that must succeed before pods with a new image start. */
+            release?: {
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; 10 minutes by default. */
+                timeoutSeconds?: number;
+            };
+            /** @description Commands that run on a schedule, in the deployment's pod. */
+            jobs?: {
+                /** @description Name of the job, unique within the deployment. */
+                name: string;
+                /** @description When it runs, in cron format, such as "0 3 * * *". */
+                schedule: string;
+                /** @description Such as Europe/Berlin; UTC by default. */
+                timeZone?: string;
+                /** @description If true, no new runs start. */
+                suspend?: boolean;
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; one hour by default. */
+                timeoutSeconds?: number;
+            }[];
             /** @description The rollout is paused. */
             paused?: boolean;
             /** @description When a restart was last requested. */
@@ -1558,12 +1607,61 @@ export interface components {
             ingress?: {
                 /** @description Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it. */
                 host: string;
+                /** @description Further hosts, with the same path. */
+                aliases?: string[];
                 /** @description Matches this path and all below it; / by default. */
                 path?: string;
             };
+            /** @description An autoscaler of the same name. Excludes `replicas`. */
+            autoscale?: {
+                /** @description Minimum number of pods. */
+                min: number;
+                /** @description Maximum number of pods. */
+                max: number;
+                /** @description Target CPU usage, in percent of the pods' requests. */
+                cpu: number;
+            };
+            /** @description A PodDisruptionBudget of the same name. */
+            disruptionBudget?: {
+                /** @description Pods that may be evicted at a time; at least 1. */
+                maxUnavailable: number | string;
+            };
+            /** @description Read-only text files; at most 64 KiB together. */
+            files?: {
+                /** @description Absolute path in the main container. */
+                path: string;
+                /** @description The text of the file. */
+                content: string;
+            }[];
+            /** @description Creates the account `serviceAccountName` if it is missing. Only in a team's namespace. */
+            createServiceAccount?: boolean;
+            /** @description A command that must succeed before pods with a new image start. */
+            release?: {
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; 10 minutes by default. */
+                timeoutSeconds?: number;
+            };
+            /** @description Commands that run on a schedule, in the deployment's pod. */
+            jobs?: {
+                /** @description Name of the job, unique within the deployment. */
+                name: string;
+                /** @description When it runs, in cron format, such as "0 3 * * *". */
+                schedule: string;
+                /** @description Such as Europe/Berlin; UTC by default. */
+                timeZone?: string;
+                /** @description If true, no new runs start. */
+                suspend?: boolean;
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; one hour by default. */
+                timeoutSeconds?: number;
+            }[];
         };
         /**
-         * @description The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica.
+         * @description The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica, or `autoscale.min`.
          * @example {
          *       "image": "nginx:1.27",
          *       "replicas": 2
@@ -1801,9 +1899,58 @@ export interface components {
             ingress?: {
                 /** @description Host name. The annotation `windlass.dev/hosts` of the team's namespace must allow it. */
                 host: string;
+                /** @description Further hosts, with the same path. */
+                aliases?: string[];
                 /** @description Matches this path and all below it; / by default. */
                 path?: string;
             };
+            /** @description An autoscaler of the same name. Excludes `replicas`. */
+            autoscale?: {
+                /** @description Minimum number of pods. */
+                min: number;
+                /** @description Maximum number of pods. */
+                max: number;
+                /** @description Target CPU usage, in percent of the pods' requests. */
+                cpu: number;
+            };
+            /** @description A PodDisruptionBudget of the same name. */
+            disruptionBudget?: {
+                /** @description Pods that may be evicted at a time; at least 1. */
+                maxUnavailable: number | string;
+            };
+            /** @description Read-only text files; at most 64 KiB together. */
+            files?: {
+                /** @description Absolute path in the main container. */
+                path: string;
+                /** @description The text of the file. */
+                content: string;
+            }[];
+            /** @description Creates the account `serviceAccountName` if it is missing. Only in a team's namespace. */
+            createServiceAccount?: boolean;
+            /** @description A command that must succeed before pods with a new image start. */
+            release?: {
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; 10 minutes by default. */
+                timeoutSeconds?: number;
+            };
+            /** @description Commands that run on a schedule, in the deployment's pod. */
+            jobs?: {
+                /** @description Name of the job, unique within the deployment. */
+                name: string;
+                /** @description When it runs, in cron format, such as "0 3 * * *". */
+                schedule: string;
+                /** @description Such as Europe/Berlin; UTC by default. */
+                timeZone?: string;
+                /** @description If true, no new runs start. */
+                suspend?: boolean;
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; one hour by default. */
+                timeoutSeconds?: number;
+            }[];
         };
         /**
          * @description A JSON merge patch (RFC 7396) of the spec: null removes a field, and lists are replaced as a whole. You can repeat identifier and namespace, but not change them.
@@ -2166,8 +2313,52 @@ export interface components {
             } | null;
             ingress?: {
                 host?: string | null;
+                aliases?: string[] | null;
                 path?: string | null;
             } | null;
+            autoscale?: {
+                min?: number | null;
+                max?: number | null;
+                cpu?: number | null;
+            } | null;
+            disruptionBudget?: {
+                maxUnavailable?: number | string | null;
+            } | null;
+            files?: {
+                /** @description Absolute path in the main container. */
+                path: string;
+                /** @description The text of the file. */
+                content: string;
+            }[] | null;
+            createServiceAccount?: boolean | null;
+            release?: {
+                command?: string[] | null;
+                resources?: {
+                    claims?: components["schemas"]["KubeResourceClaim"][] | null;
+                    limits?: {
+                        [key: string]: string | null;
+                    } | null;
+                    requests?: {
+                        [key: string]: string | null;
+                    } | null;
+                } | null;
+                timeoutSeconds?: number | null;
+            } | null;
+            jobs?: {
+                /** @description Name of the job, unique within the deployment. */
+                name: string;
+                /** @description When it runs, in cron format, such as "0 3 * * *". */
+                schedule: string;
+                /** @description Such as Europe/Berlin; UTC by default. */
+                timeZone?: string;
+                /** @description If true, no new runs start. */
+                suspend?: boolean;
+                /** @description Replaces the main container's command and arguments. */
+                command: string[];
+                resources?: components["schemas"]["KubeResourceRequirements"];
+                /** @description Seconds until the command is stopped; one hour by default. */
+                timeoutSeconds?: number;
+            }[] | null;
         };
         /**
          * @description A deployment request.
@@ -2321,7 +2512,7 @@ export interface components {
         };
         /** @description A deployment as it is in the cluster. */
         DeploymentExport: {
-            spec: components["schemas"]["DeploymentSpec"];
+            spec: components["schemas"]["PutDeploymentRequest"];
             /** @description What differs from the stored spec, what a spec can't express, and what a new deployment can't have. */
             warnings: {
                 field: string;
@@ -2591,7 +2782,7 @@ export interface components {
             } | null;
             /** @description What would change in the cluster, sorted by path. */
             diff: {
-                /** @description Deployment, Service or Ingress. */
+                /** @description The kind, such as `Deployment` or `Service`. */
                 object: string;
                 /** @description For example `spec.replicas`. */
                 path: string;

@@ -1,0 +1,37 @@
+/** The autoscaler and the disruption budget. */
+import { parseQuantityNanos, type SpecProblem } from '@windlass/base';
+import { listOtherContainers } from '../../pod/index.ts';
+import type { DeploymentSpec } from '../types.ts';
+
+export function autoscaleProblems(spec: DeploymentSpec): readonly SpecProblem[] {
+  if (spec.autoscale === undefined) return [];
+  const { min, max } = spec.autoscale;
+  const message = 'must be above 0 with autoscale, whose cpu is a percentage of it';
+  const problems = listMissingCpuRequests(spec).map((field) => ({ field, message }));
+  const tooLow = { field: 'autoscale.max', message: `must be at least min (${min})`, limit: min };
+  return max < min ? [tooLow, ...problems] : problems;
+}
+
+/** An autoscaler needs the request of the pod, or of every container that keeps running. */
+export function listMissingCpuRequests(spec: DeploymentSpec): readonly string[] {
+  // The limit is the default of the request.
+  const hasRequest = ({ requests, limits }: DeploymentSpec['resources'] = {}) =>
+    (parseQuantityNanos(String(requests?.['cpu'] ?? limits?.['cpu'])) ?? 0) > 0;
+  if (hasRequest(spec.podResources)) return [];
+  const others = listOtherContainers(spec).filter(
+    ({ field, container }) => !field.startsWith('init') || container.restartPolicy === 'Always',
+  );
+  return [{ field: '', container: spec }, ...others]
+    .filter(({ container }) => !hasRequest(container.resources))
+    .map(({ field }) => `${field && `${field}.`}resources.requests.cpu`);
+}
+
+export function budgetProblems({ disruptionBudget }: DeploymentSpec): readonly SpecProblem[] {
+  const field = 'disruptionBudget.maxUnavailable';
+  const text = String(disruptionBudget?.maxUnavailable ?? 1);
+  const value = Number.parseInt(text, 10);
+  if (value < 1)
+    return [{ field, message: 'must be at least 1 or 1%, so that nodes can drain', limit: 1 }];
+  const isOver = text.endsWith('%') && value > 100;
+  return isOver ? [{ field, message: 'must be at most 100%', limit: '100%' }] : [];
+}
