@@ -111,16 +111,20 @@ async function dryRunDeployment(session: Session, { name, body }: Document, earl
   const problems = dryRun.problems.filter((each) => !isSolved(each, body, earlier));
   for (const address of listAddresses(request?.spec.ingress)) earlier.addresses.add(address);
   earlier.scalesDown ||= dryRun.changes.some(
-    ({ field, before, after }) => field === 'replicas' && Number(after) < Number(before),
+    ({ field, before, after }) => countsReplicas(field) && Number(after) < Number(before),
   );
   // The API lists no changes for a document that it rejects.
   const verb = request === null ? 'created' : dryRun.valid ? 'updated' : 'changed';
   return dryRunView(name, verb, { ...dryRun, problems, valid: problems.length === 0 });
 }
 
+function countsReplicas(field: string | null): boolean {
+  return field === 'replicas' || field === 'autoscale.max';
+}
+
 /** An earlier deployment can give up its address, or a part of the quota. */
 function isSolved({ code, field }: Problem, body: Document['body'], earlier: Earlier): boolean {
-  if (code === 'quota-exceeded') return field === 'replicas' && earlier.scalesDown;
+  if (code === 'quota-exceeded') return countsReplicas(field) && earlier.scalesDown;
   const index =
     field === 'ingress.host' ? -1 : /^ingress\.aliases\[(\d+)\]$/.exec(field ?? '')?.[1];
   const address = listAddresses(body['ingress'])[Number(index) + 1] ?? '';

@@ -21,6 +21,8 @@ export function readOwnSpec(
   const [service] = readSpecs('Service');
   const [rule, ...rules] = toItems(readSpecs('Ingress')[0]?.['rules']);
   const cronJobs = dependents.CronJob?.filter((object) => createdFor(live, object)) ?? [];
+  const [autoscaler] = readSpecs('HorizontalPodAutoscaler');
+  const { maxUnavailable } = readSpecs('PodDisruptionBudget')[0] ?? {};
   const restartedAt = live.spec?.template?.metadata?.annotations?.[annotationNames.restartedAt];
   const spec = {
     ...readSpec(live, container),
@@ -31,6 +33,8 @@ export function readOwnSpec(
     ...(service && { service: readService(service) }),
     ...(service && typeof rule?.['host'] === 'string' && { ingress: readRule(rule, rules) }),
     ...(cronJobs.length > 0 && { jobs: readScheduledJobs(cronJobs, live) }),
+    ...(autoscaler && readAutoscaler(autoscaler)),
+    ...(maxUnavailable !== undefined && { disruptionBudget: { maxUnavailable } }),
   };
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- Kubernetes has validated these fields
   return spec as DeploymentSpec;
@@ -66,6 +70,13 @@ function readService({ type, ports }: Fields): object {
       ...(protocol !== 'TCP' && { protocol }),
     })),
   };
+}
+
+function readAutoscaler({ minReplicas: min, maxReplicas: max, metrics }: Fields): object {
+  const resources = toItems(metrics).map(({ resource }) => toFields(resource));
+  const { target } = resources.find(({ name }) => name === 'cpu') ?? {};
+  const cpu = toFields(target)['averageUtilization'];
+  return cpu === undefined ? {} : { autoscale: { min, max, cpu } };
 }
 
 function readRule({ host, http }: Fields, others: readonly Fields[]): object {

@@ -1,8 +1,11 @@
 /** The table of the objects that belong to a Deployment. plan-dependents.ts plans them. See ADR 0066. */
 
 import { cronJobRow } from './cron-job-row.ts';
-import type { DependentRow } from './objects.ts';
 import { filesRow, serviceAccountRow } from './pod-rows.ts';
+import { type Fields, split } from '../pod/fields.ts';
+import type { DeploymentSpec } from '../spec/index.ts';
+import type { DependentRow } from './objects.ts';
+import { autoscalerRow, budgetRow } from './scaling-rows.ts';
 import { ingressRow, serviceRow } from './service-rows.ts';
 
 /** In the order in which they are written. */
@@ -12,4 +15,12 @@ export const dependentRows: readonly DependentRow[] = [
   serviceRow,
   ingressRow,
   cronJobRow,
+  autoscalerRow,
+  budgetRow,
 ];
+
+/** The fields of a spec that describe objects other than the Deployment and what its pods need. */
+export function pickDependentFields(spec: DeploymentSpec): Fields {
+  const fields = dependentRows.filter(({ isEarly }) => !isEarly).map(({ field }) => field);
+  return split(spec, new Set(fields))[0];
+}

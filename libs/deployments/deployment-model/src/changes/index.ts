@@ -2,7 +2,7 @@
 
 export { podSelector } from './calls.ts';
 export { readScheduledJobs, toCronJobLabels } from './cron-job-row.ts';
-export { dependentRows } from './dependents.ts';
+export { dependentRows, pickDependentFields } from './dependents.ts';
 export { formerTemplate } from './former-template.ts';
 export type {
   ClusterState,

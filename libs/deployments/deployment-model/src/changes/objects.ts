@@ -28,11 +28,13 @@ export type ClusterState = {
   readonly deployment: Deployment | null;
   /** The live objects of the kinds that were read. Some may belong to others. */
   readonly dependents: { readonly [Kind in DependentKind]?: readonly KubeObject[] };
+  /** All objects in the namespace, for the rows with `isRival` whose own object is missing. */
+  readonly neighbors?: ClusterState['dependents'];
   /** False if an older revision was restored outside of Windlass. */
   readonly isRevisionOurs: boolean;
   /**
-   * The HorizontalPodAutoscaler that controls the replicas. Null if there is none, or if the
-   * replica count wouldn't change.
+   * Somebody else's HorizontalPodAutoscaler that controls the replicas. Null if there is none, or
+   * if the replica count wouldn't change.
    */
   readonly autoscaler: string | null;
   /**
@@ -87,6 +89,8 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   toNamed?(manifest: Kind, named: Fields): Fields;
   /** What an adoption changes, besides our labels and annotations. */
   toAdoptPatch?(identity: DeploymentIdentity): Fields;
+  /** Whether an object with another name already does the same, so that ours can't be created. */
+  isRival?(other: Kind, deployment: Deployment): boolean;
   /** Delays the deletion of an object that is no longer desired. */
   isInUse?(live: Kind, state: ClusterState): boolean;
 };

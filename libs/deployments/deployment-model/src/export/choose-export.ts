@@ -1,4 +1,5 @@
 import { compareText, type SpecProblem } from '@windlass/base';
+import { pickDependentFields } from '../changes/index.ts';
 import { compact, toFields } from '../pod/fields.ts';
 import { readPod, toPod } from '../pod/index.ts';
 import { type DeploymentSpec, isSameSpec, restoreDatabases } from '../spec/index.ts';
@@ -32,17 +33,10 @@ export function chooseExport(
 
 /** A pod can be written in several ways, for example with or without shorthands. */
 function toComparable(spec: DeploymentSpec): object {
-  const { replicas, strategy, minReadySeconds, progressDeadlineSeconds } = spec;
-  const { revisionHistoryLimit, service, ingress, files } = spec;
-  const rollout = { replicas, strategy, minReadySeconds, progressDeadlineSeconds };
+  const { strategy, minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit } = spec;
+  const rollout = { strategy, minReadySeconds, progressDeadlineSeconds, revisionHistoryLimit };
+  const replicas = spec.autoscale ? undefined : spec.replicas;
   const jobs = spec.jobs?.toSorted((left, right) => compareText(left.name, right.name));
-  return {
-    ...readPod(toPod(spec, ''), ''),
-    ...rollout,
-    jobs,
-    revisionHistoryLimit,
-    service,
-    ingress,
-    files,
-  };
+  const pod = { ...readPod(toPod(spec, ''), ''), files: spec.files };
+  return { ...pod, ...rollout, replicas, ...pickDependentFields(spec), jobs };
 }

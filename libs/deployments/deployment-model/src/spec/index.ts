@@ -2,6 +2,7 @@
  * The spec of a deployment, its rules, the operations that change it, and its Kubernetes objects.
  * Pure. Start with types.ts, then read deployment-manifest.ts.
  */
+export { clampReplicas, countReplicasMax, settleReplicas } from './autoscale.ts';
 export { checkIdentifier, checkSpec } from './check-spec.ts';
 export { dependencyProblems } from './checks/dependencies.ts';
 export {
@@ -54,6 +55,7 @@ export {
   ingressUrl,
   listAddresses,
   toIngress,
+  toMetadata,
   toService,
   withIngressSettings,
 } from './service-manifest.ts';

@@ -1696,7 +1696,7 @@ export interface components {
             }[];
         };
         /**
-         * @description The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica.
+         * @description The desired state of a deployment. Without namespace or replicas, an existing one keeps its own, and a new one gets the configured namespace and 1 replica, or `autoscale.min`.
          * @example {
          *       "image": "nginx:1.27",
          *       "replicas": 2
@@ -2578,7 +2578,7 @@ export interface components {
         };
         /** @description A deployment as it is in the cluster. */
         DeploymentExport: {
-            spec: components["schemas"]["DeploymentSpec"];
+            spec: components["schemas"]["PutDeploymentRequest"];
             /** @description What differs from the stored spec, what a spec can't express, and what a new deployment can't have. */
             warnings: {
                 field: string;
