@@ -39,7 +39,8 @@ export async function runInContexts(io: Io, options: ContextOptions, runOne: Run
     if (exitCode === 0) continue;
     failed.set(context, exitCode);
     if (options.allContexts) continue;
-    const [done, left] = [contexts.slice(0, index), contexts.slice(index + 1)].map(formatNames);
+    const done = formatNames(contexts.slice(0, index));
+    const left = formatNames(contexts.slice(index + 1));
     out.note(`Stopped at context ${context}. Completed: ${done}. Not started: ${left}.`);
     break;
   }
