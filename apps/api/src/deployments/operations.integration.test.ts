@@ -395,8 +395,10 @@ describe('a deployment created before the policy became stricter', () => {
   });
 
   it("regains nothing through a rollback, except the Secrets of its owner's databases", async () => {
-    const database = { name: name('orders'), engine: 'postgres' };
-    const { body: made } = await api.call('alice', 'POST', '/api/v1/databases', { body: database });
+    const database = { name: name('orders'), engine: 'postgres', namespace: 'elsewhere' };
+    const { body: made } = await former.call('alice', 'POST', '/api/v1/databases', {
+      body: database,
+    });
     const own = { name: `${made.database.resourceName}-auth`, key: 'password' };
     for (const [secretKeyRef, status] of [
       [own, 202],
