@@ -323,6 +323,7 @@ describe.concurrent('advice about databases', () => {
   it("rotates a database's password instead of setting its secret", async () => {
     const secret = `${await createDatabase('locked')}-auth`;
     const output = await run('ada', `secret set ${secret} password -n ${shop}`, 'new');
+    expect(output).toContain('belongs to a database');
     await follow('ada', output.replace('rotate-credentials', '$& locked --no-wait'));
   });
 
