@@ -136,8 +136,11 @@ describe.concurrent('windlass', () => {
     expect(await failing('status')).toMatch(/^1 .*!! deployment crash: New pods crash on startup/s);
     const status = (index: 2 | 4) => failing(`status -n ${servers[index].namespace}`);
     expect(await status(2)).toMatch(/^1 .*!! deployment crash/s);
-    // The objects of other test files count as problems in every namespace.
-    expect(await status(4)).toMatch(/^[01] \d+ problems? in (?!.*!! deployment)/s);
+    // The objects of other test files are problems without a namespace, so they count here too.
+    const other = await status(4);
+    const count = other.match(/^!/gm)?.length ?? 0;
+    expect(other.match(/^! +unknown /gm) ?? []).toHaveLength(count);
+    expect(other).toMatch(new RegExp(`^${Math.min(count, 1)} ${count} problems? in `));
     const { stdout } = await runWindlass('status --context eu', regions);
     expect(stdout).toContain('!! deployment crash');
     expect(await windlass('why crash --context local')).toMatch(
