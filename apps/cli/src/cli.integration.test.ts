@@ -355,7 +355,7 @@ items:
     expect(await windlass(`${set} A`, 'new\n')).toMatch(
       /: A\n.*safe .*restarted: revision 2 is healthy\n$/,
     );
-    expect(await windlass(`${set} A`, 'new')).toMatch(/unchanged\n$/);
+    expect(await windlass(`${set} A`, 'new')).toMatch(/unchanged\n.*revision 2 is healthy\n$/);
     for (const output of ['', ' -o json'])
       expect(await failing(`${set} B --no-restart${output}`, 'hunter2')).toMatch(
         /^0 (?!.*(?:hunter2|aHVudGVy))/s,

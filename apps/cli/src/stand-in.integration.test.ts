@@ -209,6 +209,27 @@ it('does not claim that unlisted problems are in the namespace, or that it has n
   expect(await api.run('status -n shop')).toMatchObject({ code: 1, stdout });
 });
 
+it.each([
+  ['a restart that crashes', ['RESTART'], 'degraded', 1],
+  ['a restart that crashes, and was scaled', ['SCALE', 'RESTART'], 'degraded', 1],
+  ['a restart that is paused', ['RESTART', 'PAUSE'], 'suspended', 3],
+  ['a restart that has worked, and a pause', ['PAUSE', 'RESTART healthy'], 'suspended', 0],
+  ['a restart, and a scale to 0', ['SCALE', 'RESTART'], 'unverified', 0],
+  ['a restart, and an edit with kubectl', ['RESTART'], 'superseded', 0],
+  ['a later change, which the next `apply` may fix', ['UPDATE', 'RESTART'], 'degraded', 0],
+])('sets an unchanged secret after %s', async (_, history, outcome, code) => {
+  const deployments = [{ identifier: 'web', request: 'r', outcome: 'up-to-date', revision: 2 }];
+  const items = history.map((each) => each.split(' '));
+  const newest = { ...request, namespace: 'shop', error: null, spec: { replicas: 0 } };
+  const api = await standIn([
+    [200, { changedKeys: [], deployments }],
+    [200, newest],
+    [200, { items: items.map(([operation, healthy]) => ({ operation, healthy })) }],
+    [200, { ...newest, waited: { outcome } }],
+  ]);
+  expect(await runWindlass('secret set keys A -n shop', api.env, 'no')).toMatchObject({ code });
+});
+
 it('replays and drops dead letters', async () => {
   const api = await standIn([
     [202, { ...request, operation: 'REPLAY' }],

@@ -25,6 +25,7 @@ export type SetOptions = ChangeOptions & {
 };
 
 type Path = { readonly namespace: string; readonly name: string };
+type Restart = Schemas['ChangedSecret']['deployments'][number];
 type Entry = { readonly key: string; readonly value: string | Uint8Array; readonly place: string };
 
 const url = '/api/v1/secrets/{namespace}/{name}';
@@ -85,7 +86,6 @@ async function change(
   const secret = await bodyOf(api.PATCH(url, { params, body: { values } }));
   const { changedKeys, deployments } = secret;
   const result = changedKeys.length === 0 ? 'unchanged' : `updated: ${formatNames(changedKeys)}`;
-  const restarts = deployments.filter(({ outcome }) => outcome !== 'up-to-date');
   const lines = [`secret ${path.name} in ${path.namespace} ${result}`];
   // With -o json, a failure must be the only document.
   if (!out.isData) out.print({ data: secret, names: [`secret/${path.name}`], lines });
@@ -96,8 +96,9 @@ async function change(
   else if (deployments.length === 0) out.note('No deployment uses it.');
   const failures: Failure[] = [];
   // All restarts are under way, so one failure must not hide the others.
-  for (const restart of restarts) {
-    await awaitRestart(session, restart, options).catch((error: unknown) => {
+  for (const restart of deployments) {
+    const wait = restart.outcome === 'up-to-date' ? awaitEarlierRestart : awaitRestart;
+    await wait(session, restart, options).catch((error: unknown) => {
       if (!(error instanceof Failure)) throw error;
       failures.push(error);
     });
@@ -114,7 +115,7 @@ async function change(
 
 async function awaitRestart(
   session: Session,
-  { identifier, request: id, revision }: Schemas['ChangedSecret']['deployments'][number],
+  { identifier, request: id, revision }: Restart,
   options: WaitOptions,
 ) {
   if (revision === null) {
@@ -128,6 +129,31 @@ async function awaitRestart(
     ? view.lines
     : [`deployment ${formatIdentifier(identifier)} is restarting: revision ${revision}`];
   if (!session.out.isData) session.out.print({ ...view, lines });
+}
+
+/**
+ * Repeating a failed command must fail too. But the failure of another change must not stop a
+ * pipeline that sets its secrets before it deploys the fix.
+ */
+async function awaitEarlierRestart(session: Session, restart: Restart, options: WaitOptions) {
+  if (!options.wait) return;
+  const { api, out } = session;
+  const request = await bodyOf(
+    api.GET('/api/v1/deployments/requests/{id}', withId(restart.request)),
+  );
+  const { items } = await bodyOf(
+    api.GET('/api/v1/deployments/{id}/history', withId(restart.identifier)),
+  );
+  const last = items.find(({ operation }) => !['SCALE', 'PAUSE', 'RESUME'].includes(operation));
+  if (last?.operation !== 'RESTART' || request.status === 'FAILURE') return;
+  try {
+    const view = await finish(session, { request, changed: false }, options);
+    if (!out.isData) out.print(view);
+  } catch (error) {
+    // `conflict`: it is paused or has no pods, which only matters if the restart was never verified.
+    const ignored = last.healthy ? ['superseded', 'conflict'] : ['superseded'];
+    if (!(error instanceof Failure && ignored.includes(error.code))) throw error;
+  }
 }
 
 /** A later entry replaces an earlier one. */
