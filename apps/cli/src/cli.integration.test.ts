@@ -356,6 +356,7 @@ items:
       /: A\n.*safe .*restarted: revision 2 is healthy\n$/,
     );
     expect(await windlass(`${set} A`, 'new')).toMatch(/unchanged\n.*revision 2 is healthy\n$/);
+    expect(await windlass(`get revisions safe -n ${team}`)).toContain('the secret keys changed');
     for (const output of ['', ' -o json'])
       expect(await failing(`${set} B --no-restart${output}`, 'hunter2')).toMatch(
         /^0 (?!.*(?:hunter2|aHVudGVy))/s,

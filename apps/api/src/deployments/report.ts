@@ -34,7 +34,12 @@ export function createDeploymentReports(deps: Deps): JobReports {
     },
     changes: async (scope, ageMs, limit) =>
       (await status.listRecentRevisions(scope, ageMs, limit)).map((each) => {
-        const change = describeRevision(each.operation, each.previousSpec, each.spec);
+        const change = describeRevision(
+          each.operation,
+          each.previousSpec,
+          each.spec,
+          each.restartCause,
+        );
         return {
           kind: 'deployment',
           name: each.identifier,

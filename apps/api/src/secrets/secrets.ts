@@ -85,6 +85,7 @@ export async function patchSecret(
   const deployments = await secretUsers.restart({
     namespace: key.namespace,
     secrets: [key.name],
+    cause: `secret ${key.name}`,
     unless: { since },
     actor: toActor(caller),
     openRevisionsMax,

@@ -132,6 +132,7 @@ async function restartAfterRotation(
   const restarts = await secretUsers.restart({
     namespace: database.namespace,
     secrets: [secret.name, urlSecret.name],
+    cause: `password of database ${shortName(database.name)}`,
     unless: { id: operation.id },
     // The old password no longer works, so a full queue must not drop the restart.
     openRevisionsMax: Number.POSITIVE_INFINITY,

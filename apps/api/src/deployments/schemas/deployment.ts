@@ -176,7 +176,12 @@ export function presentRevision(record: ListedRevision): Revision {
     requestId: record.requestId,
     operation: record.operation,
     status: record.status,
-    summary: describeRevision(record.operation, record.previousSpec, record.spec),
+    summary: describeRevision(
+      record.operation,
+      record.previousSpec,
+      record.spec,
+      record.restartCause,
+    ),
     changes: [...diffSpecs(record.previousSpec, record.spec)],
     spec: record.spec,
     healthy: record.healthy,

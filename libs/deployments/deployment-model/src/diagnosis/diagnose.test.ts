@@ -17,6 +17,8 @@ const revision = (number: number, minutes: number, fields: Partial<Revision>): R
   spec: bad,
   previousSpec: good,
   healthy: false,
+  wasHealthy: fields.healthy ?? false,
+  restartCause: null,
   error: null,
   ...fields,
 });
@@ -102,6 +104,36 @@ it('offers no rollback if the same pods were healthy before', () => {
     'These pods were healthy before. They are from revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3).',
     'View logs before the crash; /runbooks/crash-loop',
   ]);
+});
+
+const restart = (number: number, fields: Partial<Revision> = {}) =>
+  revision(number, 5, { operation: 'RESTART', ...fields });
+
+it.each([true, false])(
+  'blames a secret that has restarted working pods (proven: %s)',
+  (healthy) => {
+    const bySecret = restart(42, { restartCause: 'secret keys' });
+    const earlier = { ...broke, healthy, wasHealthy: true };
+    expect(diagnose([restart(43), bySecret, earlier, worked])).toEqual([
+      'critical: New pods crash on startup (exit code 1)',
+      expect.any(String),
+      'This started with revision 42 by alice, 5 min ago (restarted, because the secret keys changed)',
+      'Check the secret keys. A rollback does not restore its previous value.',
+      '3 pods are serving traffic',
+      'View logs before the crash; /runbooks/crash-loop',
+    ]);
+  },
+);
+
+it('blames a restart only if the pods were healthy before it, and not since', () => {
+  const explain = (last: Revision, earlier: Partial<Revision>) =>
+    diagnose([last, { ...broke, ...earlier }, worked]).join('\n');
+  expect(explain(restart(42), {})).toContain('started with revision 41');
+  expect(explain(restart(42), { healthy: true })).toMatch(/started with revision 42(?!.*Roll)/s);
+  expect(explain(restart(42), { wasHealthy: true })).toMatch(
+    /started with revision 42.*Roll back to revision 40/s,
+  );
+  expect(explain(restart(42, { healthy: true }), { healthy: true })).toContain('healthy before');
 });
 
 it('does not suggest a rollback of the pods twice', () => {

@@ -28,8 +28,9 @@ export function findCause(
   const samePods = end < 0 ? applied : applied.slice(0, end);
   const first = samePods.at(-1) ?? current;
   const hasWorked = samePods.some(({ healthy }) => healthy);
-  const edit = listEditsSince(observed, first.createdAt).find(({ fields }) =>
-    fields.some(isPodField),
+  const restart = findFailedRestart(samePods);
+  const edit = listEditsSince(observed, (restart?.restartCause ? restart : first).createdAt).find(
+    ({ fields }) => fields.some(isPodField),
   );
   if (edit !== undefined) {
     const fields = edit.fields.filter(isPodField).map((field) => field.replace(podPathPrefix, ''));
@@ -37,16 +38,42 @@ export function findCause(
     // The revision's own spec would also undo earlier edits that have worked, such as a hotfix.
     return { causes: [cause], next: hasWorked ? [rollBackPods] : [] };
   }
+  const target = applied.slice(samePods.length).find(({ healthy }) => healthy);
+  if (restart !== undefined) {
+    const cause = `This started with ${formatRevision(restart, nowMs)}`;
+    if (restart.restartCause !== null) {
+      const advice = `Check the ${restart.restartCause}. A rollback does not restore its previous value.`;
+      return { causes: [cause, advice], next: [] };
+    }
+    const origin = `The pods were healthy before the restart. Their spec is from ${formatRevision(first, nowMs)}.`;
+    // They were only healthy for a short time, so the spec may still be at fault.
+    const next = hasWorked || target === undefined ? [] : suggestRollback(target, current);
+    return { causes: [cause, origin], next };
+  }
   if (hasWorked) {
     const cause = `These pods were healthy before. They are from ${formatRevision(first, nowMs)}.`;
     const later = current === first ? [] : [describeLastChange(current, nowMs)];
     return { causes: [cause, ...later], next: [], hasWorked };
   }
   const cause = `This started with ${formatRevision(first, nowMs)}`;
-  const target = applied.slice(samePods.length).find(({ healthy }) => healthy);
   return target === undefined
     ? { causes: [cause, 'No earlier revision is known to be healthy'], next: [] }
     : { causes: [cause], next: [showChanges(first), ...suggestRollback(target, current)] };
+}
+
+/**
+ * The first restart since the pods were last healthy. New pods read their Secrets again, so they can
+ * fail with the same spec.
+ *
+ * @param samePods newest first
+ */
+function findFailedRestart(samePods: readonly Revision[]): Revision | undefined {
+  const last = samePods.findIndex(({ operation }) => operation === 'RESTART');
+  if (last < 0 || samePods.slice(0, last + 1).some(({ healthy }) => healthy)) return undefined;
+  const worked = samePods.findIndex(({ wasHealthy }, index) => index > last && wasHealthy);
+  return samePods
+    .slice(0, Math.max(worked, 0))
+    .findLast(({ operation }) => operation === 'RESTART');
 }
 
 /** Kubernetes truncates the time of an edit to full seconds. */
@@ -82,6 +109,6 @@ export function describeLastChange(revision: Revision, nowMs: number): string {
 
 /** Such as `revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3)`. */
 export function formatRevision(each: Revision, nowMs: number): string {
-  const change = describeRevision(each.operation, each.previousSpec, each.spec);
+  const change = describeRevision(each.operation, each.previousSpec, each.spec, each.restartCause);
   return `revision ${each.revision} by ${each.createdBy}, ${formatSince(each.createdAt, nowMs)} ago (${change})`;
 }

@@ -9,6 +9,9 @@ export type Revision = DeploymentFacts['revisions'][number] & {
   readonly previousSpec: DeploymentSpec | null;
   /** Whether its pods have been ready. */
   readonly healthy: boolean;
+  /** Like `healthy`, but stays true after an early crash. */
+  readonly wasHealthy: boolean;
+  readonly restartCause: string | null;
   readonly error: Failure | null;
   readonly createdBy: string;
 };

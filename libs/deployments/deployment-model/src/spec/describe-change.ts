@@ -42,7 +42,9 @@ export function describeRevision(
   operation: string,
   before: DeploymentSpec | null,
   after: DeploymentSpec,
+  restartCause: string | null = null,
 ): string {
+  if (restartCause !== null) return `restarted, because the ${restartCause} changed`;
   const word = operationSummaries[operation];
   if (word !== undefined) return word;
   if (before === null) {

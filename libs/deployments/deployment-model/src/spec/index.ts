@@ -36,6 +36,7 @@ export {
 export {
   operationChange,
   type Restored,
+  readRestartCause,
   readRestored,
   rebaseSpec,
   type SpecChange,

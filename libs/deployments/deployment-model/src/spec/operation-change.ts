@@ -22,10 +22,16 @@ export type Restored = {
   readonly isNamed: boolean;
 };
 
+/**
+ * A restart's patch has its cause as a key with the value null. That removes a field that doesn't
+ * exist, so no version of Windlass merges it into a spec.
+ */
+const causePrefix = 'cause:';
+
 export type OperationCall =
   | readonly ['SCALE', DeploymentSpec, { readonly replicas: number }]
-  /** nowMs: the wall clock. */
-  | readonly ['RESTART', DeploymentSpec, { readonly nowMs: number }]
+  /** nowMs: the wall clock. cause: what has changed, such as `secret shop`. */
+  | readonly ['RESTART', DeploymentSpec, { readonly nowMs: number; readonly cause?: string }]
   | readonly ['PAUSE' | 'RESUME', DeploymentSpec]
   /** spec: the spec to restore. */
   | readonly ['ROLLBACK', DeploymentSpec, Restored & { readonly spec: DeploymentSpec }];
@@ -44,7 +50,10 @@ export function operationChange(...[operation, current, args]: OperationCall): S
     case 'SCALE':
       return toPatchChange(current, { replicas: args.replicas });
     case 'RESTART':
-      return toPatchChange(current, { restartedAt: new Date(args.nowMs).toISOString() });
+      return toPatchChange(current, {
+        restartedAt: new Date(args.nowMs).toISOString(),
+        ...(args.cause !== undefined && { [causePrefix + args.cause]: null }),
+      });
     case 'PAUSE':
       return toPatchChange(current, { paused: true });
     case 'RESUME':
@@ -107,6 +116,12 @@ function applyRollback(current: DeploymentSpec, patch: object): DeploymentSpec {
   );
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- a rollback keeps the shape
   return Object.fromEntries(fields) as DeploymentSpec;
+}
+
+/** @param patch that of a restart. Returns null if a user has requested it. */
+export function readRestartCause(patch: SpecChange['patch']): string | null {
+  const key = Object.keys(patch ?? {}).find((name) => name.startsWith(causePrefix));
+  return key?.slice(causePrefix.length) ?? null;
 }
 
 /** Undefined for other operations, and for rollbacks that an older Windlass version accepted. */

@@ -1,6 +1,12 @@
 /** Converts rows of requests and revisions to the records of the contract. */
 
-import { Operation, RequestStatus, RequestType, RevisionStatus } from '@windlass/deployment-model';
+import {
+  Operation,
+  RequestStatus,
+  RequestType,
+  RevisionStatus,
+  readRestartCause,
+} from '@windlass/deployment-model';
 import type { Failure } from '@windlass/postgres';
 import { fromJson, type Model, oneOf } from '@windlass/postgres/sql';
 import { hasCrashed } from '../observed/working-specs.ts';
@@ -32,7 +38,7 @@ export type ListedRevisionRow = Omit<
   Model.Revision,
   'patch' | 'claims' | 'claimedBy' | 'claimedUntil' | 'notBefore' | 'traceparent'
 > &
-  Pick<ListedRevision, 'previousSpec'>;
+  Pick<ListedRevision, 'previousSpec' | 'wasHealthy'> & { readonly restartPatch: object | null };
 
 /** The columns of ListedRevisionRow, for SQL on revisions as r. */
 export const listedRevisionColumns = `
@@ -41,6 +47,7 @@ export const listedRevisionColumns = `
     SELECT FROM working_specs s
      WHERE s.request_id = r.request_id AND r.revision = ANY (s.revisions) AND ${hasCrashed}
   ) AS healthy,
+  r.healthy AS "wasHealthy", CASE WHEN r.operation = 'RESTART' THEN r.patch END AS "restartPatch",
   r.error_code AS "errorCode", r.error_message AS "errorMessage", r.attempts,
   r.created_by AS "createdBy", r.created_at AS "createdAt", r.ended_at AS "endedAt",
   (SELECT p.spec FROM revisions p
@@ -50,9 +57,10 @@ export const listedRevisionColumns = `
     LIMIT 1) AS "previousSpec"`;
 
 export function toListedRevision(stored: ListedRevisionRow): ListedRevision {
-  const { errorCode, errorMessage, ...row } = stored;
+  const { errorCode, errorMessage, restartPatch, ...row } = stored;
   return {
     ...row,
+    restartCause: readRestartCause(restartPatch),
     revision: Number(row.revision),
     operation: oneOf(Operation, row.operation),
     status: oneOf(RevisionStatus, row.status),

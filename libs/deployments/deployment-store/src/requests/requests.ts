@@ -112,6 +112,10 @@ export type ListedRevision = {
   readonly spec: DeploymentSpec;
   /** Whether its image ran, and the pods were ready. */
   readonly healthy: boolean;
+  /** Like `healthy`, but stays true after an early crash. */
+  readonly wasHealthy: boolean;
+  /** What has changed, if Windlass made this restart for it. Such as `secret shop`. */
+  readonly restartCause: string | null;
   readonly error: Failure | null;
   readonly attempts: number;
   readonly createdBy: string;

@@ -33,6 +33,8 @@ type SecretUser = {
 type RestartInput = {
   readonly namespace: string;
   readonly secrets: readonly string[];
+  /** What has changed, for the history. Such as `secret shop`. */
+  readonly cause: string;
   /** Skips deployments that were created or restarted since this time, or restarted for this ID. */
   readonly unless: { readonly since: Date } | { readonly id: string };
   /** Default: Windlass itself. */
@@ -74,7 +76,7 @@ export function restartSecretUsers(postgres: Postgres, input: RestartInput) {
 async function restart(
   tx: Queryable,
   { record, state, current }: LockedRequest,
-  { unless, actor = system, openRevisionsMax, nowMs, traceparent }: RestartInput,
+  { cause, unless, actor = system, openRevisionsMax, nowMs, traceparent }: RestartInput,
 ): Promise<Pick<Restart, 'outcome' | 'revision'>> {
   const key = 'id' in unless ? `${unless.id}/${record.id}` : null;
   const earlier = await ('id' in unless
@@ -88,7 +90,7 @@ async function restart(
     request: record,
     type: next.value.type,
     operation,
-    ...operationChange(operation, current.spec, { nowMs }),
+    ...operationChange(operation, current.spec, { nowMs, cause }),
     actor,
     action: 'request.restart',
     outcome: 'accepted',
