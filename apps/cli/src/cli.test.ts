@@ -8,7 +8,7 @@ import { parseDuration } from './program/define.ts';
 import { createProgram } from './program/program.ts';
 import { referenceDocument } from './testing/reference.ts';
 import { runWindlass } from './testing/run.ts';
-import { orderDocuments, parseDocuments } from './text/documents.ts';
+import { databaseDocument, orderDocuments, parseDocuments } from './text/documents.ts';
 import { aligned } from './text/lines.ts';
 import { addContext, commandLine, nextSteps } from './text/next-steps.ts';
 
@@ -189,6 +189,13 @@ it.each([
   ['# nothing', 'no documents'],
 ])('rejects the file %j', (text, message) => {
   expect(() => orderDocuments(parseDocuments('a.yaml', text))).toThrow(message);
+});
+
+it("exports a database's version only if a catalogue can offer it", () => {
+  const exported = (version: string) =>
+    databaseDocument({ name: 'a', spec: { version } } as Schemas['Database']);
+  expect(exported('17-standard')).toHaveProperty('version', '17-standard');
+  expect(exported('postgresql:15.0')).not.toHaveProperty('version');
 });
 
 it('reads a duration as kubectl and Helm write it', () => {

@@ -146,7 +146,9 @@ function sortValue(value: unknown): unknown {
 
 export function databaseDocument(database: Schemas['Database']): object {
   const { name, namespace, engine, deletionProtection, spec } = database;
-  const { version, replicas, cpu, memory, storage, storageClass, config, backupSchedule } = spec;
+  const { replicas, cpu, memory, storage, storageClass, config, backupSchedule } = spec;
+  // Without a catalogue, the version is the image that the operator chose. It can't be requested.
+  const version = /[:/]/.test(spec.version ?? '') ? null : spec.version;
   const fields = { version, replicas, cpu, memory, storage, storageClass, config, backupSchedule };
   const set = Object.entries(fields).filter(([, value]) => value !== null);
   return {
