@@ -207,6 +207,26 @@ describe.concurrent('advice about deployments', () => {
     await follow('admin', taken);
   });
 
+  it('tells outsiders and viewers why they find nothing, or can change nothing', async () => {
+    await deploy('private');
+    const check = async (user: string, lines: string[], text: string) => {
+      for (const line of lines) {
+        const { code, stderr } = await start(user, `${line} -n ${shop}`, 'deployment: private');
+        expect([line, code, stderr]).toEqual([line, 3, expect.stringContaining(text)]);
+      }
+    };
+    const changes = [
+      'delete -f - -y',
+      'apply -f -',
+      'scale private 2',
+      'deploy private --image a:2',
+    ];
+    const reads = ['get deployments', 'get db', 'why private', 'logs private', 'export private'];
+    await check('linus', [...changes, ...reads, 'status'], `${shop} is not one of your namespaces`);
+    await check('viewer', changes, `You have read-only access to ${shop}.`);
+    await succeed('viewer', `export private -n ${shop}`);
+  });
+
   it.each([1, 2])('ends a crash loop, and keeps its %d replicas', async (replicas) => {
     const name = `crash-${replicas}`;
     await deploy(name);

@@ -23,16 +23,20 @@ afterAll(() => {
   folder.remove();
 });
 
-/** Pings and lookups of names have fixed responses. The others come in order, and the last one is repeated. */
+/** Pings, /me and lookups of names have fixed responses. The others come in order, and the last one is repeated. */
 async function standIn(
   responses: readonly StubResponse[],
   ping: StubResponse = [200, {}],
   lookup: StubResponse = [200, { items: [], nextCursor: null }],
+  me: object = { userId: 'root', role: 'admin', teams: [], namespaces: [] },
 ) {
   const calls: IncomingMessage[] = [];
   const server = createServer((call, response) => {
     const fixed = call.url === '/api/v1/ping' ? ping : call.url?.includes('shortName=') && lookup;
-    const stub = fixed || responses[Math.min(calls.push(call), responses.length) - 1];
+    const stub: StubResponse | undefined =
+      call.url === '/api/v1/me'
+        ? [200, me]
+        : fixed || responses[Math.min(calls.push(call), responses.length) - 1];
     if (stub === 'cut') call.socket.destroy();
     if (typeof stub !== 'object') return;
     response.writeHead(stub[0], { 'retry-after': '0' }).end(JSON.stringify(stub[1]));
@@ -196,10 +200,16 @@ it("stays in the namespace with an older API, which can't look up names", async 
 
 it("requires the namespace before an admin changes a team's deployment", async () => {
   const items = [{ identifier: 'web.shop', namespace: 'shop', team: 'shop', userId: 'ada' }];
-  const me = { userId: 'root', role: 'admin', teams: [] };
-  const api = await standIn([[200, me]], undefined, [200, { items, nextCursor: null }]);
+  const api = await standIn([], undefined, [200, { items, nextCursor: null }]);
   const stderr = expect.stringContaining('add -n shop');
   expect(await api.run('restart web')).toMatchObject({ code: 2, stderr });
+});
+
+it("doesn't mistake a shared namespace with a wildcard for that of others", async () => {
+  const me = { role: 'user', namespaces: [{ name: 'dev-*', team: null }] };
+  const api = await standIn([[200, { items: [] }]], undefined, undefined, me);
+  expect(await api.run('get deployments -n dev-1')).toMatchObject({ code: 0 });
+  expect(await api.run('get deployments -n my-dev-1')).toMatchObject({ code: 3 });
 });
 
 it('does not claim that unlisted problems are in the namespace, or that it has none', async () => {

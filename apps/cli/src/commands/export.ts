@@ -7,6 +7,7 @@ import { toYaml } from '../output.ts';
 import type { Session } from '../session.ts';
 import { databaseDocument, deploymentDocument } from '../text/documents.ts';
 import {
+  assertAccess,
   fetchDatabase,
   fetchRequest,
   findMatch,
@@ -37,8 +38,10 @@ export async function exportAll(session: Session, texts: readonly string[]): Pro
     const request = ofDeployment && (await fetchRequest(session, ofDeployment.name));
     // Applying a deleted database would bring it back.
     const exists = database !== null && database.status !== 'deleted';
-    if (!exists && request === null)
+    if (!exists && request === null) {
+      await assertAccess(session, name);
       throw notFound(kind ?? 'deployment or database', name, session.namespace);
+    }
     if (exists) documents.set(`database/${database.name}`, databaseDocument(database));
     if (request !== null) {
       const spec = await fetchLiveSpec(session, request);

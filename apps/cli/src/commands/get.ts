@@ -12,6 +12,7 @@ import { aligned, changeLines, type Line, toTableLines } from '../text/lines.ts'
 import { addContext } from '../text/next-steps.ts';
 import { findLock } from './locks.ts';
 import {
+  assertAccess,
   defined,
   listIdentifiers,
   notFound,
@@ -71,7 +72,11 @@ export async function get(given: Session, kind: KindName, typed: Query): Promise
   const owner = typed.name === '' ? undefined : owners[kind];
   const name = owner ? await resolveName(session, owner, typed.name, 'read') : typed.name;
   const query = { ...typed, name, namespace: session.namespace ?? undefined };
-  const read = () => readers[kind](session, query);
+  const read = async () => {
+    const view = await readers[kind](session, query);
+    if (kind in owners && view.names.length === 0) await assertAccess(session, name);
+    return view;
+  };
   if (query.watch) await watch(session, read);
   else session.out.print(await read());
 }

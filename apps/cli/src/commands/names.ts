@@ -1,6 +1,6 @@
 /** Resolves names to resources. `checkout` can also be written as `deployment/checkout`. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { isUuid, qualifyName, splitIdentifier } from '@windlass/base';
+import { formatNames, isUuid, qualifyName, splitIdentifier } from '@windlass/base';
 import { Failure, isProblem, orNull } from '../failure.ts';
 import type { Session } from '../session.ts';
 
@@ -134,18 +134,37 @@ export async function resolveName(
   const name = parseName(kind, text);
   if (kind === 'database' && isUuid(name)) return name;
   const match = await findMatch(session, kind, name);
+  if (match === null) await assertAccess(session, name, access);
   // A deleted deployment still has its history.
   if (match === null || (match.isDeleted && access === 'change'))
     return toNewIdentifier(session, name);
-  if (access === 'change' && session.namespace === null && match.name.startsWith(`${name}.`)) {
-    const me = await session.api.me();
-    const isOwn = match.userId === me.userId || me.teams.includes(match.team ?? '');
-    if (me.role === 'admin' && !isOwn) {
-      const detail = `The ${kind} "${name}" belongs to others. To change it, add -n ${match.namespace}.`;
-      throw new Failure('usage', detail);
-    }
+  const me = access === 'change' ? await orNull(session.api.me()) : null;
+  if (me === null || match.userId === me.userId || me.teams.includes(match.team ?? ''))
+    return match.name;
+  if (me.role === 'viewer')
+    throw new Failure('forbidden', `You have read-only access to ${match.namespace}.`);
+  if (me.role === 'admin' && session.namespace === null && match.name.startsWith(`${name}.`)) {
+    const detail = `The ${kind} "${name}" belongs to others. To change it, add -n ${match.namespace}.`;
+    throw new Failure('usage', detail);
   }
   return match.name;
+}
+
+/**
+ * Call it when nothing was found: the API shows a namespace of others as empty.
+ *
+ * @param name may contain a namespace, which replaces that of the session
+ */
+export async function assertAccess(session: Session, name = '', access = 'read'): Promise<void> {
+  const namespace = splitIdentifier(name).namespace ?? session.namespace;
+  if (namespace === null) return;
+  const me = await orNull(session.api.me());
+  // Admins can adopt in any namespace.
+  if (me === null || me.role === 'admin' || (me.role === 'viewer' && access === 'read')) return;
+  const names = me.namespaces.map((each) => each.name);
+  if (names.some((each) => new RegExp(`^${each.replaceAll('*', '.*')}$`).test(namespace))) return;
+  const detail = `${namespace} is not one of your namespaces (${formatNames(names) || 'none'}).`;
+  throw new Failure('not-found', detail);
 }
 
 export function toNewIdentifier({ namespace }: Session, name: string): string {
@@ -163,6 +182,7 @@ export async function resolveOwner(session: Session, text: string): Promise<Owne
     const match = await findMatch(session, kind, name);
     if (match?.isDeleted === false) return { kind, name: match.name };
   }
+  await assertAccess(session, name);
   throw notFound('deployment or database', name, session.namespace);
 }
 

@@ -6,7 +6,14 @@ import { orNull, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { diagnosisLines, overviewLines } from '../text/diagnosis.ts';
 import { aligned } from '../text/lines.ts';
-import { listIdentifiers, notFound, preferWait, splitName, toNewIdentifier } from './names.ts';
+import {
+  assertAccess,
+  listIdentifiers,
+  notFound,
+  preferWait,
+  splitName,
+  toNewIdentifier,
+} from './names.ts';
 import { watch } from './watch.ts';
 
 /** Without spaces, for use in a shell. The API reads `lock-manager` as `lock manager`. */
@@ -19,6 +26,7 @@ export async function status(session: Session, options: { readonly watch?: true 
     const all = await bodyOf(session.api.GET('/api/v1/overview', { params: preferWait }));
     // A default namespace must not hide a problem.
     const data = session.hasNamespaceOption ? selectNamespace(all, session.namespace) : all;
+    if (session.hasNamespaceOption && data.problemCount === 0) await assertAccess(session);
     const names = data.problems.map(fullName);
     return { data, names, lines: overviewLines(data, session.endpoint) };
   };
@@ -59,8 +67,10 @@ export async function why(session: Session, text: string): Promise<void> {
     if (lock !== null && lock.items.length > 0) all = lock;
   }
   const { items } = all;
-  if (items.length === 0 && all.note === null)
+  if (items.length === 0 && all.note === null) {
+    await assertAccess(session, name);
     throw notFound(kind ?? 'resource', name, session.namespace);
+  }
   out.print({
     data: all,
     names: items.map(fullName),
