@@ -160,7 +160,7 @@ async function follow(user: string, output: string, only = /./): Promise<string[
     // Deletions prompt for confirmation. The tests make rollbacks and cancellations slow.
     const yes = /^(db delete|delete|takeover) /.test(command) ? ' --yes' : '';
     const noWait = /^(rollback|db cancel) /.test(command) ? ' --no-wait' : '';
-    await succeed(user, command + yes + noWait);
+    await succeed(user, command + yes + noWait, 'a value');
     followed.push(command);
   }
   for (const [page] of output.matchAll(/http:\S+\/runbooks\/\S+/g)) {
@@ -245,6 +245,21 @@ describe.concurrent('advice about deployments', () => {
       const { stdout } = await start('ada', `export ${name} -o json`);
       expect(JSON.parse(stdout).items).toMatchObject([{ image: 'a:1', replicas }]);
     }, waitOptions);
+  });
+
+  it('sets a missing secret', async () => {
+    await deploy('keyless');
+    const output = await eventually(async () => {
+      // The simulated pods need no Secrets, and a worker may overwrite this.
+      await sql(`UPDATE deployments SET health = 'Degraded', health_reason = 'CreateContainerConfigError',
+                 health_message = 'secret "keys" not found' WHERE identifier = 'keyless.${shop}'`);
+      const text = await run('ada', 'why keyless');
+      return text.includes('secret set') && text;
+    }, waitOptions);
+    expect(await follow('ada', String(output), /^secret/)).toEqual([
+      `secret set keys KEY -n ${shop}`,
+    ]);
+    await succeed('ada', 'delete keyless --yes');
   });
 
   it('resumes a paused deployment, and recreates a missing one', async () => {

@@ -136,6 +136,16 @@ it('blames a restart only if the pods were healthy before it, and not since', ()
   expect(explain(restart(42, { healthy: true }), { healthy: true })).toContain('healthy before');
 });
 
+it.each([
+  ['secret "keys" not found', 'keys KEY'],
+  ["couldn't find key TOKEN in Secret shop/keys", 'keys TOKEN'],
+  ['configmap "keys" not found', null],
+])('suggests setting a secret after: %s', (healthMessage, words) => {
+  const observed = { healthReason: 'CreateContainerConfigError', healthMessage };
+  const { advice } = diagnoseDeployment(createDetails([broke], observed), nowMs);
+  expect(/`windlass secret set (.*)`/.exec(advice ?? '')?.[1] ?? null).toBe(words);
+});
+
 it('does not suggest a rollback of the pods twice', () => {
   const smaller = { ...worked, spec: { ...worked.spec, replicas: 1 } };
   const steps = diagnose([{ ...broke, operation: 'ROLLBACK' }, smaller]).at(-1);

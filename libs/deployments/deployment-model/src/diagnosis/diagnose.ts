@@ -22,7 +22,7 @@ import {
   showChanges,
 } from './find-cause.ts';
 import { findChangeProblem, getHealthSeverity, isNamespaceDeleted } from './problems.ts';
-import { getSteps, getTitle, isQuotaError } from './reasons.ts';
+import { adviseOnSecret, getSteps, getTitle, isQuotaError } from './reasons.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
 
 type Context = DeploymentDetails & { readonly nowMs: number };
@@ -150,6 +150,7 @@ function explainFailure(observed: Observed, { revisions, exitCode, nowMs }: Cont
     summary: `${health} for ${formatSince(healthSince, nowMs)}${outage} (${healthReason}). ${healthMessage}`,
     causes,
     next: [...getSteps(observed), ...next],
+    ...adviseOnSecret(observed),
   };
 }
 

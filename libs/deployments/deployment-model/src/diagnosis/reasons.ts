@@ -47,6 +47,14 @@ export function getSteps({ healthReason, healthMessage }: Observed): readonly Ne
   return [healthReason === 'NotReady' ? showLogs : showEvents, runbook(page)];
 }
 
+/** Matches the kubelet's messages for a missing Secret or key. */
+export function adviseOnSecret({ healthReason, healthMessage }: Observed): { advice?: string } {
+  const pattern = /secret "([\w.-]+)" not found|find key ([\w.-]+) in Secret [\w-]+\/([\w.-]+)/;
+  const [, missing, key = 'KEY', name = missing] = pattern.exec(healthMessage) ?? [];
+  if (name === undefined || isCrash(healthReason)) return {};
+  return { advice: `To set the missing value, run \`windlass secret set ${name} ${key}\`` };
+}
+
 /** Kubernetes has no `reason` code for quota errors, so this matches the message. */
 export function isQuotaError(message: string): boolean {
   return /(?:exceeded|failed) quota/.test(message);
