@@ -305,13 +305,13 @@ it.each([
     expect([code, api.calls.length]).toEqual([4, 2]);
     expect(stderr).toContain('kubectl port-forward -n shop service/orders-rw 15432:5432');
     expect(stderr).toContain('windlass db shell orders --port 15432 -n shop');
-    const script = `#!/bin/sh\necho "$${variable}: $*" > "$0.log"; exit 7`;
+    const script = `#!/bin/sh\necho "$${variable} $PGSSLMODE: $*" > "$0.log"; exit 7`;
     writeFileSync(join(folder.path, client), script, { mode: 0o755 });
     const { port } = new URL(api.url);
     const line = `db shell ${id} --port ${port} -- -c x`;
     expect((await runWindlass(line, { ...api.env, PATH: folder.path })).code).toBe(7);
     const log = readFileSync(join(folder.path, `${client}.log`), 'utf8');
-    expect(log).toBe(`p w: ${login.replace('PORT', port)} -c x\n`);
+    expect(log).toBe(`p w disable: ${login.replace('PORT', port)} -c x\n`);
   },
 );
 

@@ -73,7 +73,9 @@ export async function shell(
   const login = names.flatMap((option, index) => [option, String(values[index])]);
   // Other users can see arguments, but not the environment. The PG variables would override the host.
   const env = { ...io.env, PGHOSTADDR: undefined, PGSERVICE: undefined, [variable]: password };
-  return runClient([...command, ...login, ...args], env);
+  // PostgreSQL resets a TLS connection when it ends, which stops kubectl. The tunnel is encrypted.
+  const tls = options.port === undefined ? {} : { PGSSLMODE: io.env['PGSSLMODE'] ?? 'disable' };
+  return runClient([...command, ...login, ...args], { ...env, ...tls });
 }
 
 async function findReachable(addresses: readonly Address[]): Promise<Address | null> {
