@@ -124,6 +124,8 @@ export function chooseTarget(sources: Sources, contextName: string | undefined):
   }
   const names = [...contexts.map(({ name }) => name), ...(localUrl === null ? [] : [LOCAL])];
   const notes = names.length === 0 ? [] : [`Use one of: ${names.join(', ')}.`];
+  if (contextName.includes(','))
+    notes.push('Only apply, deploy and promote take several contexts.');
   throw new Failure('usage', `${file} has no context "${contextName}".`, { notes });
 }
 

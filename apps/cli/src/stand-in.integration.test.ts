@@ -240,6 +240,20 @@ it.each([
   expect(await runWindlass('secret set keys A -n shop', api.env, 'no')).toMatchObject({ code });
 });
 
+it('says what is missing or was done', async () => {
+  const engine = { engine: 'postgres', operator: 'cloudnative-pg', versions: [] };
+  const api = await standIn([[200, { items: [engine], changedKeys: ['B'], deployments: [] }]]);
+  for (const [line, text] of [
+    ['promote web --from staging', 'Add --to'],
+    ['secret list -n shop --context us,eu', 'take several contexts'],
+    ['secret unset keys B -n shop', 'updated: removed B'],
+    ['get engines', 'chosen by the operator'],
+  ] as const) {
+    const { stdout, stderr } = await api.run(line);
+    expect.soft(stdout + stderr).toContain(text);
+  }
+});
+
 it('replays and drops dead letters', async () => {
   const api = await standIn([
     [202, { ...request, operation: 'REPLAY' }],

@@ -99,7 +99,7 @@ export function objectTaken({
   const code = isOtherForm ? 'identifier-taken' : 'conflict';
   if (!isInScope) {
     const detail =
-      "Another user's request holds the name of this Deployment in this namespace. Choose another identifier.";
+      'Another user has a deployment with this name in this namespace. Choose another name.';
     return new WindlassError(code, detail);
   }
   const detail =

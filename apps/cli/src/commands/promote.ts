@@ -26,6 +26,8 @@ function select(session: Session, namespace: string | undefined): Session {
 
 export function findSource(session: Session, text: string, options: PromoteOptions) {
   const { from, fromContext: context } = options;
+  if (context === undefined && options.to === undefined && session.namespace === null)
+    throw new Failure('usage', 'The target is missing. Add --to NAMESPACE.');
   if (context === undefined) return readSource(select(session, from), text);
   const namespace = session.hasNamespaceOption ? (session.namespace ?? undefined) : undefined;
   return withSession(session.io, { context, ...defined({ namespace }) }, (source) =>

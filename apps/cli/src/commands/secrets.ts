@@ -85,7 +85,8 @@ async function change(
   const params = { path, query: { restart: options.restart } };
   const secret = await bodyOf(api.PATCH(url, { params, body: { values } }));
   const { changedKeys, deployments } = secret;
-  const result = changedKeys.length === 0 ? 'unchanged' : `updated: ${formatNames(changedKeys)}`;
+  const verb = Object.values(values).includes(null) ? 'updated: removed' : 'updated:';
+  const result = changedKeys.length === 0 ? 'unchanged' : `${verb} ${formatNames(changedKeys)}`;
   const lines = [`secret ${path.name} in ${path.namespace} ${result}`];
   // With -o json, a failure must be the only document.
   if (!out.isData) out.print({ data: secret, names: [`secret/${path.name}`], lines });

@@ -35,7 +35,10 @@ export async function undoChanges(
       return `Deployment ${formatIdentifier(request.identifier)} ${result}`;
     }),
   );
-  const causes = failure.notes.filter((note) => !/^(?:next:| {5}) /.test(note));
+  // The next steps and the number of ready pods are out of date.
+  const causes = failure.notes.filter(
+    (note) => !/^(?:next:| {5}) |^\d.* serving traffic$/.test(note),
+  );
   return new Failure(failure.code, failure.message, { notes: [...causes, ...results] });
 }
 

@@ -121,7 +121,7 @@ export const engines: Table<Schemas['EngineList']['items'][number]> = {
   columns: {
     ENGINE: (it) => it.engine,
     OPERATOR: (it) => it.operator,
-    VERSIONS: (it) => it.versions.join(', '),
+    VERSIONS: (it) => it.versions.join(', ') || 'chosen by the operator',
   },
 };
 

@@ -65,7 +65,10 @@ describe('the spec', () => {
     const marked = withPod(pod, {
       annotations: { 'kubectl.kubernetes.io/default-container': 'app' },
     });
-    const problem = { field: 'container', message: 'must be one of proxy, app' };
+    const problem = {
+      field: 'container',
+      message: 'must name the main container: one of proxy, app',
+    };
     expect(check(withPod(pod))).toEqual({ kind: 'invalid', problem });
     expect(check(marked, { container: 'other' })).toEqual({ kind: 'invalid', problem });
     expect(check(marked)).toMatchObject({ container: 'app', spec: { image: 'shop:1' } });

@@ -66,7 +66,10 @@ export function checkAdoption(
   const own = names.find((name) => name === ownName);
   const container = input.container ?? own ?? (names.length === 1 ? names[0] : marked);
   if (container === undefined || !names.includes(container)) {
-    const problem = { field: 'container', message: `must be one of ${names.join(', ')}` };
+    const problem = {
+      field: 'container',
+      message: `must name the main container: one of ${names.join(', ')}`,
+    };
     return fail({ kind: 'invalid', problem });
   }
   const violations = checkTemplate(live, container, input);
