@@ -67,6 +67,8 @@ function waitOn(
     status: 'SUCCESS',
     patch: null,
     previousSpec: null,
+    wasHealthy: false,
+    restartCause: null,
     seen: null,
   } as const;
   const getAwaited = async () => ({ ...own, healthy: false, createdBy: 'alice', endedAt: null });

@@ -129,7 +129,9 @@ it('blames a restart only if the pods were healthy before it, and not since', ()
   const explain = (last: Revision, earlier: Partial<Revision>) =>
     diagnose([last, { ...broke, ...earlier }, worked]).join('\n');
   expect(explain(restart(42), {})).toContain('started with revision 41');
-  expect(explain(restart(42), { healthy: true })).toMatch(/started with revision 42(?!.*Roll)/s);
+  expect(explain(restart(42), { healthy: true, wasHealthy: true })).toMatch(
+    /started with revision 42(?!.*Roll)/s,
+  );
   expect(explain(restart(42), { wasHealthy: true })).toMatch(
     /started with revision 42.*Roll back to revision 40/s,
   );

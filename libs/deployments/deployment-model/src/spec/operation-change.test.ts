@@ -92,6 +92,14 @@ describe('operationChange', () => {
 describe('a queued change after an earlier one has failed', () => {
   const base = { image: 'good', replicas: 2 };
 
+  it("doesn't get the cause of a restart into its spec", () => {
+    const restart = operationChange('RESTART', base, { nowMs: 0, cause: 'secret keys' });
+    expect(rebaseSpec(base, 'RESTART', restart)).toEqual({
+      ...base,
+      restartedAt: expect.any(String),
+    });
+  });
+
   it('keeps its own fields, and nothing of the failed spec', () => {
     const scaled = operationChange('SCALE', { ...base, image: 'bad' }, { replicas: 5 });
     expect(rebaseSpec(base, 'SCALE', scaled)).toEqual({ image: 'good', replicas: 5 });
