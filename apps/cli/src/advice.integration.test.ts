@@ -355,6 +355,12 @@ describe.concurrent('advice about databases', () => {
     await followWhy('lost', /backups are missing/);
   });
 
+  it("rotates a database's password instead of setting its secret", async () => {
+    const secret = `${await createDatabase('locked')}-auth`;
+    const output = await run('ada', `secret set ${secret} password -n ${shop}`, 'new');
+    await follow('ada', output.replace('rotate-credentials', '$& locked --no-wait'));
+  });
+
   it('keeps the data of a deleted database', async () => {
     await createDatabase('kept');
     await succeed('ada', 'db protect kept');
