@@ -297,7 +297,7 @@ items:
 
     const stuck = 'nodeSelector: {pool: none}, progressDeadlineSeconds: 1';
     expect(await failing(`${apply(2)} --rollback-on-failure`, file('replicas: 2', stuck))).toMatch(
-      /^1 .*front in \S+ was rolled back to revision 1.*back in \S+ was rolled back to revision 1/s,
+      /^1 (?!.*serving traffic).*front in \S+ was rolled back to revision 1.*back in \S+ was rolled back to revision 1/s,
     );
     expect(
       (await windlass(`${apply(1)} --dry-run`, file('replicas: 1'))).match(/unchanged/g),
@@ -359,7 +359,8 @@ items:
     expect(await windlass(`${set} A`, 'new\n')).toMatch(
       /: A\n.*safe .*restarted: revision 2 is healthy\n$/,
     );
-    expect(await windlass(`${set} A`, 'new')).toMatch(/unchanged\n$/);
+    expect(await windlass(`${set} A`, 'new')).toMatch(/unchanged\n.*revision 2 is healthy\n$/);
+    expect(await windlass(`get revisions safe -n ${team}`)).toContain('the secret keys changed');
     for (const output of ['', ' -o json'])
       expect(await failing(`${set} B --no-restart${output}`, 'hunter2')).toMatch(
         /^0 (?!.*(?:hunter2|aHVudGVy))/s,
