@@ -160,7 +160,7 @@ async function follow(user: string, output: string, only = /./): Promise<string[
     // Deletions prompt for confirmation. The tests make rollbacks and cancellations slow.
     const yes = /^(db delete|delete|takeover) /.test(command) ? ' --yes' : '';
     const noWait = /^(rollback|db cancel) /.test(command) ? ' --no-wait' : '';
-    await succeed(user, command + yes + noWait);
+    await succeed(user, command + yes + noWait, 'a value');
     followed.push(command);
   }
   for (const [page] of output.matchAll(/http:\S+\/runbooks\/\S+/g)) {
@@ -207,6 +207,26 @@ describe.concurrent('advice about deployments', () => {
     await follow('admin', taken);
   });
 
+  it('tells outsiders and viewers why they find nothing, or can change nothing', async () => {
+    await deploy('private');
+    const check = async (user: string, lines: string[], text: string) => {
+      for (const line of lines) {
+        const { code, stderr } = await start(user, `${line} -n ${shop}`, 'deployment: private');
+        expect([line, code, stderr]).toEqual([line, 3, expect.stringContaining(text)]);
+      }
+    };
+    const changes = [
+      'delete -f - -y',
+      'apply -f -',
+      'scale private 2',
+      'deploy private --image a:2',
+    ];
+    const reads = ['get deployments', 'get db', 'why private', 'logs private', 'export private'];
+    await check('linus', [...changes, ...reads, 'status'], `${shop} is not one of your namespaces`);
+    await check('viewer', changes, `You have read-only access to ${shop}.`);
+    await succeed('viewer', `export private -n ${shop}`);
+  });
+
   it.each([1, 2])('ends a crash loop, and keeps its %d replicas', async (replicas) => {
     const name = `crash-${replicas}`;
     await deploy(name);
@@ -225,6 +245,21 @@ describe.concurrent('advice about deployments', () => {
       const { stdout } = await start('ada', `export ${name} -o json`);
       expect(JSON.parse(stdout).items).toMatchObject([{ image: 'a:1', replicas }]);
     }, waitOptions);
+  });
+
+  it('sets a missing secret', async () => {
+    await deploy('keyless');
+    const output = await eventually(async () => {
+      // The simulated pods need no Secrets, and a worker may overwrite this.
+      await sql(`UPDATE deployments SET health = 'Degraded', health_reason = 'CreateContainerConfigError',
+                 health_message = 'secret "keys" not found' WHERE identifier = 'keyless.${shop}'`);
+      const text = await run('ada', 'why keyless');
+      return text.includes('secret set') && text;
+    }, waitOptions);
+    expect(await follow('ada', String(output), /^secret/)).toEqual([
+      `secret set keys KEY -n ${shop}`,
+    ]);
+    await succeed('ada', 'delete keyless --yes');
   });
 
   it('shows the log of a failed release, and warns before a rollback past releases', async () => {
@@ -340,6 +375,13 @@ describe.concurrent('advice about databases', () => {
       expect(await run('ada', 'why lost')).toContain('windlass db backup');
     }, waitOptions);
     await followWhy('lost', /backups are missing/);
+  });
+
+  it("rotates a database's password instead of setting its secret", async () => {
+    const secret = `${await createDatabase('locked')}-auth`;
+    const output = await run('ada', `secret set ${secret} password -n ${shop}`, 'new');
+    expect(output).toContain('belongs to a database');
+    await follow('ada', output.replace('rotate-credentials', '$& locked --no-wait'));
   });
 
   it('keeps the data of a deleted database', async () => {

@@ -144,7 +144,11 @@ describe.concurrent('windlass', () => {
     expect(await failing('status')).toMatch(/^1 .*!! deployment crash: New pods crash on startup/s);
     const status = (index: 2 | 4) => failing(`status -n ${servers[index].namespace}`);
     expect(await status(2)).toMatch(/^1 .*!! deployment crash/s);
-    expect(await status(4)).toMatch(/^0 0 problems in (?!.*!! deployment)/s);
+    // The objects of other test files are problems without a namespace, so they count here too.
+    const other = await status(4);
+    const count = other.match(/^!/gm)?.length ?? 0;
+    expect(other.match(/^! +unknown /gm) ?? []).toHaveLength(count);
+    expect(other).toMatch(new RegExp(`^${Math.min(count, 1)} ${count} problems? in `));
     const { stdout } = await runWindlass('status --context eu', regions);
     expect(stdout).toContain('!! deployment crash');
     expect(await windlass('why crash --context local')).toMatch(
@@ -301,7 +305,7 @@ items:
 
     const stuck = 'nodeSelector: {pool: none}, progressDeadlineSeconds: 1';
     expect(await failing(`${apply(2)} --rollback-on-failure`, file('replicas: 2', stuck))).toMatch(
-      /^1 .*front in \S+ was rolled back to revision 1.*back in \S+ was rolled back to revision 1/s,
+      /^1 (?!.*serving traffic).*front in \S+ was rolled back to revision 1.*back in \S+ was rolled back to revision 1/s,
     );
     expect(
       (await windlass(`${apply(1)} --dry-run`, file('replicas: 1'))).match(/unchanged/g),
@@ -363,7 +367,8 @@ items:
     expect(await windlass(`${set} A`, 'new\n')).toMatch(
       /: A\n.*safe .*restarted: revision 2 is healthy\n$/,
     );
-    expect(await windlass(`${set} A`, 'new')).toMatch(/unchanged\n$/);
+    expect(await windlass(`${set} A`, 'new')).toMatch(/unchanged\n.*revision 2 is healthy\n$/);
+    expect(await windlass(`get revisions safe -n ${team}`)).toContain('the secret keys changed');
     for (const output of ['', ' -o json'])
       expect(await failing(`${set} B --no-restart${output}`, 'hunter2')).toMatch(
         /^0 (?!.*(?:hunter2|aHVudGVy))/s,

@@ -23,18 +23,20 @@ afterAll(() => {
   folder.remove();
 });
 
-/** Pings and lookups of names have fixed responses. The others come in order, and the last one is repeated. */
+/** Pings, /me and lookups of names have fixed responses. The others come in order, and the last one is repeated. */
 async function standIn(
   responses: readonly StubResponse[] | ((url: string) => StubResponse),
   ping: StubResponse = [200, {}],
   lookup: StubResponse = [200, { items: [], nextCursor: null }],
+  me: object = { userId: 'root', role: 'admin', teams: [], namespaces: [] },
 ) {
   const calls: IncomingMessage[] = [];
   const server = createServer((call, response) => {
     const fixed = call.url === '/api/v1/ping' ? ping : call.url?.includes('shortName=') && lookup;
-    const count = fixed ? 0 : calls.push(call);
-    const stub =
-      fixed ||
+    const isMe = call.url === '/api/v1/me';
+    const count = fixed || isMe ? 0 : calls.push(call);
+    const stub: StubResponse | undefined =
+      (isMe ? [200, me] : fixed) ||
       (typeof responses === 'function'
         ? responses(call.url ?? '')
         : responses[Math.min(count, responses.length) - 1]);
@@ -203,10 +205,16 @@ it("stays in the namespace with an older API, which can't look up names", async 
 
 it("requires the namespace before an admin changes a team's deployment", async () => {
   const items = [{ identifier: 'web.shop', namespace: 'shop', team: 'shop', userId: 'ada' }];
-  const me = { userId: 'root', role: 'admin', teams: [] };
-  const api = await standIn([[200, me]], undefined, [200, { items, nextCursor: null }]);
+  const api = await standIn([], undefined, [200, { items, nextCursor: null }]);
   const stderr = expect.stringContaining('add -n shop');
   expect(await api.run('restart web')).toMatchObject({ code: 2, stderr });
+});
+
+it("doesn't mistake a shared namespace with a wildcard for that of others", async () => {
+  const me = { role: 'user', namespaces: [{ name: 'dev-*', team: null }] };
+  const api = await standIn([[200, { items: [] }]], undefined, undefined, me);
+  expect(await api.run('get deployments -n dev-1')).toMatchObject({ code: 0 });
+  expect(await api.run('get deployments -n my-dev-1')).toMatchObject({ code: 3 });
 });
 
 it('does not claim that unlisted problems are in the namespace, or that it has none', async () => {
@@ -214,6 +222,41 @@ it('does not claim that unlisted problems are in the namespace, or that it has n
   const api = await standIn([[200, { ...overview, changes: { items: [] } }]]);
   const stdout = expect.stringMatching(/^Up to 2 problems in shop/);
   expect(await api.run('status -n shop')).toMatchObject({ code: 1, stdout });
+});
+
+it.each([
+  ['a restart that crashes', ['RESTART'], 'degraded', 1],
+  ['a restart that crashes, and was scaled', ['SCALE', 'RESTART'], 'degraded', 1],
+  ['a restart that is paused', ['RESTART', 'PAUSE'], 'suspended', 3],
+  ['a restart that has worked, and a pause', ['PAUSE', 'RESTART healthy'], 'suspended', 0],
+  ['a restart, and a scale to 0', ['SCALE', 'RESTART'], 'unverified', 0],
+  ['a restart, and an edit with kubectl', ['RESTART'], 'superseded', 0],
+  ['a later change, which the next `apply` may fix', ['UPDATE', 'RESTART'], 'degraded', 0],
+])('sets an unchanged secret after %s', async (_, history, outcome, code) => {
+  const deployments = [{ identifier: 'web', request: 'r', outcome: 'up-to-date', revision: 2 }];
+  const items = history.map((each) => each.split(' '));
+  const newest = { ...request, namespace: 'shop', error: null, spec: { replicas: 0 } };
+  const api = await standIn([
+    [200, { changedKeys: [], deployments }],
+    [200, newest],
+    [200, { items: items.map(([operation, healthy]) => ({ operation, healthy })) }],
+    [200, { ...newest, waited: { outcome } }],
+  ]);
+  expect(await runWindlass('secret set keys A -n shop', api.env, 'no')).toMatchObject({ code });
+});
+
+it('says what is missing or was done', async () => {
+  const engine = { engine: 'postgres', operator: 'cloudnative-pg', versions: [] };
+  const api = await standIn([[200, { items: [engine], changedKeys: ['B'], deployments: [] }]]);
+  for (const [line, text] of [
+    ['promote web --from staging', 'Add --to'],
+    ['secret list -n shop --context us,eu', 'take several contexts'],
+    ['secret unset keys B -n shop', 'updated: removed B'],
+    ['get engines', 'chosen by the operator'],
+  ] as const) {
+    const { stdout, stderr } = await api.run(line);
+    expect.soft(stdout + stderr).toContain(text);
+  }
 });
 
 it('replays and drops dead letters', async () => {
@@ -281,13 +324,13 @@ it.each([
     expect([code, api.calls.length]).toEqual([4, 2]);
     expect(stderr).toContain('kubectl port-forward -n shop service/orders-rw 15432:5432');
     expect(stderr).toContain('windlass db shell orders --port 15432 -n shop');
-    const script = `#!/bin/sh\necho "$${variable}: $*" > "$0.log"; exit 7`;
+    const script = `#!/bin/sh\necho "$${variable} $PGSSLMODE: $*" > "$0.log"; exit 7`;
     writeFileSync(join(folder.path, client), script, { mode: 0o755 });
     const { port } = new URL(api.url);
     const line = `db shell ${id} --port ${port} -- -c x`;
     expect((await runWindlass(line, { ...api.env, PATH: folder.path })).code).toBe(7);
     const log = readFileSync(join(folder.path, `${client}.log`), 'utf8');
-    expect(log).toBe(`p w: ${login.replace('PORT', port)} -c x\n`);
+    expect(log).toBe(`p w disable: ${login.replace('PORT', port)} -c x\n`);
   },
 );
 

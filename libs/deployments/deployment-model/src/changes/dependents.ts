@@ -1,10 +1,10 @@
 /** The table of the objects that belong to a Deployment. plan-dependents.ts plans them. See ADR 0066. */
 
-import { cronJobRow } from './cron-job-row.ts';
-import { filesRow, serviceAccountRow } from './pod-rows.ts';
 import { type Fields, split } from '../pod/fields.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
+import { cronJobRow } from './cron-job-row.ts';
 import type { DependentRow } from './objects.ts';
+import { filesRow, serviceAccountRow } from './pod-rows.ts';
 import { autoscalerRow, budgetRow } from './scaling-rows.ts';
 import { ingressRow, serviceRow } from './service-rows.ts';
 

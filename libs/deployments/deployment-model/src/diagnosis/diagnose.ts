@@ -31,7 +31,7 @@ import {
   isReleasing,
   listJobProblems,
 } from './problems.ts';
-import { getSteps, getTitle, isQuotaError } from './reasons.ts';
+import { adviseOnSecret, getSteps, getTitle, isQuotaError } from './reasons.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
 
 type Context = DeploymentDetails & { readonly nowMs: number };
@@ -176,6 +176,7 @@ function explainFailure(observed: Observed, { revisions, exitCode, nowMs }: Cont
     summary: `${health} for ${formatSince(healthSince, nowMs)}${outage} (${healthReason}). ${healthMessage}`,
     causes,
     next: [...getSteps(observed), ...next],
+    ...adviseOnSecret(observed),
   };
 }
 

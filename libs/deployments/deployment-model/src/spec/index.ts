@@ -38,6 +38,7 @@ export {
 export {
   operationChange,
   type Restored,
+  readRestartCause,
   readRestored,
   rebaseSpec,
   type SpecChange,

@@ -119,6 +119,10 @@ export type ListedRevision = {
   readonly healthy: boolean;
   /** Null if it hasn't started a release. */
   readonly release: ReleaseRecord | null;
+  /** Like `healthy`, but stays true after an early crash. */
+  readonly wasHealthy: boolean;
+  /** What has changed, if Windlass made this restart for it. Such as `secret shop`. */
+  readonly restartCause: string | null;
   readonly error: Failure | null;
   readonly attempts: number;
   readonly createdBy: string;
