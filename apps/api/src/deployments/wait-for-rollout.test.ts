@@ -69,6 +69,8 @@ function waitOn(
     previousSpec: null,
     wasHealthy: false,
     restartCause: null,
+    release: null,
+    restoredRevision: null,
     seen: null,
   } as const;
   const getAwaited = async () => ({ ...own, healthy: false, createdBy: 'alice', endedAt: null });

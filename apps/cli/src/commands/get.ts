@@ -164,13 +164,14 @@ const readers: Readonly<Record<KindName, Reader>> = {
     const query = defined({ ...PAGE, namespace, team, user });
     const found =
       name === ''
-        ? await Array.fromAsync(api.list('/api/v1/deployments', { query }))
+        ? api.list('/api/v1/deployments', { query })
         : [await bodyOf(api.GET('/api/v1/deployments/{id}', withId(name)))];
-    // An older API has no jobs.
-    const items = found.flatMap(({ jobs = [], identifier: deployment, namespace: where }) =>
-      jobs.map((job) => ({ deployment, namespace: where, ...job })),
-    );
-    return toListView(tables.jobs, items);
+    async function* listJobs() {
+      // An older API has no jobs.
+      for await (const { jobs = [], identifier: deployment, namespace: where } of found)
+        yield* jobs.map((job) => ({ deployment, namespace: where, ...job }));
+    }
+    return toListView(tables.jobs, listJobs());
   },
   pods: async (session, query) => {
     const { kind, name } = await resolveOwner(session, query.name);

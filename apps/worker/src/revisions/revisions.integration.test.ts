@@ -465,6 +465,7 @@ function attemptAs(
     ingressSettings: { ingressClass: null, certificateIssuer: null },
     backupSecret: `${claim.namespace}/backups`,
     databases: fixture.databases,
+    revisions: fixture.revisions,
     teams: fixture.teams,
   };
   return attemptRevision(deps, claim);

@@ -216,14 +216,14 @@ export function isWindlassRevision(deployment: Deployment): boolean {
 async function findAutoscaler(
   kube: Pick<KubeClient, 'listAll'>,
   deployment: Deployment,
-  { HorizontalPodAutoscaler: [own = null] = [] }: ClusterState['dependents'],
+  { HorizontalPodAutoscaler: [own] = [] }: ClusterState['dependents'],
   options: CallOptions,
 ): Promise<string | null> {
   const { namespace = null, name } = deployment.metadata;
   const { items } = await kube.listAll(horizontalPodAutoscalers, { namespace, ...options });
   const found = items.find(({ metadata, spec }) => {
     const target = spec?.scaleTargetRef;
-    const isOurs = metadata.name === createdFor(deployment, own)?.metadata.name;
+    const isOurs = metadata.name === createdFor(deployment, own ?? null)?.metadata.name;
     return target?.kind === 'Deployment' && target.name === name && !isOurs;
   });
   return found?.metadata.name ?? null;

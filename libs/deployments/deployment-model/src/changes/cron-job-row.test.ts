@@ -1,4 +1,4 @@
-import type { CronJob } from '@windlass/kube-types';
+import type { KubeObject } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import { readOwnSpec } from '../adoption/index.ts';
 import * as model from '../spec/index.ts';
@@ -11,7 +11,7 @@ const scheduled: model.DeploymentSpec = { ...spec, jobs: [nightly] };
 const owner = { kind: 'Deployment', uid: 'u-1', controller: true };
 const image = 'spec.jobTemplate.spec.template.spec.containers.0.image';
 
-function render(each: model.DeploymentSpec, identifier = 'web'): CronJob[] {
+function render(each: model.DeploymentSpec, identifier = 'web'): KubeObject[] {
   const who = { ...identity, identifier };
   return cronJobRow
     .render(each, who, live(model.toDeployment(each, who)))

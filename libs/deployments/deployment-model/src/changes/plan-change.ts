@@ -144,7 +144,7 @@ function findObstacle(live: Deployment, change: DesiredChange): Plan | null {
   if (canWrite(live, change)) return findTerminatingObstacle('Deployment', live, identity);
   const remedy = isFromOtherInstallation(live.metadata, identity)
     ? 'Use that installation, ask an admin to take it over if that one is lost'
-    : `Adopt it with \`windlass adopt ${identity.namespace}/${shortName(identity.identifier)}\` (outside a team, that needs an admin)`;
+    : 'Adopt it (outside a team, that needs an admin)';
   return toForeignObstacle('Deployment', live, identity, `${remedy}, or choose another identifier`);
 }
 

@@ -38,7 +38,7 @@ export type JobCommand = {
   /** Replaces the main container's command and arguments. */
   readonly command: readonly string[];
   /** Replaces the main container's resources. */
-  readonly resources?: PodFields['resources'];
+  readonly resources?: NonNullable<PodFields['resources']>;
   readonly timeoutSeconds?: number;
 };
 
