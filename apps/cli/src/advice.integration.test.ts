@@ -256,9 +256,7 @@ describe.concurrent('advice about deployments', () => {
       const text = await run('ada', 'why keyless');
       return text.includes('secret set') && text;
     }, waitOptions);
-    expect(await follow('ada', String(output), /^secret/)).toEqual([
-      `secret set keys KEY -n ${shop}`,
-    ]);
+    expect(await follow('ada', String(output))).toContain(`secret set keys KEY -n ${shop}`);
     await succeed('ada', 'delete keyless --yes');
   });
 

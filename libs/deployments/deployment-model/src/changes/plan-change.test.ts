@@ -357,7 +357,7 @@ describe('an obstacle', () => {
     });
     expect(plan({ patch: { replicas: 3 } }, { deployment: theirs })).toMatchObject({
       obstacle: 'foreign',
-      message: expect.stringContaining('Adopt it with `windlass adopt '),
+      message: expect.stringContaining('Adopt it'),
     });
   });
 

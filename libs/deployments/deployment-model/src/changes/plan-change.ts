@@ -146,10 +146,9 @@ function findObstacle(
   const creator = elsewhere
     ? 'another installation of Windlass created it'
     : "Windlass didn't create it";
-  const adopt = `Adopt it with \`windlass adopt ${identity.namespace}/${shortName(identity.identifier)}\` (outside a team, that needs an admin)`;
   const remedy =
     kind === 'Deployment'
-      ? `${elsewhere ? 'Use that installation, ask an admin to take it over if that one is lost' : adopt}, or choose another identifier.`
+      ? `${elsewhere ? 'Use that installation, ask an admin to take it over if that one is lost' : 'Adopt it (outside a team, that needs an admin)'}, or choose another identifier.`
       : `Choose another identifier, or remove the ${kind.toLowerCase()} from the spec.`;
   const message =
     `The ${kind} ${identity.namespace}/${shortName(identity.identifier)} already exists, but ${creator}. ` +
