@@ -126,7 +126,7 @@ export function jobCommand(timeoutDefault: string, timeoutSecondsMax: number) {
       maxItems: 256,
     }),
     resources: Type.Optional(
-      Type.Unsafe<JobCommand['resources']>({ ...podProperties['resources'] }),
+      Type.Unsafe<NonNullable<JobCommand['resources']>>({ ...podProperties['resources'] }),
     ),
     timeoutSeconds: Type.Optional(
       integer(
