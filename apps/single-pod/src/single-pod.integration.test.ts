@@ -159,7 +159,7 @@ describe('two single pods', { timeout: 240_000 }, () => {
     };
     const examples = documents
       .flatMap(shellExamples)
-      .filter((each) => /curl|kubectl|windlass /.test(each));
+      .filter((each) => /curl|kubectl|windlass /.test(each) && !each.includes('examples/shop'));
     const deletions = examples.filter((example) => /-X DELETE|windlass (db )?delete/.test(example));
     const steps = examples.filter((example) => !deletions.includes(example));
     // Users repeat the guide, with or without deleting what they have created.
@@ -195,6 +195,27 @@ describe('two single pods', { timeout: 240_000 }, () => {
       await call('DELETE', '/databases/orders?data=delete', undefined, user);
       expect((await call('GET', '/databases/orders', undefined, user)).status).toBe(404);
     }, longWait);
+  });
+
+  it('run the guide of examples/shop, which starts as the README ends', async () => {
+    const name = `${cluster.namespace}-shop`;
+    const labels = { 'windlass.dev/team': 'shop' };
+    const annotations = { 'windlass.dev/users': 'joan', 'windlass.dev/hosts': '*.shop.example.com' };
+    const metadata = { name, labels, annotations };
+    await kube.create(namespaces, { metadata }, { fieldManager: 'test' });
+    onTestFinished(async () => void (await kube.delete(namespaces, { namespace: null, name })));
+    await eventually(async () =>
+      expect((await call('GET', '/me', undefined, 'joan')).text).toContain(name),
+    );
+
+    const steps = shellExamples('examples/shop/README.md').filter((each) => /-n shop/.test(each));
+    expect(shellExamples('README.md')).toContain(steps[0]);
+    const script = `exec 2>&1\n${steps.join('')}`
+      .replaceAll('-n shop', `-n ${name}`)
+      .replaceAll(/^windlass (apply .*exit-1|why ).*$/gm, '$& || echo "exit code $?"');
+    const env = { WINDLASS_URL: `${await pods[0]?.url()}`, WINDLASS_USER: 'joan' };
+    const output = await runExample(script, { cwd: join(import.meta.dirname, '../../..'), env });
+    expect(output).toMatch(/release exited with code 1.*exit code 1.*Revision 2 may have changed/s);
   });
 
   it('pick up changes to the labels and annotations of team namespaces within 10 s', async () => {
