@@ -63,10 +63,10 @@ async function liveSpec(name: string): Promise<Json> {
   return JSON.parse(await kubectl(`get deployment ${name} -o json`)).spec;
 }
 
-async function call(method: string, path: string, body?: object) {
+async function call(method: string, path: string, body?: object, headers = {}) {
   const response = await fetch(`${await pod.url()}/api/v1/deployments/${path}`, {
     method,
-    headers: { 'x-user-id': 'alice', 'content-type': 'application/json' },
+    headers: { 'x-user-id': 'alice', 'content-type': 'application/json', ...headers },
     ...(body && { body: JSON.stringify(body) }),
   });
   const parsed: Json = await response.json();
@@ -94,6 +94,62 @@ async function edit(name: string, command: string): Promise<void> {
     expect((await call('GET', name)).body.generation).toBeGreaterThanOrEqual(Number(generation));
   }, longWait);
 }
+
+describe.concurrent('runs', { timeout: 240_000 }, () => {
+  const listRuns = async (name: string): Promise<Json[]> =>
+    (await call('GET', `${name}/runs`)).body.items;
+
+  it('start once for each request ID, five at a time, and only for their owner', async () => {
+    const name = 'r'.repeat(63);
+    await deploy(name, { ...web, files: [{ path: '/etc/a', content: 'a' }] });
+    const command = ['sleep', '600', 'hunter2'];
+    const start = (key: string, body = { command }) =>
+      call('POST', `${name}/runs`, body, { 'x-request-id': key });
+    const startAll = async (keys: string) =>
+      (await Promise.all(keys.split('').map((key) => start(key))))
+        .map(({ status }) => status)
+        .toSorted((a, b) => a - b);
+    expect(await startAll('aaa')).toEqual([200, 200, 202]);
+    expect(await startAll('bcdefgh')).toEqual([202, 202, 202, 202, 409, 409, 409]);
+    expect((await start('a', { command: ['true'] })).status).toBe(422);
+
+    const first = (await start('a')).body.name;
+    const stop = `runs/${first}/stop`;
+    await call('PUT', 'bobs', web, { 'x-user-id': 'bob' });
+    for (const path of [`${name}/${stop}`, `bobs/${stop}`])
+      expect((await call('POST', path, {}, { 'x-user-id': 'bob' })).status).toBe(404);
+    await call('POST', `${name}/${stop}`, {});
+    const stopped = { name: first, active: false, message: 'was stopped by alice' };
+    await eventually(
+      async () => expect(await listRuns(name)).toContainEqual(expect.objectContaining(stopped)),
+      longWait,
+    );
+    expect((await start('i')).status).toBe(202);
+
+    const { items } = (await call('GET', `../audit?target=${name}`)).body;
+    const details = items.flatMap(({ detail }: Json) => detail?.replace(/ r+-run-\w+$/, '') ?? []);
+    expect(details).toEqual(['Started sleep as', 'Stopped', ...Array(5).fill('Started sleep as')]);
+    expect(JSON.stringify(await listRuns(name))).not.toContain('hunter2');
+  });
+
+  it("of a job aren't blocked by a sidecar that never exits", async () => {
+    const job = { name: 'often', schedule: '@every 2s', suspend: true, command: ['exit', '3'] };
+    await deploy('meshed', { ...web, jobs: [job] });
+    const cronJob = await kubectl('get cronjobs -l app.kubernetes.io/name=meshed -o name');
+    const path = '/spec/jobTemplate/spec/template/spec/containers/-';
+    const patch = [
+      { op: 'add', path, value: { name: 'proxy', image: 'proxy:1' } },
+      { op: 'add', path: '/spec/suspend', value: false },
+    ];
+    await kubectl(`patch ${cronJob.trim()} --type=json -p '${JSON.stringify(patch)}'`);
+    await eventually(async () => {
+      const runs = await listRuns('meshed');
+      expect(runs.length).toBeGreaterThan(1);
+      expect(runs.at(-1)).toMatchObject({ job: 'often', state: 'failed', exitCode: 3 });
+    }, longWait);
+    await call('DELETE', 'meshed');
+  });
+});
 
 describe('a PUT', { timeout: 240_000 }, () => {
   it('undoes kubectl changes to the fields in its body, and keeps other fields', async () => {

@@ -20,7 +20,7 @@ export type DeploymentDeps = {
   readonly deadLetters: DeadLetterStore;
   /** The ID of this installation, which the worker writes to the objects that it creates. */
   readonly installation: () => Promise<string>;
-  readonly journal: Pick<Journal, 'audit'>;
+  readonly journal: Pick<Journal, 'audit' | 'auditIf'>;
   readonly recovery: Pick<RecoveryStore, 'listUnknown'>;
   /** Null without access to a cluster. */
   readonly kube: KubeClient | null;

@@ -1,8 +1,24 @@
 /** One-off commands. A run is only a Kubernetes Job: PostgreSQL has nothing but its audit entry. */
 import { hash } from 'node:crypto';
 import { canonicalJson, shortName } from '@windlass/base';
-import * as model from '@windlass/deployment-model';
-import { type ObservedJob, type RequestRecord, readJobs } from '@windlass/deployment-store';
+import {
+  checkPod,
+  containerName,
+  formatPath,
+  isDeleted,
+  type JobCommand,
+  jobLabelNames,
+  type ObservedJob,
+  readJobResult,
+  readOwnership,
+  readPod,
+  toEndPatch,
+  toJobLabels,
+  toJobSpec,
+  toPod,
+  toStopPatch,
+} from '@windlass/deployment-model';
+import { type RequestRecord, readJobs } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import { fieldManager, jobs, type PodTemplate } from '@windlass/kube';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
@@ -15,11 +31,14 @@ import { toError } from './errors.ts';
 import { requireRequest } from './find.ts';
 
 type RunContext = { deps: DeploymentDeps; caller: Caller; request: RequestRecord };
-type RunBody = Partial<model.JobCommand> & { readonly job?: string };
+type Run = ReturnType<typeof presentRun>;
+type RunBody = Partial<JobCommand> & { readonly job?: string };
 
 const activeMax = 5;
 /** Each run leaves a Job and a pod in etcd. */
 const keptMax = 100;
+/** A start that was audited this long ago has created its Job, or has failed. */
+const startingMsMax = 2 * clusterDeadlineMs;
 const startedByName = 'windlass.dev/started-by';
 const payloadHashName = 'windlass.dev/payload-hash';
 const options = { fieldManager, deadlineMs: clusterDeadlineMs };
@@ -45,43 +64,55 @@ export async function requireRun(context: RunContext, name: string) {
 /** Omits the command, which may contain a password. */
 export function presentRun({ job: { metadata }, result }: Omit<ObservedJob, 'pod'>) {
   const { name = '', creationTimestamp: createdAt = '', labels = {}, annotations = {} } = metadata;
-  const { [model.jobLabelNames.type]: type, [model.jobLabelNames.job]: job = null } = labels;
+  const { [jobLabelNames.type]: type, [jobLabelNames.job]: job = null } = labels;
   const { terminationMessage: _message, ...shown } = result;
   return { name, type, job, startedBy: annotations[startedByName] ?? null, createdAt, ...shown };
 }
 
-/** The newest start of each deployment. Starts take turns, so that each counts those before it. */
-const starts = new Map<string, Promise<unknown>>();
-
 /** @param key the X-Request-ID. It names the Job, so a retry finds that of the first attempt */
-export function startRun(context: RunContext, key: string, body: RunBody) {
-  const { id, identifier } = context.request;
-  const suffix = hash('sha256', canonicalJson([id, context.caller.userId, key])).slice(0, 12);
-  const create = () =>
-    createRun(context, `${shortName(identifier).slice(0, 46)}-run-${suffix}`, body);
-  const start = (starts.get(id) ?? Promise.resolve()).then(create, create);
-  starts.set(id, start);
-  return start.finally(() => starts.get(id) === start && starts.delete(id));
-}
-
-async function createRun(context: RunContext, name: string, body: RunBody) {
+export async function startRun(context: RunContext, key: string, body: RunBody) {
+  const { deps, caller, request } = context;
+  const suffix = hash('sha256', canonicalJson([request.id, caller.userId, key])).slice(0, 12);
+  const name = `${shortName(request.identifier).slice(0, 46)}-run-${suffix}`;
+  const since = new Date(Math.max(+request.createdAt, deps.nowMs() - startingMsMax));
   const existing = await readRuns(context);
   const first = existing.find(({ job }) => job.metadata.name === name);
   if (first !== undefined) return toRetry(first, body);
-  const { object, program } = await planRun(context, name, body);
-  await makeRoom(context, existing, body.job);
-  const kube = requireKube(context.deps.kube);
+  const object = await planRun(context, name, body);
+  await removeOldRuns(context, existing);
+  const kube = requireKube(deps.kube);
+  // Only the program is audited. Arguments can contain passwords, as can a quoted command line.
+  const [program = 'a command'] = /^[\w./-]{1,100}$/.exec(body.command?.[0] ?? '') ?? [];
+  const detail = `Started ${body.job ? `job ${body.job}` : program} as ${name}`;
   try {
     await fromCluster(kube.create(jobs, object, { ...options, dryRun: true }));
-    await audit(context, 'run.start', `Started ${program} as ${name}`);
+    await deps.journal.auditIf(toEntry(context, 'run.start', detail), since, (details) => {
+      if (details.includes(detail)) return false;
+      checkLimits(existing.map(presentRun), details, body.job);
+      return true;
+    });
     const job = await fromCluster(kube.create(jobs, object, options));
-    return { run: presentRun({ job, result: model.readJobResult(job, [], 0) }), isNew: true };
+    return { run: presentRun({ job, result: readJobResult(job, [], 0) }), isNew: true };
   } catch (error) {
-    // Another API process may have handled a retry in the meantime.
+    // A concurrent retry may have created it.
     const [raced] = await readRuns(context, name);
     if (raced === undefined) throw error;
     return toRetry(raced, body);
   }
+}
+
+/** @param details of recent starts in the audit trail. They count before their Jobs exist */
+function checkLimits(listed: readonly Run[], details: readonly string[], job?: string): void {
+  const starting = details
+    .map((detail) => /^Started (?:job (\S+)|.+) as (\S+)$/.exec(detail) ?? [])
+    .map(([, item, name]) => ({ name, job: item ?? null, type: 'run' }))
+    .filter(({ name }) => !listed.some((run) => run.name === name));
+  const active = [...listed.filter((run) => run.active), ...starting];
+  const same = active.find((run) => run.job === job);
+  if (same !== undefined) throw conflict(`The job ${job} is already running as ${same.name}.`);
+  const names = active.filter(({ type }) => type === 'run').map(({ name }) => name);
+  if (names.length < activeMax) return;
+  throw conflict(`At most ${activeMax} commands can run at once. Stop one: ${names.join(', ')}.`);
 }
 
 function toRetry(run: ObservedJob, body: RunBody) {
@@ -95,37 +126,34 @@ function hashBody(body: RunBody): string {
 
 async function planRun(context: RunContext, name: string, body: RunBody) {
   const { deps, caller, request } = context;
-  const { id: requestId, identifier, namespace, type, status } = request;
-  if (type === 'DELETE' && status !== 'FAILURE') throw toError({ kind: 'deleting' });
-  // The UID identifies a Deployment that has lost our annotations.
-  const seen = await deps.requests.getDeployment(toScope(caller), identifier);
-  const known = seen?.requestId === requestId ? seen : { identifier, namespace, requestId };
-  const { live, names } = await readLiveDeployment(deps, known);
-  if (live === null) throw conflict('The Deployment is not in the cluster, so nothing can run.');
+  const { id: requestId, identifier, namespace } = request;
+  if (isDeleted(request)) throw toError({ kind: 'deleting' });
+  const { live, names } = await readLiveDeployment(deps, { identifier, namespace, requestId });
+  if (live === null) throw conflict('The deployment is not in the cluster, so nothing can run.');
   const { template = {}, selector } = live.spec ?? {};
-  const command = await findCommand(context, model.readOwnership(live.metadata).revision, body);
-  const main = model.containerName(names);
+  const command = await findCommand(context, readOwnership(live.metadata).revision, body);
+  const main = containerName(names);
   checkRunPolicy(context, template, main, command);
   const job = { ...command, requestId, type: 'run', main, selector } as const;
-  const owner = { name: model.objectName(names), uid: live.metadata.uid ?? '' };
+  const owner = { name: live.metadata.name ?? '', uid: live.metadata.uid ?? '' };
   const metadata = {
     name,
     namespace,
-    labels: model.toJobLabels(job),
+    labels: toJobLabels(job),
     annotations: { [startedByName]: caller.userId, [payloadHashName]: hashBody(body) },
     ownerReferences: [{ apiVersion: 'apps/v1', kind: 'Deployment', ...owner }],
   };
-  // Only the program is audited. Arguments can contain passwords, as can a quoted command line.
-  const [program = 'a command'] = /^[\w./-]{1,100}$/.exec(body.job ?? job.command[0] ?? '') ?? [];
-  return { object: { metadata, spec: model.toJobSpec(template, job) }, program };
+  return { metadata, spec: toJobSpec(template, job) };
 }
 
 /** @param revision the one in the cluster: a job must match the pod */
 async function findCommand({ deps, request }: RunContext, revision: number, body: RunBody) {
   const { job, command, ...overrides } = body;
   if ((job === undefined) === (command === undefined)) {
-    const fields = [{ field: 'command', message: 'must be set if, and only if, job is not' }];
-    throw new WindlassError('validation-failed', 'Set either a command or a job.', { fields });
+    const fields = [{ field: 'command', message: 'must be set, unless job is set' }];
+    throw new WindlassError('validation-failed', 'Set either a command or a job, not both.', {
+      fields,
+    });
   }
   if (command !== undefined) return { command, ...overrides };
   const applied = await deps.requests.getAwaited(request, revision);
@@ -139,55 +167,55 @@ function checkRunPolicy(
   { deps, caller, request }: RunContext,
   template: PodTemplate,
   main: string,
-  { command, resources }: model.JobCommand,
+  { command, resources }: JobCommand,
 ): void {
-  const fields = { ...model.readPod(template, main), command, ...(resources && { resources }) };
+  const fields = { ...readPod(template, main), command, ...(resources && { resources }) };
   const { namespace, team } = buildNamespaceContext(caller, request.namespace);
   // A run names no further Secrets or claims, so their owners don't matter.
   const access = { namespace, isTeam: team?.isOpen === true, databaseOwners: new Map() };
   const context = { ...access, main, present: [template], isSpec: true };
-  const problems = model
-    .checkPod(model.toPod(fields, main), context, deps.policy)
-    .map((finding) => violationProblem({ ...finding, field: model.formatPath(finding.path) }));
+  const problems = checkPod(toPod(fields, main), context, deps.policy).map((finding) =>
+    violationProblem({ ...finding, field: formatPath(finding.path) }),
+  );
   if (problems.length > 0) throw toPolicyError(problems);
 }
 
-/** Checks the limits, and lets Kubernetes delete the oldest runs. */
-async function makeRoom({ deps, request }: RunContext, all: readonly ObservedJob[], job?: string) {
-  const shown = all.map(presentRun);
-  const same = shown.find((run) => run.active && run.job === job);
-  if (same !== undefined) throw conflict(`The job ${job} is already running as ${same.name}.`);
-  const runs = shown.filter(({ type }) => type === 'run');
-  const active = runs.filter((run) => run.active).map(({ name }) => name);
-  if (active.length >= activeMax) {
-    throw conflict(
-      `At most ${activeMax} commands can run at once. Stop one: ${active.join(', ')}.`,
-    );
-  }
-  const expired = { spec: { ttlSecondsAfterFinished: 0 } };
-  for (const { name } of runs.slice(keptMax - 1).filter((run) => !run.active)) {
-    const key = { namespace: request.namespace, name };
-    await orNull(requireKube(deps.kube).mergePatch(jobs, key, expired, options));
+/** Lets Kubernetes delete the oldest runs. Injected sidecars only stay in the newest, for their logs. */
+async function removeOldRuns(context: RunContext, all: readonly ObservedJob[]) {
+  const finished = all.filter((run) => !run.result.active && presentRun(run).type === 'run');
+  const expiry = { spec: { ttlSecondsAfterFinished: 0 } };
+  for (const [index, run] of finished.entries()) {
+    const patch = index >= keptMax - 1 ? expiry : index >= activeMax && toEndPatch(run);
+    if (patch) await patchRun(context, run, patch);
   }
 }
 
-/** Does nothing if the run has finished, so that its log stays. */
+/** A finished run keeps its pod and its log, unless an injected sidecar still runs. */
 export async function stopRun(context: RunContext, name: string) {
-  const run = presentRun(await requireRun(context, name));
-  if (!run.active) return run;
-  await audit(context, 'run.stop', `Stopped ${name}`);
+  const run = await requireRun(context, name);
+  const { active, state, message } = run.result;
   // The reason why a pod couldn't start would disappear with it.
-  const cause =
-    (run.state === 'failed' && run.message) || `was stopped by ${context.caller.userId}`;
-  const key = { namespace: context.request.namespace, name };
-  const kube = requireKube(context.deps.kube);
-  await fromCluster(kube.mergePatch(jobs, key, model.toStopPatch(cause), options));
-  return run;
+  const cause = (state === 'failed' && message) || `was stopped by ${context.caller.userId}`;
+  const patch = active ? toStopPatch(cause) : toEndPatch(run);
+  if (patch !== null) {
+    await context.deps.journal.audit(toEntry(context, 'run.stop', `Stopped ${name}`));
+    await patchRun(context, run, patch);
+  }
+  return presentRun(run);
 }
 
-function audit({ deps, caller, request }: RunContext, action: string, detail: string) {
+function patchRun(
+  { deps, request: { namespace } }: RunContext,
+  { job }: ObservedJob,
+  patch: object,
+) {
+  const key = { namespace, name: job.metadata.name ?? '' };
+  return orNull(requireKube(deps.kube).mergePatch(jobs, key, patch, options));
+}
+
+function toEntry({ caller, request }: RunContext, action: string, detail: string) {
   const entry = { action, detail, target: request.identifier, namespace: request.namespace };
-  return deps.journal.audit({ ...toActor(caller), ...entry, revision: null, outcome: 'accepted' });
+  return { ...toActor(caller), ...entry, revision: null, outcome: 'accepted' };
 }
 
 function conflict(detail: string): WindlassError {

@@ -35,31 +35,25 @@ export async function checkJobs(
   const nowMs = Date.now();
   const labelSelector = formatSelector({ matchLabels: toCronJobLabels(due) });
   const { items } = await kube.listAll(cronJobs, { namespace, labelSelector, signal });
-  const all = await readJobs(kube, { namespace, requestId }, nowMs, { signal });
+  const filter = { namespace, requestId, label: jobLabelNames.job };
+  const all = await readJobs(kube, filter, nowMs, { signal });
   const checked = due.jobs.map((job) => {
     const isOwn = ({ metadata }: KubeObject) => metadata.labels?.[jobLabelNames.job] === job.name;
-    const seen = {
-      cronJob: items.find((each) => isOwn(each) && createdFor(deployment, each)),
-      runs: all.filter((run) => isOwn(run.job)),
-      previous: jobResults?.find(({ name }) => name === job.name),
-      isPaused: deployment.spec?.paused === true,
-    };
-    return { ...seen, status: assessJob(job, seen, nowMs) };
+    const runs = all.filter((run) => isOwn(run.job));
+    const cronJob = items.find((each) => isOwn(each) && createdFor(deployment, each));
+    const previous = jobResults?.find(({ name }) => name === job.name);
+    const isPaused = deployment.spec?.paused === true;
+    return { runs, status: assessJob(job, { cronJob, runs, previous, isPaused }, nowMs) };
   });
   const statuses = checked.map(({ status }) => status);
   await store.recordJobResults(due, statuses);
   // An injected sidecar keeps a finished run active, which blocks the next one. Ending it deletes
   // its log, so that waits until the next run is near.
-  const blocking = checked
-    .filter(({ status }) => Date.parse(status.nextRunAt ?? '') <= nowMs + recheckMs)
-    .flatMap(({ cronJob, runs }) =>
-      runs.filter(({ job }) =>
-        cronJob?.status?.active?.some(({ uid }) => uid === job.metadata.uid),
-      ),
-    );
-  for (const { job, pod, result } of blocking) {
-    const patch = toEndPatch(job, pod, result);
-    const key = { namespace, name: job.metadata.name ?? '' };
+  const near = checked.filter(
+    ({ status }) => Date.parse(status.nextRunAt ?? '') <= nowMs + recheckMs,
+  );
+  for (const run of near.flatMap(({ runs }) => runs)) {
+    const [key, patch] = [{ namespace, name: run.job.metadata.name ?? '' }, toEndPatch(run)];
     if (patch !== null) await kube.mergePatch(jobs, key, patch, { fieldManager, signal });
   }
 }

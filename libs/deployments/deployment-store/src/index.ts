@@ -12,7 +12,7 @@ export {
 export type * from './dead-letters/dead-letters.ts';
 export * from './dead-letters/replay-dead-letter.ts';
 export type * from './observed/observed.ts';
-export { type ObservedJob, readJobs } from './read-jobs.ts';
+export { readJobs } from './read-jobs.ts';
 export {
   addRevision,
   checkRequestState,

@@ -73,6 +73,7 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
       operationId: 'stopRun',
       summary: "Stop a run that hasn't finished, and delete its pod and log",
       params: Type.Object({ ...deploymentParams.properties, name: runNameSchema }),
+      headers: createHeaders,
       body: emptyBody,
       response: {
         200: jsonResponse('The run. It is `active` until its pod ends.', 'Run'),

@@ -26,10 +26,15 @@ export type JobResult = {
   readonly terminationMessage: string | null;
 };
 
+export type ObservedJob = {
+  readonly job: Job;
+  readonly pod: Pod | undefined;
+  readonly result: JobResult;
+};
+
 type Cause = Pick<JobResult, 'reason' | 'message'>;
 
 const stoppedAnnotation = 'windlass.dev/stopped';
-
 const exitCodeAnnotation = 'windlass.dev/exit-code';
 
 const pending: JobResult = {
@@ -48,19 +53,18 @@ const pending: JobResult = {
  *
  * @param message becomes the result's, such as "was stopped by alice"
  */
-export function toStopPatch(message: string) {
+export function toStopPatch(message: string, annotation = stoppedAnnotation) {
   return {
-    metadata: { annotations: { [stoppedAnnotation]: message } },
+    metadata: { annotations: { [annotation]: message } },
     spec: { activeDeadlineSeconds: 1 },
   };
 }
 
-/** A merge patch that ends the sidecars of a finished command, and keeps its exit code. Null if there are none. */
-export function toEndPatch(job: Job, pod: Pod | undefined, { exitCode }: JobResult): object | null {
-  const hasSidecars = (pod?.spec?.containers.length ?? 0) > 1 && pod?.status?.phase === 'Running';
-  if (exitCode === null || !hasSidecars || job.spec?.activeDeadlineSeconds === 1) return null;
-  const metadata = { annotations: { [exitCodeAnnotation]: String(exitCode) } };
-  return { metadata, spec: { activeDeadlineSeconds: 1 } };
+/** Stops the injected sidecars of a finished command, and keeps its exit code. Null if there are none. */
+export function toEndPatch({ pod, result: { state, exitCode } }: ObservedJob) {
+  const hasSidecars = pod?.status?.containerStatuses?.some((each) => each.state?.running);
+  if (exitCode === null || !hasSidecars || pod?.metadata.deletionTimestamp) return null;
+  return toStopPatch(String(state === 'failed' ? exitCode || 1 : 0), exitCodeAnnotation);
 }
 
 /** The name of the container that runs the command. Injected containers may precede it in the pod. */
@@ -89,45 +93,48 @@ export function readJobResult(
   const pod = findJobPod(job, pods);
   const main = pod?.status?.containerStatuses?.find(({ name }) => name === getJobContainer(job));
   const { running, terminated } = main?.state ?? {};
-  if (pod !== undefined && terminated !== undefined) return readExit(job, pod, terminated);
+  if (pod && terminated && !isPhaseLate(pod)) return readExit(job, pod, terminated);
   const isPodActive = pod !== undefined && !isTerminated(pod);
-  if (isPodActive && running !== undefined) {
-    return { ...pending, state: 'running', startedAt: running.startedAt ?? null };
-  }
+  const started = isPodActive && (running ?? terminated);
+  if (started) return { ...pending, state: 'running', startedAt: started.startedAt ?? null };
   const end = job.status?.conditions?.find(
     ({ type, status }) => status === 'True' && (type === 'Complete' || type === 'Failed'),
   );
-  const problem = findStartProblem(job, pod, events, nowMs);
-  if (isPodActive || (pod === undefined && end === undefined)) {
-    const isStuck = problem !== null && nowMs >= getGracePeriodEndMs(problem);
-    return { ...pending, ...toCause(problem), state: isStuck ? 'failed' : 'pending' };
-  }
+  const { cause, isStuck } = findStartProblem(job, pod, events, nowMs) ?? {};
+  if (pod ? isPodActive : !end)
+    return { ...pending, ...cause, ...(isStuck && { state: 'failed' }) };
   const ended = { ...pending, active: false, finishedAt: end?.lastTransitionTime ?? null };
-  const exitCode = Number(job.metadata.annotations?.[exitCodeAnnotation]);
-  if (end?.type === 'Complete' || exitCode === 0)
-    return { ...ended, state: 'succeeded', exitCode: 0 };
-  const message = `exited with code ${exitCode}`;
-  if (exitCode > 0) return { ...ended, state: 'failed', exitCode, reason: 'Error', message };
+  const kept = end?.type === 'Complete' ? 0 : job.metadata.annotations?.[exitCodeAnnotation];
+  if (kept !== undefined) return { ...ended, ...toOutcome(Number(kept)) };
   const lost =
     end?.reason === 'DeadlineExceeded'
       ? { reason: end.reason, message: 'did not finish in time' }
       : { reason: 'PodDeleted', message: 'failed, and its pod no longer exists' };
-  return { ...ended, state: 'failed', ...(findStop(job) ?? toCause(problem) ?? lost) };
+  return { ...ended, state: 'failed', ...(findStop(job) ?? cause ?? lost) };
+}
+
+/** The kubelet reports the exit of the last container before the phase, which reveals an eviction. */
+function isPhaseLate(pod: Pod): boolean {
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
+  const all = [...containerStatuses, ...initContainerStatuses];
+  return !isTerminated(pod) && all.every(({ state }) => state?.terminated);
+}
+
+function toOutcome(exitCode: number, reason = 'Error') {
+  if (exitCode === 0) return { state: 'succeeded', exitCode } as const;
+  const message = `exited with code ${exitCode}${reason === 'Error' ? '' : ` (${reason})`}`;
+  return { state: 'failed', exitCode, reason, message } as const;
 }
 
 function readExit(job: Job, pod: Pod, exit: ContainerStateTerminated): JobResult {
   const { exitCode, reason = 'Error', startedAt = null, finishedAt = null } = exit;
   // If the command couldn't be started, the message is the container runtime's.
   const hasRun = !['StartError', 'ContainerCannotRun', 'ContainerStatusUnknown'].includes(reason);
-  const detail = reason === 'Error' ? '' : ` (${reason})`;
-  const message = hasRun
-    ? `exited with code ${exitCode}${detail}`
-    : `could not run: ${pod.status?.message ?? exit.message ?? reason}`;
-  const cause = findInterruption(job, pod, exit) ?? (exitCode === 0 ? null : { reason, message });
+  const message = `could not run: ${pod.status?.message ?? exit.message ?? reason}`;
+  const cause = findInterruption(job, pod, exit) ?? (hasRun ? null : { reason, message });
   return {
     ...pending,
-    ...cause,
-    state: cause === null ? 'succeeded' : 'failed',
+    ...(cause ? { ...cause, state: 'failed' } : toOutcome(exitCode, reason)),
     active: false,
     exitCode,
     startedAt: hasRun ? startedAt : null,
@@ -147,12 +154,12 @@ function findInterruption(job: Job, pod: Pod, exit: ContainerStateTerminated): C
     );
   }
   const { reason, message = reason, startTime } = pod.status ?? {};
-  if (reason === undefined) return null;
-  if (reason !== 'DeadlineExceeded') return { reason, message: `was interrupted: ${message}` };
-  const seconds = pod.spec?.activeDeadlineSeconds;
-  // An injected sidecar keeps the pod until its deadline, long after the command has exited.
-  if (!exitedAfter(startTime, seconds)) return null;
-  return { reason, message: `timed out after ${seconds} s` };
+  const seconds = pod.spec?.activeDeadlineSeconds ?? Number.POSITIVE_INFINITY;
+  // The pod's reason comes late, and an injected sidecar causes it long after the command has exited.
+  if (exitedAfter(startTime, seconds))
+    return { reason: 'DeadlineExceeded', message: `timed out after ${seconds} s` };
+  if (reason === undefined || reason === 'DeadlineExceeded') return null;
+  return { reason, message: `was interrupted: ${message}` };
 }
 
 function findStop({ metadata }: Job): Cause | null {
@@ -165,16 +172,14 @@ function findStartProblem(
   pod: Pod | undefined,
   events: readonly KubeEvent[],
   nowMs: number,
-): PodProblem | null {
+) {
   const warning = findNewestWarning(job, events, (reason) => reason === 'FailedCreate');
-  const problem = pod ? findPodProblem(pod, events, nowMs) : warning && { ...warning, stuck: true };
-  return problem && { since: (pod ?? job).metadata.creationTimestamp, ...problem };
-}
-
-function toCause(problem: PodProblem | null): Cause | null {
-  if (problem === null) return null;
-  const { reason, message, exitCode } = problem;
+  const found = pod ? findPodProblem(pod, events, nowMs) : warning && { ...warning, stuck: true };
+  if (found === null) return null;
+  const problem: PodProblem = { since: (pod ?? job).metadata.creationTimestamp, ...found };
+  const { reason, message, exitCode, stuck } = problem;
   // The termination message of another container may be the end of its log.
   const text = exitCode === undefined ? message : message.replace(/\): .*/s, ')');
-  return { reason, message: `could not start: ${text}` };
+  const cause = { reason, message: `${stuck ? 'could not start' : 'has not started'}: ${text}` };
+  return { cause, isStuck: nowMs >= getGracePeriodEndMs(problem) };
 }

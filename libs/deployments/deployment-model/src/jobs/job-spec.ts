@@ -17,6 +17,11 @@ export const timeoutSecondsDefault = { release: 600, run: 3_600, job: 3_600 } as
 const schedulingSeconds = 300;
 const keptSeconds = 7 * 86_400;
 
+const restartFields = ['restartPolicy', 'restartPolicyRules', 'resizePolicy'];
+const servingFields = ['ports', 'lifecycle', 'startupProbe', 'livenessProbe', 'readinessProbe'];
+/** Without these, the message is what the command wrote to /dev/termination-log, never its log. */
+const messageFields = ['terminationMessagePath', 'terminationMessagePolicy'];
+
 type JobLabels = { readonly requestId: string; readonly type: JobType; readonly name?: string };
 
 export type JobOptions = JobCommand &
@@ -42,33 +47,23 @@ export function formatJobSelector(requestId: string, type?: JobType): string {
   return `${jobLabelNames.request}=${requestId},${jobLabelNames.type}${suffix}`;
 }
 
-/** @param template the Deployment's, with the fields that others have set */
-export function toJobSpec(template: PodTemplate, options: JobOptions): JobSpec {
+/** Takes the Deployment's template, with the fields that others have set. */
+export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions): JobSpec {
   const { type, timeoutSeconds = timeoutSecondsDefault[type] } = options;
-  return {
-    backoffLimit: 0,
-    activeDeadlineSeconds: timeoutSeconds + schedulingSeconds,
-    // A CronJob deletes its own old Jobs.
-    ...(type !== 'job' && { ttlSecondsAfterFinished: keptSeconds }),
-    template: toJobPod(template, { ...options, timeoutSeconds }),
-  };
-}
-
-function toJobPod(
-  { metadata, spec }: PodTemplate,
-  options: JobOptions & { readonly timeoutSeconds: number },
-): PodTemplate {
   const { containers = [], initContainers = [], affinity, ...pod } = spec ?? {};
   const main = containers.find(({ name }) => name === options.main) ?? containers[0];
   const sidecars = containers
     .filter((container) => container !== main)
-    .map((container) => ({ ...withoutRestarts(container), restartPolicy: 'Always' }));
-  const before = [...initContainers.map(({ resizePolicy: _resize, ...init }) => init), ...sidecars];
+    .map((container) => ({ ...omit(container, restartFields), restartPolicy: 'Always' }));
+  const before = [...initContainers.map((init) => omit(init, ['resizePolicy'])), ...sidecars];
   // With one replica on each node, no node would be left for the job.
-  const { podAntiAffinity: _antiAffinity, ...attraction } = affinity ?? {};
-  return {
+  const attraction = omit(affinity ?? {}, ['podAntiAffinity']);
+  // Otherwise, autoscalers and disruption budgets would count the pod.
+  const { matchLabels = {}, matchExpressions = [] } = options.selector ?? {};
+  const selected = [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
+  const template = {
     metadata: {
-      labels: { ...toUnselected(metadata?.labels, options.selector), ...toJobLabels(options) },
+      labels: { ...omit(metadata?.labels ?? {}, selected), ...toJobLabels(options) },
       ...(metadata?.annotations && { annotations: metadata.annotations }),
     },
     spec: {
@@ -78,50 +73,27 @@ function toJobPod(
       containers: main === undefined ? [] : [toMainContainer(main, options)],
       restartPolicy: 'Never',
       // Unlike the Job's deadline, the pod's keeps the pod and its log.
-      activeDeadlineSeconds: options.timeoutSeconds,
+      activeDeadlineSeconds: timeoutSeconds,
       // Nothing sets this condition, so Services that select other labels send no traffic either.
       readinessGates: [{ conditionType: 'windlass.dev/serves-traffic' }],
     },
   };
+  return {
+    backoffLimit: 0,
+    activeDeadlineSeconds: timeoutSeconds + schedulingSeconds,
+    // A CronJob deletes its own old Jobs.
+    ...(type !== 'job' && { ttlSecondsAfterFinished: keptSeconds }),
+    template,
+  };
 }
 
 function toMainContainer(container: Container, { command, resources }: JobCommand): Container {
-  const {
-    args: _args,
-    ports: _ports,
-    lifecycle: _hooks,
-    startupProbe: _startup,
-    livenessProbe: _liveness,
-    readinessProbe: _readiness,
-    // With the defaults, the message is what the command wrote to /dev/termination-log, never its log.
-    terminationMessagePath: _path,
-    terminationMessagePolicy: _policy,
-    ...kept
-  } = withoutRestarts(container);
+  const kept = omit(container, ['args', ...restartFields, ...servingFields, ...messageFields]);
   return { ...kept, command, ...(resources && { resources }) };
 }
 
-function withoutRestarts(container: Container): Container {
-  const {
-    restartPolicy: _policy,
-    restartPolicyRules: _rules,
-    resizePolicy: _,
-    ...kept
-  } = container;
+function omit<Fields extends object>(object: Fields, keys: readonly string[]): Fields {
+  const kept = { ...object };
+  for (const key of keys) Reflect.deleteProperty(kept, key);
   return kept;
-}
-
-/** Labels that the selector doesn't match, so that no autoscaler or budget counts the pod. */
-function toUnselected(
-  labels: Readonly<Record<string, string>> = {},
-  { matchLabels = {}, matchExpressions = [] }: LabelSelector = {},
-): Record<string, string> {
-  const required = matchExpressions.filter(({ operator }) => ['In', 'Exists'].includes(operator));
-  const keys = [...Object.keys(matchLabels), ...required.map(({ key }) => key)];
-  const [excluded] = matchExpressions;
-  // A selector that only excludes labels matches every pod without them.
-  if (keys.length === 0 && excluded !== undefined) {
-    return { ...labels, [excluded.key]: excluded.values?.[0] ?? '' };
-  }
-  return Object.fromEntries(Object.entries(labels).filter(([key]) => !keys.includes(key)));
 }

@@ -1,8 +1,8 @@
 /** The state and the last result of a scheduled job, from its CronJob and its runs. */
 import { compareText, isTimeZone, nextRun } from '@windlass/base';
-import type { CronJob, Job } from '@windlass/kube-types';
+import type { CronJob } from '@windlass/kube-types';
 import type { ScheduledJob } from '../spec/index.ts';
-import type { JobResult } from './job-result.ts';
+import type { JobResult, ObservedJob } from './job-result.ts';
 
 export const scheduleStates = ['scheduled', 'running', 'suspended', 'overdue', 'missing'] as const;
 
@@ -24,7 +24,7 @@ type LastRun = Pick<JobResult, 'exitCode' | 'message'> & {
 type Observation = {
   readonly cronJob: CronJob | undefined;
   /** Also those of `run --job`. */
-  readonly runs: readonly { readonly job: Job; readonly result: JobResult }[];
+  readonly runs: readonly Omit<ObservedJob, 'pod'>[];
   readonly previous: JobStatus | undefined;
   /** A paused deployment gets no new CronJobs. */
   readonly isPaused: boolean;

@@ -1,4 +1,4 @@
-import type { Job, KubeEvent, LabelSelector, Pod, PodTemplate } from '@windlass/kube-types';
+import type { Job, KubeEvent, Pod, PodTemplate } from '@windlass/kube-types';
 import { describe, expect, it } from 'vitest';
 import { readJobResult, toJobSpec, toStopPatch } from './index.ts';
 
@@ -21,7 +21,7 @@ describe('toJobSpec', () => {
     };
     const proxy = { name: 'proxy', startupProbe: probe };
     const template: PodTemplate = {
-      metadata: { labels: { app: 'web', team: 'shop' } },
+      metadata: { labels: { app: 'web', tier: 'a', team: 'shop' } },
       spec: {
         initContainers: [{ name: 'prepare' }],
         containers: [proxy, { ...web, ...serving }],
@@ -29,7 +29,10 @@ describe('toJobSpec', () => {
         serviceAccountName: 'shop',
       },
     };
-    const selector = { matchLabels: { app: 'web' } };
+    const selector = {
+      matchLabels: { app: 'web' },
+      matchExpressions: [{ key: 'tier', operator: 'Exists' }],
+    };
     expect(toJobSpec(template, { ...options, selector, timeoutSeconds: 60 })).toEqual({
       backoffLimit: 0,
       activeDeadlineSeconds: 360,
@@ -46,22 +49,6 @@ describe('toJobSpec', () => {
         },
       },
     });
-  });
-
-  it.each([
-    ['In', 'app', ['web'], {}],
-    ['Exists', 'app', undefined, {}],
-    ['NotIn', 'app', ['other'], { app: 'other' }],
-    ['DoesNotExist', 'tier', undefined, { app: 'web', tier: '' }],
-  ])('escapes a selector with %s', (operator, key, values, labels) => {
-    const selector: LabelSelector = {
-      matchExpressions: [{ key, operator, ...(values && { values }) }],
-    };
-    const { template } = toJobSpec(
-      { metadata: { labels: { app: 'web' } } },
-      { ...options, selector },
-    );
-    expect(template.metadata?.labels).toEqual({ ...labels, ...own });
   });
 });
 
@@ -124,7 +111,12 @@ describe('readJobResult', () => {
       toPod(exit(128, 5, { reason: 'StartError', message: 'not found' })),
       'failed: could not run: not found',
     ],
-    ['exit 0 at the deadline', toPod(exit(0, 60), timedOut), 'failed: timed out after 60 s'],
+    [
+      'exit 0 before the phase',
+      toPod({}, { containerStatuses: [container('web', exit(0))] }),
+      'running, active',
+    ],
+    ['exit 0 at the deadline', toPod(exit(0, 60)), 'failed: timed out after 60 s'],
     [
       'exit 0 in a drain',
       toPod(exit(0), {}, deleted),

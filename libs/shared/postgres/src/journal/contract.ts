@@ -88,6 +88,8 @@ export type AuditFilter = {
   readonly since?: Date;
 };
 
+export type IsWanted = (details: readonly string[]) => boolean;
+
 export type Journal = {
   /** Resolves if changes can be saved. Otherwise, its error has the reason. */
   readonly ping: () => Promise<void>;
@@ -98,6 +100,11 @@ export type Journal = {
   ) => Promise<Page<AuditRecord>>;
   /** Adds actions that changed no row here, such as denials and reads of logs. */
   readonly audit: (entry: NewAuditEntry) => Promise<void>;
+  /**
+   * Adds the entry if `isWanted` agrees, which gets the details of the accepted entries with the same
+   * action and target. Such calls take turns, so each one sees those before it.
+   */
+  readonly auditIf: (entry: NewAuditEntry, since: Date, isWanted: IsWanted) => Promise<void>;
   /** The feed after an ID, oldest first. Null = from now on: this only returns the newest ID. */
   readonly readActivity: (
     scope: Scope,

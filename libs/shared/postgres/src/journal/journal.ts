@@ -2,8 +2,8 @@
 
 import { createBinder } from '../bind.ts';
 import type { Postgres } from '../connect.ts';
-import { queryOne } from '../query.ts';
-import type { Journal, NewAuditEntry } from './contract.ts';
+import { type Queryable, queryOne } from '../query.ts';
+import type { IsWanted, Journal, NewAuditEntry } from './contract.ts';
 import { listAudit } from './list-audit.ts';
 import { prune } from './prune.ts';
 import { readActivity } from './read-activity.ts';
@@ -15,6 +15,7 @@ export function createJournal(postgres: Postgres): Journal {
     ping: postgres.ping,
     listAudit: bound(listAudit),
     audit: bound(audit),
+    auditIf: bound(auditIf),
     readActivity: bound(readActivity),
     relayOutbox: bound(relayOutbox),
     outboxLag: bound(readOutboxLag),
@@ -22,10 +23,24 @@ export function createJournal(postgres: Postgres): Journal {
   };
 }
 
-async function audit({ prisma }: Postgres, entry: NewAuditEntry): Promise<void> {
+async function audit(
+  { prisma }: { readonly prisma: Queryable },
+  entry: NewAuditEntry,
+): Promise<void> {
   const { userId, role, action, target, namespace, revision, outcome, remoteAddress } = entry;
   const data = { userId, role, action, target, namespace, revision, outcome, remoteAddress };
   await prisma.auditLog.createMany({ data: { ...data, detail: entry.detail ?? null } });
+}
+
+function auditIf({ prisma }: Postgres, entry: NewAuditEntry, since: Date, isWanted: IsWanted) {
+  const { action, target } = entry;
+  const where = { action, target, outcome: 'accepted', at: { gte: since } };
+  return prisma.$transaction(async (tx) => {
+    const lock = 'SELECT pg_advisory_xact_lock(hashtextextended($1, 0))';
+    await tx.$executeRawUnsafe(lock, `${action} ${target}`);
+    const recent = await tx.auditLog.findMany({ where });
+    if (isWanted(recent.map(({ detail }) => detail ?? ''))) await audit({ prisma: tx }, entry);
+  });
 }
 
 async function readOutboxLag({ prisma }: Postgres): ReturnType<Journal['outboxLag']> {
