@@ -76,7 +76,7 @@ type LogSource = Pick<Follow, 'isVisible'> & {
 export async function sendLogs(
   streams: LogStreams,
   reply: FastifyReply,
-  query: LogQuery,
+  query: LogQuery & { readonly hasEnded?: boolean },
   { kube, namespace, pods, mainContainer, isVisible }: LogSource,
 ): Promise<FastifyReply> {
   const {

@@ -5,8 +5,7 @@ import { isProblem, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 
 const pollMs = 500;
-/** After the command has exited, a silent log is complete. Simulated nodes never close it. */
-const silenceMs = 2_000;
+const reconnectMs = 2_000;
 /** A node reports an exit a few seconds after it has closed the log. */
 const exitDelayMs = 10_000;
 /** Outlasts a restart of the API, or of the cluster's control plane. */
@@ -18,76 +17,84 @@ const outageMsMax = 300_000;
  * @param print gets each line of the log once, from the first
  */
 export async function followRun(
-  { api, out, advice }: Session,
+  session: Session,
   id: string,
   name: string,
   print: (line: string) => void,
   signal = new AbortController().signal,
 ): Promise<Schemas['Run'] | null> {
+  const copyLog = createLogCopier(session, id, name, print);
+  const finished = new AbortController();
+  let following: Promise<string | null> | undefined;
+  const run = await waitForRun(session, id, name, signal, () => {
+    following ??= keepCopying(copyLog, finished.signal);
+  }).finally(() => finished.abort());
+  const isComplete = (await following) === null;
+  if (run === null || isComplete) return run;
+  const problem = await copyLog(signal);
+  if (problem && run.startedAt) session.out.note(`The log is incomplete. ${problem}`);
+  return run;
+}
+
+async function waitForRun(
+  { api, out }: Session,
+  id: string,
+  name: string,
+  signal: AbortSignal,
+  onRunning: () => void,
+) {
   const params = { path: { id }, query: { name } };
-  const list = () => bodyOf(api.GET('/api/v1/deployments/{id}/runs', { params }));
-  const printed = { count: 0, first: '', atMs: 0 };
-  let problem: string | null = 'It was not read.';
   let reported: string | null = null;
   for (let seenAtMs = Date.now(); !signal.aborted; await pause(pollMs, signal)) {
-    const page = await list().catch((error: unknown) => {
+    try {
+      const [run] = (await bodyOf(api.GET('/api/v1/deployments/{id}/runs', { params }))).items;
+      if (run?.state === 'running') onRunning();
+      else if (run?.state !== 'pending') return run ?? null;
+      if (run.reason && run.reason !== reported) out.note(`Waiting: ${name} ${run.message}`);
+      [reported, seenAtMs] = [run.reason, Date.now()];
+    } catch (error) {
       const isOutage = error instanceof ApiUnreachable || isProblem(error, 'unavailable');
       if (!isOutage || Date.now() - seenAtMs > outageMsMax) throw error;
-    });
-    if (page === undefined) continue;
-    const [run] = page.items;
-    if (run === undefined) return null;
-    if (run.state === 'pending') {
-      if (run.message && run.reason !== reported) out.note(`Waiting: ${name} ${run.message}`);
-      reported = run.reason;
-    } else if (problem !== null || (run.active && Date.now() - printed.atMs > exitDelayMs)) {
-      problem = await copyLog().catch((error: unknown) => toFailure(error, advice).message);
-      if (problem !== null && run.state === 'running') await pause(silenceMs, signal);
     }
-    seenAtMs = Date.now();
-    if (!isFinished(run)) continue;
-    if (problem !== null && run.startedAt !== null) out.note(`The log is incomplete. ${problem}`);
-    return run;
   }
   return null;
+}
 
-  /** Reads from the beginning, and skips what was printed. Returns why it ended early, or null. */
-  async function copyLog(): Promise<string | null> {
-    const closed = new AbortController();
-    const options = { run: name, signal: AbortSignal.any([signal, closed.signal]) };
-    let index = 0;
-    try {
-      for await (const event of api.followLogs({ deployment: id }, options)) {
-        printed.atMs = Date.now();
-        if (event.kind === 'ready') void closeWhenSilent(closed);
-        else if (event.kind === 'warning') return event.message;
-        else if (event.kind === 'end') return event.reason === 'finished' ? null : event.message;
-        else {
-          // If the first line differs, the node has rotated the log.
-          if (index === 0 && event.text !== printed.first)
-            [printed.count, printed.first] = [0, event.text];
-          index += 1;
-          if (index > printed.count) print(event.text);
-          printed.count = Math.max(printed.count, index);
-        }
-      }
-      return null;
-    } finally {
-      closed.abort();
-    }
-  }
+/** Reads the log from its beginning, and prints the new lines. Returns why it ended early, or null. */
+type CopyLog = (signal: AbortSignal) => Promise<string | null>;
 
-  async function closeWhenSilent(closed: AbortController): Promise<void> {
-    for (let hasExited = false; !closed.signal.aborted; await pause(silenceMs, closed.signal)) {
-      if (hasExited && Date.now() - printed.atMs >= silenceMs) return closed.abort();
-      hasExited ||= await list().then(
-        ({ items }) => items.every(isFinished),
-        () => false,
-      );
-    }
+/** Reconnects until the signal aborts, and returns the last result. */
+async function keepCopying(copyLog: CopyLog, signal: AbortSignal) {
+  for (;;) {
+    const problem = await copyLog(signal);
+    await pause(problem === null ? exitDelayMs : reconnectMs, signal);
+    if (signal.aborted) return problem;
   }
 }
 
-function isFinished({ state }: Schemas['Run']): boolean {
-  return state === 'succeeded' || state === 'failed';
+function createLogCopier(
+  { api, advice }: Session,
+  deployment: string,
+  run: string,
+  print: (line: string) => void,
+): CopyLog {
+  let printed = { first: '', count: 0 };
+  return async (signal) => {
+    let count = 0;
+    try {
+      for await (const event of api.followLogs({ deployment }, { run, signal })) {
+        if (event.kind === 'ready') continue;
+        if (event.kind === 'end' && event.reason === 'finished') return null;
+        if (event.kind !== 'line') return event.message;
+        count += 1;
+        // If the first line differs, the node has rotated the log.
+        if (count === 1 && event.text !== printed.first) printed = { first: event.text, count: 0 };
+        if (count > printed.count) print(event.text);
+        printed.count = Math.max(printed.count, count);
+      }
+      return 'It was not read to the end.';
+    } catch (error) {
+      return toFailure(error, advice).message;
+    }
+  };
 }

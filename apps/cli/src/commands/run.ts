@@ -23,11 +23,8 @@ export async function run(session: Session, text: string, words: string[], optio
   };
   if (options.stop !== undefined) return out.note(await stop(options.stop));
   const timeoutSeconds = options.timeout && Math.ceil(options.timeout / 1_000);
-  const body = defined({
-    command: words.length > 0 ? words : undefined,
-    job: options.job,
-    timeoutSeconds,
-  });
+  const command = words.length > 0 ? words : undefined;
+  const body = defined({ command, job: options.job, timeoutSeconds });
   const started = bodyOf(api.POST('/api/v1/deployments/{id}/runs', { ...withId(id), body }));
   const forget = io.onInterrupt(() =>
     started
@@ -38,14 +35,12 @@ export async function run(session: Session, text: string, words: string[], optio
     const { name } = await started;
     out.note(`Started ${name}. Press Ctrl+C to stop it.`);
     const write = out.format === undefined ? io.stdout : io.stderr;
-    const result = await followRun(session, id, name, (line) => write(`${line}\n`)).catch(
-      (error: unknown) => {
-        out.note(
-          `The command may still run: ${commandLine(endpoint, 'logs', { name: id }, '--run', name, '-f')}`,
-        );
-        throw error;
-      },
-    );
+    const logs = commandLine(endpoint, 'logs', { name: id }, '--run', name, '-f');
+    const print = (line: string) => write(`${line}\n`);
+    const result = await followRun(session, id, name, print).catch((error: unknown) => {
+      out.note(`The command may still run: ${logs}`);
+      throw error;
+    });
     if (result === null) throw new Failure('change-failed', `${name} was deleted.`);
     // Otherwise, a pod that couldn't start might still run the command later.
     if (result.active) await stop(name);

@@ -58,7 +58,8 @@ export type LogOptions = {
   readonly timestamps?: boolean;
 };
 
-export type FollowLogOptions = Omit<LogOptions, 'limitBytes'>;
+/** With `hasEnded`, the stream only has the lines that exist already. */
+export type FollowLogOptions = Omit<LogOptions, 'limitBytes'> & { readonly hasEnded?: boolean };
 
 export type Limits = {
   /** From now to the last byte of the response. */
@@ -294,7 +295,7 @@ export function podLogsCall(key: ObjectKey, options: LogOptions): Call<string> {
 }
 
 export function followLogsRequest(key: ObjectKey, options: FollowLogOptions): StreamRequest {
-  const path = toLogPath(key, options, new URLSearchParams({ follow: 'true' }));
+  const path = toLogPath(key, options, new URLSearchParams({ follow: String(!options.hasEnded) }));
   return { subject: toSubject('logs', pods, key), pool: 'logs', path, durationMsMax: null };
 }
 

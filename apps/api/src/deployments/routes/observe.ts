@@ -85,7 +85,8 @@ function deploymentLogsRoute(server: ApiServer, deps: DeploymentDeps): void {
         if (!pod) throw new WindlassError('conflict', `${run} has no pod, so it has no log.`);
         // Once the command has started, a failing sidecar doesn't matter.
         const container = result.startedAt && getJobContainer(job);
-        const choice = { ...(container && { container }), ...query };
+        const hasEnded = result.state === 'succeeded' || result.state === 'failed';
+        const choice = { ...(container && { container }), ...query, hasEnded };
         return sendLogs(deps.logStreams, reply, choice, {
           kube: requireKube(deps.kube),
           namespace,
