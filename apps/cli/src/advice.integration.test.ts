@@ -282,6 +282,28 @@ describe.concurrent('advice about deployments', () => {
     await why('ada', 'app', /Revision 2 may have changed.*has not undone this: check that a:1/s);
   });
 
+  it('reports a failed job until a run succeeds', async () => {
+    const apply = (job: string) =>
+      succeed(
+        'ada',
+        `apply -f - -n ${shop}`,
+        `{deployment: cron, image: "a:1", replicas: 0, jobs: [{name: nightly, ${job}}]}`,
+      );
+    await apply('schedule: "@every 2s", command: [exit, "3"]');
+    await why('ada', 'cron', /job nightly failed.*exited with code 3/s);
+    await apply('schedule: "@yearly", command: ["true"]');
+    const recheck = (expected: RegExp) =>
+      eventually(async () => {
+        await sql(`UPDATE deployments SET look_again_at = now() WHERE identifier LIKE 'cron.%'`);
+        expect(await run('ada', 'get jobs cron')).toMatch(expected);
+      }, waitOptions);
+    await recheck(/@yearly +scheduled .*exited with code 3/);
+    expect(await run('ada', 'status')).toContain('job nightly failed');
+    expect(await followWhy('cron', /job nightly failed/)).toHaveLength(2);
+    await recheck(/succeeded .* cron-run-/);
+    expect(await run('ada', 'status')).not.toContain('nightly');
+  });
+
   it('resumes a paused deployment, and recreates a missing one', async () => {
     await deploy('paused');
     await succeed('ada', 'pause paused');
