@@ -306,5 +306,5 @@ async function sweep({ settings, revisions, bus, log }: WorkerDeps): Promise<voi
       ...encodeMessage(RevisionWakeSchema, { identifier }),
     });
   }
-  if (identifiers.length > 0) log.warn('revisions_woken_by_sweep', { count: identifiers.length });
+  if (identifiers.length > 0) log.info('revisions_woken_by_sweep', { count: identifiers.length });
 }

@@ -57,7 +57,7 @@ it('returns the attempt while a release runs, and leaves it to the sweeper befor
   };
   expect(await handleWake(waiting, 'web', 1)).toMatchObject({ kind: 'retry', delayMs: 2_000 });
   expect(releaseRevision).toHaveBeenCalledWith(expect.anything(), null, 2_000, false);
-  expect(await handleWake(waiting, 'web', 301)).toEqual({ kind: 'ack' });
+  expect(await handleWake(waiting, 'web', 51)).toEqual({ kind: 'ack' });
 });
 
 it('counts attempts in the dead letter, not claims', async () => {

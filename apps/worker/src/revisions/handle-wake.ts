@@ -7,7 +7,7 @@
  *                   ├─ exhausted → dead letter ────────→ finish ─┐
  *                   └─ claimed → attempt ─┬─ done ─────→ finish ─┼→ claim the next one, or ack
  *                                         ├─ permanent → finish ─┘
- *                                         ├─ waiting ──→ release ─→ requeue
+ *                                         ├─ waiting ──→ release ─→ requeue in 2 s
  *                                         └─ transient → release ─→ requeue with back-off
  */
 import { type BackoffPolicy, backoffDelayMs, formatCount, systemRandom } from '@windlass/base';
@@ -58,10 +58,11 @@ const revisionsPerWakeMax = 16;
 /** A revision that is blocked for this long, by an outage or a finalizer, is dead-lettered. */
 const givenUpAfterMs = 24 * 3_600_000;
 const uncountedDelayMaxMs = 10_000;
-/** Deliveries of a message are limited. After this many, only the sweeper wakes the revision. */
+/**
+ * After this many deliveries, the message is dropped, and the sweeper sends a new one when the revision
+ * is due. So a long wait never uses up a message's deliveries, and duplicates don't accumulate.
+ */
 const redeliveriesMax = 50;
-/** The same for a message that only waits. A release can take longer than all its deliveries. */
-const waitingDeliveriesMax = 300;
 /** How often a running release is checked. */
 const recheckMs = 2_000;
 /** Limits Retry-After, because an API server could send a delay of days. */
@@ -84,7 +85,7 @@ export async function handleWake(
   deliveries: number,
 ): Promise<Verdict> {
   const verdict = await applyRevisions(deps, identifier);
-  return deliveries > waitingDeliveriesMax ? { kind: 'ack' } : verdict;
+  return deliveries > redeliveriesMax ? { kind: 'ack' } : verdict;
 }
 
 async function applyRevisions(deps: HandleWakeDeps, identifier: string): Promise<Verdict> {
@@ -159,7 +160,6 @@ async function runAttempt(
       deps.log.warn('revision_try_failed', { ...fields, ...error, delay_ms: delayMs });
       const isOurs = await deps.revisions.releaseRevision(claim, error, delayMs, counts);
       if (!isOurs) logLostClaim(deps, claim);
-      if (attempt > redeliveriesMax) return { kind: 'ack' };
       return { kind: 'retry', delayMs, reason: error.code };
     }
     default:

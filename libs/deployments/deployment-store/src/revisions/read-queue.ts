@@ -5,8 +5,8 @@ import { fromJson, type Model } from '@windlass/postgres/sql';
 
 /**
  * Identifiers whose oldest open revision hasn't been touched for this time, longest first. Touched
- * means accepted, claimed or renewed. One that waits for a delay is found a second after it is due:
- * by then, its message would have woken it.
+ * means accepted, claimed or renewed. Also those whose delay or claim expired over a second ago:
+ * by then, a message would have woken them.
  */
 export async function findStalled(
   { prisma }: Postgres,
@@ -24,15 +24,15 @@ export async function findStalled(
 const stalledStatement = `
 WITH oldest AS (
   SELECT DISTINCT ON (identifier)
-         identifier, not_before, greatest(created_at, claimed_until, not_before) AS touched_at
+         identifier, created_at, greatest(claimed_until, not_before) AS due_at
     FROM revisions
    WHERE status = 'OPEN'
    ORDER BY identifier, revision
 )
 SELECT identifier FROM oldest
- WHERE touched_at < now() - $1::double precision * interval '1 millisecond'
-    OR not_before < now() - interval '1 second'
- ORDER BY touched_at, identifier
+ WHERE coalesce(due_at, created_at) < now() - $1::double precision * interval '1 millisecond'
+    OR due_at < now() - interval '1 second'
+ ORDER BY coalesce(due_at, created_at), identifier
  LIMIT $2`;
 
 /** Finds the namespace of a deployment without claiming a revision. */
