@@ -20,7 +20,6 @@ import {
   needsRelease,
   type PlannedCall,
   planDeletion,
-  planRelease,
   planRevision,
   readPod,
   secretNames,
@@ -35,9 +34,7 @@ import {
   classifyKubeError,
   type Deployment,
   deployments,
-  fieldManager,
   type Ingress,
-  jobs,
   type KubeClient,
   KubeError,
   type KubeObject,
@@ -55,7 +52,7 @@ import {
   toObstacleOutcome,
   toPermanent,
 } from './outcome.ts';
-import { type Prepared, type ReleaseDeps, removeLeftovers, runRelease } from './run-release.ts';
+import { type Planned, type ReleaseDeps, removeLeftovers, runRelease } from './run-release.ts';
 
 export type AttemptDeps = RecordChecks &
   ReleaseDeps & {
@@ -73,13 +70,6 @@ export type AttemptDeps = RecordChecks &
     readonly backupSecret: string | null;
     readonly ingressSettings: IngressSettings;
   };
-
-type Planned = {
-  readonly kind: 'planned';
-  readonly change: DesiredChange;
-  readonly state: DeploymentState;
-  readonly calls: readonly PlannedCall[];
-};
 
 /** Rollouts often update the status between a read and a write, but not this often in a row. */
 const conflictRereadsMax = 8;
@@ -107,13 +97,12 @@ export async function attemptRevision(
     try {
       const plan = async () =>
         (isRemoval ? null : await writeUrlSecrets(deps, claim)) ?? readAndPlan(deps, claim, reread);
-      const prepare = async (name: string) => prepareRelease(deps, await plan(), name);
-      const unreleased = needsRelease(claim) ? await runRelease(deps, claim, prepare) : null;
+      const unreleased = needsRelease(claim) ? await runRelease(deps, claim, plan) : null;
       const planned = unreleased ?? (await plan());
       if (planned.kind !== 'planned') return planned;
       const outcome = await send(deps, planned.change, planned.calls, planned.state.deployment);
-      const isDeleted = isRemoval && outcome.kind === 'done' && leavesNoDeployment(planned);
-      return (isDeleted ? await removeLeftovers(deps, claim) : null) ?? outcome;
+      const isGone = claim.operation === 'DELETE' || (isRemoval && !planned.state.deployment);
+      return isGone && outcome.kind === 'done' ? await removeLeftovers(deps, claim) : outcome;
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
       const kind = classifyKubeError(error);
@@ -218,27 +207,6 @@ async function readAndPlan(
   if (operation !== 'ADOPT' && state.deployment !== null) await deps.recordFound(state.deployment);
   if (!(await deps.holdsClaim())) return nothingToDo;
   return { kind: 'planned', change, state, calls: plan.calls };
-}
-
-function leavesNoDeployment({ state, calls }: Planned): boolean {
-  return state.deployment === null || calls.some(({ verb }) => verb === 'delete');
-}
-
-/** Sends everything as a dry run first, so that no migration runs for a change that Kubernetes rejects. */
-async function prepareRelease(
-  { kube, signal }: AttemptDeps,
-  planned: AttemptOutcome | Planned,
-  name: string,
-): Promise<Prepared> {
-  if (planned.kind !== 'planned') return planned;
-  const { change, state, calls } = planned;
-  const job = planRelease(change, state, calls, name);
-  if (!job.ok) return { kind: 'permanent', error: job.error };
-  const target = { identity: change.identity, owner: state.deployment };
-  for (const call of calls) await sendPlanned(kube, call, target, { signal, dryRun: true });
-  await kube.create(jobs, job.value, { fieldManager, signal, dryRun: true });
-  for (const call of calls) if (call.isEarly) await sendPlanned(kube, call, target, { signal });
-  return { kind: 'prepared', job: job.value };
 }
 
 /** All or nothing: sends the later calls as dry runs before anything is written. */

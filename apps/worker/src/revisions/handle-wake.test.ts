@@ -15,6 +15,7 @@ const revision: ClaimedRevision = {
   spec: { image: 'nginx:1.27', replicas: 1 },
   patch: {},
   applied: null,
+  usedFields: [],
   uid: null,
   adopted: null,
   installation: 'i-1',

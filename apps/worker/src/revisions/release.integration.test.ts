@@ -2,32 +2,67 @@
 import { required } from '@windlass/base';
 import { type DeploymentSpec, formatJobSelector } from '@windlass/deployment-model';
 import { addReplay, lockDeadLetter, type RequestRecord } from '@windlass/deployment-store';
-import { configMaps, jobs, type KubeClient, KubeError, pods } from '@windlass/kube';
+import {
+  configMaps,
+  cronJobs,
+  deployments,
+  type Job,
+  jobs,
+  type KubeClient,
+  KubeError,
+  type KubeObject,
+  pods,
+} from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
-import { afterAll, beforeAll, describe, it } from 'vitest';
+import { afterAll, beforeAll, describe, it, vi } from 'vitest';
 import { actor, type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 
 let fixture: WorkerFixture;
 /** Runs before the worker creates an object. The key is the start of `resource/name`. */
-const beforeCreate = new Map<string, () => Promise<void>>();
+const beforeCreate = new Map<string, (object: KubeObject) => unknown>();
 /** The next claim of these deployments expires at once, as if its worker were paused. */
 const expiring = new Set<string>();
 const started: string[] = [];
+const interruptions = new Set<string>();
+
+/** Ends the attempt once after each write for the deployment `killed`, as a crash would. */
+async function interrupt<Value>(write: string, sent: Promise<Value>): Promise<Value> {
+  const value = await sent;
+  if (!write.includes('killed') || interruptions.has(write)) return value;
+  interruptions.add(write);
+  throw new KubeError({ operation: 'test', status: 503, reason: '', message: 'killed' });
+}
 
 beforeAll(async () => {
   fixture = await workerFixture();
   const { kube, revisions } = fixture;
   const create: KubeClient['create'] = async (resource, object, options) => {
+    if (options.dryRun) return kube.create(resource, object, options);
     const key = `${resource.kind}/${object.metadata.name}`;
-    const hook = [...beforeCreate].find(([prefix]) => key.startsWith(prefix))?.[1];
-    if (!options.dryRun) await hook?.();
+    await [...beforeCreate].find(([prefix]) => key.startsWith(prefix))?.[1](object);
     const created = await kube.create(resource, object, options);
-    if (!options.dryRun && resource.kind === 'Job') started.push(key);
-    return created;
+    if (resource.kind === 'Job') started.push(key);
+    return interrupt(key, Promise.resolve(created));
   };
-  const claimRevision: typeof revisions.claimRevision = (input) =>
-    revisions.claimRevision(expiring.delete(input.identifier) ? { ...input, leaseMs: 1 } : input);
-  fixture.start({ kube: { ...kube, create }, revisions: { ...revisions, claimRevision } });
+  const mergePatch: KubeClient['mergePatch'] = (resource, key, ...rest) =>
+    interrupt(`patch ${key.name}`, kube.mergePatch(resource, key, ...rest));
+  fixture.start({
+    kube: { ...kube, create, mergePatch },
+    revisions: {
+      ...revisions,
+      claimRevision: (input) =>
+        revisions.claimRevision(
+          expiring.delete(input.identifier) ? { ...input, leaseMs: 1 } : input,
+        ),
+      recordRelease: (claim, record) =>
+        interrupt(JSON.stringify(record), revisions.recordRelease(claim, record)),
+      readRelease: async (claim) => {
+        const state = await revisions.readRelease(claim);
+        // Skips the grace period of a pod that can't start.
+        return claim.identifier === 'podless' ? { ...state, nowMs: state.nowMs + 60_000 } : state;
+      },
+    },
+  });
 });
 afterAll(async () => {
   await fixture?.close();
@@ -66,10 +101,13 @@ function pauseBeforeJob(name: string): Promise<() => void> {
   return new Promise((paused) => {
     beforeCreate.set(`Job/${name}-`, () => {
       beforeCreate.delete(`Job/${name}-`);
-      return new Promise((resume) => paused(resume));
+      return new Promise<void>((resume) => paused(resume));
     });
   });
 }
+
+// The tests only wait for the next check of their release.
+vi.setConfig({ maxConcurrency: 20 });
 
 describe.concurrent('a release', { timeout: 120_000 }, () => {
   it('runs once before the Deployment exists, and not for a scale', async ({ expect }) => {
@@ -86,7 +124,8 @@ describe.concurrent('a release', { timeout: 120_000 }, () => {
   });
 
   it('that fails keeps its image out, also of the changes behind it', async ({ expect }) => {
-    await fixture.finished(await fixture.create('failing', { image: 'shop:1' }));
+    const scheduled = [{ name: 'report', schedule: '0 3 * * *', command: ['report'] }];
+    await fixture.finished(await fixture.create('failing', { image: 'shop:1', jobs: scheduled }));
     const failed = await update('failing', { image: 'shop:2-exit-3', release });
     const scale = await update('failing', { replicas: 2 });
     expect(await fixture.finished(scale)).toMatchObject({ status: 'SUCCESS' });
@@ -95,7 +134,52 @@ describe.concurrent('a release', { timeout: 120_000 }, () => {
       release: { status: 'failed', exitCode: 3, reason: 'Error' },
     });
     expect(await getImage('failing')).toBe('shop:1');
+    const [cronJob] = (await fixture.kube.list(cronJobs, select(failed))).items;
+    expect(cronJob?.spec?.jobTemplate.spec?.template.spec?.containers[0]?.image).toBe('shop:1');
     expect(countJobs('failing')).toBe(1);
+  });
+
+  it('that fails a creation runs again for a scale, and is deleted', async ({ expect }) => {
+    const { kube, namespace } = fixture;
+    const request = await fixture.create('stillborn', { image: 'shop:1-exit-1', release });
+    const scale = await fixture.change('stillborn', 'SCALE', (spec) => ({ ...spec, replicas: 2 }));
+    expect((await fixture.finished(scale)).error?.code).toBe('release-failed');
+    expect(await fixture.find('stillborn')).toBeNull();
+    expect(await listJobs(request)).toHaveLength(2);
+    // Somebody else takes the name.
+    const labels = { app: 'other' };
+    const template = { metadata: { labels }, spec: { containers: [{ name: 'a', image: 'a:1' }] } };
+    const spec = { replicas: 0, selector: { matchLabels: labels }, template };
+    const metadata = { namespace, name: 'stillborn' };
+    await kube.create(deployments, { metadata, spec }, { fieldManager: 'kubectl' });
+    await fixture.finished(await fixture.change('stillborn', 'DELETE'));
+    expect(await listJobs(request)).toEqual([]);
+    expect(await getImage('stillborn')).toBe('a:1');
+  });
+
+  it('runs once, even if the worker is killed after each write', async ({ expect }) => {
+    const files = [{ path: '/etc/shop.toml', content: 'a = 1' }];
+    const request = await fixture.create('killed', { release, files });
+    expect((await fixture.finished(request)).status).toBe('SUCCESS');
+    expect(interruptions.size).toBeGreaterThanOrEqual(7);
+    expect(countJobs('killed')).toBe(1);
+    expect(await listPods(request)).toHaveLength(1);
+  });
+
+  it('does not wait for an injected sidecar, and ends it', async ({ expect }) => {
+    beforeCreate.set('Job/meshed-', (job: Job) =>
+      (job.spec?.template.spec?.containers as object[]).push({ name: 'proxy', image: 'proxy:1' }),
+    );
+    const request = await fixture.create('meshed', { release });
+    expect((await fixture.finished(request)).status).toBe('SUCCESS');
+    expect((await listJobs(request))[0]?.spec?.activeDeadlineSeconds).toBeLessThan(120);
+  });
+
+  it('fails early if Kubernetes rejects its pod, as a quota does', async ({ expect }) => {
+    const request = await fixture.create('podless', { release, serviceAccountName: 'missing' });
+    expect((await fixture.finished(request)).error?.message).toMatch(/could not start: .*missing/);
+    const { conditions } = (await listJobs(request))[0]?.status ?? {};
+    expect(conditions).toContainEqual(expect.objectContaining({ type: 'Failed' }));
   });
 
   it('does not start for a change that Kubernetes rejects', async ({ expect }) => {

@@ -317,6 +317,7 @@ it('rejects the Secret that encrypts the backups, whatever the API allows', asyn
     identifier: 'curious-2',
     patch: { image: 'nginx:1.28' },
     applied: null,
+    usedFields: [],
   };
   expect(await attemptAs(fixture.kube, () => true, second)).toMatchObject({ kind: 'permanent' });
   expect(await fixture.find('curious-2')).toBeNull();
@@ -488,6 +489,7 @@ function buildClaim(
     spec: { image, replicas: 1 },
     patch: { image },
     applied: { revision: 1, spec: { image: 'nginx:1.27', replicas: 1 } },
+    usedFields: [],
     uid: null,
     adopted: null,
     installation,

@@ -1,18 +1,26 @@
-/** Carries out the steps of a release that `nextReleaseStep` chooses, until it has to wait. */
+/** Carries out the steps of a release that `nextReleaseStep` chooses. See ADR 0068. */
 import { hash } from 'node:crypto';
 import {
   containerName,
+  type DesiredChange,
   findActiveRelease,
   formatJobSelector,
   jobLabelNames,
   nextReleaseStep,
+  type PlannedCall,
+  planRelease,
   type ReleaseState,
   selectorLabels,
   toReleaseName,
   toReleaseRecord,
-  toStopPatch,
 } from '@windlass/deployment-model';
-import { type ClaimedRevision, type RevisionQueue, readJobs } from '@windlass/deployment-store';
+import {
+  type ClaimedRevision,
+  type DeploymentState,
+  type RevisionQueue,
+  readJobs,
+  sendPlanned,
+} from '@windlass/deployment-store';
 import {
   configMaps,
   fieldManager,
@@ -30,102 +38,85 @@ import { type AttemptOutcome, FailureCode, nothingToDo } from './outcome.ts';
 export type ReleaseDeps = {
   readonly kube: KubeClient;
   readonly signal: AbortSignal;
-  readonly revisions: Pick<RevisionQueue, 'readRelease' | 'recordRelease' | 'findUsedFields'>;
+  readonly revisions: Pick<RevisionQueue, 'readRelease' | 'recordRelease'>;
 };
 
-export type Prepared = AttemptOutcome | { readonly kind: 'prepared'; readonly job: Job };
-
-/** Checks the whole change, writes the objects that the pod needs, and returns the Job to create. */
-type Prepare = (name: string) => Promise<Prepared>;
+export type Planned = {
+  readonly kind: 'planned';
+  readonly change: DesiredChange;
+  readonly state: DeploymentState;
+  readonly calls: readonly PlannedCall[];
+};
 
 /** More than a release takes without waiting. */
 const stepsMax = 6;
 
-/** Null once the release has succeeded. */
+/** Null once the release has succeeded. @param plan reads the cluster, and plans the whole change */
 export async function runRelease(
   deps: ReleaseDeps,
   claim: ClaimedRevision,
-  prepare: Prepare,
+  plan: () => Promise<AttemptOutcome | Planned>,
 ): Promise<AttemptOutcome | null> {
   const { kube, revisions, signal } = deps;
-  const { namespace, request: requestId } = claim;
+  const { namespace, request: requestId, createdAt } = claim;
+  // After a restore of PostgreSQL, another change can get the same revision, but not the same time.
+  const suffix = hash('sha256', `${requestId} ${createdAt.getTime()}`).slice(0, 8);
   for (let steps = 0; steps < stepsMax; steps += 1) {
     const state = await revisions.readRelease(claim);
-    const { record, nowMs } = state;
-    const name = record?.job ?? chooseName(claim);
-    const [found] =
-      record?.uid && record.status !== 'succeeded'
-        ? await readJobs(kube, { namespace, requestId, name }, nowMs, { signal })
-        : [];
+    const name = state.record?.job ?? toReleaseName(claim, suffix);
+    const [found] = await readJobs(kube, { namespace, requestId, name }, state.nowMs, { signal });
     const step = nextReleaseStep(state, found);
-    const patch = (body: object) =>
-      kube.mergePatch(jobs, { namespace, name }, body, { fieldManager, signal });
-    switch (step.kind) {
-      case 'start': {
-        const stopped = await start(deps, claim, { ...state, name }, prepare);
-        if (stopped !== null) return stopped;
-        break;
-      }
-      case 'resume': {
-        const { resourceVersion } = step.job.metadata;
-        await patch({ metadata: { resourceVersion }, spec: { suspend: false } });
-        return { kind: 'waiting' };
-      }
-      case 'record':
-        if (!(await revisions.recordRelease(claim, step.record))) return nothingToDo;
-        break;
-      case 'stop':
-        await patch(toStopPatch(record?.message ?? 'was stopped'));
-        return { kind: 'waiting' };
-      case 'delete':
-        await remove(deps, jobs, step.job.metadata);
-        break;
-      case 'wait':
-        return { kind: 'waiting' };
-      case 'fail':
-        return { kind: 'permanent', error: step.error };
-      case 'done':
-        return null;
-      default:
-        return step satisfies never;
+    if (step.kind === 'done') return null;
+    if (step.kind === 'fail') return { kind: 'permanent', error: step.error };
+    if (step.kind === 'start') {
+      const stopped = await start(deps, claim, { ...state, name, job: found?.job }, plan);
+      if (stopped !== null) return stopped;
     }
+    if (step.kind === 'delete') await remove(deps, jobs, step.job.metadata);
+    if ('record' in step && !(await revisions.recordRelease(claim, step.record)))
+      return nothingToDo;
+    if ('patch' in step)
+      await kube.mergePatch(jobs, { namespace, name }, step.patch, { fieldManager, signal });
+    if (step.kind === 'wait') break;
   }
   return { kind: 'waiting' };
 }
 
-/** After a restore of PostgreSQL, another change can get the same revision, but not the same time. */
-function chooseName(claim: ClaimedRevision): string {
-  const digest = hash('sha256', `${claim.request} ${claim.createdAt.getTime()}`);
-  return toReleaseName(claim, digest.slice(0, 8));
-}
-
+/** Records the start, creates the Job unless it exists, and records its UID. Null if that is done. */
 async function start(
   deps: ReleaseDeps,
   claim: ClaimedRevision,
-  { record, name, nowMs }: ReleaseState & { readonly name: string },
-  prepare: Prepare,
+  { record, name, job, nowMs }: ReleaseState & { name: string; job: Job | undefined },
+  plan: () => Promise<AttemptOutcome | Planned>,
 ): Promise<AttemptOutcome | null> {
   const { kube, revisions, signal } = deps;
-  const { namespace, request } = claim;
-  // By name, because a restore of PostgreSQL can lose the request of a release that still runs.
-  const matchLabels = { ...selectorLabels(claim), [jobLabelNames.type]: 'release' };
-  const labelSelector = formatSelector({ matchLabels });
-  const { items } = await kube.listAll(jobs, { namespace, labelSelector, signal });
-  let job = items.find(({ metadata }) => metadata.name === name);
-  const createdAtMs = Date.parse(job?.metadata.creationTimestamp ?? '') || nowMs;
-  const started = record ?? toReleaseRecord(name, claim.spec, createdAtMs);
+  const { namespace } = claim;
+  const startedMs = Date.parse(job?.metadata.creationTimestamp ?? '') || nowMs;
+  const started = record ?? toReleaseRecord(name, claim.spec, startedMs);
   if (job === undefined) {
+    const planned = await plan();
+    if (planned.kind !== 'planned') return planned;
+    const { change, state, calls } = planned;
+    const desired = planRelease(change, state, calls, name);
+    if (!desired.ok) return { kind: 'permanent', error: desired.error };
+    // No migration runs for a change that Kubernetes rejects.
+    const target = { identity: change.identity, owner: state.deployment };
+    for (const call of calls) await sendPlanned(kube, call, target, { signal, dryRun: true });
+    await kube.create(jobs, desired.value, { fieldManager, signal, dryRun: true });
+    // By name, because a restore of PostgreSQL can lose the request of a release that still runs.
+    const matchLabels = { ...selectorLabels(claim), [jobLabelNames.type]: 'release' };
+    const labelSelector = formatSelector({ matchLabels });
+    const { items } = await kube.listAll(jobs, { namespace, labelSelector, signal });
     const blocked = await awaitOthers(deps, claim, items, nowMs);
     if (blocked !== null) return blocked;
-    const prepared = await prepare(name);
-    if (prepared.kind !== 'prepared') return prepared;
     if (!(await revisions.recordRelease(claim, started))) return nothingToDo;
     // A paused worker could still resume the Job of an earlier revision.
     for (const { metadata, spec } of items) {
-      const isOwn = metadata.labels?.[jobLabelNames.request] === request;
+      const isOwn = metadata.labels?.[jobLabelNames.request] === claim.request;
       if (isOwn && spec?.suspend) await remove(deps, jobs, metadata);
     }
-    job = await kube.create(jobs, prepared.job, { fieldManager, signal });
+    for (const call of calls) if (call.isEarly) await sendPlanned(kube, call, target, { signal });
+    job = await kube.create(jobs, desired.value, { fieldManager, signal });
   }
   const { uid = '' } = job.metadata;
   if (await revisions.recordRelease(claim, { ...started, uid })) return null;
@@ -159,14 +150,13 @@ async function awaitOthers(
 export async function removeLeftovers(
   deps: ReleaseDeps,
   claim: ClaimedRevision,
-): Promise<AttemptOutcome | null> {
-  const { kube, revisions, signal } = deps;
-  const used = await revisions.findUsedFields(claim);
-  const labelSelector = `${jobLabelNames.request}=${claim.request}`;
-  for (const resource of [used.release && jobs, used.files && configMaps]) {
-    if (!resource) continue;
-    const { items } = await kube
-      .listAll<KubeObject>(resource, { namespace: claim.namespace, labelSelector, signal })
+): Promise<AttemptOutcome> {
+  const { namespace, request, usedFields } = claim;
+  const labelSelector = `${jobLabelNames.request}=${request}`;
+  for (const field of usedFields) {
+    const resource = field === 'release' ? jobs : configMaps;
+    const { items } = await deps.kube
+      .listAll<KubeObject>(resource, { namespace, labelSelector, signal: deps.signal })
       .catch((error: unknown) => {
         // The creation may have failed for lack of this permission.
         if (isDenied(error)) return { items: [] };
@@ -176,7 +166,8 @@ export async function removeLeftovers(
       if (!metadata.ownerReferences?.length) await remove(deps, resource, metadata);
     }
   }
-  return used.release ? awaitOthers(deps, claim, [], Date.now()) : null;
+  if (!usedFields.includes('release')) return nothingToDo;
+  return (await awaitOthers(deps, claim, [], Date.now())) ?? nothingToDo;
 }
 
 /** Fails if the object has changed since it was read. */

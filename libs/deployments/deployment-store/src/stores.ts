@@ -45,7 +45,7 @@ import {
 import { createClaimRevision } from './revisions/claim-revision.ts';
 import { createFinishRevision } from './revisions/finish-revision.ts';
 import { findNamespace, findSpec, findStalled } from './revisions/read-queue.ts';
-import { findUsedFields, readRelease, recordRelease } from './revisions/releases.ts';
+import { readRelease, recordRelease } from './revisions/releases.ts';
 import type { RevisionQueue } from './revisions/revisions.ts';
 import { releaseRevision, renewClaim } from './revisions/update-claim.ts';
 import { countDeadLetters, countDeployments, readStalledRevisions } from './status/count.ts';
@@ -97,7 +97,6 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       releaseRevision: bound(releaseRevision),
       readRelease: bound(readRelease),
       recordRelease: bound(recordRelease),
-      findUsedFields: bound(findUsedFields),
       findNamespace: bound(findNamespace),
       findSpec: bound(findSpec),
       findStalled: bound(findStalled),

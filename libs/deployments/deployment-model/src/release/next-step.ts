@@ -1,15 +1,15 @@
 /**
  * Chooses the next step of a release from its record and its Job.
  *
- *     start → resume → wait → record ─┬─ succeeded → done
- *                                     └─ failed → stop, if it is active → wait → fail
+ *     start → resume → wait → record ─┬─ succeeded → end its sidecars → done
+ *                                     └─ failed → stop it, if it is active → wait → fail
  *
  * `start` creates the Job suspended, and then records its UID, which needs the claim. Only that Job is
  * ever resumed. So if a paused worker creates a Job late, it never runs.
  */
 import type { Job, Pod } from '@windlass/kube-types';
 import { isTerminated } from '../health/pod-problem.ts';
-import { type JobResult, readJobResult } from '../jobs/index.ts';
+import { type JobResult, readJobResult, toEndPatch, toStopPatch } from '../jobs/index.ts';
 import type { ReleaseRecord } from './record.ts';
 
 /** The codes are public, as `error.code` of a request. */
@@ -28,10 +28,15 @@ export type ReleaseState = {
 };
 
 export type ReleaseStep =
-  | { readonly kind: 'start' | 'wait' | 'done' }
-  | { readonly kind: 'resume' | 'stop' | 'delete'; readonly job: Job }
-  | { readonly kind: 'record'; readonly record: ReleaseRecord }
+  | { readonly kind: 'start' | 'done' }
+  | { readonly kind: 'delete'; readonly job: Job }
+  /** `patch` is a merge patch for the Job. It is sent after the record is stored. */
+  | { readonly kind: 'wait'; readonly patch?: object }
+  | { readonly kind: 'record'; readonly record: ReleaseRecord; readonly patch?: object }
   | { readonly kind: 'fail'; readonly error: ReleaseFailure };
+
+/** Ending an injected sidecar deletes the pod. Until then, a waiting client can read the log. */
+const logKeptSeconds = 30;
 
 /** A pod on a lost node is never reported as ended. It counts as ended this long after its grace period. */
 const lostPodMs = 60_000;
@@ -54,8 +59,8 @@ export function nextReleaseStep(state: ReleaseState, found: ObservedJob | undefi
   if (record.status === 'failed') {
     if (!own?.result.active || isLost(own.pod, nowMs)) return toFailStep(record);
     if (own.job.spec?.suspend) return { kind: 'delete', job: own.job };
-    const isStopping = own.job.spec?.activeDeadlineSeconds === 1;
-    return isStopping ? { kind: 'wait' } : { kind: 'stop', job: own.job };
+    if (own.job.spec?.activeDeadlineSeconds === 1) return { kind: 'wait' };
+    return { kind: 'wait', patch: toStopPatch(record.message ?? 'was stopped') };
   }
   // Record a failure before the Job is stopped, which removes its pod, and with it the cause.
   const recordFailure = (cause: Partial<ReleaseRecord>): ReleaseStep => ({
@@ -64,18 +69,24 @@ export function nextReleaseStep(state: ReleaseState, found: ObservedJob | undefi
   });
   if (own === undefined)
     return recordFailure({ reason: 'JobDeleted', message: 'failed, because its Job was deleted' });
-  const { job, result } = own;
+  const { job, pod, result } = own;
   const { exitCode, reason, message } = result;
   if (result.state === 'failed') return recordFailure({ exitCode, reason, message });
   if (result.state === 'succeeded') {
     const schemaVersion = versionPattern.exec(result.terminationMessage?.trim() ?? '')?.[0] ?? null;
-    return { kind: 'record', record: { ...record, status: 'succeeded', exitCode, schemaVersion } };
+    const end = toEndPatch(job, pod, result);
+    const ageSeconds = Math.ceil((nowMs - Date.parse(job.status?.startTime ?? '')) / 1_000) || 0;
+    const spec = { activeDeadlineSeconds: Math.max(ageSeconds, 0) + logKeptSeconds };
+    const succeeded = { ...record, status: 'succeeded', exitCode, schemaVersion } as const;
+    return { kind: 'record', record: succeeded, ...(end && { patch: { ...end, spec } }) };
   }
   if (stop !== null) return recordFailure(stop);
-  if (isLost(own.pod, nowMs)) return recordFailure({ reason: 'PodLost', message: 'lost its node' });
+  if (isLost(pod, nowMs)) return recordFailure({ reason: 'PodLost', message: 'lost its node' });
   if (!job.spec?.suspend) return { kind: 'wait' };
+  const { generation, resourceVersion } = job.metadata;
+  const resume = { metadata: { resourceVersion }, spec: { suspend: false } };
   // After a suspension by somebody else, the command would run again.
-  if (job.metadata.generation === 1) return { kind: 'resume', job };
+  if (generation === 1) return { kind: 'wait', patch: resume };
   return recordFailure({ reason: 'Suspended', message: 'was suspended outside of Windlass' });
 }
 

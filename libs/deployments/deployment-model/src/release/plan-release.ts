@@ -24,7 +24,7 @@ export function needsRelease(change: Omit<DesiredChange, 'identity' | 'uid'>): b
   const { operation, spec, patch, applied } = change;
   if (spec.release === undefined || withoutRelease.includes(operation)) return false;
   // The replay of a rollback has another operation, but the same patch.
-  if (readRestored(patch) !== undefined) return false;
+  if (readRestored(patch)) return false;
   const toKey = (each: DeploymentSpec) =>
     toNormalForm([each.image, each.release ?? null, listDatabases(each)], 'release');
   return applied === null || toKey(spec) !== toKey(applied.spec);

@@ -23,6 +23,7 @@ it.each([
   ['a new image without the release', false, { spec: { ...plain, image: 'shop:2' } }],
   ['a rollback', false, { operation: 'ROLLBACK', spec: { ...spec, image: 'shop:0' } }],
   ['its replay', false, { spec: { ...spec, image: 'shop:0' }, patch: { restores: {} } }],
+  ['a patch that only removes that mark', true, { applied: null, patch: { restores: null } }],
   ['a takeover', false, { operation: 'ADOPT', applied: null }],
 ])('%s needs a release: %s', (_name, expected, change) => {
   expect(needsRelease({ operation: 'UPDATE', spec, patch: {}, applied, ...change })).toBe(expected);
@@ -33,6 +34,11 @@ it('keeps the release of a queued image, if the change that added it fails', () 
   expect(rebase({ image: 'shop:3' })).toEqual({ ...spec, image: 'shop:3' });
   expect(rebase({ replicas: 2 })).toEqual({ ...plain, replicas: 2 });
   expect(dependencyProblems(rebase({ release: { timeoutSeconds: 5 } }))).toHaveLength(1);
+});
+
+it('replays a rollback as a rollback, however often it fails', () => {
+  const patch = { ...plain, release: null, restores: { podHash: null, isNamed: false } };
+  expect(rebaseSpec(spec, 'REPLAY', { spec: plain, patch })).toEqual(plain);
 });
 
 describe('a creation', () => {
@@ -101,7 +107,7 @@ describe('nextReleaseStep', () => {
       { kind: 'start' },
     ],
     ['does not start before a rollback', { record: null, stoppedBy }, {}, { kind: 'fail' }],
-    ['resumes its Job', {}, suspended, { kind: 'resume' }],
+    ['resumes its Job', {}, suspended, { patch: { spec: { suspend: false } } }],
     [
       'does not resume it twice',
       {},
@@ -127,7 +133,12 @@ describe('nextReleaseStep', () => {
       { state: 'failed', reason: 'ErrImagePull' },
       recorded({ reason: 'ErrImagePull' }),
     ],
-    ['then stops a pod that may still start', { record: failed }, {}, { kind: 'stop' }],
+    [
+      'then stops a pod that may still start',
+      { record: failed },
+      {},
+      { patch: { spec: { activeDeadlineSeconds: 1 } } },
+    ],
     [
       'waits for its end',
       { record: failed },

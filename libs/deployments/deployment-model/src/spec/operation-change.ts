@@ -82,7 +82,7 @@ export function rebaseSpec(
 ): DeploymentSpec {
   if (operation === 'DELETE' || operation === 'UNADOPT') return base;
   if (patch === null) return spec;
-  if (operation === 'ROLLBACK') return applyRollback(base, patch);
+  if (operation === 'ROLLBACK' || readRestored(patch)) return applyRollback(base, patch);
   const rebased = toPatchChange(base, patch).spec;
   // A new image keeps the release that it was accepted with, even if the failed change added it.
   const { release } = spec;

@@ -46,6 +46,7 @@ describe('claimRevision', () => {
       revision: {
         patch: null,
         applied: null,
+        usedFields: [],
         uid: null,
         adopted: null,
         installation: await readInstallation(db.postgres),

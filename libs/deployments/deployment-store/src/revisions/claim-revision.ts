@@ -105,6 +105,7 @@ function toClaimedRevision(row: ClaimRow): ClaimedRevision {
       row.appliedSpec === null
         ? null
         : { revision: Number(row.appliedRevision), spec: row.appliedSpec },
+    usedFields: row.usedFields,
     uid: row.uid,
     adopted: row.adopted,
     installation: row.installation,
@@ -132,6 +133,7 @@ type ClaimRow = Pick<ClaimedRevision, 'identifier' | 'patch' | 'uid' | 'adopted'
   > & {
     readonly kind: Claim['kind'];
     readonly delayMs: number | null;
+    readonly usedFields: ClaimedRevision['usedFields'];
     readonly appliedRevision: bigint | null;
     readonly appliedSpec: DeploymentSpec | null;
   };
@@ -186,6 +188,9 @@ SELECT o.identifier,
        q.namespace, q.user_id AS "userId", c.operation, c.spec, c.patch, c.claims,
        a.revision AS "appliedRevision", a.spec AS "appliedSpec", d.uid,
        (SELECT x.adopted FROM identifiers x WHERE x.identifier = c.identifier) AS adopted,
+       ARRAY(SELECT DISTINCT field FROM revisions r, unnest(ARRAY['release', 'files']) field
+              WHERE c.operation IN ('DELETE', 'UNADOPT') AND r.identifier = c.identifier
+                AND r.request_id = c.request_id AND r.spec ? field) AS "usedFields",
        (SELECT id FROM installation WHERE singleton) AS installation,
        c.attempts, c.error_code AS "errorCode", c.error_message AS "errorMessage",
        c.created_at AS "createdAt", c.traceparent

@@ -34,15 +34,3 @@ const recordStatement = `
 UPDATE revisions SET release = $4::jsonb
  WHERE identifier = $1 AND revision = $2 AND claims = $3 AND status = 'OPEN'
    AND claimed_by IS NOT NULL`;
-
-export async function findUsedFields(
-  { prisma }: Postgres,
-  { identifier, request }: ClaimedRevision,
-) {
-  type Row = { readonly release: boolean; readonly files: boolean };
-  return required(await queryOne<Row>(prisma, usedStatement, identifier, request), 'the fields');
-}
-
-const usedStatement = `
-SELECT bool_or(release IS NOT NULL) AS release, bool_or(spec ? 'files') AS files
-  FROM revisions WHERE identifier = $1 AND request_id = $2`;

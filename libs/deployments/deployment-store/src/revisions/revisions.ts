@@ -31,10 +31,6 @@ export type RevisionQueue = {
   readonly readRelease: (claim: ClaimedRevision) => Promise<ReleaseState & { isOpen: boolean }>;
   /** False if the claim is lost. */
   readonly recordRelease: (claim: ClaimedRevision, record: ReleaseRecord) => Promise<boolean>;
-  /** Whether any revision of the request has started a release, or had files. */
-  readonly findUsedFields: (
-    claim: ClaimedRevision,
-  ) => Promise<Record<'release' | 'files', boolean>>;
   /** Null if the identifier is unknown. */
   readonly findNamespace: (identifier: string) => Promise<string | null>;
   /** Null if there is no such revision. */
@@ -66,6 +62,8 @@ export type ClaimedRevision = {
   readonly patch: object | null;
   /** The revision that was applied last. Null for a creation. */
   readonly applied: AppliedRevision | null;
+  /** For a deletion or unadoption: which of these fields any revision has had. Otherwise empty. */
+  readonly usedFields: readonly ('release' | 'files')[];
   /** UID of the Deployment that was seen last. Null if there is none. */
   readonly uid: string | null;
   /** UUID of this installation, created with its database. Written to the objects it creates. */
