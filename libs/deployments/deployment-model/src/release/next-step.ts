@@ -9,7 +9,7 @@
  */
 import type { Job, Pod } from '@windlass/kube-types';
 import { isTerminated } from '../health/pod-problem.ts';
-import { type JobResult, readJobResult, toEndPatch, toStopPatch } from '../jobs/index.ts';
+import { type ObservedJob, readJobResult, toEndPatch, toStopPatch } from '../jobs/index.ts';
 import type { ReleaseRecord } from './record.ts';
 
 /** The codes are public, as `error.code` of a request. */
@@ -17,8 +17,6 @@ export type ReleaseFailure = {
   readonly code: 'release-failed' | 'release-stopped' | 'release-paused';
   readonly message: string;
 };
-
-type ObservedJob = { readonly job: Job; readonly pod: Pod | undefined; readonly result: JobResult };
 
 export type ReleaseState = {
   readonly record: ReleaseRecord | null;
@@ -74,7 +72,7 @@ export function nextReleaseStep(state: ReleaseState, found: ObservedJob | undefi
   if (result.state === 'failed') return recordFailure({ exitCode, reason, message });
   if (result.state === 'succeeded') {
     const schemaVersion = versionPattern.exec(result.terminationMessage?.trim() ?? '')?.[0] ?? null;
-    const end = toEndPatch(job, pod, result);
+    const end = toEndPatch(own);
     const ageSeconds = Math.ceil((nowMs - Date.parse(job.status?.startTime ?? '')) / 1_000) || 0;
     const spec = { activeDeadlineSeconds: Math.max(ageSeconds, 0) + logKeptSeconds };
     const succeeded = { ...record, status: 'succeeded', exitCode, schemaVersion } as const;
