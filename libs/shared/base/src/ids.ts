@@ -1,4 +1,4 @@
-import { v7 } from 'uuid';
+import { v5, v7 } from 'uuid';
 
 /**
  * A version 7 UUID. These sort by time, so new rows go to the end of an index. Takes no options, so
@@ -20,4 +20,9 @@ export function newUuidAfter(earlier: string): string {
 /** Unlike `validate` of uuid, accepts any version and variant, as PostgreSQL does. */
 export function isUuid(text: string): boolean {
   return /^[0-9a-f]{8}-(?:[0-9a-f]{4}-){3}[0-9a-f]{12}$/i.test(text);
+}
+
+/** 12 hex digits of a SHA-1 hash, for the names of objects. Not for secrets. It must never change. */
+export function toShortHash(text: string): string {
+  return v5(text, v5.URL).replace('-', '').slice(0, 12);
 }

@@ -14,7 +14,7 @@ export {
   splitIdentifier,
   toNameArguments,
 } from './identifiers.ts';
-export { isUuid, newUuid, newUuidAfter } from './ids.ts';
+export { isUuid, newUuid, newUuidAfter, toShortHash } from './ids.ts';
 export { isObject } from './is-object.ts';
 export {
   isManaged,

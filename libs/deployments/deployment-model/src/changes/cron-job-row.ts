@@ -1,6 +1,6 @@
 /** A CronJob for each item of `jobs`. */
 
-import { compareText, labelNames, shortName } from '@windlass/base';
+import { compareText, labelNames, shortName, toShortHash } from '@windlass/base';
 import type { CronJob, Deployment } from '@windlass/kube-types';
 import { jobLabelNames, timeoutSecondsDefault, toJobLabels, toJobSpec } from '../jobs/index.ts';
 import { compact } from '../pod/fields.ts';
@@ -69,12 +69,10 @@ export const cronJobRow: DependentRow<CronJob> = {
   },
 };
 
-/** At most 52 characters. The hash (FNV-1a) tells `web-a` and `b` from `web` and `a-b`. */
+/** At most 52 characters. The hash tells `web-a` and `b` from `web` and `a-b`. */
 function toName(identifier: string, job: string): string {
   const name = shortName(identifier);
-  let hash = 0x81_1c_9d_c5;
-  for (const char of `${name}/${job}`) hash = Math.imul(hash ^ char.charCodeAt(0), 0x01_00_01_93);
-  return `${`${name}-${job}`.slice(0, 43)}-${(hash >>> 0).toString(16).padStart(8, '0')}`;
+  return `${`${name}-${job}`.slice(0, 43)}-${toShortHash(`${name}/${job}`).slice(0, 8)}`;
 }
 
 /** The items of `jobs` that these CronJobs run, by name, and without defaults. */

@@ -2,7 +2,7 @@
  * Mounts a spec's `files` in the main container. Their ConfigMap never changes, and its name depends
  * on its contents. So new contents replace the pods, and each replica set keeps its own.
  */
-import { canonicalJson, shortName } from '@windlass/base';
+import { canonicalJson, shortName, toShortHash } from '@windlass/base';
 import type { PodTemplate } from '@windlass/kube-types';
 import { compact, type Fields, toFields, toItems } from '../pod/fields.ts';
 import { containerName, type DeploymentNames } from './names.ts';
@@ -28,7 +28,7 @@ export function toFilesData(files: Files): Record<string, string> {
 
 /** With the request ID, a new deployment never gets a ConfigMap that is being deleted. */
 export function toFilesName(files: Files, { identifier, requestId }: DeploymentIdentity): string {
-  return `${filesVolume}-${shortName(identifier)}-${hash(requestId).slice(0, 8)}-${hashFiles(files)}`;
+  return `${filesVolume}-${shortName(identifier)}-${toShortHash(requestId).slice(0, 8)}-${hashFiles(files)}`;
 }
 
 /** The ConfigMap that the pods' files come from. */
@@ -88,16 +88,5 @@ function toMounts(files: Files) {
 }
 
 function hashFiles(files: Files): string {
-  return hash(JSON.stringify(toFilesData(files)));
-}
-
-/** FNV-1a with 64 bits, in two halves. It only has to tell the versions of one deployment apart. */
-function hash(text: string): string {
-  let [high, low] = [0xcbf29ce4, 0x84222325];
-  for (const byte of new TextEncoder().encode(text)) {
-    low = (low ^ byte) >>> 0;
-    high = (high * 0x1b3 + low * 0x100 + Math.floor((low * 0x1b3) / 2 ** 32)) >>> 0;
-    low = (low * 0x1b3) >>> 0;
-  }
-  return [high, low].map((half) => half.toString(16).padStart(8, '0')).join('');
+  return toShortHash(JSON.stringify(toFilesData(files)));
 }
