@@ -20,7 +20,6 @@ import {
   toIngress,
   toReleaseName,
   toService,
-  withIngressSettings,
 } from '@windlass/deployment-model';
 import { type DeploymentState, readDeploymentState, sendPlanned } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
@@ -90,12 +89,11 @@ async function attemptDryRun(kube: KubeClient, input: DryRunChange): Promise<Clu
   const sendsNoSpec = ['DELETE', 'ADOPT', 'UNADOPT'].includes(change.operation);
   const state = await readDeploymentState(kube, change, { deadlineMs: clusterDeadlineMs });
   const selector = identity.adopted && state.deployment ? podSelector(state.deployment) : undefined;
-  const ingress = sendsNoSpec ? null : toIngress(spec, identity);
   const settings = state.dependents.Ingress?.length ? undefined : change.ingressSettings;
   const manifests = {
     manifest: sendsNoSpec ? null : toDeployment(spec, identity, selector),
     service: sendsNoSpec ? null : toService(spec, identity, selector),
-    ingress: ingress && withIngressSettings(ingress, settings),
+    ingress: sendsNoSpec ? null : toIngress(spec, identity, settings),
     runsRelease: needsRelease(change),
   };
   // Adopted Deployments are exempt: only team members and admins can adopt, and they may read the

@@ -64,10 +64,12 @@ async function readExport(deps: DeploymentDeps, request: RequestRecord): Promise
   const { names, live } = await readLiveDeployment(deps, known);
   if (live === null) throw new WindlassError('not-found', 'The Deployment is not in the cluster.');
   const options = { deadlineMs: clusterDeadlineMs };
-  const applied = request.status === RequestStatus.Success ? request.spec : undefined;
+  const isApplied = request.status === RequestStatus.Success;
+  const newest = isApplied ? null : await deps.requests.getAwaited(request, request.revision);
+  const applied = newest?.previousSpec ?? request.spec;
   const kube = requireKube(deps.kube);
   const running = await fromCluster(readRunningSpec(kube, names, live, options, applied));
-  // The ConfigMap's name proves its contents, even if it is missing or can't be read.
+  // The ConfigMap's name proves its contents, even if it is missing.
   const { files } = request.spec;
   const proven = files && hasFiles(live.spec?.template, files, names) && { files };
   const { spec, warnings } = chooseExport(request.spec, { ...running, ...proven });

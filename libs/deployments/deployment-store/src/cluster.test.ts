@@ -1,5 +1,6 @@
+import { type DeploymentSpec, Operation } from '@windlass/deployment-model';
 import { type KubeClient, KubeError } from '@windlass/kube';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { readDeploymentState, readRunningSpec } from './cluster.ts';
 
 const owner = { userId: 'ada', userLabel: 'ada', requestId: 'r', installation: 'i' };
@@ -36,56 +37,67 @@ it('checks for an autoscaler if the cluster has a different number of replicas',
   expect((await read(10)).autoscaler).toBeNull();
 });
 
-it('reads no other kind for a spec with only a Service', async () => {
+/** A cluster with the roles from before `files`, `jobs` and `autoscale`. Its Deployment has this revision. */
+function connectWithOldRoles(revision: number) {
+  const allowed =
+    /^(?:get (?:deployments|services|ingresses)|list (?:replicasets|horizontalpodautoscalers))$/;
+  const annotations = { 'windlass.dev/revision': String(revision) };
+  const live = { metadata: { annotations }, spec: { replicas: 1, selector: {}, template: {} } };
   const calls: string[] = [];
-  const record = async ({ plural }: { readonly plural: string }) => {
-    calls.push(plural);
-    const metadata = { annotations: { 'windlass.dev/revision': '1' } };
-    return { metadata, spec: { replicas: 1, template: {} }, items: [] };
-  };
-  const kube = { get: record, listAll: record } as unknown as KubeClient;
-  const spec = { image: 'nginx', replicas: 1, service: { ports: [{ port: 80 }] } };
-  const applied = { revision: 1, spec };
-  const change = { identity: { ...identity, revision: 2 }, spec, patch: {}, applied };
-  for (const operation of ['UPDATE', 'UNADOPT']) {
-    await readDeploymentState(kube, { ...change, operation }, {});
-    expect(calls.splice(0)).toEqual(['deployments', 'services']);
-  }
-  await readRunningSpec(kube, identity, { metadata: {} }, {}, spec);
-  expect(calls).toEqual(['services']);
+  const respond =
+    (verb: string) =>
+    async ({ plural }: { readonly plural: string }) => {
+      calls.push(`${verb} ${plural}`);
+      if (allowed.test(`${verb} ${plural}`)) return { ...live, items: [] };
+      const denial = { operation: verb, status: 403, reason: 'Forbidden', message: 'forbidden' };
+      throw new KubeError({ ...denial, about: 'object' });
+    };
+  const kube = { get: respond('get'), listAll: respond('list') } as unknown as KubeClient;
+  return { kube, live, calls };
+}
+
+const plain = { image: 'nginx', replicas: 1 };
+const service = { ports: [{ port: 80 }] };
+const published = { ...plain, service, ingress: { host: 'shop.example.com' } };
+
+/** Revision 3, after revision 1 was applied. */
+async function listReads(operation: string, spec: DeploymentSpec, before = spec, shown = 1) {
+  const { kube, calls } = connectWithOldRoles(shown);
+  const applied = { revision: 1, spec: before };
+  const change = { identity: { ...identity, revision: 3 }, operation, spec, patch: {}, applied };
+  await readDeploymentState(kube, change, {});
+  return calls;
+}
+
+describe('a spec without the fields of a whole application needs no new permission or call', () => {
+  const basics = ['get deployments', 'get services'];
+
+  it.each(Object.values(Operation))('for %s', async (operation) => {
+    const sets = operation === 'ROLLBACK' ? ['list replicasets'] : [];
+    const ingress = operation === 'DELETE' ? [] : ['get ingresses'];
+    expect(await listReads(operation, plain)).toEqual([...basics, ...sets]);
+    expect(await listReads(operation, published)).toEqual([...basics, ...ingress, ...sets]);
+  });
+
+  it('for an export', async () => {
+    const { kube, live, calls } = connectWithOldRoles(1);
+    await readRunningSpec(kube, identity, live, {}, published);
+    expect(calls).toEqual(['get services', 'get ingresses']);
+  });
 });
 
-it('only reads an Ingress if the deployment may have one, and only needs the permission if it does', async () => {
-  const plain = { image: 'nginx', replicas: 1 };
-  const published = { ...plain, ingress: { host: 'shop.example.com' } };
-  /** Revision 3, after revision 1 was applied. */
-  const read = async (spec: typeof plain, applied: typeof plain, shown = '1') => {
-    let wasCalled = false;
-    const get = async ({ plural }: { readonly plural: string }) => {
-      const metadata = { annotations: { 'windlass.dev/revision': shown } };
-      if (plural !== 'ingresses') return { metadata, spec: { replicas: 1 } };
-      wasCalled = true;
-      throw new KubeError({
-        operation: 'get',
-        status: 403,
-        reason: 'Forbidden',
-        message: 'forbidden',
-        about: 'object',
-      });
-    };
-    const change = {
-      identity: { ...identity, revision: 3 },
-      operation: 'UPDATE',
-      spec,
-      patch: {},
-      applied: { revision: 1, spec: applied },
-    };
-    await readDeploymentState({ get } as unknown as KubeClient, change, {});
-    return wasCalled;
-  };
-  expect(await read(plain, plain)).toBe(false);
-  await expect(read(published, plain)).rejects.toMatchObject({ status: 403 });
-  await expect(read(plain, published)).rejects.toMatchObject({ status: 403 });
+it('tries all kinds if the records are incomplete, and needs no permission for that', async () => {
   // Revision 2 was dead-lettered, but has reached the cluster.
-  expect(await read(plain, plain, '2')).toBe(true);
+  const afterDeadLetter = await listReads('UPDATE', plain, plain, 2);
+  const { kube, live, calls: forTakeover } = connectWithOldRoles(1);
+  await readRunningSpec(kube, identity, live, {});
+  const expected = expect.arrayContaining(['get ingresses', 'list cronjobs']);
+  expect([afterDeadLetter, forTakeover]).toEqual([expected, expected]);
+});
+
+it('needs the permission for a kind that the desired or the applied spec uses', async () => {
+  const guarded = { ...plain, disruptionBudget: { maxUnavailable: 1 } };
+  await expect(listReads('UPDATE', guarded, plain)).rejects.toMatchObject({ status: 403 });
+  await expect(listReads('UPDATE', plain, guarded)).rejects.toMatchObject({ status: 403 });
+  await expect(listReads('DELETE', guarded)).resolves.toBeDefined();
 });

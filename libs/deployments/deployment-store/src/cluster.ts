@@ -54,115 +54,47 @@ type PodTemplate = NonNullable<ClusterState['formerTemplate']>;
 
 export type DeploymentState = ClusterState & { readonly deployment: Deployment | null };
 
-/** Reads the autoscaler only if the replicas would change, and replica sets only for a rollback. */
+type Reader = Pick<KubeClient, 'get' | 'listAll'>;
+type Change = Omit<DesiredChange, 'uid'>;
+type Dependents = ClusterState['dependents'];
+
+/** Reads only what the change needs, so a spec needs no permission for the kinds that it doesn't use. */
 export async function readDeploymentState(
-  kube: Pick<KubeClient, 'get' | 'listAll'>,
-  change: Omit<DesiredChange, 'uid'>,
+  kube: Reader,
+  change: Change,
   options: CallOptions,
 ): Promise<DeploymentState> {
   const { identity, operation, spec, applied } = change;
-  const { namespace } = identity;
-  const key = { namespace, name: objectName(identity) };
   // Kubernetes deletes the dependent objects with the Deployment.
-  const rows = operation === 'DELETE' ? [] : dependentRows;
-  const used = rows.filter(
-    ({ field, isAlwaysRead }) => isAlwaysRead || spec[field] || applied?.spec[field],
-  );
-  const read = (row: DependentRow) => readRow(kube, row, change, options);
-  const [deployment, ...found] = await Promise.all([
-    findObject(kube, deployments, { ...key, ...options }),
-    ...used.map(read),
+  const used = operation === 'DELETE' ? listUsedRows() : listUsedRows(spec, applied?.spec);
+  const key = { namespace: identity.namespace, name: objectName(identity), ...options };
+  const [live, known] = await Promise.all([
+    findObject(kube, deployments, key),
+    readKinds(used, (row) => readRow(kube, row, change, options)),
   ]);
-  // A dead-lettered revision may have reached the cluster, and left objects that must be removed.
-  const { revision } = readOwnership(deployment?.metadata ?? {});
-  const isStray = revision > (applied?.revision ?? 0) && revision !== identity.revision;
-  const others = isStray ? rows.filter((row) => !used.includes(row)) : [];
-  const left = await Promise.all(others.map((row) => read(row).catch(nullIfDenied)));
-  const dependents = Object.fromEntries([...found, ...left].filter((each) => each !== null));
-  const missing = used.filter(
-    (row) => row.isRival !== undefined && spec[row.field] && !dependents[row.kind]?.length,
-  );
-  const list = async ({ kind }: DependentRow) =>
-    [kind, (await kube.listAll(resources[kind], { namespace, ...options })).items] as const;
-  const neighbors = Object.fromEntries(await Promise.all(missing.map(list)));
-  const isScaled = deployment !== null && deployment.spec?.replicas !== spec.replicas;
-  const autoscaler =
-    isScaled && !spec.autoscale
-      ? await findAutoscaler(kube, deployment, dependents, options)
-      : null;
-  const isRevisionOurs = deployment !== null && isWindlassRevision(deployment);
-  const former =
-    deployment !== null && operation === 'ROLLBACK'
-      ? formerTemplate(change, await listReplicaSets(kube, deployment, options), hashPodSpec)
-      : null;
-  const adoption = deployment !== null &&
-    operation === 'ADOPT' && { podHash: computePodHash(deployment) };
-  const hasOldFiles = dependents['ConfigMap']?.some(
-    ({ metadata }) => metadata.name !== findFilesName(deployment?.spec?.template),
-  );
+  const probed = mayHaveLeftovers(change, live) && (await probeOthers(kube, used, change, options));
+  const dependents = { ...known, ...probed };
+  const sets = live && operation === 'ROLLBACK' && (await listReplicaSets(kube, live, options));
+  const isScaled = live !== null && live.spec?.replicas !== spec.replicas && !spec.autoscale;
   return {
-    deployment,
+    deployment: live,
     dependents,
-    ...(hasOldFiles && { templates: await listTemplates(kube, identity, deployment, options) }),
-    neighbors,
-    isRevisionOurs,
-    autoscaler,
-    formerTemplate: former,
-    ...adoption,
+    neighbors: await listNeighbors(kube, change, dependents, options),
+    usedFiles: await listUsedFiles(kube, identity, live, dependents, options),
+    isRevisionOurs: live !== null && isWindlassRevision(live),
+    autoscaler: isScaled ? await findAutoscaler(kube, live, dependents, options) : null,
+    formerTemplate: sets ? formerTemplate(change, sets, hashPodSpec) : null,
+    ...(live && operation === 'ADOPT' && { podHash: computePodHash(live) }),
   };
-}
-
-/** The templates from which Kubernetes may still start pods. */
-async function listTemplates(
-  kube: Pick<KubeClient, 'listAll'>,
-  { namespace, requestId }: DeploymentIdentity,
-  live: Deployment | null,
-  options: CallOptions,
-) {
-  const scope = { namespace, labelSelector: formatJobSelector(requestId), ...options };
-  const [sets, started, scheduled] = await Promise.all([
-    live === null ? [] : listReplicaSets(kube, live, options),
-    kube.listAll(jobs, scope),
-    kube.listAll(cronJobs, scope),
-  ]);
-  const planned = scheduled.items.map(({ spec }) => spec?.jobTemplate);
-  return [live, ...sets, ...started.items, ...planned].map((each) => each?.spec?.template);
-}
-
-/** Also reads the desired names that lack the row's labels, because others may have taken them. */
-async function readRow(
-  kube: Pick<KubeClient, 'get' | 'listAll'>,
-  row: DependentRow,
-  { identity, spec }: Pick<DesiredChange, 'identity' | 'spec'>,
-  options: CallOptions,
-): Promise<readonly [PlannedKind, readonly KubeObject[]]> {
-  const resource = resources[row.kind];
-  const scope = { namespace: identity.namespace, ...options };
-  const matchLabels = row.getLabels?.(identity);
-  const { items } = matchLabels
-    ? await kube.listAll(resource, { ...scope, labelSelector: formatSelector({ matchLabels }) })
-    : { items: [] };
-  const names = (row.getNames?.(spec, identity) ?? [shortName(identity.identifier)]).filter(
-    (name) => !items.some(({ metadata }) => metadata.name === name),
-  );
-  const named = await Promise.all(
-    names.map((name) => findObject(kube, resource, { ...scope, name })),
-  );
-  return [row.kind, [...items, ...named.filter((object) => object !== null)]];
-}
-
-function nullIfDenied(error: unknown): null {
-  if (error instanceof KubeError && error.status === 403) return null;
-  throw error;
 }
 
 /**
  * The spec that a Deployment of Windlass runs, with its dependent objects.
  *
- * @param applied if known, only its kinds are read. Otherwise, all that we may read
+ * @param applied if known, only its kinds are read
  */
 export async function readRunningSpec(
-  kube: Pick<KubeClient, 'get' | 'listAll'>,
+  kube: Reader,
   names: DeploymentNames,
   live: Deployment,
   options: CallOptions,
@@ -170,16 +102,97 @@ export async function readRunningSpec(
 ): Promise<DeploymentSpec> {
   const { namespace = '' } = live.metadata;
   const owner = { ...readOwnership(live.metadata), installation: '', userLabel: '' };
-  const identity: DeploymentIdentity = { ...names, ...owner, namespace };
-  const change = { identity, spec: readOwnSpec(live, containerName(names), {}) };
-  const found = await Promise.all(
-    dependentRows.map(async (row) => {
-      if (row.isAlwaysRead || applied?.[row.field]) return readRow(kube, row, change, options);
-      return applied ? null : readRow(kube, row, change, options).catch(nullIfDenied);
+  const target = { identity: { ...names, ...owner, namespace }, spec: {} };
+  const used = listUsedRows(applied);
+  const known = await readKinds(used, (row) => readRow(kube, row, target, options));
+  const probed = !applied && (await probeOthers(kube, used, target, options));
+  return readOwnSpec(live, containerName(names), { ...known, ...probed });
+}
+
+/** Every installation may read Services, so a leftover Service is always found. */
+function listUsedRows(...specs: (DeploymentSpec | undefined)[]): readonly DependentRow[] {
+  return dependentRows.filter(
+    ({ kind, field }) => kind === 'Service' || specs.some((spec) => spec?.[field]),
+  );
+}
+
+/** A dead-lettered revision may have reached the cluster, and left objects that must be removed. */
+function mayHaveLeftovers({ operation, identity, applied }: Change, live: Deployment | null) {
+  const { revision } = readOwnership(live?.metadata ?? {});
+  const isStray = revision > (applied?.revision ?? 0) && revision !== identity.revision;
+  return isStray && operation !== 'DELETE';
+}
+
+async function readKinds(
+  rows: readonly DependentRow[],
+  read: (row: DependentRow) => Promise<readonly KubeObject[]>,
+): Promise<Dependents> {
+  return Object.fromEntries(
+    await Promise.all(rows.map(async (row) => [row.kind, await read(row)])),
+  );
+}
+
+type Target = { readonly identity: DeploymentIdentity; readonly spec: Partial<DeploymentSpec> };
+
+/** If the records don't show which kinds exist. Windlass can't have created what it may not read. */
+function probeOthers(
+  kube: Reader,
+  used: readonly DependentRow[],
+  target: Target,
+  options: CallOptions,
+) {
+  const others = dependentRows.filter((row) => !used.includes(row) && row.role !== 'shared');
+  return readKinds(others, (row) =>
+    readRow(kube, row, target, options).catch((error: unknown) => {
+      if (error instanceof KubeError && error.status === 403) return [];
+      throw error;
     }),
   );
-  const dependents = Object.fromEntries(found.filter((each) => each !== null));
-  return readOwnSpec(live, containerName(names), dependents);
+}
+
+/** Also reads the desired names that lack the row's labels, because others may have taken them. */
+async function readRow(kube: Reader, row: DependentRow, target: Target, options: CallOptions) {
+  const { identity, spec } = target;
+  const resource = resources[row.kind];
+  const scope = { namespace: identity.namespace, ...options };
+  const { names = [shortName(identity.identifier)], labels } = row.select?.(spec, identity) ?? {};
+  const labelSelector = labels && formatSelector({ matchLabels: labels });
+  const items = labelSelector
+    ? (await kube.listAll(resource, { ...scope, labelSelector })).items
+    : [];
+  const named = names
+    .filter((name) => !items.some(({ metadata }) => metadata.name === name))
+    .map((name) => findObject(kube, resource, { ...scope, name }));
+  return [...items, ...(await Promise.all(named)).filter((object) => object !== null)];
+}
+
+function listNeighbors(kube: Reader, change: Change, own: Dependents, options: CallOptions) {
+  const { spec, identity } = change;
+  const scope = { namespace: identity.namespace, ...options };
+  const missing = dependentRows.filter(
+    (row) => row.isRival && spec[row.field] && own[row.kind]?.length === 0,
+  );
+  return readKinds(missing, async ({ kind }) => (await kube.listAll(resources[kind], scope)).items);
+}
+
+async function listUsedFiles(
+  kube: Reader,
+  { namespace, requestId }: DeploymentIdentity,
+  live: Deployment | null,
+  { ConfigMap: all = [] }: Dependents,
+  options: CallOptions,
+): Promise<readonly string[]> {
+  const current = findFilesName(live?.spec?.template);
+  if (all.every(({ metadata }) => metadata.name === current)) return current ? [current] : [];
+  const scope = { namespace, labelSelector: formatJobSelector(requestId), ...options };
+  const [sets, started, scheduled] = await Promise.all([
+    live === null ? [] : listReplicaSets(kube, live, options),
+    kube.listAll(jobs, scope),
+    kube.listAll(cronJobs, scope),
+  ]);
+  const planned = scheduled.items.map(({ spec }) => spec?.jobTemplate);
+  const users = [live, ...sets, ...started.items, ...planned];
+  return users.flatMap((each) => findFilesName(each?.spec?.template) ?? []);
 }
 
 /** Shows whether the pods are still those that were checked for an adoption. */
@@ -216,7 +229,7 @@ export function isWindlassRevision(deployment: Deployment): boolean {
 async function findAutoscaler(
   kube: Pick<KubeClient, 'listAll'>,
   deployment: Deployment,
-  { HorizontalPodAutoscaler: [own] = [] }: ClusterState['dependents'],
+  { HorizontalPodAutoscaler: [own] = [] }: Dependents,
   options: CallOptions,
 ): Promise<string | null> {
   const { namespace = null, name } = deployment.metadata;
@@ -259,20 +272,15 @@ export function sendPlanned(
   const resource = resources[call.kind];
   const key = { namespace: identity.namespace, name: call.name };
   const write = { ...options, fieldManager };
+  const withOwner = (object: object) => withOwnerReference(object, call.kind, owner);
   switch (call.verb) {
     case 'create':
-      return kube.create(resource, withOwnerReference(call.object, call.kind, owner), write);
-    case 'own':
-      return options.dryRun
-        ? Promise.resolve(null)
-        : kube.mergePatch(resource, key, withOwnerReference({}, call.kind, owner), write);
+      return kube.create(resource, withOwner(call.object), write);
     case 'patch':
-      return kube.mergePatch(
-        resource,
-        key,
-        withOwnerReference(call.patch, call.kind, owner),
-        write,
-      );
+      return kube.mergePatch(resource, key, withOwner(call.patch), write);
+    case 'own':
+      if (options.dryRun) return Promise.resolve(null);
+      return kube.mergePatch(resource, key, withOwner({}), write);
     case 'delete': {
       const { uid, resourceVersion } = call;
       return kube.delete(resource, key, { ...options, preconditions: { uid, resourceVersion } });
@@ -289,7 +297,7 @@ function withOwnerReference(
 ): KubeInput {
   const { metadata = {}, ...rest }: Partial<KubeInput> = object;
   const { name, uid } = owner?.metadata ?? {};
-  const isOwned = dependentRows.some((row) => row.kind === kind && !row.isShared);
+  const isOwned = dependentRows.some((row) => row.kind === kind && row.role !== 'shared');
   if (!isOwned || name === undefined || uid === undefined) return { metadata, ...rest };
   const reference = { apiVersion: 'apps/v1', kind: 'Deployment', name, uid, controller: true };
   return { ...rest, metadata: { ...metadata, ownerReferences: [reference] } };

@@ -21,9 +21,11 @@ export function toCronJobLabels({ identifier }: { readonly identifier: string })
 export const cronJobRow: DependentRow<CronJob> = {
   kind: 'CronJob',
   field: 'jobs',
-  hasPods: true,
-  getNames: ({ jobs = [] }, { identifier }) => jobs.map(({ name }) => toName(identifier, name)),
-  getLabels: toCronJobLabels,
+  role: 'pods',
+  select: ({ jobs = [] }, identity) => ({
+    names: jobs.map(({ name }) => toName(identity.identifier, name)),
+    labels: toCronJobLabels(identity),
+  }),
   render: ({ jobs = [], labels: userLabels }, identity, { spec }) =>
     jobs.map((job) => {
       const { identifier, namespace, requestId } = identity;

@@ -1,6 +1,6 @@
 /** The table of the objects that belong to a Deployment. plan-dependents.ts plans them. See ADR 0066. */
 
-import { type Fields, split } from '../pod/fields.ts';
+import { split } from '../pod/fields.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
 import { cronJobRow } from './cron-job-row.ts';
 import type { DependentRow } from './objects.ts';
@@ -19,8 +19,12 @@ export const dependentRows: readonly DependentRow[] = [
   budgetRow,
 ];
 
+export function isInput({ role }: DependentRow): boolean {
+  return role === 'input' || role === 'shared';
+}
+
 /** The fields of a spec that describe objects other than the Deployment and what its pods need. */
-export function pickDependentFields(spec: DeploymentSpec): Fields {
-  const fields = dependentRows.filter(({ isEarly }) => !isEarly).map(({ field }) => field);
+export function pickDependentFields(spec: DeploymentSpec): Partial<DeploymentSpec> {
+  const fields = dependentRows.filter((row) => !isInput(row)).map(({ field }) => field);
   return split(spec, new Set(fields))[0];
 }

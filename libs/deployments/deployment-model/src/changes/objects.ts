@@ -41,8 +41,8 @@ export type ClusterState = {
    * The pod template that a rollback restores. Null for other changes, or if it no longer exists.
    */
   readonly formerTemplate: PodTemplate | null;
-  /** Those of the Deployment and its replica sets, Jobs and CronJobs. Only if it has old files. */
-  readonly templates?: readonly (PodTemplate | undefined)[];
+  /** The ConfigMaps of `files` with which pods may still start. */
+  readonly usedFiles?: readonly string[];
   /** The spec of the revision that `findUnexpectedRevision` finds, if there is a record of it. */
   readonly unexpectedSpec?: DeploymentSpec;
   /** Hash of the Deployment's pod template. Only for an adoption. */
@@ -65,21 +65,21 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   readonly kind: DependentKind;
   /** The kind is only read if the desired or the applied spec has this field. */
   readonly field: keyof DeploymentSpec;
-  readonly isAlwaysRead?: boolean;
-  /** The pods need it, so it is created before the release and the Deployment. It never changes. */
-  readonly isEarly?: boolean;
-  /** Others may use it, or have created it. It gets no owner, and is never deleted. */
-  readonly isShared?: boolean;
-  /** It runs the Deployment's pod. Every revision creates it if it is missing, unless paused. */
-  readonly hasPods?: boolean;
-  /** The names to read. By default, the deployment's short name. */
-  getNames?(spec: DeploymentSpec, identity: DeploymentIdentity): readonly string[];
-  /** Also finds the live objects that have these labels. */
-  getLabels?(identity: DeploymentIdentity): Readonly<Record<string, string>>;
-  /** The desired objects. @param deployment as it will be after the change */
-  render(spec: DeploymentSpec, identity: DeploymentIdentity, deployment: Deployment): Kind[];
-  /** Adds fields that are only set when the object is created. */
-  toNew?(manifest: Kind, change: DesiredChange): Kind;
+  /**
+   * - `input`: the pods need it, so it is created first. It is never patched.
+   * - `shared`: an input that others may use too. It gets no owner, and is never deleted.
+   * - `pods`: it runs the Deployment's pod. Every revision creates it if it is missing, unless paused.
+   */
+  readonly role?: 'input' | 'shared' | 'pods';
+  /** The names and labels by which its objects are found. By default, the deployment's short name. */
+  select?(spec: Partial<DeploymentSpec>, identity: DeploymentIdentity): Selection;
+  /** @param deployment as it will be after the change @param settings only for a new object */
+  render(
+    spec: DeploymentSpec,
+    identity: DeploymentIdentity,
+    deployment: Deployment,
+    settings?: IngressSettings,
+  ): Kind[];
   /** Adds live fields that the merge would drop, because it replaces lists. */
   keep?(manifest: Kind, live: Kind, isPaused: boolean): Kind;
   /**
@@ -91,21 +91,22 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
   toAdoptPatch?(identity: DeploymentIdentity): Fields;
   /** Whether an object with another name already does the same, so that ours can't be created. */
   isRival?(other: Kind, deployment: Deployment): boolean;
-  /** Delays the deletion of an object that is no longer desired. */
-  isInUse?(live: Kind, state: ClusterState): boolean;
 };
 
-/** One call to the API server. */
+type Selection = { readonly names: string[]; readonly labels?: Record<string, string> };
+
+/** One call to the API server. The release runs after those with `isEarly`, which come first. */
 export type PlannedCall = {
   readonly kind: PlannedKind;
   readonly name: string;
-  /** These calls come first in a plan. The release runs after them. */
   readonly isEarly?: boolean;
-} /** Makes the Deployment the owner of an object that was created before it. Has no dry run. */ & (
-  | { readonly verb: 'own' }
+} & Write;
+
+type Write =
   | { readonly verb: 'create'; readonly object: object }
   /** JSON Merge Patch (RFC 7396). It contains the resource version on which the plan is based. */
   | { readonly verb: 'patch'; readonly patch: object }
+  /** Makes the Deployment the owner of an object that was created before it. Has no dry run. */
+  | { readonly verb: 'own' }
   /** Deletes only the object with this UID and resource version. */
-  | { readonly verb: 'delete'; readonly uid: string; readonly resourceVersion: string }
-);
+  | { readonly verb: 'delete'; readonly uid: string; readonly resourceVersion: string };

@@ -14,15 +14,17 @@ export function canWrite(
 }
 
 export function canWriteDependent(
-  { field, isEarly, isShared }: DependentRow,
+  { field, role }: DependentRow,
   { metadata }: KubeObject,
   { identity, uid, spec }: DesiredChange,
 ): boolean {
-  if (isShared) return false;
+  if (role === 'shared') return false;
   const isThisRequest = readOwnership(metadata).requestId === identity.requestId;
   const owner = metadata.ownerReferences?.find((reference) => reference.kind === 'Deployment');
   // `kubectl expose` copies the labels of the Deployment, but sets no owner.
-  if (owner === undefined) return isEarly === true && isThisRequest;
+  if (owner === undefined) return role === 'input' && isThisRequest;
+  // The files of an earlier deployment with this name may be another user's. A dry run would show them.
+  if (role === 'input' && !isThisRequest && owner.uid !== uid) return false;
   // An adoption only covers the Deployment. An existing object, such as one left by an unadoption,
   // isn't touched until the spec includes it.
   const isOlder = identity.adopted && !isThisRequest;

@@ -18,9 +18,14 @@ import {
   toDeployment,
 } from '../spec/index.ts';
 import { toDeleteCall } from './calls.ts';
-import { dependentRows } from './dependents.ts';
 import { findRestoredAccess } from './node-access.ts';
-import type { ClusterState, DesiredChange, PlannedCall, PlannedKind } from './objects.ts';
+import type {
+  ClusterState,
+  DependentRow,
+  DesiredChange,
+  PlannedCall,
+  PlannedKind,
+} from './objects.ts';
 import { canWrite, canWriteDependent } from './ownership.ts';
 import {
   type Dependent,
@@ -75,11 +80,13 @@ export function planChange(change: DesiredChange, state: ClusterState): Plan {
       : planDeployment(change, baseline, deployment, state, findAutoscaledReplicas(change, state));
   const merged = toMergedDeployment(deployment, [call]);
   const dependents = listDependents(change, state, merged);
-  const calls = planDependents(dependents, call, { change, state, baseline });
+  const isPaused = merged.spec?.paused === true;
+  const calls = planDependents(dependents, call, { change, state, baseline, isPaused });
+  const written = dependents.filter(({ row }) => calls.some((each) => each?.kind === row.kind));
   return (
     dependents.map((each) => findDependentObstacle(each, change)).find(Boolean) ??
     findAutoscalerObstacle(change, state, call) ??
-    findRivalObstacle(calls, state, merged) ??
+    written.map(({ row }) => findRivalObstacle(row, state, merged)).find(Boolean) ??
     toPlan(calls)
   );
 }
@@ -152,27 +159,20 @@ function findDependentObstacle(
   { row, desired, live }: Dependent,
   change: DesiredChange,
 ): Plan | null {
-  if (desired === null || live === null || row.isShared) return null;
-  const remedy = `Choose another identifier, or remove \`${row.field}\` from the spec`;
+  if (desired === null || live === null || row.role === 'shared') return null;
+  const remedy = `${row.isRival ? 'Delete it' : 'Choose another identifier'}, or remove \`${row.field}\` from the spec`;
   return canWriteDependent(row, live, change)
     ? findTerminatingObstacle(row.kind, live, change.identity)
     : toForeignObstacle(row.kind, live, change.identity, remedy);
 }
 
-function findRivalObstacle(
-  calls: readonly (PlannedCall | null)[],
-  { neighbors }: ClusterState,
-  deployment: Deployment,
-): Plan | null {
-  for (const row of dependentRows) {
-    const rival = neighbors?.[row.kind]?.find((other) => row.isRival?.(other, deployment));
-    if (rival === undefined || !calls.some((call) => call?.kind === row.kind)) continue;
-    const message =
-      `The ${row.kind} ${rival.metadata.namespace}/${rival.metadata.name} already applies to these pods. ` +
-      `Delete it, or remove \`${row.field}\` from the spec.`;
-    return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
-  }
-  return null;
+function findRivalObstacle(row: DependentRow, state: ClusterState, live: Deployment): Plan | null {
+  const rival = state.neighbors?.[row.kind]?.find((other) => row.isRival?.(other, live));
+  if (rival === undefined) return null;
+  const message =
+    `The ${row.kind} ${rival.metadata.namespace}/${rival.metadata.name} already applies to these pods. ` +
+    `Delete it, or remove \`${row.field}\` from the spec.`;
+  return { kind: 'obstacle', obstacle: Obstacle.Foreign, message };
 }
 
 function toForeignObstacle(

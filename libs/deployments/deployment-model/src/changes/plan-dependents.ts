@@ -4,7 +4,7 @@ import type { Deployment, KubeObject } from '@windlass/kube-types';
 import { toFields } from '../pod/fields.ts';
 import { applyMergePatch, readOwnership, toDeployment } from '../spec/index.ts';
 import { toDeleteCall, toPatchCall, withOwnMetadata } from './calls.ts';
-import { dependentRows } from './dependents.ts';
+import { dependentRows, isInput } from './dependents.ts';
 import { merge, toMergePatch } from './merge.ts';
 import type {
   ClusterState,
@@ -26,13 +26,15 @@ export type Dependent = {
 
 /** @param deployment the Deployment after the change; null only lists the live objects */
 export function listDependents(
-  { spec, identity }: DesiredChange,
+  { spec, identity, ingressSettings }: DesiredChange,
   { dependents }: ClusterState,
   deployment: Deployment | null,
 ): readonly Dependent[] {
   return dependentRows.flatMap((row) => {
-    const desired = deployment === null ? [] : row.render(spec, identity, deployment);
     const live = dependents[row.kind] ?? [];
+    // Another class or certificate could take an existing Ingress offline.
+    const settings = live.length === 0 ? ingressSettings : undefined;
+    const desired = deployment === null ? [] : row.render(spec, identity, deployment, settings);
     const names = new Set([...desired, ...live].map(({ metadata }) => metadata.name ?? ''));
     return [...names].map((name) => ({
       row,
@@ -66,47 +68,44 @@ export function toMergedDeployment(
   return (call?.verb === 'create' ? call.object : applyMergePatch(live, patch)) as Deployment;
 }
 
-/** All calls in their order: the early objects, the Deployment, the other objects, the deletions. */
-export function planDependents(
-  dependents: readonly Dependent[],
-  deploymentCall: PlannedCall | null,
-  { change, state, baseline }: PlanInput,
-): readonly (PlannedCall | null)[] {
-  const isPaused = toMergedDeployment(state.deployment, [deploymentCall]).spec?.paused === true;
-  const write = (each: Dependent) => planWrite(each, { change, state, baseline }, isPaused);
-  const early = dependents.filter(({ row, desired }) => row.isEarly && desired !== null);
-  const isOrphan = ({ row, live }: Dependent) =>
-    !row.isShared && (live === null ? state.deployment === null : !live.metadata.ownerReferences);
-  return [
-    ...early.map(write).map((call) => call && { ...call, isEarly: true }),
-    deploymentCall,
-    ...early.filter(isOrphan).map(({ row, name }) => ({ kind: row.kind, name, ...own })),
-    ...dependents.filter(({ row }) => !row.isEarly).map(write),
-    ...dependents.map((each) => planRemoval(each, change, state)),
-  ];
-}
-
-const own = { verb: 'own' } as const;
-
 type PlanInput = {
   readonly change: DesiredChange;
   readonly state: ClusterState;
   readonly baseline: Baseline;
+  /** Whether the Deployment is paused after the change. */
+  readonly isPaused: boolean;
 };
 
-function planWrite(
-  { row, name, desired, live }: Dependent,
-  { change, state, baseline: { before, named } }: PlanInput,
-  isPaused: boolean,
-): PlannedCall | null {
+/** All calls in their order: the pods' inputs, the Deployment, the other objects, the deletions. */
+export function planDependents(
+  dependents: readonly Dependent[],
+  deploymentCall: PlannedCall | null,
+  input: PlanInput,
+): readonly (PlannedCall | null)[] {
+  const early = dependents.filter(({ row, desired }) => isInput(row) && desired !== null);
+  const isOrphan = ({ row, live }: Dependent) =>
+    row.role === 'input' && (!input.state.deployment || (live && !live.metadata.ownerReferences));
+  return [
+    ...early
+      .map((each) => planWrite(each, input))
+      .map((call) => call && { ...call, isEarly: true }),
+    deploymentCall,
+    ...early
+      .filter(isOrphan)
+      .map(({ row: { kind }, name }) => ({ kind, name, verb: 'own' as const })),
+    ...dependents.filter(({ row }) => !isInput(row)).map((each) => planWrite(each, input)),
+    ...dependents.map((each) => planRemoval(each, input)),
+  ];
+}
+
+function planWrite({ row, name, desired, live }: Dependent, input: PlanInput): PlannedCall | null {
   const { kind, field, keep = (manifest) => manifest } = row;
   if (desired === null) return null;
-  if (live === null) {
-    return (row.hasPods ? isPaused : staysDeleted(row, change, state))
-      ? null
-      : { kind, name, verb: 'create', object: row.toNew?.(desired, change) ?? desired };
-  }
-  if (row.isEarly) return null;
+  if (live === null)
+    return staysMissing(row, input) ? null : { kind, name, verb: 'create', object: desired };
+  if (isInput(row)) return null;
+  const { change, state, baseline, isPaused } = input;
+  const { before, named } = baseline;
   const { identity } = change;
   const deployment = state.deployment ?? toDeployment(before, identity);
   const old = findByName(row.render(before, identity, deployment), name);
@@ -121,26 +120,18 @@ function planWrite(
   return toPatchCall(kind, live, toMergePatch(live, merge(live, sides)));
 }
 
-/** An object that was deleted outside of Windlass is only recreated by a change that sets its field. */
-function staysDeleted(
-  { field, isEarly }: DependentRow,
-  { patch, applied }: DesiredChange,
-  { deployment }: ClusterState,
-): boolean {
-  const wasRemoved =
-    deployment !== null &&
-    applied?.spec[field] !== undefined &&
-    readOwnership(deployment.metadata).revision === applied.revision;
-  return wasRemoved && !isEarly && patch !== null && !(field in patch);
+/** Without a role, an object that others have deleted is only recreated by a change that sets its field. */
+function staysMissing({ field, role }: DependentRow, input: PlanInput): boolean {
+  if (role !== undefined) return role === 'pods' && input.isPaused;
+  const { patch, applied } = input.change;
+  const { revision } = readOwnership(input.state.deployment?.metadata ?? {});
+  const wasRemoved = applied?.spec[field] !== undefined && revision === applied.revision;
+  return wasRemoved && patch !== null && !(field in patch);
 }
 
 /** Deletes an object that is no longer in the spec, but only if Windlass owns it. */
-function planRemoval(
-  { row, desired, live }: Dependent,
-  change: DesiredChange,
-  state: ClusterState,
-): PlannedCall | null {
+function planRemoval({ row, name, desired, live }: Dependent, { change, state }: PlanInput) {
   if (desired !== null || live === null || !canWriteDependent(row, live, change)) return null;
-  const isKept = live.metadata.deletionTimestamp !== undefined || row.isInUse?.(live, state);
-  return isKept ? null : toDeleteCall(row.kind, live);
+  const isUsed = isInput(row) && (state.usedFiles?.includes(name) ?? true);
+  return isUsed || live.metadata.deletionTimestamp ? null : toDeleteCall(row.kind, live);
 }

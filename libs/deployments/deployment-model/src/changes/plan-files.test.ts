@@ -91,10 +91,20 @@ describe('files', () => {
   });
 
   it('lose their ConfigMap only when no template names it', () => {
-    const scale = (...templates: (typeof now.template)[]) =>
-      planned({ patch: { replicas: 3 } }, { templates }).calls;
-    expect(scale(now.template, old.template)).toEqual(['patch Deployment']);
-    expect(scale(now.template)).toEqual(['patch Deployment', 'delete ConfigMap']);
+    const scale = (...used: (typeof now)[]) => {
+      const usedFiles = used.map(({ configMap }) => configMap.metadata.name ?? '');
+      return planned({ patch: { replicas: 3 } }, { usedFiles }).calls;
+    };
+    expect(scale(now, old)).toEqual(['patch Deployment']);
+    expect(scale(now)).toEqual(['patch Deployment', 'delete ConfigMap']);
+  });
+
+  it('of a deleted deployment are not touched by the next one with its name', () => {
+    const change = { patch: null, spec: toSpec('new'), applied: null, uid: null };
+    const state = { deployment: null, dependents: { ConfigMap: [old.configMap] }, usedFiles: [] };
+    expect(
+      planned({ ...change, identity: { ...identity, requestId: 'r-2' } }, state).calls,
+    ).toEqual(['create ConfigMap', 'create Deployment', 'own ConfigMap']);
   });
 });
 

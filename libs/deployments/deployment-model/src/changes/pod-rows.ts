@@ -4,20 +4,17 @@ import { shortName } from '@windlass/base';
 import type { ConfigMap } from '@windlass/kube-types';
 import { jobLabelNames } from '../jobs/index.ts';
 import { findFilesName, hasFiles, toFilesData, toFilesName } from '../spec/files.ts';
-import {
-  type DeploymentIdentity,
-  type DeploymentSpec,
-  ownAnnotations,
-  ownLabels,
-} from '../spec/index.ts';
+import { type DeploymentIdentity, ownAnnotations, ownLabels } from '../spec/index.ts';
 import type { DependentRow } from './objects.ts';
 
 export const filesRow: DependentRow<ConfigMap> = {
   kind: 'ConfigMap',
   field: 'files',
-  isEarly: true,
-  getNames: ({ files }, identity) => (files?.length ? [toFilesName(files, identity)] : []),
-  getLabels: toFilesLabels,
+  role: 'input',
+  select: ({ files }, identity) => ({
+    names: files?.length ? [toFilesName(files, identity)] : [],
+    labels: toFilesLabels(identity),
+  }),
   render: ({ files }, identity, { spec }) => {
     // After `kubectl rollout undo`, the pods can have the files of another revision.
     if (!hasFiles(spec?.template, files, identity)) return [];
@@ -31,8 +28,6 @@ export const filesRow: DependentRow<ConfigMap> = {
     const data = toFilesData(files);
     return [{ apiVersion: 'v1', kind: 'ConfigMap', metadata, immutable: true, data }];
   },
-  isInUse: ({ metadata }, { templates }) =>
-    templates?.some((template) => findFilesName(template) === metadata.name) ?? true,
 };
 
 /** Unlike the request ID, the name survives a takeover. */
@@ -44,17 +39,10 @@ function toFilesLabels({ identifier }: DeploymentIdentity) {
 export const serviceAccountRow: DependentRow = {
   kind: 'ServiceAccount',
   field: 'createServiceAccount',
-  isEarly: true,
-  isShared: true,
-  getNames: listAccounts,
-  render: (spec, { namespace }) =>
-    listAccounts(spec).map((name) => ({
-      apiVersion: 'v1',
-      kind: 'ServiceAccount',
-      metadata: { name, namespace },
-    })),
+  role: 'shared',
+  select: ({ serviceAccountName: name }) => ({ names: name ? [name] : [] }),
+  render: ({ createServiceAccount, serviceAccountName: name }, { namespace }) =>
+    createServiceAccount && name
+      ? [{ apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name, namespace } }]
+      : [],
 };
-
-function listAccounts({ createServiceAccount, serviceAccountName }: DeploymentSpec): string[] {
-  return createServiceAccount && serviceAccountName ? [serviceAccountName] : [];
-}

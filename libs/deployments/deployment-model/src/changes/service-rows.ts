@@ -2,15 +2,13 @@
 
 import type { Ingress, Service } from '@windlass/kube-types';
 import { toFields, toItems } from '../pod/fields.ts';
-import { toIngress, toService, withIngressSettings } from '../spec/index.ts';
+import { toIngress, toService } from '../spec/index.ts';
 import { podSelector } from './calls.ts';
 import type { DependentRow } from './objects.ts';
 
 export const serviceRow: DependentRow<Service> = {
   kind: 'Service',
   field: 'service',
-  // Every installation may read Services, so a leftover is always found.
-  isAlwaysRead: true,
   render: (spec, identity, deployment) =>
     [toService(spec, identity, podSelector(deployment))].filter((each) => each !== null),
   keep: withForeignPorts,
@@ -22,8 +20,8 @@ export const serviceRow: DependentRow<Service> = {
 export const ingressRow: DependentRow<Ingress> = {
   kind: 'Ingress',
   field: 'ingress',
-  render: (spec, identity) => [toIngress(spec, identity)].filter((each) => each !== null),
-  toNew: (manifest, { ingressSettings }) => withIngressSettings(manifest, ingressSettings),
+  render: (spec, identity, _deployment, settings) =>
+    [toIngress(spec, identity, settings)].filter((each) => each !== null),
   keep: withCertificates,
 };
 

@@ -58,7 +58,6 @@ export {
   toIngress,
   toMetadata,
   toService,
-  withIngressSettings,
 } from './service-manifest.ts';
 export { memberPath } from './spec-problem.ts';
 export * from './types.ts';

@@ -1,6 +1,5 @@
 /** The optional Service in front of a deployment's pods, and the optional Ingress in front of that. */
 import { shortName } from '@windlass/base';
-import type { Ingress } from '@windlass/kube-types';
 import type { IngressManifest, ServiceManifest } from './manifest-types.ts';
 import { ownAnnotations, ownLabels, selectorLabels } from './names.ts';
 import type { DeploymentIdentity, DeploymentSpec, IngressSpec } from './types.ts';
@@ -39,20 +38,24 @@ export function toService(
 export function toIngress(
   spec: DeploymentSpec,
   identity: DeploymentIdentity,
+  settings?: IngressSettings,
 ): IngressManifest | null {
   const [port] = spec.service?.ports ?? [];
   if (spec.ingress === undefined || port === undefined) return null;
   const { host, aliases = [], path = '/' } = spec.ingress;
   const hosts = [host, ...aliases];
-  const backend = {
-    service: { name: shortName(identity.identifier), port: { number: port.port } },
-  };
+  const { ingressClass, certificateIssuer: issuer } = settings ?? {};
+  const metadata = toMetadata(spec, identity);
+  const issued = issuer && { 'cert-manager.io/cluster-issuer': issuer };
+  const backend = { service: { name: metadata.name, port: { number: port.port } } };
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'Ingress',
-    metadata: toMetadata(spec, identity),
+    metadata: { ...metadata, annotations: { ...metadata.annotations, ...issued } },
     spec: {
-      tls: [{ hosts }],
+      ...(ingressClass && { ingressClassName: ingressClass }),
+      // cert-manager would overwrite a Secret with a common name such as `web-tls`.
+      tls: [{ hosts, ...(issuer && { secretName: `${metadata.name}-windlass-tls` }) }],
       rules: hosts.map((each) => ({
         host: each,
         http: { paths: [{ path, pathType: 'Prefix', backend }] },
@@ -66,27 +69,6 @@ export type IngressSettings = {
   readonly ingressClass: string | null;
   readonly certificateIssuer: string | null;
 };
-
-/** Only for a new Ingress. Another class or certificate could take an existing one offline. */
-export function withIngressSettings(ingress: Ingress, settings?: IngressSettings): Ingress {
-  const { ingressClass, certificateIssuer: issuer } = settings ?? {};
-  const { metadata, spec } = ingress;
-  // cert-manager would overwrite a Secret with a common name such as `web-tls`.
-  const secretName = `${metadata.name}-windlass-tls`;
-  const annotations = {
-    ...metadata.annotations,
-    ...(issuer && { 'cert-manager.io/cluster-issuer': issuer }),
-  };
-  return {
-    ...ingress,
-    metadata: { ...metadata, annotations },
-    spec: {
-      ...spec,
-      ...(ingressClass && { ingressClassName: ingressClass }),
-      ...(issuer && { tls: [{ ...spec?.tls?.[0], secretName }] }),
-    },
-  };
-}
 
 /** For an object that has the deployment's name. */
 export function toMetadata(spec: DeploymentSpec, identity: DeploymentIdentity) {
