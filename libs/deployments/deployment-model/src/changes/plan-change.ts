@@ -200,18 +200,21 @@ function findTerminatingObstacle(
   return { kind: 'obstacle', obstacle: Obstacle.Terminating, message };
 }
 
-/** The replica count that an autoscaler has set, also one that this change removes. Null if the spec decides. */
+/** The replica count if an autoscaler has a say in it. Null if the merge decides. */
 function findAutoscaledReplicas(change: DesiredChange, state: ClusterState): number | null {
   const { spec, patch, applied } = change;
   const live = state.deployment?.spec?.replicas ?? 1;
   const isNamed = 'replicas' in (patch ?? {});
+  if (!spec.autoscale) {
+    // Without its autoscaler, the deployment gets the number that the quota has counted.
+    if (applied?.spec.autoscale) return spec.replicas;
+    return isNamed || findActiveAutoscaler(change, state) === null ? null : live;
+  }
   if (spec.replicas === 0) return null;
   if (live === 0 && (isNamed || applied?.spec.replicas === 0))
     return clampReplicas(spec, spec.replicas);
   // New limits take effect at once, so that the rollout waits for the right number of pods.
-  if (spec.autoscale) return 'autoscale' in (patch ?? spec) ? clampReplicas(spec, live) : live;
-  const isAutoscaled = applied?.spec.autoscale || findActiveAutoscaler(change, state) !== null;
-  return isAutoscaled && !isNamed ? live : null;
+  return 'autoscale' in (patch ?? spec) ? clampReplicas(spec, live) : live;
 }
 
 /** Scaling to 0 turns an autoscaler off, and scaling from 0 turns it on again. Both are allowed. */

@@ -5,6 +5,8 @@ import {
   checkSpec,
   type DeploymentSpec,
   operationChange,
+  rebaseSpec,
+  settleReplicas,
   toDeployment,
 } from '../spec/index.ts';
 import type { ClusterState } from './objects.ts';
@@ -37,11 +39,21 @@ describe('an autoscaler', () => {
     [{ image: 'b' }, 7],
     [{ autoscale: { ...autoscale, min: 8 } }, 8],
     [{ autoscale: { ...autoscale, max: 4 } }, 4],
-    [{ autoscale: null }, 7],
     [{ autoscale: null, replicas: 2 }, 2],
     [{ replicas: 0 }, 0],
   ])('that has set 7 replicas has, after %j, %i', (patch, replicas) => {
     expect(after(deployment, 0, planned(patch))).toHaveProperty('spec.replicas', replicas);
+  });
+
+  it.each([7, 3])('leaves the %i replicas that the quota has counted', (liveReplicas) => {
+    const patch = { autoscale: null };
+    const removal = settleReplicas({ spec: scaled, liveReplicas }, { spec, patch });
+    // An earlier change in the queue has failed.
+    const desired = rebaseSpec(scaled, 'UPDATE', removal);
+    const change = { patch, spec: desired, applied: { revision: 1, spec: scaled } };
+    const result = plan(change, { deployment, dependents });
+    expect(desired.replicas).toBe(liveReplicas);
+    expect(after(deployment, 0, result)).toHaveProperty('spec.replicas', liveReplicas);
   });
 
   it('starts a new Deployment at min', () => {

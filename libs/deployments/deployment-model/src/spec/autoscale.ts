@@ -27,10 +27,8 @@ export function settleReplicas(
   const { spec, patch } = change;
   if (patch === null || 'replicas' in patch) return change;
   if (last.autoscale && !spec.autoscale && last.replicas > 0) {
-    return {
-      spec: { ...spec, replicas: clampReplicas(last, liveReplicas || last.replicas) },
-      patch,
-    };
+    const replicas = clampReplicas(last, liveReplicas || last.replicas);
+    return { spec: { ...spec, replicas }, patch };
   }
   if (last.autoscale || !spec.autoscale || last.replicas > 0 || 'restores' in patch) return change;
   const replicas = spec.autoscale.min;

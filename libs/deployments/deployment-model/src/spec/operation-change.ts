@@ -82,8 +82,10 @@ export function rebaseSpec(
 ): DeploymentSpec {
   if (operation === 'DELETE' || operation === 'UNADOPT') return base;
   if (patch === null) return spec;
-  if (operation === 'ROLLBACK') return applyRollback(base, patch);
-  const rebased = toPatchChange(base, patch).spec;
+  // The number of replicas after the removal of an autoscaler isn't in the patch.
+  const last = base.autoscale ? { ...base, replicas: spec.replicas } : base;
+  if (operation === 'ROLLBACK') return applyRollback(last, patch);
+  const rebased = toPatchChange(last, patch).spec;
   // A new image keeps the release that it was accepted with, even if the failed change added it.
   const { release } = spec;
   return release && rebased.image !== base.image ? { ...rebased, release } : rebased;
