@@ -2,7 +2,7 @@
  * Describes what a revision changes, using the spec's field names. `diffManifests` does this for
  * Kubernetes objects.
  */
-import { canonicalJson, isObject } from '@windlass/base';
+import { canonicalJson, formatCount, isObject } from '@windlass/base';
 import type { EnvironmentVariable } from '../pod/index.ts';
 import { sortFiles } from './files.ts';
 import { sameIfEmpty } from './same-spec.ts';
@@ -35,23 +35,15 @@ export function diffSpecs(
     .map((each) => (each.field.startsWith('files.') ? shortenFile(each) : each));
 }
 
+/** Only the first line that differs, such as `line 3: "port = 80"`, or the size of an added or removed file. */
 function shortenFile({ field, before, after }: SpecDifference): SpecDifference {
-  return { field, before: describeFile(before, after), after: describeFile(after, before) };
-}
-
-/** The first line that differs, such as `line 3: "port = 80\n" and 2 more`. */
-function describeFile(text: string | null, other: string | null): string | null {
-  if (text === null) return null;
-  if (other === null) return `${new TextEncoder().encode(text).length} bytes`;
-  let at = 0;
-  while (at < text.length && text[at] === other[at]) at += 1;
-  const earlier = text.slice(0, at).split('\n');
-  const [line = '', ...later] = text.slice(at).split(/(?<=\n)/);
-  const start = (earlier.at(-1) ?? '').replace(/^.+(?=.{30}$)/s, '…');
-  const shown = JSON.stringify(start + line.replace(/(?<=^.{30}).+/s, '…'));
-  const known = new Set(other.split(/(?<=\n)/));
-  const more = later.filter((each) => !known.has(each)).length;
-  return `line ${earlier.length}: ${shown}${more > 0 ? ` and ${more} more` : ''}`;
+  const [old = [], next = []] = [before, after].map((text) => text?.split(/(?<=\n)/));
+  const at = [...old, null].findIndex((line, index) => line !== next[index]);
+  const describe = (lines: readonly string[]) =>
+    before === null || after === null
+      ? formatCount(lines.length, 'line')
+      : `line ${at + 1}: ${JSON.stringify((lines[at] ?? '').replace(/(?<=^.{80}).+/s, '…'))}`;
+  return { field, before: before && describe(old), after: after && describe(next) };
 }
 
 /**
