@@ -3,7 +3,13 @@
  * control the object: the creation or adoption has failed, or the object was replaced.
  */
 import { fail, formatIdentifier, ok, type Result } from '@windlass/base';
-import { Operation, objectName, RequestStatus, type SpecChange } from '@windlass/deployment-model';
+import {
+  Operation,
+  objectName,
+  pickDependentFields,
+  RequestStatus,
+  type SpecChange,
+} from '@windlass/deployment-model';
 import type { CurrentRequest } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import type { Caller } from '../http/caller.ts';
@@ -42,9 +48,7 @@ export function planReadoption(
   // The spec may never have been applied, or its Service was deleted with the former Deployment.
   if (serviceRequest !== current.id) return ok({ spec, patch: null });
   // Without these, the next change would delete the objects that Windlass has created.
-  const { service, ingress } = current.spec;
-  const created = { ...(service && { service }), ...(ingress && { ingress }) };
-  return ok({ spec: { ...spec, ...created }, patch: null });
+  return ok({ spec: { ...spec, ...pickDependentFields(current.spec) }, patch: null });
 }
 
 function alreadyManaged({ id, identifier, status }: CurrentRequest): WindlassError {
