@@ -83,7 +83,8 @@ export function rebaseSpec(
   if (operation === 'DELETE' || operation === 'UNADOPT') return base;
   if (patch === null) return spec;
   // The number of replicas after the removal of an autoscaler isn't in the patch.
-  const last = base.autoscale ? { ...base, replicas: spec.replicas } : base;
+  const isRemoved = base.autoscale && getMember(patch, 'autoscale') === null;
+  const last = isRemoved ? { ...base, replicas: spec.replicas } : base;
   if (operation === 'ROLLBACK') return applyRollback(last, patch);
   const rebased = toPatchChange(last, patch).spec;
   // A new image keeps the release that it was accepted with, even if the failed change added it.
