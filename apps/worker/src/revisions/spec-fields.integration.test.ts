@@ -1,16 +1,26 @@
 /** Fields of the spec that Kubernetes defaults, or that become separate objects. */
 import type { DeploymentSpec } from '@windlass/deployment-model';
-import { deployments, findObject, ingresses } from '@windlass/kube';
+import { deployments, findObject, ingresses, type KubeClient, type Resource } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { testSettings, type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 
 let fixture: WorkerFixture;
+/** The worker's calls to Kubernetes, such as `get services`. */
+const calls = new Set<string>();
 beforeAll(async () => {
   fixture = await workerFixture();
   const backupEncryptionSecret = `${fixture.namespace}/backups`;
   const settings = { ...testSettings, natsSubjectPrefix: fixture.prefix, backupEncryptionSecret };
-  fixture.start({ settings });
+  const kube = new Proxy(fixture.kube, {
+    get:
+      (target, verb: keyof KubeClient) =>
+      (resource: Resource, ...rest: unknown[]) => {
+        calls.add(`${verb} ${resource.plural}`);
+        return Reflect.apply(Reflect.get(target, verb), target, [resource, ...rest]);
+      },
+  });
+  fixture.start({ settings, kube });
 });
 afterAll(async () => {
   await fixture?.close();
@@ -178,4 +188,16 @@ it('rejects an Ingress host that the team has lost since the change was accepted
     service: { ports: [{ port: 81 }] },
   }));
   expect(changed).toMatchObject({ status: 'FAILURE', error: { code: 'policy-violation' } });
+});
+
+it('uses no new kind for a spec without the fields of a whole application', async () => {
+  calls.clear();
+  await fixture.finished(await fixture.create('plain', { service: { ports: [{ port: 80 }] } }));
+  await update('plain', (spec) => ({ ...spec, image: 'nginx:1.28', replicas: 2 }));
+  const deleted = await fixture.finished(await fixture.change('plain', 'DELETE'));
+  expect(deleted.status).toBe('SUCCESS');
+  const old = / (?:deployments|services|replicasets|pods|events|namespaces)$/;
+  expect([...calls].filter((call) => !old.test(call))).toEqual([
+    'listAll horizontalpodautoscalers',
+  ]);
 });
