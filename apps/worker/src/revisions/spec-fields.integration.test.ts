@@ -1,25 +1,28 @@
 /** Fields of the spec that Kubernetes defaults, or that become separate objects. */
 import type { DeploymentSpec } from '@windlass/deployment-model';
-import { deployments, findObject, ingresses, type KubeClient, type Resource } from '@windlass/kube';
+import { deployments, findObject, ingresses, type KubeClient } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { testSettings, type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
 
 let fixture: WorkerFixture;
-/** The worker's calls to Kubernetes, such as `get services`. */
+/** What the worker has read from Kubernetes, such as `get services`. */
 const calls = new Set<string>();
 beforeAll(async () => {
   fixture = await workerFixture();
   const backupEncryptionSecret = `${fixture.namespace}/backups`;
   const settings = { ...testSettings, natsSubjectPrefix: fixture.prefix, backupEncryptionSecret };
-  const kube = new Proxy(fixture.kube, {
-    get:
-      (target, verb: keyof KubeClient) =>
-      (resource: Resource, ...rest: unknown[]) => {
-        calls.add(`${verb} ${resource.plural}`);
-        return Reflect.apply(Reflect.get(target, verb), target, [resource, ...rest]);
-      },
-  });
+  const kube: KubeClient = {
+    ...fixture.kube,
+    get: (resource, key) => {
+      calls.add(`get ${resource.plural}`);
+      return fixture.kube.get(resource, key);
+    },
+    listAll: (resource, scope) => {
+      calls.add(`listAll ${resource.plural}`);
+      return fixture.kube.listAll(resource, scope);
+    },
+  };
   fixture.start({ settings, kube });
 });
 afterAll(async () => {

@@ -7,6 +7,7 @@ import { hash } from 'node:crypto';
 import { canonicalJson, shortName } from '@windlass/base';
 import {
   annotationNames,
+  autoscalerRow,
   type ClusterState,
   containerName,
   createdFor,
@@ -55,44 +56,46 @@ type PodTemplate = NonNullable<ClusterState['formerTemplate']>;
 export type DeploymentState = ClusterState & { readonly deployment: Deployment | null };
 
 type Reader = Pick<KubeClient, 'get' | 'listAll'>;
-type Change = Omit<DesiredChange, 'uid'>;
 type Dependents = ClusterState['dependents'];
+type Query = {
+  readonly kube: Reader;
+  readonly identity: DeploymentIdentity;
+  readonly spec: Partial<DeploymentSpec>;
+  readonly scope: CallOptions & { readonly namespace: string };
+};
 
 /** Reads only what the change needs, so a spec needs no permission for the kinds that it doesn't use. */
 export async function readDeploymentState(
   kube: Reader,
-  change: Change,
+  change: Omit<DesiredChange, 'uid'>,
   options: CallOptions,
 ): Promise<DeploymentState> {
   const { identity, operation, spec, applied } = change;
+  const query = { kube, identity, spec, scope: { namespace: identity.namespace, ...options } };
   // Kubernetes deletes the dependent objects with the Deployment.
-  const used = operation === 'DELETE' ? listUsedRows() : listUsedRows(spec, applied?.spec);
-  const key = { namespace: identity.namespace, name: objectName(identity), ...options };
-  const [live, known] = await Promise.all([
-    findObject(kube, deployments, key),
-    readKinds(used, (row) => readRow(kube, row, change, options)),
+  const specs = operation === 'DELETE' ? [] : [spec, applied?.spec];
+  const [live, used] = await Promise.all([
+    findObject(kube, deployments, { ...query.scope, name: objectName(identity) }),
+    readUsedKinds(query, specs),
   ]);
-  const probed = mayHaveLeftovers(change, live) && (await probeOthers(kube, used, change, options));
-  const dependents = { ...known, ...probed };
+  // A dead-lettered revision may have reached the cluster, and left objects that must be removed.
+  const { revision } = readOwnership(live?.metadata ?? {});
+  const isStray = revision > (applied?.revision ?? 0) && revision !== identity.revision;
+  const dependents = isStray && operation !== 'DELETE' ? await addOtherKinds(query, used) : used;
   const sets = live && operation === 'ROLLBACK' && (await listReplicaSets(kube, live, options));
-  const isScaled = live !== null && live.spec?.replicas !== spec.replicas && !spec.autoscale;
   return {
     deployment: live,
     dependents,
-    neighbors: await listNeighbors(kube, change, dependents, options),
-    usedFiles: await listUsedFiles(kube, identity, live, dependents, options),
+    neighbors: await listNeighbors(query, dependents),
+    usedFiles: await listUsedFiles(query, live, dependents),
+    autoscaler: live && (await findAutoscaler(query, live, dependents)),
     isRevisionOurs: live !== null && isWindlassRevision(live),
-    autoscaler: isScaled ? await findAutoscaler(kube, live, dependents, options) : null,
     formerTemplate: sets ? formerTemplate(change, sets, hashPodSpec) : null,
     ...(live && operation === 'ADOPT' && { podHash: computePodHash(live) }),
   };
 }
 
-/**
- * The spec that a Deployment of Windlass runs, with its dependent objects.
- *
- * @param applied if known, only its kinds are read
- */
+/** The spec that a Deployment of Windlass runs. @param applied if known, only its kinds are read */
 export async function readRunningSpec(
   kube: Reader,
   names: DeploymentNames,
@@ -101,98 +104,87 @@ export async function readRunningSpec(
   applied?: DeploymentSpec,
 ): Promise<DeploymentSpec> {
   const { namespace = '' } = live.metadata;
-  const owner = { ...readOwnership(live.metadata), installation: '', userLabel: '' };
-  const target = { identity: { ...names, ...owner, namespace }, spec: {} };
-  const used = listUsedRows(applied);
-  const known = await readKinds(used, (row) => readRow(kube, row, target, options));
-  const probed = !applied && (await probeOthers(kube, used, target, options));
-  return readOwnSpec(live, containerName(names), { ...known, ...probed });
-}
-
-/** Every installation may read Services, so a leftover Service is always found. */
-function listUsedRows(...specs: (DeploymentSpec | undefined)[]): readonly DependentRow[] {
-  return dependentRows.filter(
-    ({ kind, field }) => kind === 'Service' || specs.some((spec) => spec?.[field]),
-  );
-}
-
-/** A dead-lettered revision may have reached the cluster, and left objects that must be removed. */
-function mayHaveLeftovers({ operation, identity, applied }: Change, live: Deployment | null) {
-  const { revision } = readOwnership(live?.metadata ?? {});
-  const isStray = revision > (applied?.revision ?? 0) && revision !== identity.revision;
-  return isStray && operation !== 'DELETE';
+  const owner = { ...readOwnership(live.metadata), installation: '', userLabel: '', namespace };
+  const query = {
+    kube,
+    identity: { ...names, ...owner },
+    spec: {},
+    scope: { namespace, ...options },
+  };
+  const used = await readUsedKinds(query, [applied]);
+  return readOwnSpec(live, containerName(names), applied ? used : await addOtherKinds(query, used));
 }
 
 async function readKinds(
-  rows: readonly DependentRow[],
+  isWanted: (row: DependentRow) => unknown,
   read: (row: DependentRow) => Promise<readonly KubeObject[]>,
 ): Promise<Dependents> {
-  return Object.fromEntries(
-    await Promise.all(rows.map(async (row) => [row.kind, await read(row)])),
+  const entries = dependentRows.filter(isWanted).map(async (row) => [row.kind, await read(row)]);
+  return Object.fromEntries(await Promise.all(entries));
+}
+
+/** Every installation may read Services, so a leftover Service is always found. */
+function readUsedKinds(query: Query, specs: readonly (DeploymentSpec | undefined)[]) {
+  return readKinds(
+    ({ kind, field }) => kind === 'Service' || specs.some((spec) => spec?.[field]),
+    (row) => readRow(query, row),
   );
 }
 
-type Target = { readonly identity: DeploymentIdentity; readonly spec: Partial<DeploymentSpec> };
-
 /** If the records don't show which kinds exist. Windlass can't have created what it may not read. */
-function probeOthers(
-  kube: Reader,
-  used: readonly DependentRow[],
-  target: Target,
-  options: CallOptions,
-) {
-  const others = dependentRows.filter((row) => !used.includes(row) && row.role !== 'shared');
-  return readKinds(others, (row) =>
-    readRow(kube, row, target, options).catch((error: unknown) => {
+async function addOtherKinds(query: Query, known: Dependents): Promise<Dependents> {
+  const read = (row: DependentRow) =>
+    readRow(query, row).catch((error: unknown) => {
       if (error instanceof KubeError && error.status === 403) return [];
       throw error;
-    }),
-  );
+    });
+  const others = await readKinds(({ kind, role }) => !known[kind] && role !== 'shared', read);
+  return { ...known, ...others };
 }
 
 /** Also reads the desired names that lack the row's labels, because others may have taken them. */
-async function readRow(kube: Reader, row: DependentRow, target: Target, options: CallOptions) {
-  const { identity, spec } = target;
+async function readRow({ kube, identity, spec, scope }: Query, row: DependentRow) {
   const resource = resources[row.kind];
-  const scope = { namespace: identity.namespace, ...options };
   const { names = [shortName(identity.identifier)], labels } = row.select?.(spec, identity) ?? {};
-  const labelSelector = labels && formatSelector({ matchLabels: labels });
-  const items = labelSelector
-    ? (await kube.listAll(resource, { ...scope, labelSelector })).items
-    : [];
+  const selected = labels && { ...scope, labelSelector: formatSelector({ matchLabels: labels }) };
+  const items = selected ? (await kube.listAll(resource, selected)).items : [];
   const named = names
     .filter((name) => !items.some(({ metadata }) => metadata.name === name))
     .map((name) => findObject(kube, resource, { ...scope, name }));
   return [...items, ...(await Promise.all(named)).filter((object) => object !== null)];
 }
 
-function listNeighbors(kube: Reader, change: Change, own: Dependents, options: CallOptions) {
-  const { spec, identity } = change;
-  const scope = { namespace: identity.namespace, ...options };
-  const missing = dependentRows.filter(
+function listNeighbors({ kube, spec, scope }: Query, own: Dependents) {
+  return readKinds(
     (row) => row.isRival && spec[row.field] && own[row.kind]?.length === 0,
+    async ({ kind }) => (await kube.listAll(resources[kind], scope)).items,
   );
-  return readKinds(missing, async ({ kind }) => (await kube.listAll(resources[kind], scope)).items);
 }
 
-async function listUsedFiles(
-  kube: Reader,
-  { namespace, requestId }: DeploymentIdentity,
-  live: Deployment | null,
-  { ConfigMap: all = [] }: Dependents,
-  options: CallOptions,
-): Promise<readonly string[]> {
-  const current = findFilesName(live?.spec?.template);
-  if (all.every(({ metadata }) => metadata.name === current)) return current ? [current] : [];
-  const scope = { namespace, labelSelector: formatJobSelector(requestId), ...options };
+async function listUsedFiles(query: Query, live: Deployment | null, own: Dependents) {
+  const { kube, identity, scope } = query;
+  const current = findFilesName(live?.spec?.template) ?? '';
+  if (!own.ConfigMap?.some(({ metadata }) => metadata.name !== current)) return [current];
+  const selected = { ...scope, labelSelector: formatJobSelector(identity.requestId) };
   const [sets, started, scheduled] = await Promise.all([
-    live === null ? [] : listReplicaSets(kube, live, options),
-    kube.listAll(jobs, scope),
-    kube.listAll(cronJobs, scope),
+    live === null ? [] : listReplicaSets(kube, live, scope),
+    kube.listAll(jobs, selected),
+    kube.listAll(cronJobs, selected),
   ]);
   const planned = scheduled.items.map(({ spec }) => spec?.jobTemplate);
   const users = [live, ...sets, ...started.items, ...planned];
   return users.flatMap((each) => findFilesName(each?.spec?.template) ?? []);
+}
+
+/** Only if the replicas would change. Ignores our own autoscaler, which this change deletes. */
+async function findAutoscaler({ kube, spec, scope }: Query, live: Deployment, own: Dependents) {
+  if (spec.autoscale || live.spec?.replicas === spec.replicas) return null;
+  const ours = createdFor(live, own.HorizontalPodAutoscaler?.[0] ?? null)?.metadata.name;
+  const { items } = await kube.listAll(horizontalPodAutoscalers, scope);
+  const found = items.find(
+    (each) => each.metadata.name !== ours && autoscalerRow.isRival?.(each, live),
+  );
+  return found?.metadata.name ?? null;
 }
 
 /** Shows whether the pods are still those that were checked for an adoption. */
@@ -225,23 +217,6 @@ export function isWindlassRevision(deployment: Deployment): boolean {
   return ownsField(deployment, fieldManager, ['metadata', 'annotations', annotationNames.revision]);
 }
 
-/** Ignores our own autoscaler, which this change deletes. */
-async function findAutoscaler(
-  kube: Pick<KubeClient, 'listAll'>,
-  deployment: Deployment,
-  { HorizontalPodAutoscaler: [own] = [] }: Dependents,
-  options: CallOptions,
-): Promise<string | null> {
-  const { namespace = null, name } = deployment.metadata;
-  const { items } = await kube.listAll(horizontalPodAutoscalers, { namespace, ...options });
-  const found = items.find(({ metadata, spec }) => {
-    const target = spec?.scaleTargetRef;
-    const isOurs = metadata.name === createdFor(deployment, own ?? null)?.metadata.name;
-    return target?.kind === 'Deployment' && target.name === name && !isOurs;
-  });
-  return found?.metadata.name ?? null;
-}
-
 export type PlannedTarget = {
   readonly identity: { readonly namespace: string };
   /** Owns the dependent objects, so Kubernetes deletes them with it. Null until it exists. */
@@ -272,7 +247,10 @@ export function sendPlanned(
   const resource = resources[call.kind];
   const key = { namespace: identity.namespace, name: call.name };
   const write = { ...options, fieldManager };
-  const withOwner = (object: object) => withOwnerReference(object, call.kind, owner);
+  const withOwner = ({ metadata, ...rest }: Partial<KubeInput>): KubeInput => ({
+    ...rest,
+    metadata: { ...metadata, ...toOwnerReferences(call.kind, owner) },
+  });
   switch (call.verb) {
     case 'create':
       return kube.create(resource, withOwner(call.object), write);
@@ -290,15 +268,10 @@ export function sendPlanned(
   }
 }
 
-function withOwnerReference(
-  object: object,
-  kind: PlannedKind,
-  owner: KubeObject | null,
-): KubeInput {
-  const { metadata = {}, ...rest }: Partial<KubeInput> = object;
+function toOwnerReferences(kind: PlannedKind, owner: KubeObject | null) {
   const { name, uid } = owner?.metadata ?? {};
   const isOwned = dependentRows.some((row) => row.kind === kind && row.role !== 'shared');
-  if (!isOwned || name === undefined || uid === undefined) return { metadata, ...rest };
+  if (!isOwned || name === undefined || uid === undefined) return {};
   const reference = { apiVersion: 'apps/v1', kind: 'Deployment', name, uid, controller: true };
-  return { ...rest, metadata: { ...metadata, ownerReferences: [reference] } };
+  return { ownerReferences: [reference] };
 }

@@ -18,6 +18,7 @@ export { findUnexpectedRevision } from './plan-deployment.ts';
 export { type PutState, planPut } from './plan-put.ts';
 export { planRevision } from './plan-revision.ts';
 export { predictPods } from './predict-pod.ts';
+export { autoscalerRow } from './scaling-rows.ts';
 export {
   type AwaitedRevision,
   findReplacedFields,

@@ -6,13 +6,7 @@ import { applyMergePatch, readOwnership, toDeployment } from '../spec/index.ts';
 import { toDeleteCall, toPatchCall, withOwnMetadata } from './calls.ts';
 import { dependentRows, isInput } from './dependents.ts';
 import { merge, toMergePatch } from './merge.ts';
-import type {
-  ClusterState,
-  DependentRow,
-  DesiredChange,
-  PlannedCall,
-  PlannedKind,
-} from './objects.ts';
+import type { ClusterState, DependentRow, DesiredChange, PlannedCall } from './objects.ts';
 import { canWriteDependent } from './ownership.ts';
 import type { Baseline } from './plan-deployment.ts';
 
@@ -46,11 +40,8 @@ export function listDependents(
 }
 
 /** The live object that a call writes to. Null if there is none. */
-export function findLive(
-  { deployment, dependents }: ClusterState,
-  { kind, name }: { readonly kind: PlannedKind; readonly name: string },
-): KubeObject | null {
-  return kind === 'Deployment' ? deployment : findByName(dependents[kind] ?? [], name);
+export function findLive(state: ClusterState, { kind, name }: PlannedCall): KubeObject | null {
+  return kind === 'Deployment' ? state.deployment : findByName(state.dependents[kind] ?? [], name);
 }
 
 function findByName(objects: readonly KubeObject[], name: string): KubeObject | null {

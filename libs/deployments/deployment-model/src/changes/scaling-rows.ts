@@ -10,11 +10,8 @@ export const autoscalerRow: DependentRow<HorizontalPodAutoscaler> = {
   render(spec, identity) {
     if (spec.autoscale === undefined) return [];
     const { min: minReplicas, max: maxReplicas, cpu } = spec.autoscale;
-    const scaleTargetRef = {
-      apiVersion: 'apps/v1',
-      kind: 'Deployment',
-      name: objectName(identity),
-    };
+    const name = objectName(identity);
+    const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name };
     const resource = { name: 'cpu', target: { type: 'Utilization', averageUtilization: cpu } };
     const metrics = [{ type: 'Resource', resource }];
     const metadata = toMetadata(spec, identity);

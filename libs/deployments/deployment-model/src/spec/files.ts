@@ -21,9 +21,7 @@ export function sortFiles(files: Files = []) {
 }
 
 export function toFilesData(files: Files): Record<string, string> {
-  return Object.fromEntries(
-    sortFiles(files).map(({ content }, index) => [`file-${index}`, content]),
-  );
+  return Object.fromEntries(sortFiles(files).map(({ content }, at) => [`file-${at}`, content]));
 }
 
 /** With the request ID, a new deployment never gets a ConfigMap that is being deleted. */
@@ -43,13 +41,10 @@ export function listFilesMounts(template: PodTemplate | undefined, main: string)
 
 /** Whether the pods have these files. Ignores the request ID, which a takeover changes. */
 export function hasFiles(template: PodTemplate | undefined, files: Files, names: DeploymentNames) {
-  const name = findFilesName(template) ?? '';
-  return (
-    name.replace(/-\w{8}(?=-\w+$)/, '') ===
-      `${filesVolume}-${shortName(names.identifier)}-${hashFiles(files)}` &&
-    canonicalJson(listFilesMounts(template, containerName(names))) ===
-      canonicalJson(toMounts(files))
-  );
+  const name = findFilesName(template)?.replace(/-\w{8}(?=-\w+$)/, '');
+  const mounts = listFilesMounts(template, containerName(names));
+  const expected = `${filesVolume}-${shortName(names.identifier)}-${hashFiles(files)}`;
+  return name === expected && canonicalJson(mounts) === canonicalJson(toMounts(files));
 }
 
 /** Replaces the files of a pod template, unless it already has these. */
