@@ -7,6 +7,7 @@ import { hash } from 'node:crypto';
 import { canonicalJson, shortName } from '@windlass/base';
 import {
   annotationNames,
+  autoscalerRow,
   type ClusterState,
   containerName,
   createdFor,
@@ -54,132 +55,136 @@ type PodTemplate = NonNullable<ClusterState['formerTemplate']>;
 
 export type DeploymentState = ClusterState & { readonly deployment: Deployment | null };
 
-/** Reads the autoscaler only if the replicas would change, and replica sets only for a rollback. */
+type Reader = Pick<KubeClient, 'get' | 'listAll'>;
+type Dependents = ClusterState['dependents'];
+type Query = {
+  readonly kube: Reader;
+  readonly identity: DeploymentIdentity;
+  readonly spec: Partial<DeploymentSpec>;
+  readonly scope: CallOptions & { readonly namespace: string };
+};
+
+/** Reads only what the change needs, so a spec needs no permission for the kinds that it doesn't use. */
 export async function readDeploymentState(
-  kube: Pick<KubeClient, 'get' | 'listAll'>,
+  kube: Reader,
   change: Omit<DesiredChange, 'uid'>,
   options: CallOptions,
 ): Promise<DeploymentState> {
   const { identity, operation, spec, applied } = change;
-  const { namespace } = identity;
-  const key = { namespace, name: objectName(identity) };
+  const query = { kube, identity, spec, scope: { namespace: identity.namespace, ...options } };
   // Kubernetes deletes the dependent objects with the Deployment.
-  const rows = operation === 'DELETE' ? [] : dependentRows;
-  const used = rows.filter(
-    ({ field, isAlwaysRead }) => isAlwaysRead || spec[field] || applied?.spec[field],
-  );
-  const read = (row: DependentRow) => readRow(kube, row, change, options);
-  const [deployment, ...found] = await Promise.all([
-    findObject(kube, deployments, { ...key, ...options }),
-    ...used.map(read),
+  const specs = operation === 'DELETE' ? [] : [spec, applied?.spec];
+  const [live, used] = await Promise.all([
+    findObject(kube, deployments, { ...query.scope, name: objectName(identity) }),
+    readUsedKinds(query, specs),
   ]);
   // A dead-lettered revision may have reached the cluster, and left objects that must be removed.
-  const { revision } = readOwnership(deployment?.metadata ?? {});
+  const { revision } = readOwnership(live?.metadata ?? {});
   const isStray = revision > (applied?.revision ?? 0) && revision !== identity.revision;
-  const others = isStray ? rows.filter((row) => !used.includes(row)) : [];
-  const left = await Promise.all(others.map((row) => read(row).catch(nullIfDenied)));
-  const dependents = Object.fromEntries([...found, ...left].filter((each) => each !== null));
-  const missing = used.filter(
-    (row) => row.isRival !== undefined && spec[row.field] && !dependents[row.kind]?.length,
-  );
-  const list = async ({ kind }: DependentRow) =>
-    [kind, (await kube.listAll(resources[kind], { namespace, ...options })).items] as const;
-  const neighbors = Object.fromEntries(await Promise.all(missing.map(list)));
-  const isScaled = deployment !== null && deployment.spec?.replicas !== spec.replicas;
-  const autoscaler =
-    isScaled && !spec.autoscale
-      ? await findAutoscaler(kube, deployment, dependents, options)
-      : null;
-  const isRevisionOurs = deployment !== null && isWindlassRevision(deployment);
-  const former =
-    deployment !== null && operation === 'ROLLBACK'
-      ? formerTemplate(change, await listReplicaSets(kube, deployment, options), hashPodSpec)
-      : null;
-  const adoption = deployment !== null &&
-    operation === 'ADOPT' && { podHash: computePodHash(deployment) };
-  const hasOldFiles = dependents['ConfigMap']?.some(
-    ({ metadata }) => metadata.name !== findFilesName(deployment?.spec?.template),
-  );
+  const dependents = isStray && operation !== 'DELETE' ? await addOtherKinds(query, used) : used;
+  const sets = live && operation === 'ROLLBACK' && (await listReplicaSets(kube, live, options));
   return {
-    deployment,
+    deployment: live,
     dependents,
-    ...(hasOldFiles && { templates: await listTemplates(kube, identity, deployment, options) }),
-    neighbors,
-    isRevisionOurs,
-    autoscaler,
-    formerTemplate: former,
-    ...adoption,
+    neighbors: await listNeighbors(query, dependents),
+    usedFiles: await listUsedFiles(query, live, dependents),
+    autoscaler: live && (await findAutoscaler(query, live, dependents)),
+    isRevisionOurs: live !== null && isWindlassRevision(live),
+    formerTemplate: sets ? formerTemplate(change, sets, hashPodSpec) : null,
+    ...(live && operation === 'ADOPT' && { podHash: computePodHash(live) }),
   };
 }
 
-/** The templates from which Kubernetes may still start pods. */
-async function listTemplates(
-  kube: Pick<KubeClient, 'listAll'>,
-  { namespace, requestId }: DeploymentIdentity,
-  live: Deployment | null,
-  options: CallOptions,
-) {
-  const scope = { namespace, labelSelector: formatJobSelector(requestId), ...options };
-  const [sets, started, scheduled] = await Promise.all([
-    live === null ? [] : listReplicaSets(kube, live, options),
-    kube.listAll(jobs, scope),
-    kube.listAll(cronJobs, scope),
-  ]);
-  const planned = scheduled.items.map(({ spec }) => spec?.jobTemplate);
-  return [live, ...sets, ...started.items, ...planned].map((each) => each?.spec?.template);
-}
-
-/** Also reads the desired names that lack the row's labels, because others may have taken them. */
-async function readRow(
-  kube: Pick<KubeClient, 'get' | 'listAll'>,
-  row: DependentRow,
-  { identity, spec }: Pick<DesiredChange, 'identity' | 'spec'>,
-  options: CallOptions,
-): Promise<readonly [PlannedKind, readonly KubeObject[]]> {
-  const resource = resources[row.kind];
-  const scope = { namespace: identity.namespace, ...options };
-  const matchLabels = row.getLabels?.(identity);
-  const { items } = matchLabels
-    ? await kube.listAll(resource, { ...scope, labelSelector: formatSelector({ matchLabels }) })
-    : { items: [] };
-  const names = (row.getNames?.(spec, identity) ?? [shortName(identity.identifier)]).filter(
-    (name) => !items.some(({ metadata }) => metadata.name === name),
-  );
-  const named = await Promise.all(
-    names.map((name) => findObject(kube, resource, { ...scope, name })),
-  );
-  return [row.kind, [...items, ...named.filter((object) => object !== null)]];
-}
-
-function nullIfDenied(error: unknown): null {
-  if (error instanceof KubeError && error.status === 403) return null;
-  throw error;
-}
-
-/**
- * The spec that a Deployment of Windlass runs, with its dependent objects.
- *
- * @param applied if known, only its kinds are read. Otherwise, all that we may read
- */
+/** The spec that a Deployment of Windlass runs. @param applied if known, only its kinds are read */
 export async function readRunningSpec(
-  kube: Pick<KubeClient, 'get' | 'listAll'>,
+  kube: Reader,
   names: DeploymentNames,
   live: Deployment,
   options: CallOptions,
   applied?: DeploymentSpec,
 ): Promise<DeploymentSpec> {
   const { namespace = '' } = live.metadata;
-  const owner = { ...readOwnership(live.metadata), installation: '', userLabel: '' };
-  const identity: DeploymentIdentity = { ...names, ...owner, namespace };
-  const change = { identity, spec: readOwnSpec(live, containerName(names), {}) };
-  const found = await Promise.all(
-    dependentRows.map(async (row) => {
-      if (row.isAlwaysRead || applied?.[row.field]) return readRow(kube, row, change, options);
-      return applied ? null : readRow(kube, row, change, options).catch(nullIfDenied);
-    }),
+  const owner = { ...readOwnership(live.metadata), installation: '', userLabel: '', namespace };
+  const query = {
+    kube,
+    identity: { ...names, ...owner },
+    spec: {},
+    scope: { namespace, ...options },
+  };
+  const used = await readUsedKinds(query, [applied]);
+  return readOwnSpec(live, containerName(names), applied ? used : await addOtherKinds(query, used));
+}
+
+async function readKinds(
+  isWanted: (row: DependentRow) => unknown,
+  read: (row: DependentRow) => Promise<readonly KubeObject[]>,
+): Promise<Dependents> {
+  const entries = dependentRows.filter(isWanted).map(async (row) => [row.kind, await read(row)]);
+  return Object.fromEntries(await Promise.all(entries));
+}
+
+/** Every installation may read Services, so a leftover Service is always found. */
+function readUsedKinds(query: Query, specs: readonly (DeploymentSpec | undefined)[]) {
+  return readKinds(
+    ({ kind, field }) => kind === 'Service' || specs.some((spec) => spec?.[field]),
+    (row) => readRow(query, row),
   );
-  const dependents = Object.fromEntries(found.filter((each) => each !== null));
-  return readOwnSpec(live, containerName(names), dependents);
+}
+
+/** If the records don't show which kinds exist. Windlass can't have created what it may not read. */
+async function addOtherKinds(query: Query, known: Dependents): Promise<Dependents> {
+  const read = (row: DependentRow) =>
+    readRow(query, row).catch((error: unknown) => {
+      if (error instanceof KubeError && error.status === 403) return [];
+      throw error;
+    });
+  const others = await readKinds(({ kind, role }) => !known[kind] && role !== 'shared', read);
+  return { ...known, ...others };
+}
+
+/** Also reads the desired names that lack the row's labels, because others may have taken them. */
+async function readRow({ kube, identity, spec, scope }: Query, row: DependentRow) {
+  const resource = resources[row.kind];
+  const { names = [shortName(identity.identifier)], labels } = row.select?.(spec, identity) ?? {};
+  const selected = labels && { ...scope, labelSelector: formatSelector({ matchLabels: labels }) };
+  const items = selected ? (await kube.listAll(resource, selected)).items : [];
+  const named = names
+    .filter((name) => !items.some(({ metadata }) => metadata.name === name))
+    .map((name) => findObject(kube, resource, { ...scope, name }));
+  return [...items, ...(await Promise.all(named)).filter((object) => object !== null)];
+}
+
+function listNeighbors({ kube, spec, scope }: Query, own: Dependents) {
+  return readKinds(
+    (row) => row.isRival && spec[row.field] && own[row.kind]?.length === 0,
+    async ({ kind }) => (await kube.listAll(resources[kind], scope)).items,
+  );
+}
+
+async function listUsedFiles(query: Query, live: Deployment | null, own: Dependents) {
+  const { kube, identity, scope } = query;
+  const current = findFilesName(live?.spec?.template) ?? '';
+  if (!own.ConfigMap?.some(({ metadata }) => metadata.name !== current)) return [current];
+  const selected = { ...scope, labelSelector: formatJobSelector(identity.requestId) };
+  const [sets, started, scheduled] = await Promise.all([
+    live === null ? [] : listReplicaSets(kube, live, scope),
+    kube.listAll(jobs, selected),
+    kube.listAll(cronJobs, selected),
+  ]);
+  const planned = scheduled.items.map(({ spec }) => spec?.jobTemplate);
+  const users = [live, ...sets, ...started.items, ...planned];
+  return users.flatMap((each) => findFilesName(each?.spec?.template) ?? []);
+}
+
+/** Only if the replicas would change. Ignores our own autoscaler, which this change deletes. */
+async function findAutoscaler({ kube, spec, scope }: Query, live: Deployment, own: Dependents) {
+  if (spec.autoscale || live.spec?.replicas === spec.replicas) return null;
+  const ours = createdFor(live, own.HorizontalPodAutoscaler?.[0] ?? null)?.metadata.name;
+  const { items } = await kube.listAll(horizontalPodAutoscalers, scope);
+  const found = items.find(
+    (each) => each.metadata.name !== ours && autoscalerRow.isRival?.(each, live),
+  );
+  return found?.metadata.name ?? null;
 }
 
 /** Shows whether the pods are still those that were checked for an adoption. */
@@ -212,23 +217,6 @@ export function isWindlassRevision(deployment: Deployment): boolean {
   return ownsField(deployment, fieldManager, ['metadata', 'annotations', annotationNames.revision]);
 }
 
-/** Ignores our own autoscaler, which this change deletes. */
-async function findAutoscaler(
-  kube: Pick<KubeClient, 'listAll'>,
-  deployment: Deployment,
-  { HorizontalPodAutoscaler: [own] = [] }: ClusterState['dependents'],
-  options: CallOptions,
-): Promise<string | null> {
-  const { namespace = null, name } = deployment.metadata;
-  const { items } = await kube.listAll(horizontalPodAutoscalers, { namespace, ...options });
-  const found = items.find(({ metadata, spec }) => {
-    const target = spec?.scaleTargetRef;
-    const isOurs = metadata.name === createdFor(deployment, own ?? null)?.metadata.name;
-    return target?.kind === 'Deployment' && target.name === name && !isOurs;
-  });
-  return found?.metadata.name ?? null;
-}
-
 export type PlannedTarget = {
   readonly identity: { readonly namespace: string };
   /** Owns the dependent objects, so Kubernetes deletes them with it. Null until it exists. */
@@ -259,20 +247,18 @@ export function sendPlanned(
   const resource = resources[call.kind];
   const key = { namespace: identity.namespace, name: call.name };
   const write = { ...options, fieldManager };
+  const withOwner = ({ metadata, ...rest }: Partial<KubeInput>): KubeInput => ({
+    ...rest,
+    metadata: { ...metadata, ...toOwnerReferences(call.kind, owner) },
+  });
   switch (call.verb) {
     case 'create':
-      return kube.create(resource, withOwnerReference(call.object, call.kind, owner), write);
-    case 'own':
-      return options.dryRun
-        ? Promise.resolve(null)
-        : kube.mergePatch(resource, key, withOwnerReference({}, call.kind, owner), write);
+      return kube.create(resource, withOwner(call.object), write);
     case 'patch':
-      return kube.mergePatch(
-        resource,
-        key,
-        withOwnerReference(call.patch, call.kind, owner),
-        write,
-      );
+      return kube.mergePatch(resource, key, withOwner(call.patch), write);
+    case 'own':
+      if (options.dryRun) return Promise.resolve(null);
+      return kube.mergePatch(resource, key, withOwner({}), write);
     case 'delete': {
       const { uid, resourceVersion } = call;
       return kube.delete(resource, key, { ...options, preconditions: { uid, resourceVersion } });
@@ -282,15 +268,10 @@ export function sendPlanned(
   }
 }
 
-function withOwnerReference(
-  object: object,
-  kind: PlannedKind,
-  owner: KubeObject | null,
-): KubeInput {
-  const { metadata = {}, ...rest }: Partial<KubeInput> = object;
+function toOwnerReferences(kind: PlannedKind, owner: KubeObject | null) {
   const { name, uid } = owner?.metadata ?? {};
-  const isOwned = dependentRows.some((row) => row.kind === kind && !row.isShared);
-  if (!isOwned || name === undefined || uid === undefined) return { metadata, ...rest };
+  const isOwned = dependentRows.some((row) => row.kind === kind && row.role !== 'shared');
+  if (!isOwned || name === undefined || uid === undefined) return {};
   const reference = { apiVersion: 'apps/v1', kind: 'Deployment', name, uid, controller: true };
-  return { ...rest, metadata: { ...metadata, ownerReferences: [reference] } };
+  return { ownerReferences: [reference] };
 }
