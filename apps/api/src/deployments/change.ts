@@ -3,9 +3,11 @@ import { fail, ok, type Result } from '@windlass/base';
 import {
   Operation,
   operationChange,
+  readRestored,
   type SpecChange,
   settleReplicas,
 } from '@windlass/deployment-model';
+import { findDataWarning } from '@windlass/deployment-model/diagnosis';
 import {
   addRevision,
   type CurrentRequest,
@@ -16,7 +18,7 @@ import {
   type RequestTarget,
 } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
-import type { Transaction } from '@windlass/postgres';
+import type { Scope, Transaction } from '@windlass/postgres';
 import { requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
@@ -29,7 +31,6 @@ import { planReadoption, type Readoption } from './plan-readoption.ts';
 import { admitChange } from './policy.ts';
 import { checkUnadoption } from './read-adoption.ts';
 import type { PatchBody } from './schemas/request.ts';
-import { warnAboutData } from './warn-about-data.ts';
 
 /** `body` is what the client sent. Its hash identifies a retry. */
 export type Change =
@@ -73,8 +74,18 @@ export async function changeDeployment(
     if (!planned.ok) return { kind: 'rejected', error: planned.error };
     return addRevision(tx, locked, input, settleReplicas(locked.current, planned.value));
   });
-  const warning = operation === Operation.Rollback ? await warnAboutData(deps, outcome) : {};
-  return { ...(await completeChange(deps, command, slot, outcome)), ...warning };
+  const dataWarning = operation === 'ROLLBACK' && (await warnAboutData(deps, input.scope, outcome));
+  const result = await completeChange(deps, command, slot, outcome);
+  return dataWarning ? { ...result, dataWarning } : result;
+}
+
+async function warnAboutData({ requests, nowMs }: DeploymentDeps, scope: Scope, outcome: Outcome) {
+  if (!('request' in outcome)) return null;
+  const { request } = outcome;
+  // An accepted rollback is in the history, with its target.
+  const { spec, patch } = outcome.kind === 'planned' ? outcome.change : { ...request, patch: null };
+  const target = { ...request, spec, revision: readRestored(patch)?.revision ?? request.revision };
+  return findDataWarning(await requests.listReleases(scope, target), target, nowMs());
 }
 
 /** Computes the new spec, and checks it against the policy where the operation needs that. */
@@ -120,10 +131,9 @@ async function planChange(
       const revision = change.body?.revision ?? null;
       const target = await findRollbackSpec(tx, current, revision);
       if (target === null) throw noRollbackTarget(current, revision);
-      const { isReleased, ...restored } = target;
-      if (!isReleased) return fail(notReleased(revision));
+      if (target === 'unreleased') return fail(notReleased(revision));
       // The policy may have changed since that revision.
-      return admit(operationChange('ROLLBACK', spec, restored));
+      return admit(operationChange('ROLLBACK', spec, target));
     }
     case Operation.Delete:
       return ok({ spec, patch: {} });

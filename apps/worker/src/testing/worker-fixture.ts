@@ -185,10 +185,8 @@ export async function workerFixture(
           isDryRun: false,
         };
         if (operation === 'ROLLBACK') {
-          const restored = required(
-            await findRollbackSpec(tx, current, null),
-            'an earlier version',
-          );
+          const restored = await findRollbackSpec(tx, current, null);
+          if (restored === null || restored === 'unreleased') throw new Error('no earlier version');
           const rollback = operationChange('ROLLBACK', current.spec, restored);
           return addRevision(tx, locked, input, rollback);
         }

@@ -20,11 +20,12 @@ export const dataWarningSchema = Type.Object(
     message: Type.String(),
     releases: Type.Array(
       Type.Object({
+        identifier: Type.String({ description: 'This deployment, or one that shares a database.' }),
         revision: Type.Integer(),
         message: Type.String(),
         ...releaseSchema.properties,
       }),
-      { description: 'Newest first, including failed ones.' },
+      { description: 'For each deployment, newest first. Includes failed ones.' },
     ),
   },
   { description: 'Only for a rollback past releases that may have changed data.' },

@@ -4,12 +4,12 @@ import { addCause, type Diagnosis, formatSince } from '@windlass/diagnosis';
 import type { ReleaseRecord } from '../release/index.ts';
 import type { Revision } from './types.ts';
 
-export type ReleaseHistory = readonly (Pick<
-  Revision,
-  'revision' | 'status' | 'release' | 'restoredRevision'
-> & { readonly spec: { readonly image: string } })[];
+type Version = Pick<Revision, 'revision'> & { readonly spec: { readonly image: string } };
+type Entry = Version & Pick<Revision, 'status' | 'release' | 'restoredRevision' | 'createdAt'>;
+type Origin = Pick<Revision, 'revision' | 'release'>;
 
-type Version = { readonly revision: number; readonly image: string };
+/** Newest first. It includes other deployments with the same databases. */
+export type ReleaseHistory = readonly (Entry & { readonly identifier: string })[];
 
 /** More would hide the rest of a diagnosis. Older ones are only listed by number. */
 const releasesDescribedMax = 3;
@@ -17,13 +17,30 @@ const releasesDescribedMax = 3;
 /** With these reasons, the command has never started. */
 const notStarted = /Image|^(?:CreateContainerConfigError|FailedCreate|FailedMount|Unschedulable)$/;
 
-/**
- * The warning for a rollback to `target`. Null if no release since then may have changed data.
- *
- * @param history newest first
- */
-export function findDataWarning(history: ReleaseHistory, target: Version, nowMs: number) {
-  const releases = listLaterReleases(history, target, nowMs);
+/** The warning for a rollback to `target`. Null if no release since then may have changed data. */
+export function findDataWarning(
+  history: ReleaseHistory,
+  target: Version & { readonly identifier: string },
+  nowMs: number,
+) {
+  const own = history.filter(({ identifier }) => identifier === target.identifier);
+  const origin = findOrigin(own, target);
+  const since = own.find(({ revision }) => revision <= origin.revision)?.createdAt ?? 0;
+  // The pods are as old as the other deployment's release of that time, or of the same image.
+  const isKnown = ({ release, createdAt, spec }: Entry) =>
+    release?.status === 'succeeded' && (createdAt <= since || spec.image === target.spec.image);
+  const groups = [...Map.groupBy(history, ({ identifier }) => identifier)];
+  const releases = groups.flatMap(([identifier, entries]) => {
+    const isOwn = identifier === target.identifier;
+    const from = isOwn ? origin : (entries.find(isKnown) ?? { revision: 0, release: null });
+    const found = listLaterReleases(
+      entries,
+      from,
+      nowMs,
+      isOwn ? '' : ` of ${shortName(identifier)}`,
+    );
+    return found.map((each) => ({ identifier, ...each }));
+  });
   if (releases.length === 0) return null;
   const count = formatCount(releases.length, 'release');
   const message = `This rollback goes back past ${count}. It restores the pods, but not the data: ${advise(target)}.`;
@@ -37,9 +54,9 @@ export function addDataWarning(found: Diagnosis, revisions: readonly Revision[],
   const pods = applied.find(({ revision, healthy }) =>
     rollback?.revision === undefined ? healthy || !rollback : revision === rollback.revision,
   );
-  const target = { revision: pods?.revision ?? 0, image: pods?.spec.image ?? 'the earlier image' };
+  const target = pods ?? { revision: 0, spec: { image: 'the earlier image' } };
   const finished = revisions.filter(({ status }) => status !== 'OPEN');
-  const releases = listLaterReleases(finished, target, nowMs);
+  const releases = listLaterReleases(finished, findOrigin(finished, target), nowMs);
   if (releases.length === 0) return found;
   const causes = releases.slice(0, releasesDescribedMax).map(({ message }) => message);
   const older = releases.slice(releasesDescribedMax).map(({ revision }) => String(revision));
@@ -49,13 +66,12 @@ export function addDataWarning(found: Diagnosis, revisions: readonly Revision[],
   return causes.reduce(addCause, found);
 }
 
-function advise({ image }: Version): string {
-  return `check that ${image} works with the current schema`;
+function advise({ spec }: Version): string {
+  return `check that ${spec.image} works with the current schema`;
 }
 
 /** Newest first. Omits those that have never started, or report an unchanged schema version. */
-function listLaterReleases(history: ReleaseHistory, target: Version, nowMs: number) {
-  const origin = findOrigin(history, target);
+function listLaterReleases(history: readonly Entry[], origin: Origin, nowMs: number, of = '') {
   const later = history.filter(({ revision }) => revision > origin.revision);
   // A replay has a copy of the record, with the final result.
   const runs = later.flatMap(({ revision, status, release }) =>
@@ -75,25 +91,22 @@ function listLaterReleases(history: ReleaseHistory, target: Version, nowMs: numb
     if (release.status === 'succeeded' && previous !== null && previous === schemaVersion)
       return [];
     const result = describeResult(release, previous, isOpen, nowMs);
-    const message = `Revision ${revision} may have changed ${formatDatabases(databases)}: its release ${result}`;
+    const message = `Revision ${revision}${of} may have changed ${formatDatabases(databases)}: its release ${result}`;
     return { revision, ...release, message };
   });
 }
 
 /** Pods that a rollback has restored are as old as that rollback's target. */
-function findOrigin(
-  history: ReleaseHistory,
-  { revision, image }: Version,
-): { readonly revision: number; readonly release: ReleaseRecord | null } {
+function findOrigin(history: readonly Entry[], { revision, spec }: Version): Origin {
   const last = history.find(
     (each) =>
       each.revision <= revision &&
       each.status !== 'FAILURE' &&
       (each.restoredRevision !== null || each.release?.status === 'succeeded'),
   );
-  if (last === undefined || last.spec.image !== image) return { revision, release: null };
+  if (last === undefined || last.spec.image !== spec.image) return { revision, release: null };
   if (last.restoredRevision === null) return { revision, release: last.release };
-  return findOrigin(history, { revision: last.restoredRevision, image });
+  return findOrigin(history, { revision: last.restoredRevision, spec });
 }
 
 /** A release can also reach databases that Windlass doesn't manage. */

@@ -1,3 +1,4 @@
+import { required } from '@windlass/base';
 import { expect, it } from 'vitest';
 import type { ReleaseRecord } from '../release/index.ts';
 import { findDataWarning } from './data-warning.ts';
@@ -261,8 +262,15 @@ const back = (number: number, to: number) =>
   revision(number, 5, { operation: 'ROLLBACK', spec: released(to).spec, restoredRevision: to });
 
 function warn(oldestFirst: readonly Revision[], target: number) {
-  const image = oldestFirst.find((each) => each.revision === target)?.spec.image ?? '';
-  return findDataWarning(oldestFirst.toReversed(), { revision: target, image }, nowMs);
+  const history = oldestFirst.map((each) => ({ ...each, identifier: 'web' })).toReversed();
+  return findDataWarning(
+    history,
+    required(
+      history.find((it) => it.revision === target),
+      'a target',
+    ),
+    nowMs,
+  );
 }
 
 it('names the releases that a rollback goes back past, and their databases', () => {
@@ -307,6 +315,22 @@ it.each<[string, readonly Revision[], number, readonly number[]]>([
   expect(releases.map((each) => each.revision)).toEqual(expected);
 });
 
+it("names the releases of other deployments that are newer than the target's time and image", () => {
+  const web = [at(4, '9'), at(3, '9'), at(2, '8'), at(1, '7')].map((each) => ({
+    ...each,
+    identifier: 'web.shop',
+    createdAt: ago(50 - 10 * each.revision),
+  }));
+  const list = (minutes: number, image: string) => {
+    const target = { ...revision(1, minutes, { spec: { ...good, image } }), identifier: 'worker' };
+    return findDataWarning([...web, target], target, nowMs)?.releases.map(({ message }) => message);
+  };
+  const expected = [expect.stringMatching(/^Revision 3 of web may have changed .*8 -> 9/)];
+  expect(list(25, 'other')).toEqual(expected);
+  expect(list(31, 'shop:2')).toEqual(expected);
+  expect(list(15, 'other')).toBeUndefined();
+});
+
 it('warns about the data where it suggests a rollback, and after one', () => {
   const line =
     'Revision 41 may have changed the database orders: its release ran 15 min ago (schema version 7 -> 8)';
@@ -343,6 +367,14 @@ it('reports a release as releasing, and only as stuck after its timeout', () => 
   };
   expect(render(releasing(900))[0]).toBe('none: Releasing for 15 min');
   expect(render(releasing(600))[0]).toBe('warning: A change has been pending for 15 min');
+  const next = (minutes: number) => {
+    const ended = released(41, {}, { endedAt: ago(minutes) });
+    return diagnose([revision(42, 10, { status: 'OPEN' }), ended], healthy)[0];
+  };
+  expect([next(1), next(3)]).toEqual([
+    expect.stringMatching(/^none/),
+    expect.stringMatching(/pending/),
+  ]);
   const first = { ...releasing(900), deployment: null };
   expect(summarizeDeployments({}, [first], nowMs).summary).toBe('1 in total, 1 releasing');
 });

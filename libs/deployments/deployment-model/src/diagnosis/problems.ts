@@ -33,6 +33,7 @@ export type DeploymentFacts = {
     readonly operation: Operation;
     readonly status: RevisionStatus;
     readonly createdAt: Date;
+    readonly endedAt?: Date | null;
     readonly spec: Pick<DeploymentSpec, 'release'>;
     readonly release: ReleaseRecord | null;
   }[];
@@ -90,10 +91,10 @@ type ChangeProblem = {
   readonly since: Date;
 };
 
-/** Whether the oldest open revision waits for its release. A release past its timeout is stuck. */
+/** Whether the oldest open revision has started its release. Past the timeout, it is stuck. */
 export function isReleasing({ revisions }: DeploymentFacts, nowMs: number): boolean {
   const open = revisions.findLast(({ status }) => status === 'OPEN');
-  if (open?.release?.status !== 'running') return false;
+  if (!open?.release) return false;
   const timeoutMs = (open.spec.release?.timeoutSeconds ?? timeoutSecondsDefault.release) * 1_000;
   return nowMs - Date.parse(open.release.startedAt) < timeoutMs + problemThresholds.pendingMs;
 }
@@ -107,7 +108,10 @@ export function findChangeProblem(facts: DeploymentFacts, nowMs: number): Change
     // The health explains a slow deletion. Once the object is gone, the worker's retry finishes it.
     const isDeleting =
       open.operation === 'DELETE' && (deployment?.health ?? 'Deleting') === 'Deleting';
-    const isOverdue = nowMs - open.createdAt.getTime() >= problemThresholds.pendingMs;
+    // It may have been queued behind a long release.
+    const previous = revisions.find(({ status }) => status !== 'OPEN');
+    const dueAtMs = Math.max(open.createdAt.getTime(), previous?.endedAt?.getTime() ?? 0);
+    const isOverdue = nowMs - dueAtMs >= problemThresholds.pendingMs;
     return isOverdue && !isDeleting ? { kind: 'overdue', since: open.createdAt } : null;
   }
   if (request.status !== 'FAILURE') return null;

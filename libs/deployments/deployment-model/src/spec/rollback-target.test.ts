@@ -29,6 +29,13 @@ describe('findRollbackTarget', () => {
     expect(findRollbackTarget(newest('CREATE', old), [running(old)])).toBeNull();
   });
 
+  it('is the running version after a failed release, unless that never worked', () => {
+    for (const asked of [good, spec('bad')]) {
+      const after = { ...newest('UPDATE', asked), hasFailedRelease: true };
+      expect(findRollbackTarget(after, worked)).toEqual(running(good));
+    }
+  });
+
   it('compares with what runs, if others have changed the pods', () => {
     const bad = running(spec('bad'));
     expect(findRollbackTarget(newest('UPDATE', good, bad), worked)).toEqual(running(good));

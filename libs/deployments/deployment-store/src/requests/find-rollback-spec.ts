@@ -17,22 +17,17 @@ import { fromJson, type Queryable, queryOne } from '@windlass/postgres/sql';
 import { hasCrashed, selectVersionSpec, workingSpecsMax } from '../observed/working-specs.ts';
 import type { RequestRecord } from './requests.ts';
 
-type Target = Restored & {
-  readonly spec: DeploymentSpec;
-  /** False if its pods still need a release, which a rollback never runs. */
-  readonly isReleased: boolean;
-};
-
 /**
  * Only finds revisions of the same request, so a rollback can't restore a deleted deployment.
  *
  * @param revision null: the last version that worked (see `findRollbackTarget`)
+ * @returns `unreleased` if its pods still need a release, which a rollback never runs
  */
 export async function findRollbackSpec(
   tx: Queryable,
   { identifier, id }: RequestRecord,
   revision: number | null,
-): Promise<Target | null> {
+): Promise<(Restored & { readonly spec: DeploymentSpec }) | 'unreleased' | null> {
   const versions = await tx.$queryRawUnsafe<Version[]>(workingSpecsStatement, id);
   if (revision !== null) {
     const row = await tx.revision.findUnique({
@@ -46,15 +41,9 @@ export async function findRollbackSpec(
     if (row === null) return null;
     const spec: DeploymentSpec = fromJson(row.spec);
     const release: ReleaseRecord | null = fromJson(row.release);
-    const isReleased =
-      row.status === 'SUCCESS' || spec.release === undefined || release?.status === 'succeeded';
-    return {
-      spec,
-      podHash: findPodHash({ revision, spec }, versions),
-      isNamed: true,
-      revision,
-      isReleased,
-    };
+    if (spec.release && row.status !== 'SUCCESS' && release?.status !== 'succeeded')
+      return 'unreleased';
+    return { spec, podHash: findPodHash({ revision, spec }, versions), isNamed: true, revision };
   }
   const newest = await queryOne<NewestRevision>(tx, newestStatement, identifier, id);
   if (newest === null) return null;
@@ -65,14 +54,8 @@ export async function findRollbackSpec(
   if (target === null) return null;
   const earlier = await tx.$queryRawUnsafe<VariableUser[]>(variablesStatement, identifier, id);
   const spec = restoreDatabases(target.spec, earlier);
-  const { podHash } = target;
-  return {
-    spec,
-    podHash,
-    isNamed: false,
-    revision: findRevision(target, versions),
-    isReleased: true,
-  };
+  const restored = findRevision(target, versions);
+  return { spec, podHash: target.podHash, isNamed: false, revision: restored };
 }
 
 /** A version that was made with kubectl has no revision, so it gets that of an older one, or 0. */
@@ -98,6 +81,9 @@ const kubectlUndoEntry = JSON.stringify([
 const newestStatement = `
 SELECT r.operation,
        (d.revision <> r.revision OR d.running_before_edits <> d.running) IS TRUE AS "isEdited",
+       (SELECT status = 'FAILURE' AND spec ? 'release' AND NOT patch ? 'restores' FROM revisions
+         WHERE identifier = $1 AND operation NOT IN ('SCALE', 'RESTART', 'PAUSE', 'RESUME')
+         ORDER BY revision DESC LIMIT 1) AS "hasFailedRelease",
        jsonb_build_object('spec', CASE WHEN d.running IS NULL THEN r.spec ELSE ${selectVersionSpec('d')} END,
                           'podHash', d.pod_hash) AS running
   FROM revisions r

@@ -42,8 +42,8 @@ export type RequestStore = {
     identifier: string,
     page: PageInput,
   ) => Promise<Page<ListedRevision>>;
-  /** The request's revisions that have a release or are rollbacks, newest first. */
-  readonly listReleases: (request: RequestRecord) => Promise<ReleaseHistory>;
+  /** The request's changes, and others' releases on the databases of its `spec`. Newest first. */
+  readonly listReleases: (scope: Scope, request: RequestRecord) => Promise<ReleaseHistory>;
   /**
    * A revision of the request, and the Deployment as last observed. Null if there is no such
    * revision.

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { ObservedDeployment } from '../observed/observed.ts';
 import {
   accept,
+  accepting,
   change,
   changing,
   finish,
@@ -261,4 +262,21 @@ describe('a version in a crash loop', () => {
     await web.see({ podHash: 'edited', ...crashLoop });
     expect(await web.history()).toEqual([true]);
   });
+});
+
+it("lists other deployments' releases on the same database, but only within the scope", async () => {
+  const env = [{ name: 'DB', database: { name: 'orders', key: 'host' as const }, value: 'host' }];
+  const request = await accept(db.store, 'reader', { spec: { image: 'a', replicas: 1, env } });
+  const actor = { ...accepting('').actor, userId: 'stranger' };
+  await accept(db.store, 'sharing');
+  await accept(db.store, 'hidden', { actor });
+  await accept(db.store, 'unrelated');
+  await db.rows(`
+    UPDATE revisions SET release = jsonb_build_object('databases',
+             ARRAY[CASE identifier WHEN 'unrelated' THEN 'other' ELSE 'orders' END])
+     WHERE identifier IN ('sharing', 'hidden', 'unrelated')`);
+  const list = async (userId: string | null) =>
+    (await db.store.listReleases({ userId }, request)).map(({ identifier }) => identifier);
+  expect(await list(request.userId)).toEqual(['sharing', 'reader']);
+  expect(await list(null)).toEqual(['hidden', 'sharing', 'reader']);
 });

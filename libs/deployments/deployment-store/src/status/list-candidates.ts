@@ -20,18 +20,7 @@ export async function listCandidates(
   return rows.map((row) => ({
     request: row,
     deployment: row.health === null ? null : row,
-    revisions:
-      row.createdAt === null
-        ? []
-        : [
-            {
-              operation: row.operation,
-              status: 'OPEN',
-              createdAt: row.createdAt,
-              spec: row.spec,
-              release: row.release,
-            },
-          ],
+    revisions: row.createdAt === null ? [] : [{ ...row, status: 'OPEN' }],
     deadLetter: row.deadLetter,
   }));
 }

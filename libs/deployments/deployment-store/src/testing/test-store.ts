@@ -45,7 +45,7 @@ export function allStores(postgres: Postgres) {
       const { current } = locked;
       const base =
         rollbackTo === undefined ? current : await findRollbackSpec(tx, current, rollbackTo);
-      if (base === null) return { kind: 'no-rollback-target' } as const;
+      if (base === null || base === 'unreleased') return { kind: 'no-rollback-target' } as const;
       return addRevision(tx, locked, input, plan(base.spec));
     });
   const replayDeadLetter = (scope: Scope, id: string, actor: Actor) =>
