@@ -1,10 +1,12 @@
 /** Finds the request or deployment in a path. */
+import { formatIdentifier, toNameArguments } from '@windlass/base';
 import type {
   DeploymentRecord,
   RequestRecord,
   RequestStore,
   RequestTarget,
 } from '@windlass/deployment-store';
+import { WindlassError } from '@windlass/errors';
 import type { Scope } from '@windlass/postgres';
 import { notFound } from './errors.ts';
 
@@ -25,11 +27,14 @@ export async function requireRequest(
 
 /** Returns the deployment, or throws 404 if it doesn't exist or is out of the scope. */
 export async function requireDeployment(
-  requests: Pick<RequestStore, 'getDeployment'>,
+  requests: Pick<RequestStore, 'getDeployment' | 'getRequest' | 'listRequests'>,
   scope: Scope,
   identifier: string,
 ): Promise<DeploymentRecord> {
   const record = await requests.getDeployment(scope, identifier);
   if (record !== null) return record;
-  throw notFound({ identifier });
+  const { type } = await requireRequest(requests, scope, { identifier });
+  if (type === 'DELETE') throw notFound({ identifier });
+  const detail = `Deployment ${formatIdentifier(identifier)} is not in the cluster yet. For details, run \`windlass why ${toNameArguments(identifier)}\`.`;
+  throw new WindlassError('not-found', detail);
 }

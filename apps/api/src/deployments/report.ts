@@ -40,14 +40,17 @@ export function createDeploymentReports(deps: Deps): JobReports {
           each.spec,
           each.restartCause,
         );
-        const isReleasing = each.status === 'OPEN' && each.release?.status === 'running';
-        const state = each.status === 'FAILURE' ? ' (failed)' : isReleasing ? ' (releasing)' : '';
+        const states = {
+          OPEN: each.release ? ' (releasing)' : '',
+          FAILURE: ' (failed)',
+          SUCCESS: '',
+        };
         return {
           kind: 'deployment',
           name: each.identifier,
           at: each.createdAt.toISOString(),
           userId: each.createdBy,
-          summary: `revision ${each.revision}: ${change}${state}`,
+          summary: `revision ${each.revision}: ${change}${states[each.status]}`,
         };
       }),
   };

@@ -67,9 +67,10 @@ export function OutsideChanges({ of: { outsideChanges } }: { readonly of: Deploy
   );
 }
 
-function getOutcome({ status, revision, healthy }: Revision, deployment: Deployment | null) {
-  if (status !== 'SUCCESS') return status === 'OPEN' ? 'waiting' : 'failed';
-  if (revision === deployment?.revision) return 'current';
+function getOutcome({ status, revision, healthy, release }: Revision, live: Deployment | null) {
+  if (status === 'OPEN') return release ? 'releasing' : 'waiting';
+  if (status === 'FAILURE') return 'failed';
+  if (revision === live?.revision) return 'current';
   return healthy ? 'was healthy' : 'applied';
 }
 
