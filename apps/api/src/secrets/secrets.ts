@@ -3,6 +3,7 @@
  * or returned. Read next: plan-secret.ts.
  */
 import { formatNames, shortName } from '@windlass/base';
+import { possibleResourceNames } from '@windlass/database-model';
 import type { SecretUserStore } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
 import {
@@ -158,8 +159,10 @@ function connect({ kube }: SecretDeps, { role, teams }: Caller, namespace: strin
 
 /** Null if the name is free. @throws WindlassError `conflict` if it belongs to something else */
 async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Promise<Secret | null> {
-  if ((await deps.readDatabaseOwners(key.namespace, [key.name])).size > 0) {
-    const detail = `The name ${key.name} belongs to a database. To change its password, run \`windlass db rotate-credentials\`.`;
+  const owners = await deps.readDatabaseOwners(key.namespace, possibleResourceNames(key.name));
+  const database = [...owners.keys()][0]?.replace(/-\w+$/, '');
+  if (database !== undefined) {
+    const detail = `The name ${key.name} belongs to a database. To change its password, run \`windlass db rotate-credentials ${database} -n ${key.namespace}\`.`;
     throw new WindlassError('conflict', detail);
   }
   const live = await orNull(kube.get(secrets, { ...key, deadlineMs }));
