@@ -22,6 +22,7 @@ import {
 } from '@windlass/testkit';
 import { standInEnv, startLeaseConsumer } from '@windlass/testkit/streams';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { setUpCluster } from './testing/cluster.ts';
 import { type Pod, startPod } from './testing/pod.ts';
 import { runWindlass } from './testing/run.ts';
 import { listSuggestions } from './testing/suggestions.ts';
@@ -51,69 +52,15 @@ function kubectl(...commands: readonly string[]): Promise<string> {
   return runExample(script, { cwd: folder.path, env: { KUBECONFIG: servers[2].kubeconfigPath } });
 }
 
-/** As with the charts, Windlass can list in all namespaces, but needs a RoleBinding for the rest. */
-async function setUpCluster(): Promise<string> {
-  shop = servers[2].namespace;
-  doomed = `${shop}-doomed`;
-  const kubeconfig = join(folder.path, 'kubeconfig');
-  const verbs = ['list', 'watch'];
-  const operators = [
-    'kubedb.com',
-    'ops.kubedb.com',
-    'catalog.kubedb.com',
-    'postgresql.cnpg.io',
-    'core.kubestash.com',
-    'storage.kubestash.com',
-  ];
-  const rules = [
-    { apiGroups: ['', 'apps'], resources: ['namespaces', 'deployments'], verbs },
-    { apiGroups: operators, resources: ['*'], verbs },
-  ];
-  const subjects = [{ kind: 'ServiceAccount', name: 'default', namespace: shop }];
-  const rbac = (kind: string, metadata: object, rest: object) => ({
-    apiVersion: 'rbac.authorization.k8s.io/v1',
-    kind,
-    metadata: { name: shop, ...metadata },
-    ...rest,
-  });
-  const roleRef = (name: string) => ({
-    subjects,
-    roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name },
-  });
-  const team = {
-    labels: { 'windlass.dev/team': shop },
-    annotations: { 'windlass.dev/users': 'ada' },
-  };
-  const items = [
-    rbac('ClusterRole', {}, { rules }),
-    rbac('ClusterRoleBinding', {}, roleRef(shop)),
-    ...[shop, doomed].flatMap((name) => [
-      { apiVersion: 'v1', kind: 'Namespace', metadata: { name, ...team } },
-      rbac('RoleBinding', { namespace: name }, roleRef('cluster-admin')),
-    ]),
-  ];
-  await kubectl(
-    `apply -n '' -f - <<'END'\n${JSON.stringify({ apiVersion: 'v1', kind: 'List', items })}\nEND`,
-    'create deployment orphan --image a:1',
-    'label deployment orphan app.kubernetes.io/managed-by=windlass',
-    `annotate deployment orphan windlass.dev/installation=${lostInstallation} windlass.dev/request=${randomUUID()}`,
-  );
-  const tokenPath = `/api/v1/namespaces/${shop}/serviceaccounts/default/token`;
-  const request = '{"apiVersion": "authentication.k8s.io/v1", "kind": "TokenRequest"}';
-  const { token } = JSON.parse(
-    await kubectl(`create --raw ${tokenPath} -f - <<'END'\n${request}\nEND`),
-  ).status;
-  const config = JSON.parse(await kubectl('config view --flatten -o json'));
-  config.users[0].user = { token };
-  writeFileSync(kubeconfig, JSON.stringify(config));
-  return kubeconfig;
-}
-
 beforeAll(async () => {
   servers = await startServers();
   const [database, nats, , lockmgr] = servers;
+  shop = servers[2].namespace;
+  doomed = `${shop}-doomed`;
+  const kubeconfig = join(folder.path, 'kubeconfig');
+  writeFileSync(kubeconfig, await setUpCluster(kubectl, { shop, doomed, lostInstallation }));
   pod = await startPod(database, nats, {
-    KUBECONFIG: await setUpCluster(),
+    KUBECONFIG: kubeconfig,
     LOCKS_ADDRESS: lockmgr.addresses.join(','),
     VIEWER_USERS: 'viewer',
     RATE_LIMIT_MAX: '0',
@@ -261,25 +208,39 @@ describe.concurrent('advice about deployments', () => {
   });
 
   it('shows the log of a failed release, and warns before a rollback past releases', async () => {
-    const apply = (tag: number, script: string, flags = '', more = '') => {
-      const file = `deployment: app\nimage: a:${tag}\nrelease: {command: [sh, -c, "${script}"]}`;
-      return run('ada', `apply -f - -n ${shop}${flags}`, file + more);
+    await createDatabase('data');
+    const apply = (tag: number, script: string, flags = '') => {
+      const pod = `image: a:${tag}\nenv: [{name: DB, database: {name: data, key: host}}]`;
+      const app = `deployment: app\n${pod}\nrelease: {command: [sh, -c, "${script}"]}`;
+      return run('ada', `apply -f - -n ${shop}${flags}`, `${app}\n---\ndeployment: next\n${pod}`);
     };
     expect(await apply(1, 'echo 7 > /dev/termination-log')).toMatch(/\| .*release has succeeded/s);
     await apply(2, 'echo 8 > /dev/termination-log');
-    const failed = await apply(3, 'exit 3', ' --no-wait', '\n---\ndeployment: next\nimage: a:3');
-    expect(failed).toMatch(/\| .*Revision 3 of app.* failed.*Revision 3 may have changed data/s);
-    expect(await run('ada', 'why next')).toContain('not found');
+    const failed = await apply(3, 'exit 3', ' --no-wait');
+    expect(failed).toMatch(
+      /\| .*Revision 3 of app.* failed.*3 may have changed the database data/s,
+    );
+    expect(await run('ada', 'get revisions next')).not.toContain('a:3');
     expect(await follow('viewer', failed, /--run/)).toHaveLength(1);
     expect(await run('ada', 'rollback app 3')).toContain('revision 3 has not succeeded');
-    const warning = /past 2 releases.*a:1.*Revision 3 .*exit code 3.*Revision 2 .*7 -> 8/s;
+    expect(await run('ada', 'rollback app')).toMatch(/past 1 release.*unchanged: a:2 stays/s);
+    const warning = /past 2 releases.*a:1.*Revision 3 of app .*exit code 3.*Revision 2 .*7 -> 8/s;
     const env = { WINDLASS_URL: url, WINDLASS_USER: 'ada' };
-    const declined = await runWindlass('rollback app', env, '', { prompt: async () => 'n' });
+    const declined = await runWindlass('rollback next', env, '', { prompt: async () => 'n' });
     expect(declined.stderr).toMatch(warning);
     const { stdout } = await start('ada', 'rollback app 1 --no-wait -o json');
     const releases = [{ revision: 3 }, { revision: 2, startedAt: expect.any(String) }];
-    expect(JSON.parse(stdout)).toMatchObject({ revision: 4, dataWarning: { releases } });
+    expect(JSON.parse(stdout)).toMatchObject({ revision: 5, dataWarning: { releases } });
     await why('ada', 'app', /Revision 2 may have changed.*has not undone this: check that a:1/s);
+  });
+
+  it('explains a first release, and reports its failure although a deletion is queued', async () => {
+    const file = 'deployment: first\nimage: a:1\nrelease: {command: [sleep, "600"]}';
+    const applied = run('ada', `apply -f - -n ${shop}`, file);
+    await why('ada', 'first', /Releasing for/);
+    expect(await follow('ada', await run('ada', 'logs first'))).toEqual([`why first -n ${shop}`]);
+    await succeed('ada', 'delete first --yes');
+    expect(await applied).toMatch(/Revision 1 of first.* failed: The release was stopped/);
   });
 
   it('resumes a paused deployment, and recreates a missing one', async () => {
@@ -379,7 +340,7 @@ describe.concurrent('advice about databases', () => {
     const secret = `${await createDatabase('locked')}-auth`;
     const output = await run('ada', `secret set ${secret} password -n ${shop}`, 'new');
     expect(output).toContain('belongs to a database');
-    await follow('ada', output.replace('rotate-credentials', '$& locked --no-wait'));
+    await follow('ada', output.replace(`locked -n ${shop}`, '$& --no-wait'));
   });
 
   it('keeps the data of a deleted database', async () => {

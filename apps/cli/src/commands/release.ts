@@ -1,5 +1,5 @@
 /** Shows the log of a release while a change waits for it, and the warning of a rollback. */
-import type { Schemas } from '@windlass/api-client';
+import type { Schemas, WaitedRequest } from '@windlass/api-client';
 import { pause } from '@windlass/base';
 import { toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
@@ -10,26 +10,52 @@ const POLL_INTERVAL_MS = 500;
 /** How long the rest of the log may delay the result of the change. */
 const LOG_GRACE_MS = 15_000;
 
-/** Prints the log on stderr until `waiting` has settled. A problem with the log never fails it. */
-export async function withReleaseLog<Result extends { readonly waited: { outcome: string } }>(
+/** Prints the logs on stderr until `waiting` has settled. A problem with a log never fails it. */
+export async function withReleaseLog(
   session: Session,
-  change: Change,
-  waiting: Promise<Result>,
-): Promise<Result> {
-  if (change.request.spec.release === undefined) return waiting;
+  { request, changed }: Change,
+  waiting: Promise<WaitedRequest>,
+): Promise<WaitedRequest> {
+  if (request.spec.release === undefined) return waiting;
+  const { api, io, out } = session;
+  const { identifier: id } = request;
   const [done, stop] = [new AbortController(), new AbortController()];
-  const following = followRelease(session, change, done.signal, stop.signal).catch(
-    (error: unknown) => {
-      if (stop.signal.aborted) return;
-      const { message } = toFailure(error, session.advice);
-      session.out.note(`warning: The log of the release is unavailable. ${message}`);
-    },
-  );
+  const { signal } = stop;
+  // Its own revision, or an earlier one that it is queued behind.
+  const findCurrent = async () => {
+    let current: Schemas['Revision'] | undefined;
+    const options = { path: { id }, query: { limit: 5 }, signal };
+    for await (const each of api.list('/api/v1/deployments/{id}/history', options)) {
+      if (each.status !== 'OPEN' && each.revision < request.revision + (changed ? 0 : 1)) break;
+      if (each.revision <= request.revision) current = each;
+    }
+    return current;
+  };
+  const follow = async () => {
+    for (let shown = 0; !signal.aborted; await pause(POLL_INTERVAL_MS, done.signal)) {
+      const isLast = done.signal.aborted;
+      const { revision = 0, status, release, spec } = (await findCurrent()) ?? {};
+      if (release?.uid && revision > shown) {
+        shown = revision;
+        out.note(
+          `Running the release of revision ${revision}: ${spec?.release?.command.join(' ')}`,
+        );
+        const print = (line: string) => io.stderr(`  | ${line}\n`);
+        const run = await followRun(session, id, release.job, print, signal);
+        if (run?.state === 'succeeded') out.note('The release has succeeded.');
+      }
+      if (isLast || status !== 'OPEN') return;
+    }
+  };
+  const following = follow().catch((error: unknown) => {
+    const { message } = toFailure(error, session.advice);
+    if (!signal.aborted) out.note(`warning: The log of the release is unavailable. ${message}`);
+  });
   try {
     const result = await waiting;
     done.abort();
     if (result.waited.outcome !== 'timeout')
-      await Promise.race([following, pause(LOG_GRACE_MS, stop.signal)]);
+      await Promise.race([following, pause(LOG_GRACE_MS, signal)]);
     return result;
   } finally {
     done.abort();
@@ -37,42 +63,8 @@ export async function withReleaseLog<Result extends { readonly waited: { outcome
   }
 }
 
-async function followRelease(
-  session: Session,
-  { request, changed }: Change,
-  done: AbortSignal,
-  signal: AbortSignal,
-) {
-  const { api, io, out } = session;
-  const { identifier: id, revision } = request;
-  const read = async () => {
-    const options = { path: { id }, query: { limit: 2 }, signal };
-    for await (const each of api.list('/api/v1/deployments/{id}/history', options))
-      if (each.revision <= revision) return each;
-    return null;
-  };
-  for (; !signal.aborted; await pause(POLL_INTERVAL_MS, done)) {
-    const isLast = done.aborted;
-    const { status, release } = (await read()) ?? {};
-    if (!changed && status !== 'OPEN') return;
-    if (release?.uid) {
-      out.note(`Running the release: ${request.spec.release?.command.join(' ')}`);
-      const run = await followRun(
-        session,
-        id,
-        release.job,
-        (line) => io.stderr(`  | ${line}\n`),
-        signal,
-      );
-      if (run?.state === 'succeeded') out.note('The release has succeeded.');
-      return;
-    }
-    if (isLast || status !== 'OPEN') return;
-  }
-}
-
-export function formatDataWarning({ dataWarning }: Pick<Schemas['DryRun'], 'dataWarning'>) {
-  if (dataWarning === undefined) return [];
-  const { message, releases } = dataWarning;
-  return [`warning: ${message}`, ...releases.map((each) => `  ${each.message}.`)];
+export function printDataWarning({ out }: Session, from: Pick<Schemas['DryRun'], 'dataWarning'>) {
+  if (from.dataWarning === undefined) return;
+  out.note(`warning: ${from.dataWarning.message}`);
+  for (const { message } of from.dataWarning.releases) out.note(`  ${message}.`);
 }

@@ -1,10 +1,10 @@
 /** `rollback`. It first names the releases that it goes back past. */
 import { bodyOf } from '@windlass/api-client';
-import { canonicalJson, formatIdentifier } from '@windlass/base';
+import { formatIdentifier } from '@windlass/base';
 import type { Session } from '../session.ts';
 import { dryRunView, report } from './deployments.ts';
-import { defined, fetchRequest, resolveName, withId } from './names.ts';
-import { formatDataWarning } from './release.ts';
+import { defined, resolveName, withId } from './names.ts';
+import { printDataWarning } from './release.ts';
 import { confirm, type WaitOptions } from './wait.ts';
 
 export type RollbackOptions = WaitOptions & { readonly yes?: true; readonly dryRun?: true };
@@ -29,23 +29,25 @@ export async function rollback(
   const planned = await (options.dryRun
     ? dryRun(null)
     : dryRun(AbortSignal.timeout(CHECK_DEADLINE_MS)).catch(() => null));
-  for (const line of formatDataWarning(planned ?? {})) out.note(line);
+  printDataWarning(session, planned ?? {});
   if (options.dryRun) {
     if (planned === null || !('valid' in planned)) throw new Error('the API ignored the dry run');
     return out.print(dryRunView(id, 'rolled back', planned));
   }
   // Scripts continue, because a rollback that stops to ask would prolong an outage.
-  if (planned?.dataWarning !== undefined && io.prompt !== null)
+  if (planned?.dataWarning && 'valid' in planned && planned.changes[0] && io.prompt !== null)
     await confirm(session, `roll back deployment ${formatIdentifier(id)} anyway`, options.yes);
-  const before = await fetchRequest(session, id);
   const response = await bodyOf(
     api.POST('/api/v1/deployments/{id}/rollback', { ...withId(id), body }),
   );
   if (response.dataWarning?.message !== planned?.dataWarning?.message)
-    for (const line of formatDataWarning(response)) out.note(line);
-  if ('spec' in response && canonicalJson(response.spec) === canonicalJson(before?.spec ?? null)) {
+    printDataWarning(session, response);
+  const params = { path: { id }, query: { limit: 1 } };
+  const history = api.GET('/api/v1/deployments/{id}/history', { params });
+  const [own] = (await bodyOf(history).catch(() => null))?.items ?? [];
+  if (own?.changes.length === 0) {
     out.note(
-      'warning: The spec is unchanged, so this only undoes changes made with kubectl. To roll back further, specify an earlier revision.',
+      `warning: The spec is unchanged: ${own.spec.image} stays, and only changes made with kubectl are undone. To roll back further, specify an earlier revision.`,
     );
   }
   await report(session, response, options);

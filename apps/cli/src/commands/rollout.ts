@@ -16,6 +16,7 @@ export type Change = { readonly request: Request; readonly changed: boolean };
 
 /** Enough for most stack traces. */
 const LAST_LINES = 20;
+const RELEASE_SECONDS_DEFAULT = 600;
 
 const verbs: Readonly<Record<Request['operation'], string>> = {
   CREATE: 'created',
@@ -50,26 +51,35 @@ export async function finish(
   // The result of these operations doesn't depend on the pods.
   const isPodless = ['PAUSE', 'ADOPT', 'UNADOPT'].includes(operation) && changed;
   const until = options.until ?? (isPodless ? 'applied' : 'rollout');
+  const { release } = request.spec;
+  const releaseSeconds = release ? (release.timeoutSeconds ?? RELEASE_SECONDS_DEFAULT) : 0;
+  const timeout = options.timeout + (options.isTimeoutSet ? 0 : releaseSeconds * 1_000);
   const last = await waitWithProgress(
     session,
     owner,
     () => {
       if (changed)
         session.out.note(`Waiting for revision ${revision} of ${formatIdentifier(name)}…`);
-      const waiting = follow(session, { request, changed }, until, options.timeout);
+      const waiting = follow(session, { request, changed }, until, timeout);
       return withReleaseLog(session, { request, changed }, waiting);
     },
     async (signal) => {
       const call = session.api.GET('/api/v1/deployments/{id}', { ...withId(name), signal });
       const now = await bodyOf(call);
       if (now.revision >= revision) return now.healthMessage;
-      return request.spec.release === undefined ? 'not applied yet' : '';
+      return release === undefined ? 'not applied yet' : '';
     },
   );
   const { outcome } = last.waited;
-  if (outcome === 'timeout' || outcome === 'interrupted') throw timedOut(session, owner, options);
+  if (outcome === 'timeout' || outcome === 'interrupted')
+    throw timedOut(session, owner, { ...options, timeout });
   if (outcome === 'superseded') throw describeReplacement(session, request, last);
   if (outcome === 'failed' || outcome === 'degraded') throw await explain(session, request, last);
+  // An unchanged image can come from an earlier revision that was still open.
+  if (!changed && last.revision === revision && last.spec.image !== request.spec.image) {
+    const text = `${request.spec.image} was not deployed, because an earlier revision has failed.`;
+    throw new Failure('change-failed', text, { notes: await readAdvice(session, owner) });
+  }
   const verb = changed ? verbs[operation] : 'unchanged';
   if (outcome === 'healthy') return view(last, `${verb}: revision ${last.revision} is healthy`);
   if (outcome === 'unverified') {
@@ -116,8 +126,9 @@ function describeReplacement({ endpoint }: Session, own: Request, last: WaitedRe
 
 async function explain(session: Session, own: Request, last: WaitedRequest): Promise<Failure> {
   const { identifier: name, waited, error } = last;
-  const { revision } = error === null && waited.outcome === 'failed' ? own : last;
-  const reason = error?.message ?? [waited.reason, waited.message].filter(Boolean).join(', ');
+  // The request's error is that of its newest revision.
+  const { revision } = waited.outcome === 'failed' && waited.message !== undefined ? own : last;
+  const reason = [waited.reason, waited.message].filter(Boolean).join(', ') || error?.message;
   // Report the failure even if the logs or the next steps can't be fetched.
   const [logLines, steps] = await Promise.all([
     waited.outcome === 'degraded' ? fetchLastLogLines(session, name).catch(() => []) : [],

@@ -5,7 +5,7 @@ import { formatIdentifier } from '@windlass/base';
 import { Failure, toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { withId } from './names.ts';
-import { formatDataWarning } from './release.ts';
+import { printDataWarning } from './release.ts';
 import { type Change, finish } from './rollout.ts';
 import type { WaitOptions } from './wait.ts';
 
@@ -30,33 +30,27 @@ export async function undoChanges(
   // Together, so that one that hangs doesn't delay the others.
   const results = await Promise.all(
     requests.map(async (request) => {
-      const warnings: string[] = [];
-      const result = await undo(session, request, options, warnings).catch(
+      const result = await undo(session, request, options).catch(
         (error: unknown) => `could not be rolled back: ${toFailure(error, session.advice).message}`,
       );
-      return [`Deployment ${formatIdentifier(request.identifier)} ${result}`, ...warnings];
+      return `Deployment ${formatIdentifier(request.identifier)} ${result}`;
     }),
   );
   // The next steps and the number of ready pods are out of date.
   const causes = failure.notes.filter(
     (note) => !/^(?:next:| {5}) |^\d.* serving traffic$/.test(note),
   );
-  return new Failure(failure.code, failure.message, { notes: [...causes, ...results.flat()] });
+  return new Failure(failure.code, failure.message, { notes: [...causes, ...results] });
 }
 
-async function undo(
-  session: Session,
-  own: Request,
-  options: WaitOptions,
-  warnings: string[],
-): Promise<string> {
+async function undo(session: Session, own: Request, options: WaitOptions): Promise<string> {
   const { api } = session;
   const target = own.operation === 'CREATE' ? null : await findEarlierRevision(session, own);
   if (target === null) return 'is new, and was left as it is.';
   const body = { revision: target.revision };
   let params = await requireLatest(session, own);
   let request = await bodyOf(api.POST('/api/v1/deployments/{id}/rollback', { params, body }));
-  warnings.push(...formatDataWarning(request));
+  printDataWarning(session, request);
   // A rollback keeps the number of replicas.
   const { replicas, autoscale } = target.spec;
   const isAutoscaled = autoscale !== undefined && replicas > 0 && own.spec.replicas > 0;

@@ -8,7 +8,7 @@ import { commandLine } from '../text/next-steps.ts';
 import { type Owner, preferWait } from './names.ts';
 
 /** `timeout` is in milliseconds, for each change. */
-export type WaitOptions = { readonly wait: boolean; readonly timeout: number };
+export type WaitOptions = { readonly wait: boolean; readonly timeout: number; isTimeoutSet?: true };
 
 /** Short waits print no progress at all. */
 const PROGRESS_INTERVAL_MS = 2_000;

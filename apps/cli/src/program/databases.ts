@@ -64,6 +64,7 @@ function toRequestBody<Body extends { backupSchedule?: string | null }>(options:
   const {
     wait: _wait,
     timeout: _timeout,
+    isTimeoutSet: _isTimeoutSet,
     output: _output,
     context: _context,
     namespace: _namespace,

@@ -76,7 +76,9 @@ export function define(parent: Command, usage: string, help: string, ...examples
 
 /** A command that changes something, and waits until that is done. */
 export function defineChange(parent: Command, usage: string, help: string, ...examples: string[]) {
-  const timeout = new Option('--timeout <duration>', 'how long to wait for the change');
+  const timeout = new Option('--timeout <duration>', 'how long to wait for the change').implies({
+    isTimeoutSet: true,
+  });
   return define(parent, usage, help, ...examples)
     .option('--no-wait', 'return as soon as the change is accepted')
     .addOption(
