@@ -2484,8 +2484,10 @@ export interface components {
             /** @description Only for a rollback past releases that may have changed data. */
             dataWarning?: {
                 message: string;
-                /** @description Newest first, including failed ones. */
+                /** @description For each deployment, newest first. Includes failed ones. */
                 releases: {
+                    /** @description This deployment, or one that shares a database. */
+                    identifier: string;
                     revision: number;
                     message: string;
                     /** @description The name of its Job. `logs?run=` returns its log. */
@@ -2896,8 +2898,10 @@ export interface components {
             /** @description Only for a rollback past releases that may have changed data. */
             dataWarning?: {
                 message: string;
-                /** @description Newest first, including failed ones. */
+                /** @description For each deployment, newest first. Includes failed ones. */
                 releases: {
+                    /** @description This deployment, or one that shares a database. */
+                    identifier: string;
                     revision: number;
                     message: string;
                     /** @description The name of its Job. `logs?run=` returns its log. */
