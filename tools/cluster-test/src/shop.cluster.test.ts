@@ -89,13 +89,12 @@ it('keeps the old version serving after a failed migration, and shows its log', 
   expect(await kubectl('-n', 'dep-manager', ...dump)).not.toContain('ordres');
 });
 
-it('restores the config file in a rollback, and names the migration that stays', async () => {
+it('restores the config file in a rollback, and names the migrations that stay', async () => {
   const jobs = await listNames('jobs');
-  const { exitCode, stdout, stderr } = await shop.run('rollback', 'web', '1', '--yes', ...staging);
+  const { exitCode, stderr } = await shop.run('rollback', 'web', '1', '--yes', ...staging);
   expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
-  expect(stdout + stderr).toMatch(/revision 2 may have changed .*orders/i);
-  // Its schema version shows that the failed migration changed nothing.
-  expect(stdout + stderr).not.toMatch(/revision 3 may have changed/i);
+  expect(stderr).toMatch(/Revision 3 may have changed the database orders: .* failed/);
+  expect(stderr).toMatch(/Revision 2 may have changed .*schema version 2 -> 3/);
 
   await eventually(async () => expect(await fetchWeb()).toContain('The Windlass shop'));
   expect(await listNames('jobs')).toBe(jobs);
