@@ -45,7 +45,7 @@ async function ping(baseUrl: string, fetch: Fetch): Promise<void> {
 }
 
 /** The API's response to a change has one of these fields, or the status 204. */
-const confirmation = /"(?:id|valid|summary|replayed|changedKeys)"\s*:/;
+const confirmation = /"(?:id|valid|summary|replayed|changedKeys|active)"\s*:/;
 
 /** A gateway's `{"error": "Log in"}` with the status 200 must not count as a success. */
 export async function requireConfirmation(call: { request: Request; response: Response }) {
