@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import {
   eventually,
   locateServers,
+  queryOnce,
   runExample,
   temporaryFolder,
   testKubernetes,
@@ -143,6 +144,8 @@ describe.concurrent('runs', { timeout: 240_000 }, () => {
     ];
     await kubectl(`patch ${cronJob.trim()} --type=json -p '${JSON.stringify(patch)}'`);
     await eventually(async () => {
+      const due = `UPDATE deployments SET look_again_at = now() WHERE identifier = 'meshed'`;
+      await queryOnce(servers.database.url, due);
       const runs = await listRuns('meshed');
       expect(runs.length).toBeGreaterThan(1);
       expect(runs.at(-1)).toMatchObject({ job: 'often', state: 'failed', exitCode: 3 });
