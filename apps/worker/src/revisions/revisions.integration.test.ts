@@ -317,7 +317,6 @@ it('rejects the Secret that encrypts the backups, whatever the API allows', asyn
     identifier: 'curious-2',
     patch: { image: 'nginx:1.28' },
     applied: null,
-    usedFields: [],
   };
   expect(await attemptAs(fixture.kube, () => true, second)).toMatchObject({ kind: 'permanent' });
   expect(await fixture.find('curious-2')).toBeNull();
