@@ -234,6 +234,15 @@ describe.concurrent('advice about deployments', () => {
     await why('ada', 'app', /Revision 2 may have changed.*has not undone this: check that a:1/s);
   });
 
+  it('explains a first release, and reports its failure although a deletion is queued', async () => {
+    const file = 'deployment: first\nimage: a:1\nrelease: {command: [sleep, "600"]}';
+    const applied = run('ada', `apply -f - -n ${shop}`, file);
+    await why('ada', 'first', /Releasing for/);
+    expect(await follow('ada', await run('ada', 'logs first'))).toEqual([`why first -n ${shop}`]);
+    await succeed('ada', 'delete first --yes');
+    expect(await applied).toMatch(/Revision 1 of first.* failed: The release was stopped/);
+  });
+
   it('reports a failed job until a run succeeds', async () => {
     const apply = (job: string) =>
       succeed(
@@ -254,15 +263,6 @@ describe.concurrent('advice about deployments', () => {
     expect(await followWhy('cron', /job nightly failed/)).toHaveLength(2);
     await recheck(/succeeded .* cron-run-/);
     expect(await run('ada', 'status')).not.toContain('nightly');
-  });
-
-  it('explains a first release, and reports its failure although a deletion is queued', async () => {
-    const file = 'deployment: first\nimage: a:1\nrelease: {command: [sleep, "600"]}';
-    const applied = run('ada', `apply -f - -n ${shop}`, file);
-    await why('ada', 'first', /Releasing for/);
-    expect(await follow('ada', await run('ada', 'logs first'))).toEqual([`why first -n ${shop}`]);
-    await succeed('ada', 'delete first --yes');
-    expect(await applied).toMatch(/Revision 1 of first.* failed: The release was stopped/);
   });
 
   it('resumes a paused deployment, and recreates a missing one', async () => {
