@@ -100,7 +100,7 @@ describe.concurrent('runs', { timeout: 240_000 }, () => {
   const listRuns = async (name: string): Promise<Json[]> =>
     (await call('GET', `${name}/runs`)).body.items;
 
-  it('start once for each request ID, five at a time, and only for their owner', async () => {
+  it('start once for each request ID, five at a time, for their owner, within the policy', async () => {
     const name = 'r'.repeat(63);
     await deploy(name, { ...web, files: [{ path: '/etc/a', content: 'a' }] });
     const command = ['sleep', '600', 'hunter2'];
@@ -131,9 +131,14 @@ describe.concurrent('runs', { timeout: 240_000 }, () => {
     const details = items.flatMap(({ detail }: Json) => detail?.replace(/ r+-run-\w+$/, '') ?? []);
     expect(details).toEqual(['Started sleep as', 'Stopped', ...Array(5).fill('Started sleep as')]);
     expect(JSON.stringify(await listRuns(name))).not.toContain('hunter2');
+
+    const value = { capabilities: { add: ['SYS_ADMIN'] } };
+    const patch = [{ op: 'add', path: '/spec/template/spec/containers/0/securityContext', value }];
+    await kubectl(`patch deployment ${name} --type=json -p '${JSON.stringify(patch)}'`);
+    expect((await start('j')).body.code).toBe('policy-violation');
   });
 
-  it("of a job aren't blocked by a sidecar that never exits", async () => {
+  it('of a job end, even if an injected sidecar never exits', async () => {
     const job = { name: 'often', schedule: '@every 2s', suspend: true, command: ['exit', '3'] };
     await deploy('meshed', { ...web, jobs: [job] });
     const cronJob = await kubectl('get cronjobs -l app.kubernetes.io/name=meshed -o name');
@@ -146,10 +151,10 @@ describe.concurrent('runs', { timeout: 240_000 }, () => {
     await eventually(async () => {
       const due = `UPDATE deployments SET look_again_at = now() WHERE identifier = 'meshed'`;
       await queryOnce(servers.database.url, due);
-      const runs = await listRuns('meshed');
-      expect(runs.length).toBeGreaterThan(1);
-      expect(runs.at(-1)).toMatchObject({ job: 'often', state: 'failed', exitCode: 3 });
+      expect(await kubectl('get jobs -l windlass.dev/job=often')).toContain('Failed');
+      expect(await kubectl('get pods -l windlass.dev/job=often -o name')).toBe('');
     }, longWait);
+    expect((await listRuns('meshed')).at(-1)).toMatchObject({ job: 'often', exitCode: 3 });
     await call('DELETE', 'meshed');
   });
 });
