@@ -1,7 +1,12 @@
 /** Releases, with simulated pods: the tag of the image says how the command ends. */
 import { required } from '@windlass/base';
 import { type DeploymentSpec, formatJobSelector } from '@windlass/deployment-model';
-import { addReplay, lockDeadLetter, type RequestRecord } from '@windlass/deployment-store';
+import {
+  addReplay,
+  type ClaimedRevision,
+  lockDeadLetter,
+  type RequestRecord,
+} from '@windlass/deployment-store';
 import {
   configMaps,
   cronJobs,
@@ -20,8 +25,7 @@ import { actor, type WorkerFixture, workerFixture } from '../testing/worker-fixt
 let fixture: WorkerFixture;
 /** Runs before the worker creates an object. The key is the start of `resource/name`. */
 const beforeCreate = new Map<string, (object: KubeObject) => unknown>();
-/** The next claim of these deployments expires at once, as if its worker were paused. */
-const expiring = new Set<string>();
+const claims = new Map<string, ClaimedRevision>();
 const started: string[] = [];
 const interruptions = new Set<string>();
 
@@ -50,13 +54,10 @@ beforeAll(async () => {
     kube: { ...kube, create, mergePatch },
     revisions: {
       ...revisions,
-      claimRevision: (input) =>
-        revisions.claimRevision(
-          expiring.delete(input.identifier) ? { ...input, leaseMs: 1 } : input,
-        ),
       recordRelease: (claim, record) =>
         interrupt(JSON.stringify(record), revisions.recordRelease(claim, record)),
       readRelease: async (claim) => {
+        claims.set(claim.identifier, claim);
         const state = await revisions.readRelease(claim);
         // Skips the grace period of a pod that can't start.
         return claim.identifier === 'podless' ? { ...state, nowMs: state.nowMs + 60_000 } : state;
@@ -97,7 +98,6 @@ function untilRunning(request: RequestRecord) {
 
 /** Holds the first worker that creates the Job. Resolves with the function that lets it continue. */
 function pauseBeforeJob(name: string): Promise<() => void> {
-  expiring.add(name);
   return new Promise((paused) => {
     beforeCreate.set(`Job/${name}-`, () => {
       beforeCreate.delete(`Job/${name}-`);
@@ -242,6 +242,7 @@ describe.concurrent('a release', { timeout: 120_000 }, () => {
     const paused = pauseBeforeJob('late');
     const request = await fixture.create('late', { release });
     const resume = await paused;
+    await fixture.revisions.renewClaim(required(claims.get('late'), 'the claim'), 1);
     await fixture.wakeRevision('late');
     expect((await fixture.finished(request)).status).toBe('SUCCESS');
     await fixture.finished(await fixture.change('late', 'DELETE'));
