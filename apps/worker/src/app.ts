@@ -299,10 +299,12 @@ async function postponeOnOutage(log: Log, read: () => Promise<Verdict>): Promise
 /** Wakes open revisions whose message was lost or given up, or whose worker has crashed. */
 async function sweep({ settings, revisions, bus, log }: WorkerDeps): Promise<void> {
   const identifiers = await revisions.findStalled(settings.stalledAfterMs, sweepBatchMax);
+  // NATS drops duplicates, so the sweepers don't add to the backlog of busy workers.
+  const period = Math.floor(Date.now() / settings.stalledAfterMs);
   for (const identifier of identifiers) {
     await publishOrThrow(bus, {
       subject: subjects.revision(settings.natsSubjectPrefix, identifier),
-      id: `sweep:${newUuid()}`,
+      id: `sweep:${identifier}:${period}`,
       ...encodeMessage(RevisionWakeSchema, { identifier }),
     });
   }

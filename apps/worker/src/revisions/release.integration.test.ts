@@ -20,7 +20,12 @@ import {
 } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, it, vi } from 'vitest';
-import { actor, type WorkerFixture, workerFixture } from '../testing/worker-fixture.ts';
+import {
+  actor,
+  testSettings,
+  type WorkerFixture,
+  workerFixture,
+} from '../testing/worker-fixture.ts';
 
 let fixture: WorkerFixture;
 /** Runs before the worker creates an object. The key is the start of `resource/name`. */
@@ -51,6 +56,7 @@ beforeAll(async () => {
   const mergePatch: KubeClient['mergePatch'] = (resource, key, ...rest) =>
     interrupt(`patch ${key.name}`, kube.mergePatch(resource, key, ...rest));
   fixture.start({
+    settings: { ...testSettings, natsSubjectPrefix: fixture.prefix, stalledAfterMs: 60_000 },
     kube: { ...kube, create, mergePatch },
     revisions: {
       ...revisions,
@@ -266,7 +272,9 @@ describe.concurrent('a release', { timeout: 120_000 }, () => {
     expect([...(await listJobs(request)), ...(await listMaps())]).toEqual([]);
   });
 
-  it('delays no other deployment, even if twenty hang', async ({ expect }) => {
+  it('delays no other deployment, even if twenty hang', { concurrent: false }, async ({
+    expect,
+  }) => {
     const names = Array.from({ length: 20 }, (_, index) => `hanging${index}`);
     await Promise.all(names.map((name) => fixture.create(name, hanging)));
     await eventually(() => expect(names.filter(countJobs)).toHaveLength(20), wait);
