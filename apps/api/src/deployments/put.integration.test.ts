@@ -427,9 +427,9 @@ describe('autoscale', () => {
   });
 
   it('starts a deployment that had 0 replicas', async () => {
-    await applied('idle', { ...pods, replicas: 0 });
+    await applied('dormant', { ...pods, replicas: 0 });
     const body = { autoscale: { ...autoscale, max: 3 }, replicas: null };
-    const { id } = (await put('idle', pods)).body;
+    const { id } = (await put('dormant', pods)).body;
     const patched = await api.call('alice', 'PATCH', `${deployments}/requests/${id}`, { body });
     expect(patched.body.spec.replicas).toBe(2);
   });
