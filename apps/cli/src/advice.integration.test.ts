@@ -221,7 +221,7 @@ describe.concurrent('advice about deployments', () => {
       /\| .*Revision 3 of app.* failed.*3 may have changed the database data/s,
     );
     expect(await run('ada', 'get revisions next')).not.toContain('a:3');
-    expect(await follow('viewer', failed, /--run/)).toHaveLength(1);
+    expect((await follow('viewer', failed, /--run/))[0]).toMatch(/^logs app --run app-release-3-/);
     expect(await run('ada', 'rollback app 3')).toContain('revision 3 has not succeeded');
     expect(await run('ada', 'rollback app')).toMatch(/past 1 release.*unchanged: a:2 stays/s);
     const warning = /past 2 releases.*a:1.*Revision 3 of app .*exit code 3.*Revision 2 .*7 -> 8/s;

@@ -187,7 +187,8 @@ export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']
     after: format(after),
   }));
   const lines = changeLines(dryRun.changes.length > 0 ? dryRun.changes : repairs);
-  const result = lines.length === 0 && verb === 'updated' ? 'unchanged' : `would be ${verb}`;
+  const result =
+    !lines[0] && ['updated', 'rolled back'].includes(verb) ? 'unchanged' : `would be ${verb}`;
   const release = dryRun.runsRelease ? ['  The release would run first.'] : [];
   return {
     data: { deployment: name, ...dryRun },
