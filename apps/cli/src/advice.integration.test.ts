@@ -224,7 +224,7 @@ describe.concurrent('advice about deployments', () => {
     expect((await follow('viewer', failed, /--run/))[0]).toMatch(/^logs app --run app-release-3-/);
     expect(await run('ada', 'rollback app 3')).toContain('revision 3 has not succeeded');
     expect(await run('ada', 'rollback app')).toMatch(/past 1 release.*unchanged: a:2 stays/s);
-    const warning = /past 2 releases.*a:1.*Revision 3 of app .*exit code 3.*Revision 2 .*7 -> 8/s;
+    const warning = /past 2 releases.*a:1.*Revision 3 of app .*with code 3.*Revision 2 .*7 -> 8/s;
     const env = { WINDLASS_URL: url, WINDLASS_USER: 'ada' };
     const declined = await runWindlass('rollback next', env, '', { prompt: async () => 'n' });
     expect(declined.stderr).toMatch(warning);

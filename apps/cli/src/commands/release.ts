@@ -37,12 +37,14 @@ export async function withReleaseLog(
       const { revision = 0, status, release, spec } = (await findCurrent()) ?? {};
       if (release?.uid && revision > shown) {
         shown = revision;
+        const verb = revision === request.revision ? 'Running' : 'Queued behind';
         out.note(
-          `Running the release of revision ${revision}: ${spec?.release?.command.join(' ')}`,
+          `${verb} the release of revision ${revision}: ${spec?.release?.command.join(' ')}`,
         );
         const print = (line: string) => io.stderr(`  | ${line}\n`);
         const run = await followRun(session, id, release.job, print, signal);
         if (run?.state === 'succeeded') out.note('The release has succeeded.');
+        else if (run && revision < request.revision) out.note(`That release ${run.message}.`);
       }
       if (isLast || status !== 'OPEN') return;
     }

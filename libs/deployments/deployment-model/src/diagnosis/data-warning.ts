@@ -60,7 +60,8 @@ export function addDataWarning(found: Diagnosis, revisions: readonly Revision[],
   if (releases.length === 0) return found;
   const causes = releases.slice(0, releasesDescribedMax).map(({ message }) => message);
   const older = releases.slice(releasesDescribedMax).map(({ revision }) => String(revision));
-  if (older.length > 0) causes.push(`So may these earlier revisions: ${formatNames(older)}`);
+  if (older.length > 0)
+    causes.push(`Earlier revisions that may have changed data: ${formatNames(older)}`);
   if (rollback) causes.push(`A rollback restores the pods, but not the data: ${advise(target)}`);
   else if (pods) causes.push(`Windlass has not undone this: ${advise(target)}`);
   return causes.reduce(addCause, found);
@@ -116,7 +117,7 @@ function formatDatabases(databases: readonly string[]): string {
 }
 
 function describeResult(
-  { status, startedAt, exitCode, reason, schemaVersion }: ReleaseRecord,
+  { status, startedAt, message, schemaVersion }: ReleaseRecord,
   previous: string | null,
   isOpen: boolean,
   nowMs: number,
@@ -124,10 +125,7 @@ function describeResult(
   const age = `${formatSince(new Date(startedAt), nowMs)} ago`;
   if (status === 'running')
     return `started ${age} and ${isOpen ? 'is still running' : 'has no known result'}`;
-  if (status === 'failed') {
-    const cause = reason === 'Error' ? `exit code ${exitCode}` : reason;
-    return `started ${age} and failed (${cause})`;
-  }
+  if (status === 'failed') return `started ${age} and ${message?.replace(/\.$/, '') ?? 'failed'}`;
   if (schemaVersion === null) return `ran ${age}`;
   return `ran ${age} (schema version ${previous === null ? '' : `${previous} -> `}${schemaVersion})`;
 }

@@ -256,7 +256,12 @@ const released = (
     },
     ...fields,
   });
-const exited = { status: 'failed', exitCode: 3, reason: 'Error' } as const;
+const exited = {
+  status: 'failed',
+  exitCode: 3,
+  reason: 'Error',
+  message: 'exited with code 3',
+} as const;
 const at = (number: number, schemaVersion: string) => released(number, { schemaVersion });
 const back = (number: number, to: number) =>
   revision(number, 5, { operation: 'ROLLBACK', spec: released(to).spec, restoredRevision: to });
@@ -287,7 +292,7 @@ it('names the releases that a rollback goes back past, and their databases', () 
     'This rollback goes back past 4 releases. It restores the pods, but not the data: check that shop:1 works with the current schema.',
     'Revision 5 may have changed data: its release started 15 min ago and is still running',
     'Revision 4 may have changed data: its release started 15 min ago and has no known result',
-    'Revision 3 may have changed the databases a, b: its release started 15 min ago and failed (exit code 3)',
+    'Revision 3 may have changed the databases a, b: its release started 15 min ago and exited with code 3',
     'Revision 2 may have changed the database orders: its release ran 15 min ago (schema version 7 -> 8)',
   ]);
   expect(warning?.releases.at(-1)).toMatchObject({ startedAt: ago(15).toISOString() });
@@ -352,7 +357,7 @@ it('explains a failed release, and suggests no rollback', () => {
     'warning: The last release failed',
     'Revision 41 failed 5 min ago: The release exited with code 3.',
     expect.stringMatching(/^Affected change: revision 41/),
-    'Revision 41 may have changed the database orders: its release started 15 min ago and failed (exit code 3)',
+    'Revision 41 may have changed the database orders: its release started 15 min ago and exited with code 3',
     'Windlass has not undone this: check that shop/co:1.9.2 works with the current schema',
     '3 pods are serving traffic',
     'View the log of the release; View changes in revision 41; /runbooks/release-failed',
