@@ -105,7 +105,7 @@ it('misses no deployment with a problem', async () => {
   // The spec that was applied last names the jobs.
   await database.postgres.prisma.$executeRawUnsafe(
     `INSERT INTO revisions (identifier, request_id, revision, operation, status, spec, created_by, ended_at)
-     SELECT identifier, request_id, 1, 'CREATE', 'SUCCESS', spec || '{"jobs": [{"name": "a"}]}', created_by, now()
+     SELECT identifier, request_id, 1, 'CREATE', 'SUCCESS', spec || '{"jobs": [{"name": "a"}]}', created_by, created_at
        FROM revisions`,
   );
   await insert(
