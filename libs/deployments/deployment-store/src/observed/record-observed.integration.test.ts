@@ -239,7 +239,7 @@ describe('takeDueRechecks', () => {
     for (const seconds of [4, 8, 16]) {
       await makeDue('unsettled');
       const taken = await Promise.all([db.store.takeDueRechecks(10), db.store.takeDueRechecks(10)]);
-      expect(taken.flat()).toEqual([
+      expect(taken.flat()).toMatchObject([
         { namespace: 'default', identifier: 'unsettled', adopted: null },
       ]);
       expect(await dueIn('unsettled')).toBe(seconds);
@@ -251,6 +251,22 @@ describe('takeDueRechecks', () => {
     expect(await dueIn('unsettled')).toBe(2);
     await db.store.recordObserved(observing('unsettled', 300, { isSettled: true }));
     expect(await dueIn('unsettled')).toBeNull();
+  });
+
+  it('returns a settled deployment every minute while it has results of jobs', async () => {
+    await created('cron');
+    await db.store.recordObserved(observing('cron', 10));
+    await db.rows(`UPDATE deployments SET job_results = '[]' WHERE identifier = 'cron'`);
+    const settled = observing('cron', 11, { isSettled: true });
+    await db.store.recordObserved(settled);
+    await db.rows(
+      `UPDATE deployments SET looks = 9, look_again_at = now() WHERE identifier = 'cron'`,
+    );
+    const due = await db.store.takeDueRechecks(10);
+    expect(await dueIn('cron')).toBeOneOf([59, 60]);
+    for (const each of due) await db.store.recordJobResults(each, null);
+    await db.store.recordObserved(settled);
+    expect(await dueIn('cron')).toBeNull();
   });
 
   it('is due when the health changes with time alone, and records that without a newer version', async () => {
