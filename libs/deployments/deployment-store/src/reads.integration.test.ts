@@ -78,6 +78,10 @@ const reads: Partial<Record<keyof Stores, (store: Stores, scope: Scope) => Promi
     Promise.all(
       [0, 1, 2, 3, 4].map((index) => store.listRevisions(scope, `read-${index}`, firstPage)),
     ),
+  listReleases: async (store, scope) => {
+    const { items } = await store.listRequests(everything, {}, firstPage);
+    return Promise.all(items.map((request) => store.listReleases(scope, request)));
+  },
   listDeadLetters: (store, scope) => store.listDeadLetters(scope, {}, firstPage),
   getDeadLetter: async (store, scope) => {
     const { items } = await store.listDeadLetters(everything, {}, firstPage);
@@ -110,6 +114,7 @@ describe('scopes', () => {
       'listDeadLetters',
       'listDeployments',
       'listForReplay',
+      'listReleases',
       'listRequests',
       'listRevisions',
       'readActivity',
@@ -122,6 +127,8 @@ describe('scopes', () => {
       'getAwaited',
       // Only called for an identifier that was found in the scope.
       'getAdopted',
+      // Only for workers.
+      'readRelease',
       'listObservedVersions',
     ]);
     expect(others).toEqual(expect.arrayContaining(writes));

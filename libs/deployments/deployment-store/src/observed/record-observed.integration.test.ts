@@ -51,7 +51,7 @@ describe('recordObserved', () => {
       ...shown
     } = observed;
     const time = expect.any(Date);
-    const read = { syncedAt: time, healthSince: time, unreadSince: null, url: null };
+    const read = { syncedAt: time, healthSince: time, unreadSince: null, url: null, jobs: [] };
     const changed = { changedBy: 'alice', changedAt: time };
     expect(record).toEqual({ ...shown, ...read, ...changed, userId: 'alice' });
   });
@@ -239,7 +239,7 @@ describe('takeDueRechecks', () => {
     for (const seconds of [4, 8, 16]) {
       await makeDue('unsettled');
       const taken = await Promise.all([db.store.takeDueRechecks(10), db.store.takeDueRechecks(10)]);
-      expect(taken.flat()).toEqual([
+      expect(taken.flat()).toMatchObject([
         { namespace: 'default', identifier: 'unsettled', adopted: null },
       ]);
       expect(await dueIn('unsettled')).toBe(seconds);

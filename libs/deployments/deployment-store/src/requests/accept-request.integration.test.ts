@@ -238,6 +238,7 @@ describe('quotas', () => {
         kind: 'quota-exceeded',
         quota: 'deploymentsMax',
         limit: 7,
+        spec: { image: 'nginx:1.27', replicas: 1 },
       })),
     );
   });
@@ -251,6 +252,7 @@ describe('quotas', () => {
       kind: 'quota-exceeded',
       quota: 'replicasMax',
       limit: 5,
+      spec: { image: 'a', replicas: 3 },
     });
     expect((await db.store.acceptRequest(requestReplicas('r3', 2))).kind).toBe('accepted');
     expect((await db.store.acceptRequest(requestReplicas('r4', 0))).kind).toBe('accepted');

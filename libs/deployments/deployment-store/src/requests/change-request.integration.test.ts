@@ -191,6 +191,7 @@ describe('changeRequest', () => {
       kind: 'quota-exceeded',
       quota: 'replicasMax',
       limit: 4,
+      spec: { image: 'a', replicas: 3 },
     });
     await change(db.store, scaling('quota-a', 1, his));
     const raced = await Promise.all(
