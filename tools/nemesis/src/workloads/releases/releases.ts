@@ -51,9 +51,11 @@ export function createReleasesWorkload(options: ReleasesOptions): Workload {
       const request = { userId: name, method, path, body, key: randomUUID() };
       const response = await api.sendWithRetries(request, signal);
       if (response === null) return undefined;
+      // The queue may be full, a dead letter outdated, or there may be nothing to roll back to.
+      const isExpected =
+        response.status === 409 || (response.status === 404 && path.endsWith('/rollback'));
       if (response.status < 300) acceptedCount += 1;
-      // There may be nothing to roll back to, or a newer revision than the dead letter.
-      else if (response.status !== 409 || !/\/(?:rollback|replay)$/.test(path)) {
+      else if (!isExpected) {
         const detail = `${method} ${path} returned ${response.status}`;
         incidents.push({ rule: 'unexpected-answer', subject: name, detail, fields: response });
       }
