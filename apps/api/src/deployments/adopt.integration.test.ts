@@ -302,7 +302,7 @@ describe('one-off commands', () => {
 
   it("get a sidecar's privileges no more than a change of the spec does", async () => {
     const app = { name: 'app', image: 'shop:1' };
-    const securityContext = { privileged: true };
+    const securityContext = { capabilities: { add: ['NET_ADMIN'] } };
     const body = { command: ['sh'] };
     const guarded = await prepare('guarded', [
       app,
