@@ -80,10 +80,7 @@ export async function why(session: Session, text: string): Promise<void> {
 }
 
 function selectNamespace(all: Schemas['Overview'], namespace: string | null): Schemas['Overview'] {
-  // Objects without a record are one problem, whose summary lists them as NAMESPACE/NAME.
-  const isElsewhere = ({ state, summary }: Schemas['Diagnosis']) =>
-    state === 'no-record' && !summary.includes(` ${namespace}/`) && !summary.endsWith(' more');
-  const problems = all.problems.filter((it) => isInNamespace(it, namespace) && !isElsewhere(it));
+  const problems = all.problems.filter((each) => isInNamespace(each, namespace));
   // The API only lists the worst problems. The others may be in this namespace.
   const unlisted = all.problemCount - all.problems.length;
   const problemCount = problems.length + unlisted;
