@@ -285,14 +285,16 @@ function explainChange(context: Context): Finding | null {
         ] as const)
       : [];
   const failed = revision.release?.status === 'failed' ? revision.release : null;
-  const release = failed === null ? [] : [showReleaseLog(failed), runbook('release-failed')];
+  // Without an exit code, it was stopped or never started, and has no log.
+  const log = failed === null || failed.exitCode === null ? [] : [showReleaseLog(failed)];
   return {
     ...finding,
     state: 'change-failed',
     title: failed === null ? 'The last change failed' : 'The last release failed',
     summary: `Revision ${revision.revision} failed ${age} ago: ${reason}`,
     next: [
-      ...release,
+      ...log,
+      ...(failed === null ? [] : [runbook('release-failed')]),
       showChanges(revision),
       ...replay,
       ...(isQuotaError(reason) ? [runbook('quota')] : []),
