@@ -96,7 +96,7 @@ it('misses no deployment with a problem', async () => {
       ...key,
       operation: type,
       status,
-      spec: { image: 'a:1', replicas: 2 },
+      spec: { image: 'a:1', replicas: 2, jobs: [{ name: 'a' }] },
       created_by: 'alice',
       created_at: at,
       ended_at: status === 'OPEN' ? null : at,
@@ -105,7 +105,7 @@ it('misses no deployment with a problem', async () => {
   // The spec that was applied last names the jobs.
   await database.postgres.prisma.$executeRawUnsafe(
     `INSERT INTO revisions (identifier, request_id, revision, operation, status, spec, created_by, ended_at)
-     SELECT identifier, request_id, 1, 'CREATE', 'SUCCESS', spec || '{"jobs": [{"name": "a"}]}', created_by, created_at
+     SELECT identifier, request_id, 1, 'CREATE', 'SUCCESS', spec, created_by, created_at
        FROM revisions`,
   );
   await insert(
@@ -158,10 +158,11 @@ it('misses no deployment with a problem', async () => {
     cases.map(({ key }) => key.identifier),
   );
   const expected = all.flatMap((each) => {
-    const { name, severity, state } = diagnoseDeployment({ ...each, pods: null }, nowMs);
+    const { name, severity, state, causes } = diagnoseDeployment({ ...each, pods: null }, nowMs);
     // The overview shows all dead letters together, as one problem.
     const isDeadLetter = state === 'change-failed' && each.deadLetter !== null;
-    return severity === 'none' || isDeadLetter ? [] : name;
+    const hasJobProblem = causes.some((cause) => cause.startsWith('Also: The job'));
+    return severity === 'none' || (isDeadLetter && !hasJobProblem) ? [] : name;
   });
   const selected = selectUnhealthy(await status.listCandidates(scope), nowMs);
   expect(all).toHaveLength(cases.length);
