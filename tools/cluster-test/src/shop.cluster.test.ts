@@ -93,7 +93,7 @@ it('restores the config file in a rollback, and names the migrations that stay',
   const jobs = await listNames('jobs');
   const { exitCode, stderr } = await shop.run('rollback', 'web', '1', '--yes', ...staging);
   expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
-  expect(stderr).toMatch(/Revision 3 may have changed the database orders: .* failed/);
+  expect(stderr).toMatch(/Revision 3 may have changed the database orders: .* code 1/);
   expect(stderr).toMatch(/Revision 2 may have changed .*schema version 2 -> 3/);
 
   await eventually(async () => expect(await fetchWeb()).toContain('The Windlass shop'));
