@@ -259,7 +259,8 @@ describe.concurrent('windlass', () => {
     await kubectl(`create namespace ${staging}`);
     await kubectl(`create namespace ${prod}`);
     await kubectl(`label namespace ${staging} ${prod} windlass.dev/team=shop`);
-    await eventually(async () => expect(await windlass('whoami')).toContain(staging));
+    for (const each of [staging, prod])
+      await eventually(async () => expect(await windlass('whoami')).toContain(each));
     const file = (front = '', back = '') => `
 shared: &app
   image: shop:\${TAG}
