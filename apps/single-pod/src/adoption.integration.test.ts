@@ -377,7 +377,7 @@ it('keeps the files of each version, also without Windlass', { timeout: 240_000 
 
   // Kubernetes now deletes the second replica set, and the next change deletes its ConfigMap.
   const spec = { image: 'wiki:1', replicas: 1, revisionHistoryLimit: 1 };
-  await rollOut('PATCH', 'wiki', { files: [{ path: '/a', content: 'third' }] });
+  await rollOut('PUT', 'wiki', { ...spec, files: [{ path: '/a', content: 'third' }] });
   await eventually(async () => {
     await call('POST', 'wiki/scale?wait=applied', { replicas: 1 });
     const contents = (await listConfigMaps()).map(({ data }: Json) => data['file-0']);
