@@ -200,7 +200,10 @@ describe('two single pods', { timeout: 240_000 }, () => {
   it('run the guide of examples/shop, which starts as the README ends', async () => {
     const name = `${cluster.namespace}-shop`;
     const labels = { 'windlass.dev/team': 'shop' };
-    const annotations = { 'windlass.dev/users': 'joan', 'windlass.dev/hosts': '*.shop.example.com' };
+    const annotations = {
+      'windlass.dev/users': 'joan',
+      'windlass.dev/hosts': '*.shop.example.com',
+    };
     const metadata = { name, labels, annotations };
     await kube.create(namespaces, { metadata }, { fieldManager: 'test' });
     onTestFinished(async () => void (await kube.delete(namespaces, { namespace: null, name })));

@@ -35,7 +35,6 @@ import {
   type Deployment,
   deployments,
   type Ingress,
-  type KubeClient,
   KubeError,
   type KubeObject,
   type PodTemplate,

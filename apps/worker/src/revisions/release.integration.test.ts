@@ -174,7 +174,10 @@ describe.concurrent('a release', { timeout: 120_000 }, () => {
 
   it('does not wait for an injected sidecar, and ends it', async ({ expect }) => {
     beforeCreate.set('Job/meshed-', (job: Job) =>
-      (job.spec?.template.spec?.containers as object[]).push({ name: 'proxy', image: 'proxy:1' }),
+      (required(job.spec?.template.spec, 'the pod').containers as object[]).push({
+        name: 'proxy',
+        image: 'proxy:1',
+      }),
     );
     const request = await fixture.create('meshed', { release });
     expect((await fixture.finished(request)).status).toBe('SUCCESS');

@@ -25,9 +25,11 @@ export function needsRelease(change: Omit<DesiredChange, 'identity' | 'uid'>): b
   if (spec.release === undefined || withoutRelease.includes(operation)) return false;
   // The replay of a rollback has another operation, but the same patch.
   if (readRestored(patch)) return false;
-  const toKey = (each: DeploymentSpec) =>
-    toNormalForm([each.image, each.release ?? null, listDatabases(each)], 'release');
   return applied === null || toKey(spec) !== toKey(applied.spec);
+}
+
+function toKey(spec: DeploymentSpec) {
+  return toNormalForm([spec.image, spec.release ?? null, listDatabases(spec)], 'release');
 }
 
 function listDatabases(spec: DeploymentSpec): readonly string[] {
