@@ -488,6 +488,7 @@ function buildClaim(
     spec: { image, replicas: 1 },
     patch: { image },
     applied: { revision: 1, spec: { image: 'nginx:1.27', replicas: 1 } },
+    usedFields: [],
     uid: null,
     adopted: null,
     installation,

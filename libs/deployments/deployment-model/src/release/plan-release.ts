@@ -24,10 +24,12 @@ export function needsRelease(change: Omit<DesiredChange, 'identity' | 'uid'>): b
   const { operation, spec, patch, applied } = change;
   if (spec.release === undefined || withoutRelease.includes(operation)) return false;
   // The replay of a rollback has another operation, but the same patch.
-  if (readRestored(patch) !== undefined) return false;
-  const toKey = (each: DeploymentSpec) =>
-    toNormalForm([each.image, each.release ?? null, listDatabases(each)], 'release');
+  if (readRestored(patch)) return false;
   return applied === null || toKey(spec) !== toKey(applied.spec);
+}
+
+function toKey(spec: DeploymentSpec) {
+  return toNormalForm([spec.image, spec.release ?? null, listDatabases(spec)], 'release');
 }
 
 function listDatabases(spec: DeploymentSpec): readonly string[] {
