@@ -81,7 +81,7 @@ export type DependentRow<Kind extends KubeObject = KubeObject> = {
     settings?: IngressSettings,
   ): Kind[];
   /** Adds live fields that the merge would drop, because it replaces lists. */
-  keep?(manifest: Kind, live: Kind, isPaused: boolean): Kind;
+  keep?(this: void, manifest: Kind, live: Kind, isPaused: boolean): Kind;
   /**
    * The fields of the object's `spec` that are set even if they are unchanged; a null replaces the
    * whole field. By default all, if the change names the row's field.

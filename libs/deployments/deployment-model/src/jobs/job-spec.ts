@@ -1,6 +1,6 @@
 /** Derives the Job of a release, a one-off command or a scheduled job from a Deployment's pod. */
 import type { Container, JobSpec, LabelSelector, PodTemplate } from '@windlass/kube-types';
-import type { JobCommand } from '../spec/index.ts';
+import type { JobCommand } from '../spec/types.ts';
 
 export const jobTypes = ['release', 'run', 'job'] as const;
 export type JobType = (typeof jobTypes)[number];

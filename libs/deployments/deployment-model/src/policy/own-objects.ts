@@ -2,7 +2,7 @@
 import type { PodTemplate } from '@windlass/kube-types';
 import { filesVolume } from '../spec/files.ts';
 import type { DeploymentSpec } from '../spec/index.ts';
-import type { PolicyContext } from './check-policy.ts';
+import type { NamespaceContext } from './namespaces.ts';
 import { find } from './paths.ts';
 import type { Violation } from './policy.ts';
 import { toSpecField } from './spec-field.ts';
@@ -25,7 +25,7 @@ export function checkConfigMaps(spec: DeploymentSpec, pod: PodTemplate): readonl
 
 export function checkServiceAccount(
   { createServiceAccount, serviceAccountName }: DeploymentSpec,
-  { team, present }: PolicyContext,
+  { team, present }: NamespaceContext & { readonly present: readonly Partial<DeploymentSpec>[] },
 ): readonly Violation[] {
   const isKept = present.some(
     (each) => each.createServiceAccount && each.serviceAccountName === serviceAccountName,

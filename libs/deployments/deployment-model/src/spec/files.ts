@@ -60,9 +60,10 @@ export function withoutFiles(template: Fields, main: string): Fields {
   return findFilesName(template) === undefined ? template : replaceVolume(template, main, [], []);
 }
 
+const others = (list: unknown) => toItems(list).filter(({ name }) => name !== filesVolume);
+
 function replaceVolume(template: Fields, main: string, volumes: Fields[], mounts: Fields[]) {
   const pod = toFields(template['spec']);
-  const others = (list: unknown) => toItems(list).filter(({ name }) => name !== filesVolume);
   const containers = toItems(pod['containers']).map((each) =>
     each['name'] === main
       ? compact({ ...each, volumeMounts: [...others(each['volumeMounts']), ...mounts] })
