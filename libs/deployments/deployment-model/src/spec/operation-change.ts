@@ -85,7 +85,7 @@ export function rebaseSpec(
   // The number of replicas after the removal of an autoscaler isn't in the patch.
   const isRemoved = base.autoscale && getMember(patch, 'autoscale') === null;
   const last = isRemoved ? { ...base, replicas: spec.replicas } : base;
-  if (operation === 'ROLLBACK') return applyRollback(last, patch);
+  if (operation === 'ROLLBACK' || readRestored(patch)) return applyRollback(last, patch);
   const rebased = toPatchChange(last, patch).spec;
   // A new image keeps the release that it was accepted with, even if the failed change added it.
   const { release } = spec;
