@@ -113,8 +113,6 @@ function planAdoption(change: DesiredChange, live: Deployment, state: ClusterSta
 
 /** The dependent objects are left in place too, because the pods and their traffic need them. */
 function planUnadoption(change: DesiredChange, state: ClusterState): Plan {
-  const release = (kind: PlannedKind, live: KubeObject, managedBy: string | null) =>
-    toPatchCall(kind, live, { metadata: toUnadoptPatch(live.metadata, managedBy) });
   const { deployment } = state;
   return toPlan([
     deployment !== null && canWrite(deployment, change)
@@ -124,4 +122,8 @@ function planUnadoption(change: DesiredChange, state: ClusterState): Plan {
       live !== null && canWriteDependent(row, live, change) ? release(row.kind, live, null) : null,
     ),
   ]);
+}
+
+function release(kind: PlannedKind, live: KubeObject, managedBy: string | null) {
+  return toPatchCall(kind, live, { metadata: toUnadoptPatch(live.metadata, managedBy) });
 }
