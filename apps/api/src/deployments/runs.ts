@@ -20,7 +20,7 @@ import {
 } from '@windlass/deployment-model';
 import { type RequestRecord, readJobs } from '@windlass/deployment-store';
 import { WindlassError } from '@windlass/errors';
-import { fieldManager, jobs, type PodTemplate } from '@windlass/kube';
+import { fieldManager, jobs } from '@windlass/kube';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import { type Caller, toActor, toScope } from '../http/caller.ts';
@@ -131,10 +131,19 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
   const { live, names } = await readLiveDeployment(deps, { identifier, namespace, requestId });
   if (live === null) throw conflict('The deployment is not in the cluster, so nothing can run.');
   const { template = {}, selector } = live.spec ?? {};
-  const command = await findCommand(context, readOwnership(live.metadata).revision, body);
+  const { revision } = readOwnership(live.metadata);
+  const { command, ...rest } = await findCommand(context, revision, body);
   const main = containerName(names);
-  checkRunPolicy(context, template, main, command);
-  const job = { ...command, requestId, type: 'run', main, selector } as const;
+  // Judged as the same change of the Deployment's pod, so a run grants no more than a PATCH.
+  const resources = rest.resources && { resources: rest.resources };
+  const fields = { ...readPod(template, main), command, ...resources };
+  const isTeam = buildNamespaceContext(caller, namespace).team?.isOpen === true;
+  // A run names no further Secrets or claims, so their owners don't matter.
+  const access = { namespace, isTeam, databaseOwners: new Map(), present: [template] };
+  const found = checkPod(toPod(fields, main), { ...access, main, isSpec: true }, deps.policy);
+  const problems = found.map((each) => violationProblem({ ...each, field: formatPath(each.path) }));
+  if (problems.length > 0) throw toPolicyError(problems);
+  const job = { ...rest, command, requestId, type: 'run', main, selector } as const;
   const owner = { name: live.metadata.name ?? '', uid: live.metadata.uid ?? '' };
   const metadata = {
     name,
@@ -160,24 +169,6 @@ async function findCommand({ deps, request }: RunContext, revision: number, body
   const found = applied?.spec.jobs?.find(({ name }) => name === job);
   if (found !== undefined) return { ...found, ...overrides };
   throw new WindlassError('not-found', `The deployment has no job named ${job}.`);
-}
-
-/** Judges a run as the same change of the Deployment's pod, so it grants no more than a PATCH. */
-function checkRunPolicy(
-  { deps, caller, request }: RunContext,
-  template: PodTemplate,
-  main: string,
-  { command, resources }: JobCommand,
-): void {
-  const fields = { ...readPod(template, main), command, ...(resources && { resources }) };
-  const { namespace, team } = buildNamespaceContext(caller, request.namespace);
-  // A run names no further Secrets or claims, so their owners don't matter.
-  const access = { namespace, isTeam: team?.isOpen === true, databaseOwners: new Map() };
-  const context = { ...access, main, present: [template], isSpec: true };
-  const problems = checkPod(toPod(fields, main), context, deps.policy).map((finding) =>
-    violationProblem({ ...finding, field: formatPath(finding.path) }),
-  );
-  if (problems.length > 0) throw toPolicyError(problems);
 }
 
 /** Lets Kubernetes delete the oldest runs. Injected sidecars only stay in the newest, for their logs. */

@@ -13,6 +13,7 @@ import { runBody, runNameSchema } from '../schemas/run.ts';
 
 const url = '/api/v1/deployments/:id/runs';
 const common = { tags: ['deployments'], params: deploymentParams, querystring: noQuery };
+const closed = { additionalProperties: false };
 const problems = problemResponses('not-found', 'conflict');
 
 export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
@@ -24,10 +25,7 @@ export function runRoutes(server: ApiServer, deps: DeploymentDeps): void {
       ...common,
       operationId: 'listRuns',
       summary: 'List the releases, one-off commands and job runs of a deployment, newest first',
-      querystring: Type.Object(
-        { name: Type.Optional(runNameSchema) },
-        { additionalProperties: false },
-      ),
+      querystring: Type.Object({ name: Type.Optional(runNameSchema) }, closed),
       response: { 200: jsonResponse('The runs.', 'RunList'), ...problems },
     },
     handler: async ({ caller, params, query }) => {

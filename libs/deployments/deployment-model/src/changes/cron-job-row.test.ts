@@ -52,7 +52,7 @@ describe('a CronJob', () => {
     expect(new Set(names).size).toBe(5);
     for (const name of names) expect(name).toMatch(/^[a-z][a-z0-9-]{0,50}[a-z0-9]$/);
     // Stored objects have this name, so it must never change.
-    expect(getName('web.shop', 'nightly')).toMatchInlineSnapshot();
+    expect(getName('web.shop', 'nightly')).toMatchInlineSnapshot(`"web-nightly-f513d27b"`);
   });
 
   it("is not overwritten if it is another deployment's", () => {

@@ -1,6 +1,6 @@
 /** Derives the Job of a release, a one-off command or a scheduled job from a Deployment's pod. */
-import type { Container, JobSpec, LabelSelector, PodTemplate } from '@windlass/kube-types';
-import type { JobCommand } from '../spec/index.ts';
+import type { JobSpec, LabelSelector, PodTemplate } from '@windlass/kube-types';
+import type { JobCommand } from '../spec/types.ts';
 
 export const jobTypes = ['release', 'run', 'job'] as const;
 export type JobType = (typeof jobTypes)[number];
@@ -49,9 +49,10 @@ export function formatJobSelector(requestId: string, type?: JobType): string {
 
 /** Takes the Deployment's template, with the fields that others have set. */
 export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions): JobSpec {
-  const { type, timeoutSeconds = timeoutSecondsDefault[type] } = options;
+  const { type, command, resources, timeoutSeconds = timeoutSecondsDefault[type] } = options;
   const { containers = [], initContainers = [], affinity, ...pod } = spec ?? {};
   const main = containers.find(({ name }) => name === options.main) ?? containers[0];
+  const kept = main && omit(main, ['args', ...restartFields, ...servingFields, ...messageFields]);
   const sidecars = containers
     .filter((container) => container !== main)
     .map((container) => ({ ...omit(container, restartFields), restartPolicy: 'Always' }));
@@ -70,7 +71,7 @@ export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions):
       ...pod,
       ...(Object.keys(attraction).length > 0 && { affinity: attraction }),
       ...(before.length > 0 && { initContainers: before }),
-      containers: main === undefined ? [] : [toMainContainer(main, options)],
+      containers: kept ? [{ ...kept, command, ...(resources && { resources }) }] : [],
       restartPolicy: 'Never',
       // Unlike the Job's deadline, the pod's keeps the pod and its log.
       activeDeadlineSeconds: timeoutSeconds,
@@ -85,11 +86,6 @@ export function toJobSpec({ metadata, spec }: PodTemplate, options: JobOptions):
     ...(type !== 'job' && { ttlSecondsAfterFinished: keptSeconds }),
     template,
   };
-}
-
-function toMainContainer(container: Container, { command, resources }: JobCommand): Container {
-  const kept = omit(container, ['args', ...restartFields, ...servingFields, ...messageFields]);
-  return { ...kept, command, ...(resources && { resources }) };
 }
 
 function omit<Fields extends object>(object: Fields, keys: readonly string[]): Fields {

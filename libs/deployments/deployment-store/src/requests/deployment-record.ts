@@ -56,12 +56,8 @@ export const shownHealth = `
        WHEN d.health = '${Health.Healthy}' AND d.replicas = 0 THEN '${ShownHealth.Stopped}'
        ELSE d.health END`;
 
-export function toDeploymentRecord({
-  ingress,
-  jobs,
-  jobResults,
-  ...row
-}: DeploymentRow): DeploymentRecord {
+export function toDeploymentRecord(selected: DeploymentRow): DeploymentRecord {
+  const { ingress, jobs, jobResults, ...row } = selected;
   const results: readonly JobStatus[] = fromJson(jobResults ?? []);
   return {
     ...row,
