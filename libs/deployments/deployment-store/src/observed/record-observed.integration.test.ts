@@ -51,7 +51,7 @@ describe('recordObserved', () => {
       ...shown
     } = observed;
     const time = expect.any(Date);
-    const read = { syncedAt: time, healthSince: time, unreadSince: null, url: null };
+    const read = { syncedAt: time, healthSince: time, unreadSince: null, url: null, jobs: [] };
     const changed = { changedBy: 'alice', changedAt: time };
     expect(record).toEqual({ ...shown, ...read, ...changed, userId: 'alice' });
   });
