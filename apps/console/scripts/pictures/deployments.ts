@@ -31,6 +31,7 @@ export function deployment(
     changedAt: ago(32 + index * 211),
     image: `shop/${name}:2.${index % 12}.0`,
     url: null,
+    jobs: [],
     replicas,
     readyReplicas: replicas,
     updatedReplicas: replicas,
