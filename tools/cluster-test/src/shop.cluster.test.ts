@@ -89,13 +89,12 @@ it('keeps the old version serving after a failed migration, and shows its log', 
   expect(await kubectl('-n', 'dep-manager', ...dump)).not.toContain('ordres');
 });
 
-it('restores the config file in a rollback, and names the migration that stays', async () => {
+it('restores the config file in a rollback, and names the migrations that stay', async () => {
   const jobs = await listNames('jobs');
-  const { exitCode, stdout, stderr } = await shop.run('rollback', 'web', '1', '--yes', ...staging);
+  const { exitCode, stderr } = await shop.run('rollback', 'web', '1', '--yes', ...staging);
   expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
-  expect(stdout + stderr).toMatch(/revision 2 may have changed .*orders/i);
-  // Its schema version shows that the failed migration changed nothing.
-  expect(stdout + stderr).not.toMatch(/revision 3 may have changed/i);
+  expect(stderr).toMatch(/Revision 3 may have changed the database orders: .* failed/);
+  expect(stderr).toMatch(/Revision 2 may have changed .*schema version 2 -> 3/);
 
   await eventually(async () => expect(await fetchWeb()).toContain('The Windlass shop'));
   expect(await listNames('jobs')).toBe(jobs);
@@ -130,7 +129,14 @@ it('returns the log and the exit code of a command', async () => {
   expect(missing.stderr).toContain('bin/missing');
 });
 
-/** Its Service selects a label that the pods of its Jobs have too. */
+it('fails a command that exits with 0 when it times out', async () => {
+  const command = ['sh', '-c', 'trap "echo bye; exit 0" TERM; sleep 600 & wait'];
+  const result = await shop.run('run', 'web', '--timeout=10s', ...staging, '--', ...command);
+  expect(result).toMatchObject({ exitCode: 1, stdout: 'bye\n' });
+  expect(result.stderr).toContain('timed out after 10 s');
+});
+
+/** Has a sidecar, and a label that the pods of its Jobs keep. */
 const pair = {
   deployment: 'pair',
   image: images.busybox,
