@@ -176,15 +176,17 @@ export function assertValid({ problems }: Pick<Schemas['DryRun'], 'problems'>): 
   throw new Failure(problems[0].code, 'The change would be rejected.', { errors });
 }
 
+function formatBriefly(value: unknown): string | null {
+  return value === null ? null : formatValue(value).replace(/(?<=^.{200}).+/s, '…');
+}
+
 export function dryRunView(name: string, verb: string, dryRun: Schemas['DryRun']): View {
   assertValid(dryRun);
   // If the spec stays the same, the cluster may still be repaired.
-  const format = (value: unknown) =>
-    value === null ? null : formatValue(value).replace(/(?<=^.{200}).+/s, '…');
   const repairs = dryRun.diff.map(({ path, before, after }) => ({
     field: path,
-    before: format(before),
-    after: format(after),
+    before: formatBriefly(before),
+    after: formatBriefly(after),
   }));
   const lines = changeLines(dryRun.changes.length > 0 ? dryRun.changes : repairs);
   const result =

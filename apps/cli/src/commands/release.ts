@@ -4,7 +4,6 @@ import { pause } from '@windlass/base';
 import { toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { followRun } from './follow-run.ts';
-import type { Change } from './rollout.ts';
 
 const POLL_INTERVAL_MS = 500;
 /** How long the rest of the log may delay the result of the change. */
@@ -13,7 +12,7 @@ const LOG_GRACE_MS = 15_000;
 /** Prints the logs on stderr until `waiting` has settled. A problem with a log never fails it. */
 export async function withReleaseLog(
   session: Session,
-  { request, changed }: Change,
+  { request, changed }: { request: Schemas['DeploymentRequest']; changed: boolean },
   waiting: Promise<WaitedRequest>,
 ): Promise<WaitedRequest> {
   if (request.spec.release === undefined) return waiting;
