@@ -1,11 +1,11 @@
 /** What the programs in bin share: the config file and the database. */
 import { readFileSync } from 'node:fs';
-import pg from 'pg';
+import { Pool } from 'pg';
 import { parse } from 'smol-toml';
 
 export const config = parse(readFileSync('/etc/shop.toml', 'utf8'));
 
-export const database = new pg.Pool({
+export const database = new Pool({
   connectionString: process.env.DATABASE_URL,
   connectionTimeoutMillis: 10_000,
 });

@@ -33,9 +33,12 @@ function checkPath(path: string): string | undefined {
     : undefined;
 }
 
+function isWithin(inner: string, outer: string): boolean {
+  return `${inner}/`.startsWith(`${outer}/`);
+}
+
 function findCollision(spec: DeploymentSpec, path: string, own: number): string | undefined {
   const { files = [], volumes = [], volumeMounts = [] } = spec;
-  const isWithin = (inner: string, outer: string) => `${inner}/`.startsWith(`${outer}/`);
   const other = files
     .slice(0, own)
     .find((file) => isWithin(file.path, path) || isWithin(path, file.path));

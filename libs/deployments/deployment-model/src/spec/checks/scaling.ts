@@ -14,9 +14,6 @@ export function autoscaleProblems(spec: DeploymentSpec): readonly SpecProblem[] 
 
 /** An autoscaler needs the request of the pod, or of every container that keeps running. */
 export function listMissingCpuRequests(spec: DeploymentSpec): readonly string[] {
-  // The limit is the default of the request.
-  const hasRequest = ({ requests, limits }: DeploymentSpec['resources'] = {}) =>
-    (parseQuantityNanos(String(requests?.['cpu'] ?? limits?.['cpu'])) ?? 0) > 0;
   if (hasRequest(spec.podResources)) return [];
   const others = listOtherContainers(spec).filter(
     ({ field, container }) => !field.startsWith('init') || container.restartPolicy === 'Always',
@@ -24,6 +21,11 @@ export function listMissingCpuRequests(spec: DeploymentSpec): readonly string[] 
   return [{ field: '', container: spec }, ...others]
     .filter(({ container }) => !hasRequest(container.resources))
     .map(({ field }) => `${field && `${field}.`}resources.requests.cpu`);
+}
+
+/** The limit is the default of the request. */
+function hasRequest({ requests, limits }: DeploymentSpec['resources'] = {}): boolean {
+  return (parseQuantityNanos(String(requests?.['cpu'] ?? limits?.['cpu'])) ?? 0) > 0;
 }
 
 export function budgetProblems({ disruptionBudget }: DeploymentSpec): readonly SpecProblem[] {
