@@ -159,16 +159,16 @@ async function planRun(context: RunContext, name: string, body: RunBody) {
 async function findCommand({ deps, request }: RunContext, revision: number, body: RunBody) {
   const { job, command, ...overrides } = body;
   if ((job === undefined) === (command === undefined)) {
-    const fields = [{ field: 'command', message: 'must be set, unless job is set' }];
-    throw new WindlassError('validation-failed', 'Set either a command or a job, not both.', {
-      fields,
-    });
+    const message = job ? "can't be set together with job" : 'is required, unless job is set';
+    const fields = [{ field: 'command', message }];
+    throw new WindlassError('validation-failed', 'Set either a command or a job.', { fields });
   }
   if (command !== undefined) return { command, ...overrides };
   const applied = await deps.requests.getAwaited(request, revision);
   const found = applied?.spec.jobs?.find(({ name }) => name === job);
   if (found !== undefined) return { ...found, ...overrides };
-  throw new WindlassError('not-found', `The deployment has no job named ${job}.`);
+  const names = applied?.spec.jobs?.map(({ name }) => name).join(', ') || 'none';
+  throw new WindlassError('not-found', `There is no job ${job}. The deployment's jobs: ${names}.`);
 }
 
 /** Lets Kubernetes delete the oldest runs. Injected sidecars only stay in the newest, for their logs. */

@@ -3,6 +3,7 @@ import type { Schemas, WaitedRequest } from '@windlass/api-client';
 import { pause } from '@windlass/base';
 import { toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
+import { quote } from '../text/next-steps.ts';
 import { followRun } from './follow-run.ts';
 
 const POLL_INTERVAL_MS = 500;
@@ -38,7 +39,7 @@ export async function withReleaseLog(
         shown = revision;
         const verb = revision === request.revision ? 'Running' : 'Queued behind';
         out.note(
-          `${verb} the release of revision ${revision}: ${spec?.release?.command.join(' ')}`,
+          `${verb} the release of revision ${revision}: ${spec?.release?.command.map(quote).join(' ')}`,
         );
         const print = (line: string) => io.stderr(`  | ${line}\n`);
         const run = await followRun(session, id, release.job, print, signal);

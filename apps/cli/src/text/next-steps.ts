@@ -32,7 +32,7 @@ function addOptions(command: string, namespace: string | null, context: string |
   return command + n + c;
 }
 
-function quote(word: string): string {
+export function quote(word: string): string {
   return /^[\w./:@=+-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 

@@ -31,7 +31,7 @@ describe('findRollbackTarget', () => {
 
   it('is the running version after a failed release, unless that never worked', () => {
     for (const asked of [good, spec('bad')]) {
-      const after = { ...newest('UPDATE', asked), hasFailedRelease: true };
+      const after = { ...newest('UPDATE', asked), isReleaseBlocked: true };
       expect(findRollbackTarget(after, worked)).toEqual(running(good));
     }
   });

@@ -15,8 +15,8 @@ export type NewestRevision = {
   readonly running: RunningSpec;
   /** Whether the Deployment was edited outside of Windlass since this revision. */
   readonly isEdited: boolean;
-  /** Whether a later change with a release has failed, and so has left these pods running. */
-  readonly hasFailedRelease?: boolean;
+  /** Whether a later change with a release has failed or is still waiting for it, so these pods still run. */
+  readonly isReleaseBlocked?: boolean;
 };
 
 /**
@@ -24,13 +24,13 @@ export type NewestRevision = {
  * version before the current one. Null if there is none.
  *
  * A repeated rollback restores the same version again, even if the first one was made with kubectl.
- * Otherwise, it would return to the version that the first one removed. After a failed release,
- * the version to go back to is the one that still runs.
+ * Otherwise, it would return to the version that the first one removed. During a release or after a
+ * failed one, the version to go back to is the one that still runs.
  *
  * @param worked the versions that worked, newest first
  */
 export function findRollbackTarget(
-  { operation, running, isEdited, hasFailedRelease }: NewestRevision,
+  { operation, running, isEdited, isReleaseBlocked }: NewestRevision,
   worked: readonly RunningSpec[],
 ): RunningSpec | null {
   const today = worked.find((one) =>
@@ -39,7 +39,7 @@ export function findRollbackTarget(
       : toKey(one) === toKey(running),
   );
   if (today === undefined) return worked[0] ?? null;
-  if (hasFailedRelease || (operation === 'ROLLBACK' && !isEdited))
+  if (isReleaseBlocked || (operation === 'ROLLBACK' && !isEdited))
     return { ...running, podHash: today.podHash };
   return findPrevious([...worked.toReversed(), today]);
 }

@@ -76,14 +76,18 @@ const kubectlUndoEntry = JSON.stringify([
 
 /**
  * `running` includes changes made outside of Windlass if the cluster shows this revision, or an
- * earlier one that was restored with kubectl.
+ * earlier one that was restored with kubectl. A running release doesn't count: the rollback stops it.
  */
 const newestStatement = `
+WITH releasing AS (
+  SELECT revision FROM revisions WHERE identifier = $1 AND status = 'OPEN' AND release IS NOT NULL
+)
 SELECT r.operation,
        (d.revision <> r.revision OR d.running_before_edits <> d.running) IS TRUE AS "isEdited",
+       EXISTS (SELECT FROM releasing) OR
        (SELECT status = 'FAILURE' AND spec ? 'release' AND NOT patch ? 'restores' FROM revisions
          WHERE identifier = $1 AND operation NOT IN ('SCALE', 'RESTART', 'PAUSE', 'RESUME')
-         ORDER BY revision DESC LIMIT 1) AS "hasFailedRelease",
+         ORDER BY revision DESC LIMIT 1) AS "isReleaseBlocked",
        jsonb_build_object('spec', CASE WHEN d.running IS NULL THEN r.spec ELSE ${selectVersionSpec('d')} END,
                           'podHash', d.pod_hash) AS running
   FROM revisions r
@@ -91,7 +95,7 @@ SELECT r.operation,
     ON d.identifier = r.identifier AND NOT d.tombstone
    AND (d.revision = r.revision OR (r.status = 'SUCCESS' AND d.outside_changes @> '${kubectlUndoEntry}'))
  WHERE r.identifier = $1 AND r.request_id = $2 AND r.status <> 'FAILURE'
-   AND r.operation <> 'DELETE'
+   AND r.operation <> 'DELETE' AND r.revision < ALL (SELECT revision FROM releasing)
  ORDER BY r.revision DESC
  LIMIT 1`;
 

@@ -280,3 +280,19 @@ it("lists other deployments' releases on the same database, but only within the 
   expect(await list(request.userId)).toEqual(['sharing', 'reader']);
   expect(await list(null)).toEqual(['hidden', 'sharing', 'reader']);
 });
+
+it('keeps the running version while a release runs, even if its revision has the same pods', async () => {
+  await accept(db.store, 'hanging', { spec: { image: 'one', replicas: 1 } });
+  for (const [index, image] of ['one', 'two'].entries()) {
+    if (index > 0) await change(db.store, updating('hanging', { image }));
+    await finish(db.store, 'hanging');
+    await db.store.recordObserved(working('hanging', 900 + index, { revision: index + 1, image }));
+  }
+  await change(db.store, updating('hanging', { release: { command: ['sleep', '999'] } }));
+  await db.rows(
+    `UPDATE revisions SET release = '{}' WHERE identifier = 'hanging' AND revision = 3`,
+  );
+  await change(db.store, updating('hanging', { replicas: 2 }));
+  const { spec } = await change(db.store, rollingBack(null, 'hanging'));
+  expect([spec.image, spec.release]).toEqual(['two', undefined]);
+});
