@@ -103,7 +103,7 @@ describe.concurrent('runs', { timeout: 240_000 }, () => {
   it('start once for each request ID, five at a time, for their owner, within the policy', async () => {
     const name = 'r'.repeat(63);
     await deploy(name, { ...web, files: [{ path: '/etc/a', content: 'a' }] });
-    const command = ['sleep', '600', 'hunter2'];
+    const command = ['sleep', '600', 'hunter2', '$$'];
     const start = (key: string, body = { command }) =>
       call('POST', `${name}/runs`, body, { 'x-request-id': key });
     const startAll = async (keys: string) =>
@@ -115,6 +115,7 @@ describe.concurrent('runs', { timeout: 240_000 }, () => {
     expect((await start('a', { command: ['true'] })).status).toBe(422);
 
     const first = (await start('a')).body.name;
+    expect(await kubectl(`get job ${first} -o json`)).toContain('"$$$$"');
     const stop = `runs/${first}/stop`;
     await call('PUT', 'bobs', web, { 'x-user-id': 'bob' });
     for (const path of [`${name}/${stop}`, `bobs/${stop}`])

@@ -127,7 +127,7 @@ async function dryRunRelease(
   calls: readonly PlannedCall[],
 ): Promise<readonly DryRunProblem[]> {
   const job = planRelease(change, state, calls, toReleaseName(change.identity, 'dry-run'));
-  if (!job.ok) return [{ ...job.error, field: 'release' }];
+  if (!job.ok) return [{ ...job.error, field: null }];
   const options = { fieldManager, dryRun: true, deadlineMs: clusterDeadlineMs };
   return kube.create(jobs, job.value, options).then(() => [], toClusterProblems);
 }

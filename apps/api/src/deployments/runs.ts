@@ -163,7 +163,9 @@ async function findCommand({ deps, request }: RunContext, revision: number, body
     const fields = [{ field: 'command', message }];
     throw new WindlassError('validation-failed', 'Set either a command or a job.', { fields });
   }
-  if (command !== undefined) return { command, ...overrides };
+  // Kubernetes would replace `$$` with `$`, and `$(NAME)` with a variable.
+  if (command)
+    return { command: command.map((word) => word.replaceAll('$', '$$$$')), ...overrides };
   const applied = await deps.requests.getAwaited(request, revision);
   const found = applied?.spec.jobs?.find(({ name }) => name === job);
   if (found !== undefined) return { ...found, ...overrides };
