@@ -48,6 +48,8 @@ export const databaseColumns = `
   d.health_message AS "healthMessage", ${unreadSince} AS "unreadSince", d.version,
   d.health_since AS "healthSince", d.last_backup_at AS "lastBackupAt",
   d.backups_read_at AS "backupsReadAt", d.backup_schedule_since AS "backupScheduleSince",
+  d.backup_store AS "backupStore", d.backup_store_missing AS "backupStoreMissing",
+  d.archiving_fails_since AS "archivingFailsSince", d.last_restored_at AS "lastRestoredAt",
   d.created_at AS "createdAt", d.updated_at AS "updatedAt"`;
 
 export function toDatabaseRecord(row: DatabaseRow): DatabaseRecord {
@@ -71,6 +73,10 @@ export function toDatabaseRecord(row: DatabaseRow): DatabaseRecord {
     lastBackupAt: row.lastBackupAt,
     backupsReadAt: row.backupsReadAt,
     backupScheduleSince: row.backupScheduleSince,
+    backupStore: row.backupStore,
+    backupStoreMissing: row.backupStoreMissing,
+    archivingFailsSince: row.archivingFailsSince,
+    lastRestoredAt: row.lastRestoredAt,
     unreadSince: row.unreadSince,
     version: row.version,
     createdAt: row.createdAt,

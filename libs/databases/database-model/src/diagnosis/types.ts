@@ -30,6 +30,14 @@ export type Database = {
   readonly backupsReadAt: Date | null;
   /** When the schedule was set, or the database was provisioned or resumed. Null without a schedule. */
   readonly backupScheduleSince: Date | null;
+  /** The store that its resource archives to. Null: none. */
+  readonly backupStore: string | null;
+  /** That store didn't exist when the reconciler last listed the stores. */
+  readonly backupStoreMissing: boolean;
+  /** Since when its changes can't be uploaded. Null: no failure is known. */
+  readonly archivingFailsSince: Date | null;
+  /** When a restore of this database into another one last finished. */
+  readonly lastRestoredAt: Date | null;
   /**
    * When the cluster was last read, if that is too long ago to trust the health. Otherwise null.
    */
