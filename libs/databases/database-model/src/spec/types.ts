@@ -27,8 +27,23 @@ export type DatabaseSpec = {
   readonly halted: boolean;
   /** Schedule of regular backups: cron format with five fields, UTC. Null: no regular backups. */
   readonly backupSchedule: string | null;
-  /** The backup of another database from which it was created; null: created empty. Never changes. */
-  readonly restoredFrom: BackupReference | null;
+  /** Where its first data came from; null: created empty. Never changes. */
+  readonly restoredFrom: RestoreSource | null;
+};
+
+/**
+ * KubeStash reads a `BackupReference`. CloudNativePG reads `archive` in `store`: up to the end of
+ * the backup `backupId`, up to `time`, or else all of it.
+ */
+export type RestoreSource = Partial<BackupReference> & {
+  /** The original's name and ID. Missing if the user named a store, and in older specs. */
+  readonly database?: string;
+  readonly databaseId?: string;
+  readonly store?: string;
+  readonly archive?: string;
+  readonly backupId?: string;
+  /** RFC 3339, in UTC. */
+  readonly time?: string;
 };
 
 export type BackupReference = {
