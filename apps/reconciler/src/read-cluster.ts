@@ -9,6 +9,7 @@ import {
   type Reading,
   RequestPhase,
   readMark,
+  toResourceKey,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import {
@@ -31,7 +32,7 @@ type ClusterState = {
   readonly kinds: ReadonlySet<string>;
   /** Why the other kinds couldn't be read. Omits kinds whose operator isn't installed. */
   readonly failures: ReadonlyMap<string, KubeError>;
-  /** By resource name, which is unique. */
+  /** By `toResourceKey`. */
   readonly resources: ReadonlyMap<string, ObservedResource>;
 };
 
@@ -71,12 +72,12 @@ export function createClusterReader(kube: KubeClient): ClusterReader {
         // Read after the resources, so that the list includes the request behind each change.
         const { running, finished } = await readRequests(kube, driver, signal);
         kinds.add(formatKind(driver));
-        for (const [name, { reading, operation }] of read) {
-          const isPaused = reading.isPaused || running.has(name);
-          resources.set(name, {
+        for (const [key, { reading, operation }] of read) {
+          const isPaused = reading.isPaused || running.has(key);
+          resources.set(key, {
             reading: { ...reading, isPaused },
             operation,
-            requests: finished.get(name) ?? [],
+            requests: finished.get(key) ?? [],
           });
         }
       } catch (error) {
@@ -100,9 +101,10 @@ async function readResources(
   const read = new Map<string, CachedResource>();
   const changed: KubeObject[] = [];
   for (const object of listed) {
-    const { name = '', resourceVersion } = object.metadata;
-    const before = known.get(name);
-    if (before !== undefined && before.version === resourceVersion) read.set(name, before);
+    const key = toResourceKey(object.metadata);
+    const before = known.get(key);
+    if (before !== undefined && before.version === object.metadata.resourceVersion)
+      read.set(key, before);
     else changed.push(object);
   }
   if (changed.length > individualReadsMax) return readAll(kube, driver, signal);
@@ -131,12 +133,16 @@ async function readAll(
 }
 
 function add(read: Map<string, CachedResource>, driver: Driver, object: KubeObject): void {
-  const { name = '', resourceVersion: version = '' } = object.metadata;
-  read.set(name, { version, reading: driver.read(object), operation: readMark(object)?.id ?? '' });
+  const { resourceVersion: version = '' } = object.metadata;
+  read.set(toResourceKey(object.metadata), {
+    version,
+    reading: driver.read(object),
+    operation: readMark(object)?.id ?? '',
+  });
 }
 
 type Requests = {
-  /** Names of the resources that a request is changing. */
+  /** Keys of the resources that a request is changing. */
   readonly running: ReadonlySet<string>;
   readonly finished: ReadonlyMap<string, readonly FinishedRequest[]>;
 };
@@ -152,7 +158,9 @@ async function readRequests(
   await forEachPage(kube, kind, {}, signal, (items) => found.push(...items));
   const running = found.filter((request) => read(request).phase === RequestPhase.Progressing);
   return {
-    running: new Set(running.map(getTargetName)),
+    running: new Set(
+      running.map((each) => toResourceKey({ ...each.metadata, name: getTargetName(each) })),
+    ),
     finished: groupFinishedRequests(requests, found),
   };
 }

@@ -5,6 +5,7 @@ import {
   nextFix,
   planDatabase,
   toAdoptedChange,
+  toResourceKey,
 } from '@windlass/database-model';
 import type { ReconciledDatabase, ReconcilerStore } from '@windlass/database-store';
 import { isTransient } from '@windlass/errors';
@@ -46,7 +47,9 @@ export async function reconcileAll(
       if (database.operator !== null) counts.unseen += 1;
       continue;
     }
-    const observed = cluster.resources.get(database.resourceName);
+    const observed = cluster.resources.get(
+      toResourceKey({ name: database.resourceName, namespace: database.namespace }),
+    );
     if (observed === undefined) counts.missing += 1;
     if (observed === undefined || observed.reading.isPaused) continue;
     // The row is outdated, maybe because PostgreSQL was restored. A worker updates it.

@@ -27,6 +27,7 @@ function databaseWith(change: Partial<DatabaseRecord>): DatabaseRecord {
     name: 'orders',
     namespace: metadata.namespace,
     resourceName: metadata.name,
+    adopted: null,
     userId: 'alice',
     engine: 'postgres',
     operator: 'kubedb',
@@ -139,6 +140,7 @@ async function check(
     log,
     signal: new AbortController().signal,
     wakeActivity: () => undefined,
+    wake: async () => undefined,
     wakeIfReplaced: async () => undefined,
     backupSecret: { namespace: 'default', name: 'backups' },
   };

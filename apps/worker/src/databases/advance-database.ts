@@ -58,6 +58,8 @@ export type AdvanceDeps = Cluster & {
   readonly log: Log;
   /** Wakes the readers of the activity feed. */
   readonly wakeActivity: (name: string) => void;
+  /** Wakes a worker for each of these databases. */
+  readonly wake: (keys: readonly string[]) => Promise<void>;
   /** Wakes a worker again if a newer wake-up arrived during the check. */
   readonly wakeIfReplaced: () => Promise<void>;
   /** The Secret that encrypts backups; null: no backups. */
@@ -67,14 +69,18 @@ export type AdvanceDeps = Cluster & {
 /** A check takes milliseconds. A worker that holds the lease for longer counts as crashed. */
 export const leaseMs = 15_000;
 
-/** @param attempting called with the database's namespace, before the cluster is called */
+/**
+ * @param key see `leaseDatabase`
+ * @param attempting called with the database's namespace, before the cluster is called
+ */
 export async function advanceDatabase(
   deps: AdvanceDeps,
-  resourceName: string,
+  key: string,
   attempting?: (namespace: string) => void,
 ): Promise<Verdict> {
-  const leased = await deps.store.leaseDatabase(resourceName, leaseMs);
-  if (leased.kind === 'unknown') return { kind: 'ack' };
+  const leased = await deps.store.leaseDatabase(key, leaseMs);
+  if (leased.kind === 'ambiguous') await deps.wake(leased.keys);
+  if (leased.kind === 'unknown' || leased.kind === 'ambiguous') return { kind: 'ack' };
   if (leased.kind === 'busy') {
     return { kind: 'retry', delayMs: leased.delayMs, reason: 'another worker has the lease' };
   }
@@ -194,7 +200,9 @@ async function deleteStrayResource(
   driver: Driver,
   resource: KubeObject | null,
 ): Promise<void> {
-  if (lease.database.status === 'present' || resource === null) return;
+  const { status, adopted } = lease.database;
+  // Windlass never creates an adopted resource, so one with its name is somebody else's.
+  if (status === 'present' || adopted?.isForeign || resource === null) return;
   // The resource may belong to the same database, created again in the meantime.
   if (!(await deps.store.renewLease(lease, leaseMs))) return;
   await deleteResource(deps, driver, resource, { keepsData: true });

@@ -10,6 +10,7 @@ import {
   type Driver,
   getRequestDriver,
   isCreation,
+  isHandover,
   OperationType,
   type SecretReference,
   type Step,
@@ -26,6 +27,7 @@ import {
   secrets,
   toUserLabel,
 } from '@windlass/kube';
+import { writeHandover } from './adoption.ts';
 import { checkWrite } from './check-write.ts';
 import { type Cluster, findData, type OperationContext } from './observe.ts';
 
@@ -109,6 +111,8 @@ const writes: Record<Write, (deps: ApplyDeps, context: OperationContext) => Prom
   },
   'change-resource': (deps, context) => {
     if (isCreation(context.operation.type)) return createResource(deps, context);
+    if (isHandover(context.operation.type))
+      return writeHandover(deps, context, toIdentity(context.database));
     if (context.backupObjects.length > 0) return applyBackupObjects(deps, context);
     return changeResource(deps, context, context.operation);
   },

@@ -21,6 +21,7 @@ import {
   KubeError,
   persistentVolumeClaims,
 } from '@windlass/kube';
+import { checkAdopted } from './adoption.ts';
 import { type Cluster, hasVolumes, type OperationContext } from './observe.ts';
 
 type CheckDeps = Cluster & { readonly backupSecret: SecretReference | null };
@@ -34,6 +35,7 @@ export async function checkWrite(
   // Otherwise, the request of a failed operation would stay, and the operator could still start it.
   if (write === 'withdraw-request') return null;
   return (
+    checkAdopted(context) ??
     checkOperator(context, write) ??
     (await checkVersion(deps, context)) ??
     checkStorage(context) ??

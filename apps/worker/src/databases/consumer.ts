@@ -6,7 +6,7 @@
  * Read next: advance-database.ts.
  */
 import { labelNames, managerName, newUuid, pause, systemClock } from '@windlass/base';
-import { drivers } from '@windlass/database-model';
+import { drivers, toResourceKey } from '@windlass/database-model';
 import type { DatabaseStore, KnownResource } from '@windlass/database-store';
 import type { SecretUserStore } from '@windlass/deployment-store';
 import { isDenied, type KubeClient, KubeError } from '@windlass/kube';
@@ -84,7 +84,8 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
     backoff: redeliveryBackoff,
     handle: typedHandler(DatabaseWakeSchema, ({ resourceName }, message, { signal }) => {
       const wakeIfReplaced = () => wakeAgainIfReplaced(deps, resourceName, message);
-      const check = { ...deps, signal, wakeIfReplaced, backupSecret };
+      const wake = (keys: readonly string[]) => wakeAll(deps, keys);
+      const check = { ...deps, signal, wake, wakeIfReplaced, backupSecret };
       return bulkhead(resourceName, message.deliveries, (attempting) =>
         advanceDatabase(check, resourceName, attempting),
       );
@@ -138,7 +139,7 @@ async function findChanged(
       if (await kube.serves(driver.resource, { signal })) {
         const options = { namespace: null, labelSelector, signal };
         for (const { metadata } of await kube.listMetadata(driver.resource, options)) {
-          versions.set(metadata.name ?? '', metadata.resourceVersion ?? '0');
+          versions.set(toResourceKey(metadata), metadata.resourceVersion ?? '0');
         }
         await store.recordReading(driver.engine, driver.operator, validMs);
       } else unknown.add(kind);
@@ -154,7 +155,7 @@ async function findChanged(
   const changed: string[] = [];
   let page: readonly KnownResource[] = [];
   do {
-    page = await store.listKnownResources(page.at(-1)?.resourceName ?? null, syncPageMax);
+    page = await store.listKnownResources(page.at(-1)?.id ?? null, syncPageMax);
     // An installation without databases doesn't need the permission.
     for (const [kind, error] of denied) {
       if (!page.some(({ engine, operator }) => `${engine} ${operator}` === kind)) continue;
@@ -162,9 +163,9 @@ async function findChanged(
       denied.delete(kind);
     }
     const differing = page.filter(
-      ({ resourceName, resourceVersion, engine, operator }) =>
+      ({ resourceName: name, namespace, resourceVersion, engine, operator }) =>
         !unknown.has(`${engine} ${operator}`) &&
-        (versions.get(resourceName) ?? '0') !== resourceVersion,
+        (versions.get(toResourceKey({ name, namespace })) ?? '0') !== resourceVersion,
     );
     changed.push(...differing.map(({ resourceName }) => resourceName));
   } while (page.length === syncPageMax);

@@ -2,7 +2,13 @@
  * Annotates a database's resource with its last operation, and updates the records if they lack
  * that operation.
  */
-import { type Driver, readMark, readMarkedSpec, toMarkAnnotations } from '@windlass/database-model';
+import {
+  type Driver,
+  isHandover,
+  readMark,
+  readMarkedSpec,
+  toMarkAnnotations,
+} from '@windlass/database-model';
 import type { DatabaseLease, DatabaseStore, DatabaseUpdate } from '@windlass/database-store';
 import { fieldManager, KubeError, type KubeObject } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
@@ -19,7 +25,7 @@ export async function markResource(
   { kube, signal, log }: MarkDeps,
   { database, operation, driver, spec, resource }: OperationContext,
 ): Promise<void> {
-  if (resource === null || operation.type === 'delete') return;
+  if (resource === null || operation.type === 'delete' || isHandover(operation.type)) return;
   if (readMark(resource)?.id === operation.id) return;
   const key = { namespace: database.namespace, name: database.resourceName };
   const patch = { metadata: { annotations: toMarkAnnotations(operation, spec) } };
@@ -42,7 +48,8 @@ export async function catchUpIfNewer(
   const { database, operation } = lease;
   const mark = resource === null ? null : readMark(resource);
   if (resource === null || mark === null || mark.id === operation?.id) return null;
-  if (database.status === 'gone') return null;
+  // An adoption replaces the annotation that a lost record has left.
+  if (database.status === 'gone' || operation?.type === 'adopt') return null;
   const marked = await deps.store.getOperation({ userId: null }, mark.id);
   // The resource is newer if its operation has no record, or is still queued in the records.
   if (marked?.isSettled === true || (marked !== null && marked.databaseId !== database.id))

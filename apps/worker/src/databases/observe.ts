@@ -8,9 +8,11 @@ import {
   type DatabaseSpec,
   DriftAction,
   type Driver,
+  findForeignDriver,
   getRequestDriver,
   isAppliedTo,
   isCreation,
+  isHandover,
   type LiveState,
   type ObjectKind,
   type Observation,
@@ -30,6 +32,7 @@ import {
   pods,
   secrets,
 } from '@windlass/kube';
+import { observeHandover } from './adoption.ts';
 
 /** A node that doesn't respond must not use up the lease of the database. */
 const logDeadlineMs = 5_000;
@@ -133,6 +136,7 @@ async function observeProgress(
 ): Promise<Pick<Observation, 'method' | 'isReached'>> {
   const { operation, driver, spec, resource, request, backupObjects } = context;
   const { type, change, removesData, createdAt: acceptedAt } = operation;
+  if (isHandover(type)) return observeHandover(context);
   const kind = driver.getMethod(type);
   switch (kind) {
     case 'request': {
@@ -216,9 +220,10 @@ async function readLog(
  */
 export async function hasVolumes(
   { kube, signal }: Cluster,
-  { database: { namespace, resourceName }, driver, resource }: OperationContext,
+  { database, driver, resource }: OperationContext,
 ): Promise<boolean> {
-  const options = { namespace, labelSelector: getDataSelector(driver, resourceName), signal };
+  const { namespace } = database;
+  const options = { namespace, labelSelector: getDataSelector(driver, database), signal };
   return (await kube.listMetadata(persistentVolumeClaims, options)).some(
     ({ metadata: { deletionTimestamp, ownerReferences = [] } }) =>
       deletionTimestamp === undefined && (resource !== null || ownerReferences.length === 0),
@@ -228,9 +233,10 @@ export async function hasVolumes(
 /** The volumes and credentials that outlive the resource. A volume stays until its pod is gone. */
 export async function findData(
   { kube, signal }: Cluster,
-  { database: { namespace, resourceName }, driver }: OperationContext,
+  { database, driver }: OperationContext,
 ): Promise<readonly { readonly kind: ObjectKind; readonly name: string }[]> {
-  const labelSelector = getDataSelector(driver, resourceName);
+  const { namespace } = database;
+  const labelSelector = getDataSelector(driver, database);
   const found = [];
   for (const kind of [persistentVolumeClaims, secrets] as const) {
     const items = await kube.listMetadata(kind, { namespace, labelSelector, signal });
@@ -239,8 +245,11 @@ export async function findData(
   return found;
 }
 
-function getDataSelector({ changes }: Driver, resourceName: string): string {
+function getDataSelector({ changes }: Driver, database: DatabaseRecord): string {
+  const { resourceName } = database;
   return (
-    changes.labelSelectors?.(resourceName).claims ?? `app.kubernetes.io/instance=${resourceName}`
+    findForeignDriver(database)?.toSelector(resourceName) ??
+    changes.labelSelectors?.(resourceName).claims ??
+    `app.kubernetes.io/instance=${resourceName}`
   );
 }

@@ -40,7 +40,12 @@ export function updateAfterStep(context: OperationContext, outcome: StepOutcome)
   const progress = toProgress(operation, outcome);
   const reading = toReading(context, driver, resource, progress);
   const update = { operator: driver.operator, reading, operation: progress };
-  if (outcome.kind !== 'end' || outcome.status !== 'done') {
+  const isDone = outcome.kind === 'end' && outcome.status === 'done';
+  const isUnadopted = operation.type === (isDone ? OperationType.Unadopt : OperationType.Adopt);
+  // Only a successful adoption keeps its name and its resource.
+  if (outcome.kind === 'end' && isUnadopted)
+    return { ...update, spec, status: 'gone', isUnadopted };
+  if (!isDone) {
     return { ...update, spec, status: context.database.status };
   }
   // If the operator chose the version, the resource shows it now.

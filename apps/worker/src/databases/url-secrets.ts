@@ -5,14 +5,16 @@
  * They are written before each revision that uses them. So a restart gets the current password, and
  * other specs need no access to Secrets.
  */
-import { shortName, toNameArguments } from '@windlass/base';
-import { type ConnectionInfo, getDriver, toUrl } from '@windlass/database-model';
+import { labelNames, shortName, toNameArguments } from '@windlass/base';
+import { type Driver, getDriver, toUrl } from '@windlass/database-model';
 import type { DatabaseRecord, DatabaseStore } from '@windlass/database-store';
 import { listUrlSecrets } from '@windlass/deployment-model';
 import type { ClaimedRevision } from '@windlass/deployment-store';
 import { fieldManager, findObject, secrets } from '@windlass/kube';
 import { type AttemptOutcome, FailureCode } from '../revisions/outcome.ts';
 import type { Cluster } from './observe.ts';
+
+const instanceLabel = 'app.kubernetes.io/instance';
 
 export type UrlSecretDeps = Cluster & {
   readonly databases: Pick<DatabaseStore, 'resolveDatabase'>;
@@ -26,10 +28,15 @@ export async function writeUrlSecrets(
   for (const [secretName, name] of listUrlSecrets(spec)) {
     const database = await deps.databases.resolveDatabase({ userId: null }, name, namespace);
     if (database?.namespace !== namespace || database.operator === null) continue;
-    const connection = getDriver(database.engine, database.operator).connection(database);
+    const driver = getDriver(database.engine, database.operator);
     // The name may belong to a newer database by now, which the API hasn't checked.
-    if (connection.urlSecret.name !== secretName) continue;
-    if (await writeUrlSecret(deps, database, connection)) continue;
+    if (driver.connection(database).urlSecret.name !== secretName) continue;
+    const result = await writeUrlSecret(deps, database, driver);
+    if (result === 'written') continue;
+    if (result === 'foreign') {
+      const message = `The Secret ${secretName} exists, but doesn't belong to the database ${shortName(name)}. Rename it, or don't use the key url.`;
+      return { kind: 'permanent', error: { code: FailureCode.ForeignObject, message } };
+    }
     const message = `The database ${shortName(name)} has no credentials yet. Run \`windlass why ${toNameArguments(database.name)}\`.`;
     const error = { code: FailureCode.DatabaseNotReady, message };
     return { kind: 'transient', error, retryAfterMs: null, counts: true };
@@ -37,31 +44,34 @@ export async function writeUrlSecrets(
   return null;
 }
 
-/** Returns whether the Secret exists now. */
 async function writeUrlSecret(
   { kube, signal }: Cluster,
   { engine, namespace, resourceName }: DatabaseRecord,
-  connection: ConnectionInfo,
-): Promise<boolean> {
+  driver: Driver,
+): Promise<'written' | 'missing' | 'foreign'> {
+  const connection = driver.connection({ namespace, resourceName });
   const { secret, urlSecret } = connection;
   const key = { namespace, name: urlSecret.name };
   // Read first: its version keeps a slow worker from bringing back an old password.
   const live = await findObject(kube, secrets, { ...key, signal });
+  // An adopted resource has no random suffix, so the name may be in use.
+  if (live !== null && live.metadata.labels?.[instanceLabel] !== resourceName) return 'foreign';
   const source = await findObject(kube, secrets, { namespace, name: secret.name, signal });
   const [username, password] = [secret.usernameKey, secret.passwordKey].map((name) =>
     Buffer.from(source?.data?.[name] ?? '', 'base64').toString(),
   );
-  if (username === undefined || !password) return live !== null;
+  if (username === undefined || !password) return live === null ? 'missing' : 'written';
   const url = Buffer.from(toUrl(engine, connection, username, password)).toString('base64');
   const data = { [urlSecret.key]: url };
   const options = { fieldManager, signal };
   if (live === null) {
-    // With this label, it is deleted together with the database's data.
-    const labels = { 'app.kubernetes.io/instance': resourceName };
+    // With the operator's labels, it is deleted together with the database's data.
+    const { plural, group } = driver.resource;
+    const labels = { [instanceLabel]: resourceName, [labelNames.name]: `${plural}.${group}` };
     await kube.create(secrets, { metadata: { ...key, labels }, data }, options);
   } else if (live.data?.[urlSecret.key] !== url) {
     const metadata = { resourceVersion: live.metadata.resourceVersion };
     await kube.mergePatch(secrets, key, { metadata, data }, options);
   }
-  return true;
+  return 'written';
 }

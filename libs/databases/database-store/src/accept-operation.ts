@@ -100,6 +100,8 @@ function statusAfter(
   { status }: DatabaseRecord,
   open: readonly DatabaseOperation[],
 ): DatabaseStatus {
+  const isUnadopted = open.some((each) => each.type === OperationType.Unadopt && willRun(each));
+  if (isUnadopted) return DatabaseStatus.Gone;
   const deletions = open.filter(
     ({ type, isCancelled, status: step }) =>
       type === OperationType.Delete && !(isCancelled && step === OperationStatus.Queued),

@@ -6,6 +6,7 @@
  * The spec changes when the operation succeeds, even after its deadline.
  */
 import type {
+  Adopted,
   DatabaseHealth,
   DatabaseSpec,
   DriftPolicy,
@@ -32,8 +33,13 @@ export type DatabaseStatus = (typeof DatabaseStatus)[keyof typeof DatabaseStatus
 
 export type DatabaseRecord = Database & {
   readonly id: string;
-  /** Name of its resource in the cluster. Never used for another database. */
+  /**
+   * Name of its resource. No other database in the namespace gets it, unless this one is unadopted:
+   * it is then replaced by the ID, so that no worker finds the resource any more.
+   */
   readonly resourceName: string;
+  /** Null if this record has created the resource. */
+  readonly adopted: Adopted | null;
   readonly driftPolicy: DriftPolicy;
   /** Increases with every change, except when the reconciler records backups. Used in the ETag. */
   readonly version: number;
@@ -132,6 +138,8 @@ export type CreateDatabaseInput = AcceptContext & {
    */
   readonly requested: SpecChange;
   readonly deletionProtection: boolean;
+  /** Set if the resource exists already. */
+  readonly adoption?: { readonly adopted: Adopted; readonly ownerId: string };
 };
 
 export type OperationContext = AcceptContext & {
@@ -153,6 +161,8 @@ export type CreateDatabaseOutcome =
   | { readonly kind: 'deleted-since' }
   /** own: set if the caller or the caller's team holds this name, possibly for retained data. */
   | { readonly kind: 'name-taken'; readonly own: DatabaseRecord | null }
+  /** Another database has this resource, or had it until it was deleted. */
+  | { readonly kind: 'resource-taken'; readonly holder: Pick<DatabaseRecord, 'name' | 'status'> }
   /** The database with the retained data is still being deleted. */
   | { readonly kind: 'busy'; readonly name: string }
   | QuotaExceeded;
@@ -231,6 +241,8 @@ export type LeaseOutcome =
   | { readonly kind: 'leased'; readonly lease: DatabaseLease }
   /** No database of this installation has such a resource. */
   | { readonly kind: 'unknown' }
+  /** Several namespaces have a resource with this name. */
+  | { readonly kind: 'ambiguous'; readonly keys: readonly string[] }
   | { readonly kind: 'busy'; readonly delayMs: number };
 
 /** The result of a worker's check. Written in one transaction, which also releases the lease. */
@@ -245,6 +257,8 @@ export type DatabaseUpdate = {
   /** The desired state, with the operation's change if it is done. Null keeps the stored one. */
   readonly spec: DatabaseSpec | null;
   readonly status: DatabaseStatus;
+  /** The resource continues without Windlass. */
+  readonly isUnadopted?: boolean;
 };
 
 export type OperationProgress =
@@ -264,12 +278,16 @@ export type OperationProgress =
 
 /** The resource of a database, as a worker last saw it. */
 export type KnownResource = {
+  readonly id: string;
+  readonly namespace: string;
   readonly resourceName: string;
   readonly engine: Engine;
   readonly operator: Operator | null;
   /** '0' if it was never seen, or was seen to be absent. */
   readonly resourceVersion: string;
 };
+
+export type ResourceOwner = Pick<DatabaseRecord, 'userId' | 'engine' | 'operator' | 'adopted'>;
 
 export type DatabaseStore = {
   // For the API.
@@ -341,10 +359,11 @@ export type DatabaseStore = {
     namespace: string,
     resourceNames: readonly string[],
     transaction?: Queryable,
-  ) => Promise<ReadonlyMap<string, string>>;
+  ) => Promise<ReadonlyMap<string, ResourceOwner>>;
 
   // For the worker.
-  readonly leaseDatabase: (resourceName: string, leaseMs: number) => Promise<LeaseOutcome>;
+  /** @param key the name of its resource, or the result of `toResourceKey` */
+  readonly leaseDatabase: (key: string, leaseMs: number) => Promise<LeaseOutcome>;
   /** Extends the lease. Called right before a write to the cluster. False if the lease is lost. */
   readonly renewLease: (lease: DatabaseLease, leaseMs: number) => Promise<boolean>;
   /**
@@ -373,7 +392,7 @@ export type DatabaseStore = {
     spec: DatabaseSpec,
   ) => Promise<boolean>;
   /** Null if the resource is unknown. */
-  readonly findNamespace: (resourceName: string) => Promise<string | null>;
+  readonly findNamespace: (key: string) => Promise<string | null>;
   /** Resources with operations that are due for a check. */
   readonly findDue: (limit: number) => Promise<readonly string[]>;
   /**
@@ -381,9 +400,9 @@ export type DatabaseStore = {
    * unknown unless they are read again within this time.
    */
   readonly recordReading: (engine: Engine, operator: Operator, validMs: number) => Promise<void>;
-  /** The last known state of each database, by resource name, to compare it with the cluster. */
+  /** The last known state of each database, by ID, to compare it with the cluster. */
   readonly listKnownResources: (
-    afterResourceName: string | null,
+    afterId: string | null,
     limit: number,
   ) => Promise<readonly KnownResource[]>;
 };

@@ -12,6 +12,7 @@ import {
 import { isInScope, type Postgres } from '@windlass/postgres';
 import {
   lockUsers,
+  oneOf,
   type Queryable,
   queryOne,
   retryRaces,
@@ -42,7 +43,7 @@ export async function create(
   client: Queryable,
   input: CreateDatabaseInput,
 ): Promise<CreateDatabaseOutcome> {
-  const { actor, quota, name, namespace } = input;
+  const { actor, quota, name, namespace, resourceName, adoption } = input;
   // Waits for any transaction that is taking the name, such as an earlier attempt of this request.
   const found = await queryOne<DatabaseRow>(
     client,
@@ -56,6 +57,12 @@ export async function create(
     return { kind: 'deleted-since' };
   }
   if (retry !== null) return retry;
+  const user =
+    adoption && (await client.database.findFirst({ where: { resourceName, namespace } }));
+  if (user) {
+    const holder = { name: user.name, status: oneOf(DatabaseStatus, user.status) };
+    return { kind: 'resource-taken', holder };
+  }
   const holder = found === null ? null : toDatabaseRecord(found);
   if (holder !== null && !canReuse(holder, input)) {
     return { kind: 'name-taken', own: isOwn(holder, input) ? holder : null };
@@ -64,7 +71,7 @@ export async function create(
     return { kind: 'busy', name: holder.name };
   }
   // Retained data still counts for the user who created the database.
-  const creator = holder?.userId ?? actor.userId;
+  const creator = holder?.userId ?? adoption?.ownerId ?? actor.userId;
   await lockUsers(client, [creator]);
   const spec = holder === null ? input.spec : buildReusedSpec(holder.spec, input.requested);
   const bytes = storageBytes(spec);
@@ -75,12 +82,12 @@ export async function create(
   if (exceeded !== null) return exceeded;
   const row =
     holder === null
-      ? await insert(client, input, bytes)
+      ? await insert(client, input, creator, bytes)
       : await reuseDatabase(client, holder, spec, bytes, input.deletionProtection);
   const database = toDatabaseRecord(required(row, 'the database that was written'));
   const planned =
     holder === null
-      ? { type: OperationType.Create, change: {} }
+      ? { type: adoption ? OperationType.Adopt : OperationType.Create, change: {} }
       : { type: OperationType.Recreate, change: toRequestedChange(spec, input.requested) };
   const operation = await openOperation(client, { ...input, database, planned, origin: 'user' });
   return { kind: 'accepted', database, operation };
@@ -89,6 +96,7 @@ export async function create(
 async function insert(
   client: Queryable,
   input: CreateDatabaseInput,
+  userId: string,
   bytes: number,
 ): Promise<DatabaseRow> {
   const { name, namespace, resourceName, engine, operator, deletionProtection } = input;
@@ -101,7 +109,8 @@ async function insert(
       engine,
       operator,
       deletionProtection,
-      userId: input.actor.userId,
+      userId,
+      ...(input.adoption && { adopted: input.adoption.adopted }),
       spec: JSON.parse(toStrictJson(input.spec)),
       storageBytes: bytes,
       status: DatabaseStatus.Present,
@@ -132,6 +141,7 @@ export function isOwn(holder: DatabaseRecord, { scope, actor }: AcceptContext): 
 function canReuse(holder: DatabaseRecord, input: CreateDatabaseInput): boolean {
   return (
     holder.status === DatabaseStatus.Deleted &&
+    input.adoption === undefined &&
     isOwn(holder, input) &&
     holder.name === input.name &&
     holder.namespace === input.namespace &&

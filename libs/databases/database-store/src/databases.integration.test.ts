@@ -239,7 +239,7 @@ it('returns to each concurrent caller only the owners of its own resources', asy
   expect(await Promise.all(reads)).toEqual([
     new Map(),
     new Map(),
-    ...names.map((name) => new Map([[name, alice.userId]])),
+    ...names.map((name) => new Map([[name, expect.objectContaining({ userId: alice.userId })]])),
   ]);
 });
 

@@ -27,17 +27,24 @@ SELECT DISTINCT d.resource_name AS "resourceName"
 
 export async function listKnownResources(
   { prisma }: Postgres,
-  afterResourceName: string | null,
+  afterId: string | null,
   limit: number,
 ): Promise<readonly KnownResource[]> {
   const rows = await prisma.database.findMany({
-    where: { resourceName: { gt: afterResourceName ?? '' }, status: { not: 'gone' } },
-    select: { resourceName: true, engine: true, operator: true, resourceVersion: true },
-    orderBy: { resourceName: 'asc' },
+    where: { ...(afterId !== null && { id: { gt: afterId } }), status: { not: 'gone' } },
+    select: {
+      id: true,
+      namespace: true,
+      resourceName: true,
+      engine: true,
+      operator: true,
+      resourceVersion: true,
+    },
+    orderBy: { id: 'asc' },
     take: limit,
   });
-  return rows.map(({ resourceName, engine, operator, resourceVersion }) => ({
-    resourceName,
+  return rows.map(({ engine, operator, resourceVersion, ...names }) => ({
+    ...names,
     engine: oneOf(Engine, engine),
     operator: operator === null ? null : oneOf(Operator, operator),
     resourceVersion: resourceVersion.toFixed(),

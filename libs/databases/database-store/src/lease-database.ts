@@ -3,6 +3,8 @@
  * isn't settled. First settles the operations that need no further step. Leases use PostgreSQL's
  * clock.
  */
+import { splitIdentifier } from '@windlass/base';
+import { toResourceKey } from '@windlass/database-model';
 import type { Postgres } from '@windlass/postgres';
 import { type Model, type Queryable, queryOne } from '@windlass/postgres/sql';
 import type { DatabaseLease, DatabaseOperation, LeaseOutcome } from './contract.ts';
@@ -21,15 +23,20 @@ import {
 
 export function leaseDatabase(
   { prisma }: Postgres,
-  resourceName: string,
+  key: string,
   leaseMs: number,
 ): Promise<LeaseOutcome> {
+  const { name, namespace } = splitIdentifier(key);
   return prisma.$transaction(async (client) => {
     type Row = DatabaseRow & Pick<Model.Database, 'leases'> & Pick<DatabaseLease, 'wasCreated'>;
-    const row = await queryOne<Row>(client, leaseStatement, resourceName, leaseMs);
+    const row = await queryOne<Row>(client, leaseStatement, name, namespace, leaseMs);
     if (row === null) {
-      const left = await queryOne<{ delayMs: number | null }>(client, leftStatement, resourceName);
-      if (left === null) return { kind: 'unknown' };
+      type Left = { readonly namespace: string; readonly delayMs: number | null };
+      const found = await client.$queryRawUnsafe<Left[]>(leftStatement, name, namespace);
+      const [left] = found;
+      if (left === undefined) return { kind: 'unknown' };
+      const keys = found.map((each) => toResourceKey({ name, namespace: each.namespace }));
+      if (keys.length > 1) return { kind: 'ambiguous', keys };
       return { kind: 'busy', delayMs: Math.max(0, Math.ceil(left.delayMs ?? 0)) };
     }
     const operation = await nextOperation(client, row.id);
@@ -73,16 +80,20 @@ export async function setDeadlineClock(
   return row === null ? null : toOperationRecord(row);
 }
 
+const hasKey = 'resource_name = $1 AND ($2::text IS NULL OR namespace = $2)';
+
 const leaseStatement = `
 UPDATE databases d
-   SET leases = leases + 1, leased_until = clock_timestamp() + $2 * interval '1 millisecond'
- WHERE resource_name = $1 AND (leased_until IS NULL OR leased_until <= clock_timestamp())
+   SET leases = leases + 1, leased_until = clock_timestamp() + $3 * interval '1 millisecond'
+ WHERE ${hasKey} AND (leased_until IS NULL OR leased_until <= clock_timestamp())
+   AND (SELECT count(*) FROM databases WHERE ${hasKey}) = 1
 RETURNING ${databaseColumns}, d.leases, ${wasCreated} AS "wasCreated"`;
 
 const leftStatement = `
-SELECT (extract(epoch FROM leased_until - clock_timestamp()) * 1000)::double precision AS "delayMs"
+SELECT namespace,
+       (extract(epoch FROM leased_until - clock_timestamp()) * 1000)::double precision AS "delayMs"
   FROM databases
- WHERE resource_name = $1`;
+ WHERE ${hasKey}`;
 
 const renewStatement = `
 UPDATE databases SET leased_until = clock_timestamp() + $3 * interval '1 millisecond'

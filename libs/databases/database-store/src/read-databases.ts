@@ -162,10 +162,9 @@ export async function listOperations(
 }
 
 /** Finds the namespace of a database without leasing it. */
-export async function findNamespace(
-  { prisma }: Postgres,
-  resourceName: string,
-): Promise<string | null> {
+export async function findNamespace({ prisma }: Postgres, key: string): Promise<string | null> {
+  const { name: resourceName, namespace } = splitIdentifier(key);
+  if (namespace !== null) return namespace;
   const row = await prisma.database.findFirst({
     where: { resourceName },
     select: { namespace: true },

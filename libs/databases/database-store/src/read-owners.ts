@@ -4,15 +4,14 @@
 import type { Postgres } from '@windlass/postgres';
 import {
   createStatementBatcher,
-  type Model,
   type RawQueryable,
   withErrorConversion,
 } from '@windlass/postgres/sql';
-import type { DatabaseStore } from './contract.ts';
+import type { DatabaseRecord, DatabaseStore, ResourceOwner } from './contract.ts';
 
 type Call = { readonly namespace: string; readonly names: readonly string[] };
-type Owners = ReadonlyMap<string, string>;
-type Row = Pick<Model.Database, 'resourceName' | 'namespace' | 'userId'>;
+type Owners = ReadonlyMap<string, ResourceOwner>;
+type Row = ResourceOwner & Pick<DatabaseRecord, 'resourceName' | 'namespace'>;
 
 export function createReadResourceOwners(postgres: Postgres): DatabaseStore['readResourceOwners'] {
   const batcher = createStatementBatcher<Call, Owners>({
@@ -40,10 +39,10 @@ function readRows(target: RawQueryable, names: readonly string[]): Promise<Row[]
 
 function pickOwners({ namespace, names }: Call, rows: readonly Row[]): Owners {
   const own = rows.filter((row) => row.namespace === namespace && names.includes(row.resourceName));
-  return new Map(own.map(({ resourceName, userId }) => [resourceName, userId]));
+  return new Map(own.map((row) => [row.resourceName, row]));
 }
 
 const ownersStatement = `
-SELECT resource_name AS "resourceName", namespace, user_id AS "userId"
+SELECT resource_name AS "resourceName", namespace, user_id AS "userId", engine, operator, adopted
   FROM databases
  WHERE resource_name = ANY($1::text[])`;

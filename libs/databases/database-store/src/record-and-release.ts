@@ -27,6 +27,7 @@ export function recordAndRelease(
       reading.reason,
       truncateMessage(reading.message),
       reading.resourceVersion,
+      update.isUnadopted ?? false,
     );
     if (held.length === 0) return null;
     if (operation !== null && update.operation !== null) {
@@ -64,6 +65,7 @@ WITH before AS MATERIALIZED (
          health_message = $8, resource_version = coalesce($9::numeric(20, 0), b.resource_version),
          read_at = CASE WHEN $9 IS NULL THEN b.read_at ELSE now() END,
          leased_until = NULL,
+         resource_name = CASE WHEN $10 THEN d.id::text ELSE d.resource_name END,
          version = d.version + CASE WHEN c.changed THEN 1 ELSE 0 END,
          updated_at = CASE WHEN c.changed THEN now() ELSE d.updated_at END
     FROM before b,

@@ -35,15 +35,15 @@ export const unreadSince = `(
      AND greatest(r.read_at, d.read_at) < now() - r.valid_ms * interval '1 millisecond')`;
 
 /** `wasCreated` of a lease, for SQL on databases as d. */
-export const wasCreated = `EXISTS (
+export const wasCreated = `(d.adopted IS NOT NULL OR EXISTS (
   SELECT FROM database_operations o
    WHERE o.database_id = d.id AND o.type IN ('create', 'recreate') AND o.settled
-     AND o.status NOT IN ('cancelled', 'failed'))`;
+     AND o.status NOT IN ('cancelled', 'failed')))`;
 
 /** The columns of DatabaseRow, for SQL on databases as d. */
 export const databaseColumns = `
   d.id, d.name, d.namespace, d.resource_name AS "resourceName", d.user_id AS "userId", d.engine,
-  d.operator, d.spec, d.status, d.deletion_protection AS "deletionProtection",
+  d.adopted, d.operator, d.spec, d.status, d.deletion_protection AS "deletionProtection",
   d.drift_policy AS "driftPolicy", d.health, d.health_reason AS "healthReason",
   d.health_message AS "healthMessage", ${unreadSince} AS "unreadSince", d.version,
   d.health_since AS "healthSince", d.last_backup_at AS "lastBackupAt",
@@ -58,6 +58,7 @@ export function toDatabaseRecord(row: DatabaseRow): DatabaseRecord {
     name: row.name,
     namespace: row.namespace,
     resourceName: row.resourceName,
+    adopted: fromJson(row.adopted),
     userId: row.userId,
     engine: oneOf(Engine, row.engine),
     operator: row.operator === null ? null : oneOf(Operator, row.operator),

@@ -29,6 +29,8 @@ type UnknownObject = {
   readonly installation: string | null;
   readonly namespace: string;
   readonly name: string;
+  /** Its name in Windlass. */
+  readonly identifier: string;
 };
 
 /** One problem for each installation that the objects belong to. */
@@ -44,9 +46,19 @@ export function diagnoseUnknownObjects(
       since: null,
       title: `${formatCount(group.length, `${noun} has`, `${noun}s have`)} Windlass labels, but no record`,
       summary: `Found in the cluster: ${listNames(group.map((each) => `${each.namespace}/${each.name}`))}`,
-      causes: installation === null ? [] : adviseTakeover(installation, ownInstallation),
+      causes:
+        installation === null
+          ? adviseAdoption(group)
+          : adviseTakeover(installation, ownInstallation),
     });
   });
+}
+
+function adviseAdoption(databases: readonly UnknownObject[]): readonly string[] {
+  const commands = databases
+    .slice(0, namesShownMax)
+    .map((each) => `\`windlass db adopt ${each.namespace}/${each.name} --as ${each.identifier}\``);
+  return commands.map((command) => `Unless another installation manages it, run ${command}`);
 }
 
 /** The command isn't a next step, so that users read its condition before they paste it. */

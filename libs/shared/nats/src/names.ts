@@ -65,7 +65,7 @@ export const subjects = {
   relist: (prefix: string) => `${checkPrefix(prefix)}.deployments.sync._all._all`,
   /** Wakes the worker for one database. Stream: DATABASES. */
   database: (prefix: string, resourceName: string) =>
-    `${checkPrefix(prefix)}.databases.wake.${checkLabel(resourceName)}`,
+    `${checkPrefix(prefix)}.databases.wake.${objectToken(resourceName)}`,
   /** Stores dead letters. Stream: DEAD_LETTERS. The source is a stream's name. */
   deadLetter: (prefix: string, source: string) => `${checkPrefix(prefix)}.deadletters.${source}`,
   /**

@@ -115,6 +115,9 @@ const predatesStatement = `SELECT FROM recovery WHERE singleton AND (epoch <> ${
 
 const objectColumns = 'kind text, namespace text, name text, identifier text, installation text';
 
+const isKnownResource = `((SELECT d.id FROM databases d
+                           WHERE d.resource_name = o.name AND d.namespace = o.namespace) IS NOT NULL)`;
+
 const saveStatement = `
 UPDATE recovery
    SET listed_at = now(), unknown_objects = (
@@ -123,7 +126,7 @@ UPDATE recovery
          FROM jsonb_to_recordset($1::jsonb) AS o(${objectColumns}, request text)
         WHERE CASE o.kind
                 WHEN 'deployment' THEN NOT ${isKnownRequest('o.request')}
-                ELSE (SELECT d.id FROM databases d WHERE d.resource_name = o.name) IS NULL END
+                ELSE NOT ${isKnownResource} END
         ORDER BY o.kind, o.namespace, o.name
         LIMIT ${unknownObjectsMax}) unknown)
  WHERE singleton
@@ -132,7 +135,7 @@ RETURNING jsonb_array_length(unknown_objects) AS count`;
 /** Leaves out what was adopted since the list was made. */
 const unknownStatement = `
 SELECT o.* FROM recovery, jsonb_to_recordset(unknown_objects) AS o(${objectColumns})
- WHERE singleton
+ WHERE singleton AND NOT (o.kind = 'database' AND ${isKnownResource})
    AND (SELECT r.revision FROM revisions r
          WHERE o.kind = 'deployment' AND r.identifier = o.identifier AND r.operation = 'ADOPT'
            AND r.status = 'SUCCESS' AND r.ended_at > listed_at

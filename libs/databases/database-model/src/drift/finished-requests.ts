@@ -1,10 +1,10 @@
 /** Finds the successful requests to the operator, which `planDatabase` needs. */
 import { isManaged } from '@windlass/base';
 import type { RequestDriver } from '../drivers/index.ts';
-import { type ClusterObject, RequestPhase } from '../spec/index.ts';
+import { type ClusterObject, RequestPhase, toResourceKey } from '../spec/index.ts';
 import type { FinishedRequest } from './plan-database.ts';
 
-/** The successful requests by the name of their resource, oldest first. */
+/** The successful requests by the key of their resource (`toResourceKey`), oldest first. */
 export function groupFinishedRequests(
   { read, getTargetName, getChange }: RequestDriver,
   requests: readonly ClusterObject[],
@@ -14,7 +14,7 @@ export function groupFinishedRequests(
     .filter((request) => read(request).phase === RequestPhase.Successful)
     .toSorted((left, right) => (createdAt(left) < createdAt(right) ? -1 : 1));
   for (const request of finished) {
-    const target = getTargetName(request);
+    const target = toResourceKey({ ...request.metadata, name: getTargetName(request) });
     const others = byTarget.get(target) ?? [];
     others.push({
       name: request.metadata.name ?? '',

@@ -16,6 +16,7 @@ import {
   Operator,
   type Reading,
 } from '../spec/types.ts';
+import { cloudNativePgAdoption } from './cloudnative-pg-adoption.ts';
 import type {
   Change,
   ChangeInput,
@@ -65,7 +66,8 @@ export const cloudNativePgDriver: Driver = {
     progress,
     labelSelectors: (name) => ({
       pods: `cnpg.io/cluster=${name},cnpg.io/podRole=instance`,
-      claims: `cnpg.io/cluster=${name}`,
+      // An adopted Cluster can have further volumes, which `storage` doesn't describe.
+      claims: `cnpg.io/cluster=${name},cnpg.io/pvcRole notin (PG_WAL,PG_TABLESPACE)`,
     }),
     findLogs: (input, resource) => {
       const marker = findMarker(input, resource);
@@ -73,6 +75,7 @@ export const cloudNativePgDriver: Driver = {
     },
   },
   backups: null,
+  adoption: cloudNativePgAdoption,
   connection: ({ resourceName, namespace }) => ({
     host: `${resourceName}-rw.${namespace}.svc`,
     port: 5432,
@@ -146,7 +149,10 @@ function read(object: ClusterObject): Reading {
       replicas,
       cpu: asString(field(requests, 'cpu')),
       memory: asString(field(requests, 'memory')),
-      storage: asString(field(spec, 'storage', 'size')),
+      storage: asString(
+        field(spec, 'storage', 'size') ??
+          field(spec, 'storage', 'pvcTemplate', 'resources', 'requests', 'storage'),
+      ),
       halted: metadata.annotations?.[hibernationName] === 'on',
     },
     isPaused: false,
@@ -178,7 +184,7 @@ function make(
     case OperationType.Scale:
       return patch('/spec/instances', desired.replicas);
     case OperationType.Resize:
-      return patch('/spec/resources', toResources(desired));
+      return patch('/spec/resources', toResources(desired, field(resource.spec, 'resources')));
     case OperationType.Grow:
       return patch('/spec/storage/size', desired.storage);
     case OperationType.Update:
@@ -311,13 +317,14 @@ function runsWith(
     case OperationType.Resize:
       return pods.every((pod) => {
         const found = field(findContainer(pod.spec, container), 'resources');
-        return (['cpu', 'memory'] as const).every((name) =>
-          isSameValue(
-            name,
-            field(found, 'requests', name),
-            field(spec, 'resources', 'requests', name),
-          ),
-        );
+        return (['cpu', 'memory'] as const).every((name) => {
+          // Without a request, Kubernetes uses the limit.
+          const desired =
+            field(spec, 'resources', 'requests', name) ?? field(spec, 'resources', 'limits', name);
+          return (
+            desired === undefined || isSameValue(name, field(found, 'requests', name), desired)
+          );
+        });
       });
     case OperationType.Grow:
       return claims.every(

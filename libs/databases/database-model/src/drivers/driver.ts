@@ -41,10 +41,33 @@ export type Driver = {
   readonly changes: ChangeDriver;
   /** Null if backups aren't supported. */
   readonly backups: BackupDriver | null;
+  readonly adoption: AdoptionDriver;
 
   readonly connection: (
     identity: Pick<DatabaseIdentity, 'resourceName' | 'namespace'>,
   ) => ConnectionInfo;
+};
+
+/** What is needed for resources that Windlass may not have created. */
+export type AdoptionDriver = {
+  /** Kind of the objects with backup schedules. */
+  readonly schedules: ObjectKind;
+  /** Matches the rest of the names of the resource's Secrets, Services and volumes, such as `-app`. */
+  readonly derivedSuffixes: RegExp;
+  /** Selects the operator's objects for a resource, and not those of an application with its name. */
+  readonly toSelector: (resourceName: string) => string;
+  /**
+   * The fields that `Driver.read` lacks, and why the resource can't be adopted; null if it can.
+   *
+   * @param knownConfig what Windlass has last set. Only decides between values that mean the same
+   */
+  readonly read: (
+    resource: ClusterObject,
+    schedules: readonly ClusterObject[],
+    knownConfig: DatabaseSpec['config'],
+  ) => Pick<DatabaseSpec, 'config' | 'storageClass' | 'backupSchedule'> & {
+    readonly problem: string | null;
+  };
 };
 
 /** Objects that request a change from the operator, such as a PostgresOpsRequest. */

@@ -13,5 +13,12 @@ export type {
   SecretReference,
 } from './driver.ts';
 export { kubeStashKinds } from './kubestash.ts';
-export { canKeepData, drivers, findDrivers, getDriver, getRequestDriver } from './registry.ts';
+export {
+  canKeepData,
+  drivers,
+  findDrivers,
+  findForeignDriver,
+  getDriver,
+  getRequestDriver,
+} from './registry.ts';
 export { toUrl } from './url.ts';

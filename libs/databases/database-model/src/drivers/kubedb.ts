@@ -21,6 +21,7 @@ import {
 } from '../spec/types.ts';
 import type { ChangeInput, ChangeProgress, Driver, LiveState, RequestInput } from './driver.ts';
 import { asString, field, findContainer, getLastMessage, listField } from './fields.ts';
+import { kubeDbAdoption } from './kubedb-adoption.ts';
 import { kubeStashBackups } from './kubestash.ts';
 import { toManifest, toObjectKind, toOwnerReferences, toResources } from './manifests.ts';
 
@@ -94,6 +95,7 @@ export function kubeDbDriver(engine: KubeDbEngine): Driver {
       findLogs: () => null,
     },
     backups: kubeStashBackups(resource, engine.container),
+    adoption: kubeDbAdoption(resource, engine),
     connection: ({ resourceName, namespace }) => ({
       host: `${resourceName}.${namespace}.svc`,
       port: engine.port,
@@ -162,14 +164,17 @@ const healthByPhase: Readonly<Record<string, DatabaseHealth>> = {
   Halted: DatabaseHealth.Halted,
 };
 
-function read({ container }: KubeDbEngine, object: ClusterObject): Reading {
+function readResources({ container }: KubeDbEngine, { spec }: ClusterObject): unknown {
+  return field(findContainer(field(spec, 'podTemplate', 'spec'), container), 'resources');
+}
+
+function read(engine: KubeDbEngine, object: ClusterObject): Reading {
   const { spec, status } = object;
   const phase = field(status, 'phase');
   const observed = Number(field(status, 'observedGeneration') ?? 0);
   // False if there is no status yet, or if it belongs to an older version of the resource.
   const isCurrent = typeof phase === 'string' && observed >= (object.metadata.generation ?? 0);
-  const podSpec = field(spec, 'podTemplate', 'spec');
-  const requests = field(findContainer(podSpec, container), 'resources', 'requests');
+  const requests = field(readResources(engine, object), 'requests');
   return {
     health: isCurrent
       ? (healthByPhase[phase] ?? DatabaseHealth.Unknown)
@@ -217,6 +222,8 @@ function getMethod(type: OperationType): 'request' | 'change' | 'deletion' {
     case OperationType.Recreate:
     case OperationType.Halt:
     case OperationType.Resume:
+    case OperationType.Adopt:
+    case OperationType.Unadopt:
     case OperationType.ScheduleBackups:
       return 'change';
     default:
@@ -274,7 +281,9 @@ function requestBody(
       return {
         type: 'VerticalScaling',
         apply: 'Always',
-        verticalScaling: { [engine.container]: { resources: toResources(desired) } },
+        verticalScaling: {
+          [engine.container]: { resources: toResources(desired, readResources(engine, resource)) },
+        },
       };
     case OperationType.Grow:
       return {
@@ -305,6 +314,8 @@ function requestBody(
     case OperationType.Recreate:
     case OperationType.Halt:
     case OperationType.Resume:
+    case OperationType.Adopt:
+    case OperationType.Unadopt:
     case OperationType.Delete:
       throw new AssertionError(`${type} needs no request`);
     default:
@@ -333,8 +344,9 @@ function getChange({ container }: KubeDbEngine, { spec }: ClusterObject): SpecCh
   };
 }
 
-/** Repeats the current `streamingMode`. Without it, scaling would turn off synchronous replication. */
+/** Repeats the current modes. Otherwise, scaling would reset them, and turn off synchronous replication. */
 export function toPostgresScaling(replicas: number, resource: ClusterObject): object {
   const streamingMode = field(resource.spec, 'streamingMode');
-  return { replicas, ...(streamingMode === undefined ? {} : { streamingMode }) };
+  const standby = field(resource.spec, 'standbyMode') === 'Warm' && { standbyMode: 'Warm' };
+  return { replicas, ...standby, ...(streamingMode === undefined ? {} : { streamingMode }) };
 }

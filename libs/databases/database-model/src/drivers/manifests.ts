@@ -1,5 +1,6 @@
 /** What the manifests of all drivers have in common. */
 import { databaseLabels } from '../spec/names.ts';
+import { isLarger, isSameValue } from '../spec/operations.ts';
 import type {
   ClusterObject,
   DatabaseIdentity,
@@ -7,6 +8,7 @@ import type {
   Manifest,
   ObjectKind,
 } from '../spec/types.ts';
+import { asString, field } from './fields.ts';
 
 export function toObjectKind(
   group: string,
@@ -38,7 +40,25 @@ export function toOwnerReferences(
   return [{ apiVersion: `${group}/${version}`, kind, name, uid }];
 }
 
-/** The resources of each container. No CPU limit, because a throttled database loses connections. */
-export function toResources({ cpu, memory }: Pick<DatabaseSpec, 'cpu' | 'memory'>) {
-  return { requests: { cpu, memory }, limits: { memory } };
+/**
+ * The resources of each container. No CPU limit, because a throttled database loses connections.
+ * An existing limit is kept, unless it was equal to its request, or is below the new one.
+ *
+ * @param desired an empty value means no request, as in some adopted resources
+ * @param live the container's current resources
+ */
+export function toResources(desired: Pick<DatabaseSpec, 'cpu' | 'memory'>, live?: unknown) {
+  const requests: Record<string, unknown> = { ...Object(field(live, 'requests')) };
+  const limits: Record<string, unknown> = { ...Object(field(live, 'limits')) };
+  for (const name of ['cpu', 'memory'] as const) {
+    const [value, request, limit] = [
+      desired[name],
+      asString(requests[name]),
+      asString(limits[name]),
+    ];
+    const follows = isSameValue(name, limit, request) || (limit !== '' && isLarger(value, limit));
+    if (follows && (name === 'memory' || limit !== '')) limits[name] = value || undefined;
+    requests[name] = value || undefined;
+  }
+  return { ...Object(live), requests, limits };
 }

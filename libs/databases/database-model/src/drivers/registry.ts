@@ -1,10 +1,10 @@
 /** All drivers. To add an engine, see docs/howto/add-a-database-engine.md. */
 import { required } from '@windlass/base';
 import { OperationType } from '../spec/operations.ts';
-import { Engine, type Operator } from '../spec/types.ts';
+import { type Adopted, Engine, type Operator } from '../spec/types.ts';
 import { cloudNativePgDriver } from './cloudnative-pg.ts';
 import { formatMySqlLine, formatPostgresLine, formatRedisLine } from './config-lines.ts';
-import type { Driver, RequestDriver } from './driver.ts';
+import type { AdoptionDriver, Driver, RequestDriver } from './driver.ts';
 import { kubeDbDriver, toPostgresScaling } from './kubedb.ts';
 import { mySqlOwnParameters, postgresOwnParameters, redisOwnParameters } from './own-parameters.ts';
 
@@ -73,6 +73,19 @@ export function findDrivers(engine: Engine, operator: Operator | null): readonly
 
 export function getDriver(engine: Engine, operator: Operator): Driver {
   return required(findDrivers(engine, operator)[0], `a driver for ${engine} on ${operator}`);
+}
+
+/**
+ * Null if Windlass has chosen the name of the resource. Otherwise, an application may have the same
+ * name, and only this driver can tell their objects apart.
+ */
+export function findForeignDriver(database: {
+  readonly engine: Engine;
+  readonly operator: Operator | null;
+  readonly adopted: Adopted | null;
+}): AdoptionDriver | null {
+  const { engine, operator, adopted } = database;
+  return operator !== null && adopted?.isForeign ? getDriver(engine, operator).adoption : null;
 }
 
 /** Whether the data can outlive the database. Assumed as long as no operator is chosen. */

@@ -1,4 +1,6 @@
 /** Decides which operations a PUT needs, and the next step of an operation. Pure. */
+
+export { readAdoption, toAdoptedMetadata, toUnadoptedMetadata } from './adoption.ts';
 export {
   FinalStatus,
   nextStep,

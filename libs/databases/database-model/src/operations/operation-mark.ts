@@ -12,7 +12,7 @@ import {
   type SpecChange,
 } from '../spec/index.ts';
 
-const annotationName = 'windlass.dev/operation';
+export const markName = 'windlass.dev/operation';
 
 /** The fields that operations change, and that `Driver.read` doesn't return. */
 type UnreadFields = Pick<DatabaseSpec, 'config' | 'backupSchedule'>;
@@ -34,12 +34,12 @@ export function toMarkAnnotations(
     config,
     backupSchedule,
   }));
-  return { [annotationName]: JSON.stringify({ id, type, before, after }) };
+  return { [markName]: JSON.stringify({ id, type, before, after }) };
 }
 
 /** Reads the annotation. Null if it is missing or corrupt. */
 export function readMark({ metadata }: ClusterObject): OperationMark | null {
-  const mark = parseJson(metadata.annotations?.[annotationName] ?? 'null');
+  const mark = parseJson(metadata.annotations?.[markName] ?? 'null');
   if (!isObject(mark)) return null;
   const { id, before, after } = mark;
   const type = Object.values(OperationType).find((each) => each === mark['type']);

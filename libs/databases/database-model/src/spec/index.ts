@@ -14,17 +14,21 @@ export {
   resolveVersion,
 } from './choose-version.ts';
 export {
+  databaseLabels,
   nameLengthMax,
   parseResourceName,
   possibleResourceNames,
   reservedNames,
+  resourceNameLengthMax,
   toRequestName,
+  toResourceKey,
   toResourceName,
 } from './names.ts';
 export {
   getOperationType,
   isAppliedTo,
   isCreation,
+  isHandover,
   isLarger,
   isSameValue,
   OperationType,

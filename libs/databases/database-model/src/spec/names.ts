@@ -1,12 +1,15 @@
 /** Names of objects in the cluster, and how to find the database of an object. */
 import { assert, labelNames, managerName, shortName } from '@windlass/base';
-import type { DatabaseIdentity } from './types.ts';
+import type { ClusterObject, DatabaseIdentity } from './types.ts';
 
 /**
  * For the short name. Operators derive longer names from it, such as `<resource>-standby` and the labels of
  * the pods. It is shorter than an ID (36 characters), so a name can't be mistaken for an ID.
  */
 export const nameLengthMax = 35;
+
+/** For adopted resources. With the ID of an operation, the name of a request has 63 characters. */
+export const resourceNameLengthMax = 50;
 
 /** Not allowed as names, because the API's routes use them. */
 export const reservedNames: readonly string[] = ['engines'];
@@ -25,6 +28,11 @@ export function toResourceName(name: string, suffix: string): string {
   return `${shortName(name)}-${suffix}`;
 }
 
+/** Identifies a resource in the cluster. Adopted ones can have the same name in several namespaces. */
+export function toResourceKey({ name = '', namespace = '' }: ClusterObject['metadata']): string {
+  return `${name}.${namespace}`;
+}
+
 /** How many characters of the operation's ID are used. Enough to be unique within a database. */
 const requestIdLength = 12;
 
@@ -35,7 +43,7 @@ export function toRequestName(resourceName: string, operationId: string): string
 
 /** Name of the database's resource. @param objectName the resource itself, or one of our requests for it */
 export function parseResourceName(objectName: string): string {
-  return objectName.replace(/(?<=-[a-z0-9]{5})-[0-9a-f]{12}$/, '');
+  return objectName.replace(/-[0-9a-f]{12}$/, '');
 }
 
 /** Names of the resources that an object may belong to: operators put the resource's name first in all names. */

@@ -22,12 +22,21 @@ export const OperationType = {
   Resume: 'resume',
   /** Restores a deleted resource. */
   Recreate: 'recreate',
+  /** Takes over a resource that already runs. */
+  Adopt: 'adopt',
+  /** Stops managing the resource, and leaves it running. */
+  Unadopt: 'unadopt',
 } as const;
 export type OperationType = (typeof OperationType)[keyof typeof OperationType];
 
 /** Whether an operation creates the database's resource. */
 export function isCreation(type: OperationType): boolean {
   return type === OperationType.Create || type === OperationType.Recreate;
+}
+
+/** Whether an operation only changes the labels of the resource, in the same way for all operators. */
+export function isHandover(type: OperationType): boolean {
+  return type === OperationType.Adopt || type === OperationType.Unadopt;
 }
 
 /** The fields of the spec that an operation changes, with their new values. */

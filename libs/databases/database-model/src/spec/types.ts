@@ -78,6 +78,14 @@ export type DatabaseIdentity = {
   readonly userLabel: string;
 };
 
+/** The resource that a database was adopted from, as the API has checked it. */
+export type Adopted = {
+  readonly uid: string;
+  readonly generation: number;
+  /** Windlass hasn't created it. So its name has no suffix, and the spec may lack some of its settings. */
+  readonly isForeign: boolean;
+};
+
 export const DatabaseHealth = {
   Healthy: 'healthy',
   /** It works, but not all replicas are ready. */

@@ -23,7 +23,8 @@ export const file_windlass_database_v1_messages: GenFile = /*@__PURE__*/
  */
 export type DatabaseWake = Message<"windlass.database.v1.DatabaseWake"> & {
   /**
-   * Name of the database's resource in the cluster (an RFC 1123 label); unique among all databases.
+   * Name of the database's resource in the cluster. If several namespaces have one with this name,
+   * the worker sends a message for each, with `name.namespace`.
    *
    * @generated from field: string resource_name = 1;
    */

@@ -1,0 +1,61 @@
+/** The operations `adopt` and `unadopt`, and what other operations may do to an adopted resource. */
+import { isManaged, required, toNameArguments } from '@windlass/base';
+import {
+  type DatabaseIdentity,
+  isCreation,
+  type Observation,
+  OperationType,
+  readMark,
+  toAdoptedMetadata,
+  toMarkAnnotations,
+  toUnadoptedMetadata,
+} from '@windlass/database-model';
+import { fieldManager } from '@windlass/kube';
+import type { Cluster, OperationContext } from './observe.ts';
+
+export function observeHandover({
+  operation,
+  resource,
+}: OperationContext): Pick<Observation, 'method' | 'isReached'> {
+  const isReached =
+    operation.type === OperationType.Adopt
+      ? resource !== null && readMark(resource)?.id === operation.id
+      : resource === null || !isManaged(resource.metadata);
+  const progress = { isWritten: isReached, failure: null, rejection: null };
+  return { method: { kind: 'change', creates: false, ...progress }, isReached };
+}
+
+/** Returns the reason for the user; null if the write may happen. */
+export function checkAdopted({ database, operation, resource }: OperationContext): string | null {
+  const { adopted, name } = database;
+  if (adopted === null) return null;
+  const isSame = resource?.metadata.uid === adopted.uid;
+  if (operation.type === OperationType.Adopt) {
+    // The spec would be outdated, and a drift repair would undo the change.
+    return isSame && resource.metadata.generation === adopted.generation
+      ? null
+      : 'The resource was changed after it was checked. Adopt it again.';
+  }
+  const again = `run \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`;
+  if (adopted.isForeign && isCreation(operation.type))
+    return `A spec can't hold all settings of an adopted resource. Apply its manifest with kubectl, ${again}`;
+  return resource === null || isSame || isManaged(resource.metadata)
+    ? null
+    : `The resource was replaced by another one. To manage that one, ${again}`;
+}
+
+/** One patch, which fails with a conflict if the resource has changed since it was read. */
+export async function writeHandover(
+  { kube, signal }: Cluster,
+  { operation, driver, spec, resource }: OperationContext,
+  identity: DatabaseIdentity,
+): Promise<void> {
+  const live = required(resource, 'the resource');
+  const metadata =
+    operation.type === OperationType.Adopt
+      ? toAdoptedMetadata(live, identity, toMarkAnnotations(operation, spec))
+      : toUnadoptedMetadata(live);
+  const patch = { metadata: { ...metadata, resourceVersion: live.metadata.resourceVersion } };
+  const key = { namespace: identity.namespace, name: identity.resourceName };
+  await kube.mergePatch(driver.resource, key, patch, { fieldManager, signal });
+}

@@ -1,0 +1,71 @@
+/** Adopts a resource that already runs, and gives it back. Both only change its metadata. */
+import { fail, isManaged, labelNames, ok, type Result } from '@windlass/base';
+import type { Driver } from '../drivers/index.ts';
+import {
+  type Adopted,
+  type ClusterObject,
+  DatabaseHealth,
+  type DatabaseIdentity,
+  type DatabaseSpec,
+  databaseLabels,
+  defaultSpec,
+  parseResourceName,
+} from '../spec/index.ts';
+import { markName, readMark } from './operation-mark.ts';
+
+/** On resources that Windlass hasn't created. Its value is the former name label, or empty. */
+const foreignName = 'windlass.dev/adopted';
+
+/**
+ * The error follows the name of the resource, for example "is being deleted".
+ *
+ * @param schedules the objects of the kind `driver.adoption.schedules` in its namespace
+ */
+export function readAdoption(
+  driver: Driver,
+  resource: ClusterObject,
+  schedules: readonly ClusterObject[],
+): Result<{ readonly spec: DatabaseSpec; readonly adopted: Adopted }, string> {
+  const { metadata } = resource;
+  const { name = '', uid = '', generation = 0, ownerReferences: [owner] = [] } = metadata;
+  const { spec, health, isPaused } = driver.read(resource);
+  if (metadata.deletionTimestamp !== undefined) return fail('is being deleted');
+  if (owner !== undefined)
+    return fail(`belongs to the ${owner.kind} ${owner.name}, which would undo changes`);
+  if (parseResourceName(name) !== name) return fail('has a name that is reserved for operations');
+  const known = readMark(resource)?.after;
+  const { problem, ...more } = driver.adoption.read(resource, schedules, known?.config ?? {});
+  if (problem !== null) return fail(problem);
+  if (isPaused || health === DatabaseHealth.Provisioning)
+    return fail('is being set up or changed by its operator. Try again when that has finished');
+  const isForeign = !isManaged(metadata) || metadata.annotations?.[foreignName] !== undefined;
+  return ok({
+    spec: { ...defaultSpec, ...spec, ...more },
+    adopted: { uid, generation, isForeign },
+  });
+}
+
+/** The labels and annotations of a merge patch that adopts the resource. */
+export function toAdoptedMetadata(
+  { metadata }: ClusterObject,
+  identity: DatabaseIdentity,
+  mark: object,
+) {
+  const former = !isManaged(metadata) && {
+    [foreignName]: metadata.labels?.[labelNames.name] ?? '',
+  };
+  return { labels: databaseLabels(identity), annotations: { ...mark, ...former } };
+}
+
+/** The reverse of `toAdoptedMetadata`. It also removes the last operation. */
+export function toUnadoptedMetadata({ metadata }: ClusterObject) {
+  const { managedBy, user, name } = labelNames;
+  return {
+    labels: {
+      [managedBy]: null,
+      [user]: null,
+      [name]: metadata.annotations?.[foreignName] || null,
+    },
+    annotations: { [foreignName]: null, [markName]: null },
+  };
+}
