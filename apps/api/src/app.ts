@@ -30,7 +30,7 @@ import type { FastifyInstance } from 'fastify';
 import { createFailedLogins } from './audit/failed-logins.ts';
 import { createRejectionAudit } from './audit/rejections.ts';
 import { createAccess } from './auth/authenticate.ts';
-import { createNamespaceAdmission } from './auth/namespaces.ts';
+import { createAdoptionAdmission, createNamespaceAdmission } from './auth/namespaces.ts';
 import { pingCluster } from './cluster/connection.ts';
 import { createLogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
@@ -235,6 +235,7 @@ function buildRouteDeps(
       ...shared,
       databases,
       namespaceAdmission: createNamespaceAdmission(policy),
+      adoptionAdmission: createAdoptionAdmission(policy),
       limits: {
         quota: {
           databasesMax: settings.quotaDatabasesMax,

@@ -1,5 +1,6 @@
 /** Decides in which namespaces users may create resources. */
 import {
+  checkAdopter,
   checkNamespace,
   type NamespaceContext,
   type SafetyPolicy,
@@ -13,6 +14,17 @@ export type NamespaceAdmission = (context: NamespaceContext) => WindlassError | 
 
 export function createNamespaceAdmission(policy: SafetyPolicy): NamespaceAdmission {
   return (context) => toPolicyError(checkNamespace(context, policy).map(violationProblem));
+}
+
+/** Returns null if the caller can adopt and unadopt in this namespace. */
+export type AdoptionAdmission = (caller: Caller, namespace: string) => WindlassError | null;
+
+export function createAdoptionAdmission(policy: SafetyPolicy): AdoptionAdmission {
+  return (caller, namespace) => {
+    const context = buildNamespaceContext(caller, namespace);
+    const violations = checkAdopter(context, caller.role === 'admin', policy);
+    return toPolicyError(violations.map(violationProblem));
+  };
 }
 
 /** What the policy must know about a namespace and the caller. Part of every `PolicyContext`. */

@@ -13,6 +13,7 @@ import {
   writeSettings,
 } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
+import { requireRole } from '../auth/roles.ts';
 import { type Caller, toActor, toScope } from '../http/caller.ts';
 import { type Command, checkPrecondition, toWriteContext } from '../use-cases/command.ts';
 import { findOffer } from './catalogue.ts';
@@ -46,6 +47,23 @@ export function deleteDatabase(
   const operation = { type: OperationType.Delete, change: {}, removesData };
   const body = { delete: removesData };
   return acceptOperation(deps, command, { target, body, operation, offers: null });
+}
+
+export function unadoptDatabase(
+  deps: DatabaseDeps,
+  command: Command,
+  target: string,
+): Promise<ChangeResult> {
+  const operation = { type: OperationType.Unadopt, change: {} };
+  return acceptOperation(deps, command, { target, body: operation, operation, offers: null });
+}
+
+/** After an unadoption, the database no longer counts towards a quota. */
+function requireUnadopter(deps: DatabaseDeps, caller: Caller, database: DatabaseRecord): void {
+  const outside = deps.adoptionAdmission(caller, database.namespace);
+  if (outside !== null) throw outside;
+  if (!database.adopted?.isForeign)
+    requireRole(caller, 'admin', 'unadopt a database that Windlass has created');
 }
 
 export async function retryOperation(
@@ -85,6 +103,7 @@ async function acceptOperation(
     const retry = await findRetry(tx, context);
     if (retry !== null) return retry;
     checkPrecondition(command, 'database', database.version);
+    if (operation.type === OperationType.Unadopt) requireUnadopter(deps, command.caller, database);
     const queue = await readQueue(tx, database);
     checkOperation(queue.projected, operation, offers);
     return enqueueOperation(tx, context, queue, operation);

@@ -77,10 +77,10 @@ export function checkOperation(
   if (problems.length > 0) throw invalidChange(problems);
 }
 
-const beingDeletedMessage = 'The database and its data are being deleted.';
+const beingDeletedMessage = 'The database is being unadopted, or deleted with its data.';
 
 function findDeletionConflict(
-  { name, status, deletionProtection, engine, operator }: DatabaseRecord,
+  { name, status, deletionProtection, engine, operator, adopted }: DatabaseRecord,
   removesData: boolean,
 ): string | null {
   if (deletionProtection)
@@ -88,9 +88,12 @@ function findDeletionConflict(
   if (status === DatabaseStatus.Gone) return beingDeletedMessage;
   if (removesData) return null;
   if (status === DatabaseStatus.Deleted) return 'The database is deleted, and its data is kept.';
-  if (canKeepData(engine, operator)) return null;
+  if (canKeepData(engine, operator) && !adopted?.isForeign) return null;
+  const reason = canKeepData(engine, operator)
+    ? "Windlass can't create an adopted resource again"
+    : `${operator} removes the volumes of a deleted database`;
   return (
-    `${operator} removes the volumes of a deleted database. To keep the data, run \`windlass db halt ${toNameArguments(name)}\` instead. ` +
+    `${reason}. To keep the data, run \`windlass db halt ${toNameArguments(name)}\` instead. ` +
     `To remove it permanently, run \`windlass db delete ${toNameArguments(name)} --delete-data\`.`
   );
 }
@@ -111,6 +114,9 @@ export function findConflict(
       return spec.halted ? null : 'The database is not halted.';
     case OperationType.Recreate:
       return health === 'missing' ? null : "The database's resource is not missing.";
+    case OperationType.Adopt:
+      return 'The database is already adopted.';
+    case OperationType.Unadopt:
     case OperationType.Create:
       return null;
     case OperationType.Halt:

@@ -87,7 +87,7 @@ async function requireNoUnknownObject({ recovery }: DatabaseDeps, name: string, 
   if (found === undefined) return;
   throw new WindlassError(
     'conflict',
-    `A database ${shortName(name)} already runs as ${namespace}/${found.name}, but Windlass has no record of it. Choose another name, or ask an admin (see docs/runbooks/backup-and-restore.md).`,
+    `A database ${shortName(name)} already runs as ${namespace}/${found.name}, but Windlass has no record of it. To manage it again, run \`windlass db adopt ${namespace}/${found.name} --as ${name}\`, or ask an admin to.`,
   );
 }
 

@@ -2,7 +2,7 @@
 import type { DatabaseStore, OperationContext } from '@windlass/database-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';
-import type { NamespaceAdmission } from '../auth/namespaces.ts';
+import type { AdoptionAdmission, NamespaceAdmission } from '../auth/namespaces.ts';
 import type { LogStreams } from '../cluster/log-streams.ts';
 import type { WaitSlots } from '../use-cases/wait-slots.ts';
 
@@ -17,6 +17,7 @@ export type DatabaseDeps = {
   /** Call after a commit. Wakes the relay and all clients that wait for changes. */
   readonly onCommitted: (name: string) => void;
   readonly namespaceAdmission: NamespaceAdmission;
+  readonly adoptionAdmission: AdoptionAdmission;
   readonly defaultNamespace: string;
   readonly limits: Pick<OperationContext, 'quota' | 'openOperationsMax' | 'deadlineMs'>;
 };

@@ -32,6 +32,14 @@ export function toError(outcome: Rejection, name: string): WindlassError {
       return new WindlassError('identifier-taken', describeNameTaken(name, outcome.own), {
         fields: [{ field: 'name', message: 'is taken' }],
       });
+    case 'resource-taken': {
+      const holder = formatIdentifier(outcome.holder.name);
+      const detail =
+        outcome.holder.status === DatabaseStatus.Present
+          ? `Windlass already manages this resource as the database ${holder}.`
+          : `The deleted database ${holder} had a resource with this name. Their backups would be mixed up, so the name can't be used again in this namespace.`;
+      return new WindlassError('conflict', detail);
+    }
     case 'busy': {
       const detail = `${shortName(outcome.name)} is still being deleted. Try again when the deletion has finished.`;
       return new WindlassError('conflict', detail);

@@ -1,5 +1,10 @@
 /** What the endpoints of deployments need to know about databases. app.ts connects the two. */
-import { type ConnectionInfo, getDriver, possibleResourceNames } from '@windlass/database-model';
+import {
+  type ConnectionInfo,
+  findForeignDriver,
+  getDriver,
+  possibleResourceNames,
+} from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
 import type { Scope, Transaction } from '@windlass/postgres';
 
@@ -14,7 +19,12 @@ export async function readObjectOwners(
   const owners = await databases.readResourceOwners(namespace, [...resources], tx);
   return new Map(
     objectNames.flatMap((name) => {
-      const users = possibleResourceNames(name).flatMap((resource) => owners.get(resource) ?? []);
+      const users = possibleResourceNames(name).flatMap((resource) => {
+        const owner = owners.get(resource);
+        // An adopted `orders` has `orders-app`, but not `orders-uploads`.
+        const suffixes = owner && findForeignDriver(owner)?.derivedSuffixes;
+        return owner && (suffixes?.test(name.slice(resource.length)) ?? true) ? [owner.userId] : [];
+      });
       return users.length === 0 ? [] : [[name, users] as const];
     }),
   );

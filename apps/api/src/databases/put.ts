@@ -53,9 +53,14 @@ export async function putDatabase(
     const operations = added.map(({ type, change }) => ({ type, change }));
     return { valid: true, problems: [], operations, settings };
   } catch (error) {
-    if (!(error instanceof WindlassError) || !listedCodes.includes(error.code)) throw error;
-    return { valid: false, problems: toDryRunProblems(error), operations: [], settings: {} };
+    return toRejectedDryRun(error);
   }
+}
+
+/** @throws the error, if a dry run doesn't list it */
+export function toRejectedDryRun(error: unknown): DatabaseDryRun {
+  if (!(error instanceof WindlassError) || !listedCodes.includes(error.code)) throw error;
+  return { valid: false, problems: toDryRunProblems(error), operations: [], settings: {} };
 }
 
 /** A dry run executes the same statements and rolls them back, so it can't disagree with a real PUT. */
@@ -112,7 +117,8 @@ async function updateExisting(
 ): Promise<PutDatabaseOutcome> {
   const queue = await readQueue(tx, database);
   const { open } = queue;
-  if (open.some(({ type }) => type === OperationType.Delete)) return { kind: 'deleting' };
+  if (open.some(({ type }) => type === OperationType.Delete || type === OperationType.Unadopt))
+    return { kind: 'deleting' };
   const isDeleted = database.status === DatabaseStatus.Deleted;
   if (isDeleted && !isOwn(database, context)) return { kind: 'name-taken', own: null };
   checkPrecondition(command, 'database', isDeleted ? null : database.version);

@@ -3,7 +3,6 @@ import { fail, isManaged, ok, type Result, required, shortName } from '@windlass
 import {
   type Adopted,
   type AdoptionRejection,
-  checkAdopter,
   checkAdoption,
   type DeploymentSpec,
   findFilesName,
@@ -16,7 +15,7 @@ import {
 import { type CurrentRequest, computePodHash, readRunningSpec } from '@windlass/deployment-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { deployments, services } from '@windlass/kube';
-import { buildNamespaceContext } from '../auth/namespaces.ts';
+import { buildNamespaceContext, createAdoptionAdmission } from '../auth/namespaces.ts';
 import { requireRole } from '../auth/roles.ts';
 import { clusterDeadlineMs, fromCluster, orNull, requireKube } from '../cluster/connection.ts';
 import type { Caller } from '../http/caller.ts';
@@ -128,9 +127,7 @@ export function checkAdoptionNamespace(
   caller: Caller,
   namespace: string,
 ): WindlassError | null {
-  const context = buildNamespaceContext(caller, namespace);
-  const violations = checkAdopter(context, caller.role === 'admin', policy);
-  return toPolicyError(violations.map(violationProblem));
+  return createAdoptionAdmission(policy)(caller, namespace);
 }
 
 /**

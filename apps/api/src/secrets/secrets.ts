@@ -161,7 +161,7 @@ function connect({ kube }: SecretDeps, { role, teams }: Caller, namespace: strin
 async function readOwnSecret(deps: SecretDeps, kube: KubeClient, key: Key): Promise<Secret | null> {
   const owners = await deps.readDatabaseOwners(key.namespace, possibleResourceNames(key.name));
   const database = [...owners.keys()][0]?.replace(/-\w+$/, '');
-  if (database !== undefined) {
+  if (owners.has(key.name)) {
     const detail = `The name ${key.name} belongs to a database. To change its password, run \`windlass db rotate-credentials ${database} -n ${key.namespace}\`.`;
     throw new WindlassError('conflict', detail);
   }

@@ -4,7 +4,9 @@ import { formatIdentifier, shortName, splitIdentifier } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import { inNamespace, resolveName, withId } from './names.ts';
+import { formatValue } from '../text/lines.ts';
+import { assertValid } from './deployments.ts';
+import { defined, inNamespace, parseObjectName, resolveName, withId } from './names.ts';
 import { confirm, readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Operation = Schemas['DatabaseOperation'];
@@ -80,6 +82,36 @@ export async function restore(
   const target =
     namespace === null || session.hasNamespaceOption ? session : inNamespace(session, namespace);
   await create(target, { ...fields, engine, restore: { database, backup } }, options);
+}
+
+export type AdoptOptions = WaitOptions &
+  Pick<Schemas['AdoptDatabase'], 'engine' | 'owner'> & {
+    readonly as?: string;
+    readonly dryRun?: true;
+  };
+
+export async function adopt(session: Session, text: string, options: AdoptOptions) {
+  const { namespace, name: resource } = parseObjectName(session, text);
+  const { as = resource, engine, owner } = options;
+  const id = await resolveName(inNamespace(session, namespace), 'database', as);
+  const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
+  const body = { namespace, resource, ...defined({ engine, owner }) };
+  const data = await bodyOf(session.api.POST('/api/v1/databases/{id}/adopt', { params, body }));
+  if (!('valid' in data)) return report(session, data, options);
+  assertValid(data);
+  const fields = Object.entries(data.operations[0]?.change ?? {}).filter(([, value]) => value);
+  const lines = [
+    `database ${formatIdentifier(id)} would be adopted, and no pod restarts`,
+    ...fields.map(([field, value]) => `  ${field}: ${formatValue(value)}`),
+  ];
+  session.out.print({ data, names: [`database/${id}`], lines });
+}
+
+export async function unadopt(session: Session, text: string, options: WaitOptions) {
+  const id = await resolveName(session, 'database', text);
+  await warnOfDependents(session, id);
+  const call = session.api.POST('/api/v1/databases/{id}/unadopt', { ...withId(id), body: {} });
+  await report(session, await bodyOf(call), options);
 }
 
 export async function operate(

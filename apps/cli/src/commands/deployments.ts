@@ -7,10 +7,10 @@ import type { Session } from '../session.ts';
 import { changeLines, formatValue } from '../text/lines.ts';
 import { patchImage } from './image.ts';
 import {
-  assertNamespace,
   defined,
   fetchRequest,
   inNamespace,
+  parseObjectName,
   resolveName,
   withId,
 } from './names.ts';
@@ -135,11 +135,7 @@ export async function deleteDeployment(session: Session, id: string, options: Wa
 }
 
 export async function adopt(session: Session, text: string, options: AdoptOptions) {
-  const [, namespace = session.namespace, name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(text) ?? [];
-  if (namespace === null || name === undefined) {
-    throw new Failure('usage', `"${text}" must be NAMESPACE/NAME, such as shop/cart, or have -n.`);
-  }
-  assertNamespace(session, namespace);
+  const { namespace, name } = parseObjectName(session, text);
   const { container, from, as = name } = options;
   if (as.includes('.') && options.as === undefined) {
     throw new Failure(

@@ -124,6 +124,16 @@ export function assertNamespace(session: Session, namespace: string): void {
   throw new Failure('usage', detail);
 }
 
+/** An object in Kubernetes: NAMESPACE/NAME, or a name in the session's namespace. */
+export function parseObjectName(session: Session, text: string) {
+  const [, namespace = session.namespace, name] = /^(?:([^/]+)\/)?([^/]+)$/.exec(text) ?? [];
+  if (namespace === null || name === undefined) {
+    throw new Failure('usage', `"${text}" must be NAMESPACE/NAME, such as shop/cart, or have -n.`);
+  }
+  assertNamespace(session, namespace);
+  return { namespace, name };
+}
+
 /** The identifier of the existing resource, or the one with which to create it. */
 export async function resolveName(
   session: Session,

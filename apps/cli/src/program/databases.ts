@@ -1,7 +1,7 @@
 /** `windlass db`. The options have the names of the API's fields. */
 import type { Schemas } from '@windlass/api-client';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import type { DeleteOptions } from '../commands/databases.ts';
+import type { AdoptOptions, DeleteOptions } from '../commands/databases.ts';
 import type { ShellOptions } from '../commands/shell.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import type { CommonOptions } from '../io.ts';
@@ -80,6 +80,7 @@ export function addDatabases(program: Command, run: Run): void {
     .summary('Create, change, back up and delete databases')
     .description('Create, change, back up and delete databases\nTo list them, use `get`.');
   addCreateCommands(db, run);
+  addAdoptCommands(db, run);
   define(
     db,
     'shell <name> [args...]',
@@ -134,6 +135,28 @@ export function addDatabases(program: Command, run: Run): void {
       run(load, (cmd, session) => cmd[verb](session, id, options)),
     );
   }
+}
+
+function addAdoptCommands(db: Command, run: Run): void {
+  defineChange(
+    db,
+    'adopt <resource>',
+    'Take over a running database, without restarting it\nThe resource can also be NAMESPACE/NAME.',
+    'db adopt shop/orders --dry-run',
+    'db adopt shop/orders-x7k2p --as orders',
+  )
+    .option('--as <name>', 'name to use in Windlass, if different')
+    .option('--engine <engine>', 'engine, if several resources have this name')
+    .option('--owner <user>', 'user who gets the database; only for admins')
+    .option('--dry-run', 'show the spec, and change nothing')
+    .action((resource: string, options: AdoptOptions) =>
+      run(load, (cmd, session) => cmd.adopt(session, resource, options)),
+    );
+  const help = 'Stop managing a database, and leave it running';
+  defineChange(db, 'unadopt <name>', help, 'db unadopt orders').action(
+    (name: string, options: WaitOptions) =>
+      run(load, (cmd, session) => cmd.unadopt(session, name, options)),
+  );
 }
 
 function addCreateCommands(db: Command, run: Run): void {

@@ -151,7 +151,8 @@ export function databaseDocument(database: Schemas['Database']): object {
   // Without a catalogue, the version is the image that the operator chose. It can't be requested.
   const version = /[:/]/.test(spec.version ?? '') ? null : spec.version;
   const fields = { version, replicas, cpu, memory, storage, storageClass, config, backupSchedule };
-  const set = Object.entries(fields).filter(([, value]) => value !== null);
+  // An adopted database may have no CPU or memory request.
+  const set = Object.entries(fields).filter(([, value]) => value !== null && value !== '');
   return {
     database: shortName(name),
     namespace,

@@ -1,4 +1,5 @@
 /** The endpoints of databases. To add one, see docs/howto/add-an-endpoint.md. */
+import { databaseAdoptionRoutes } from './adoption.ts';
 import { changeDatabaseRoutes } from './change.ts';
 import { createDatabaseRoutes } from './create.ts';
 import { observeDatabaseRoutes } from './observe.ts';
@@ -9,6 +10,7 @@ export const databaseRoutes = [
   ...createDatabaseRoutes,
   ...readDatabaseRoutes,
   ...changeDatabaseRoutes,
+  ...databaseAdoptionRoutes,
   ...databaseOperationRoutes,
   ...observeDatabaseRoutes,
 ];

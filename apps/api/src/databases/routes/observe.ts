@@ -4,8 +4,10 @@ import {
   type ConnectionInfo,
   type Driver,
   type FinishedRequest,
+  findForeignDriver,
   groupFinishedRequests,
   planDatabase,
+  toResourceKey,
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
@@ -131,8 +133,13 @@ function databaseLogsRoute(server: ApiServer, deps: DatabaseDeps): void {
 }
 
 /** Operators set this label on everything that belongs to a resource. */
-function listDatabasePods(kube: KubeClient, { namespace, resourceName }: DatabaseRecord) {
-  return listPods(kube, namespace, `app.kubernetes.io/instance=${resourceName}`);
+function listDatabasePods(kube: KubeClient, database: DatabaseRecord) {
+  const selector = findForeignDriver(database)?.toSelector(database.resourceName);
+  return listPods(
+    kube,
+    database.namespace,
+    selector ?? `app.kubernetes.io/instance=${database.resourceName}`,
+  );
 }
 
 function connectionRoute(server: ApiServer, deps: DatabaseDeps): void {
@@ -281,5 +288,5 @@ async function listFinishedRequests(
   if (requests === null) return [];
   const options = { namespace, deadlineMs: clusterDeadlineMs };
   const { items } = await fromCluster(kube.listAll(requests.kind, options));
-  return groupFinishedRequests(requests, items).get(name) ?? [];
+  return groupFinishedRequests(requests, items).get(toResourceKey({ name, namespace })) ?? [];
 }

@@ -127,12 +127,12 @@ export const databaseSchema = Type.Object(
     engine: engineSchema,
     operator: nullableText('The Kubernetes operator that runs it; null: not chosen yet.'),
     canKeepData: Type.Boolean({
-      description: 'False if its operator can only delete it with its data.',
+      description: 'False if it can only be deleted with its data.',
     }),
     resourceName: Type.String({ description: 'Name of its resource in the cluster.' }),
     spec: specSchema,
     status: oneOf(
-      'deleted: its data is kept, and is used if you create the database again. gone: the data is removed too.',
+      'deleted: its data is kept, and is used if you create the database again. gone: the data is removed too, or it was unadopted.',
       Object.values(DatabaseStatus),
     ),
     healthStatus: oneOf(
@@ -164,7 +164,7 @@ export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Dat
     userId: record.userId,
     engine: record.engine,
     operator: record.operator,
-    canKeepData: canKeepData(record.engine, record.operator),
+    canKeepData: canKeepData(record.engine, record.operator) && !record.adopted?.isForeign,
     resourceName: record.resourceName,
     spec: record.spec,
     status: record.status,

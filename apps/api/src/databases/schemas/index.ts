@@ -1,5 +1,6 @@
 /** The named schemas that the endpoints of databases refer to. */
 import { clusterSchemas } from '../../cluster/schemas.ts';
+import { adoptDatabaseSchema } from './adoption.ts';
 import { clusterDataSchemas } from './cluster.ts';
 import {
   changeDatabaseSchema,
@@ -27,6 +28,7 @@ export const schemasOfDatabases = [
   putDatabaseSchema,
   acceptedPutSchema,
   databaseDryRunSchema,
+  adoptDatabaseSchema,
   ...clusterDataSchemas,
   ...clusterSchemas,
 ];

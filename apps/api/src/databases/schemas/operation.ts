@@ -18,9 +18,10 @@ import {
 import type { Database } from './database.ts';
 import { changeable, scheduleSchema } from './fields.ts';
 
-/** Create and delete have their own endpoints. */
+/** The others have their own endpoints. */
+const { Create, Delete, Adopt, Unadopt } = OperationType;
 const startable = Object.values(OperationType).filter(
-  (type) => type !== OperationType.Create && type !== OperationType.Delete,
+  (type) => type !== Create && type !== Delete && type !== Adopt && type !== Unadopt,
 );
 
 export const startOperationSchema = Type.Object(

@@ -1,0 +1,88 @@
+/** POST /api/v1/databases/:id/adopt and /unadopt */
+import { clusterRateLimit } from '../../cluster/connection.ts';
+import type { ApiServer } from '../../http/api-server.ts';
+import { parseCommand } from '../../http/parse-command.ts';
+import { changeHeaders, createHeaders, emptyBody } from '../../http/schemas/parameters.ts';
+import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
+import { adoptDatabase } from '../adopt.ts';
+import { unadoptDatabase } from '../change.ts';
+import type { DatabaseDeps } from '../dependencies.ts';
+import { adoptDatabaseReference } from '../schemas/adoption.ts';
+import { databaseParams, operationWaitQuery } from '../schemas/parameters.ts';
+import { putDatabaseSchema, putParams, putQuery } from '../schemas/put.ts';
+import { databasesPath, sendOperation } from './respond.ts';
+
+export const databaseAdoptionRoutes = [adoptDatabaseRoute, unadoptDatabaseRoute];
+
+const problems = [
+  'malformed-body',
+  'forbidden',
+  'not-found',
+  'conflict',
+  'policy-violation',
+  'idempotency-payload-mismatch',
+] as const;
+const retryOrDryRun = { anyOf: [{ $ref: 'AcceptedOperation#' }, { $ref: 'DatabaseDryRun#' }] };
+
+function adoptDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
+  server.route({
+    method: 'POST',
+    url: `${databasesPath}/:id/adopt`,
+    config: { action: 'database.adopt', rateLimit: clusterRateLimit },
+    schema: {
+      operationId: 'adoptDatabase',
+      summary: 'Take over a running database',
+      description:
+        'Reads a resource of CloudNativePG or KubeDB as a spec, and manages it under this name. Only its labels and annotations change, so no pod restarts.',
+      tags: ['databases'],
+      params: putParams,
+      querystring: putQuery,
+      headers: createHeaders,
+      body: adoptDatabaseReference,
+      response: {
+        200: {
+          description: 'A retry. With dryRun: what would happen; the change is the spec.',
+          content: { 'application/json': { schema: retryOrDryRun } },
+        },
+        202: jsonResponse('Accepted.', 'AcceptedOperation'),
+        ...problemResponses(...problems, 'identifier-taken', 'quota-exceeded'),
+      },
+    },
+    handler: async (request, reply) => {
+      const result = await adoptDatabase(deps, parseCommand(request, reply), {
+        name: request.params.id,
+        body: request.body,
+        validateSpec: request.compileValidationSchema(putDatabaseSchema, 'body'),
+      });
+      return 'database' in result ? sendOperation(reply, result) : reply.send(result);
+    },
+  });
+}
+
+function unadoptDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
+  server.route({
+    method: 'POST',
+    url: `${databasesPath}/:id/unadopt`,
+    config: { action: 'database.unadopt' },
+    schema: {
+      operationId: 'unadoptDatabase',
+      summary: 'Stop managing a database, and leave it running',
+      description:
+        'Removes the labels and annotations of Windlass, and frees the name. Only admins can do this for a database that Windlass has created, or in a namespace without a team.',
+      tags: ['databases'],
+      params: databaseParams,
+      querystring: operationWaitQuery,
+      headers: changeHeaders,
+      body: emptyBody,
+      response: {
+        200: jsonResponse('A retry: nothing new was started.', 'AcceptedOperation'),
+        202: jsonResponse('Accepted.', 'AcceptedOperation'),
+        ...problemResponses(...problems, 'queue-full', 'version-mismatch'),
+      },
+    },
+    handler: async (request, reply) => {
+      const command = parseCommand(request, reply);
+      return sendOperation(reply, await unadoptDatabase(deps, command, request.params.id));
+    },
+  });
+}
