@@ -613,6 +613,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/api/v1/databases/{id}/adopt": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Take over a running database
+         * @description Reads a resource of CloudNativePG or KubeDB as a spec, and manages it under this name. Only its labels and annotations change, so no pod restarts.
+         */
+        post: operations["adoptDatabase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/api/v1/databases/{id}/unadopt": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stop managing a database, and leave it running
+         * @description Removes the labels and annotations of Windlass, and frees the name. Only admins can do this for a database that Windlass has created, or in a namespace without a team.
+         */
+        post: operations["unadoptDatabase"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/api/v1/databases/{id}/operations": {
         parameters: {
             query?: never;
@@ -4338,7 +4378,7 @@ export interface components {
             engine: "postgres" | "mysql" | "redis";
             /** @description The Kubernetes operator that runs it; null: not chosen yet. */
             operator: string | null;
-            /** @description False if its operator can only delete it with its data. */
+            /** @description False if it can only be deleted with its data. */
             canKeepData: boolean;
             /** @description Name of its resource in the cluster. */
             resourceName: string;
@@ -4365,7 +4405,7 @@ export interface components {
                 } | null;
             };
             /**
-             * @description deleted: its data is kept, and is used if you create the database again. gone: the data is removed too.
+             * @description deleted: its data is kept, and is used if you create the database again. gone: the data is removed too, or it was unadopted.
              * @enum {string}
              */
             status: "present" | "deleted" | "gone";
@@ -4448,7 +4488,7 @@ export interface components {
              * @description The kind of operation.
              * @enum {string}
              */
-            type: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate";
+            type: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
             /** @description The changed fields of the database's spec. */
             change: {
                 [key: string]: unknown;
@@ -4577,7 +4617,7 @@ export interface components {
                  * @description The kind of operation.
                  * @enum {string}
                  */
-                type: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate";
+                type: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
                 /** @description The changed fields of the database's spec. */
                 change: {
                     [key: string]: unknown;
@@ -4587,6 +4627,26 @@ export interface components {
             settings: {
                 deletionProtection?: boolean;
             };
+        };
+        /**
+         * @description A resource of an operator. `engine` is only needed if several have this name.
+         * @example {
+         *       "namespace": "shop",
+         *       "resource": "orders-x7k2p"
+         *     }
+         */
+        AdoptDatabase: {
+            /** @description Namespace of the resource: one of your teams, or any if you are an admin. */
+            namespace: string;
+            /** @description Name of the resource. Default: the short name of the database. */
+            resource?: string;
+            /**
+             * @description The kind of database.
+             * @enum {string}
+             */
+            engine?: "postgres" | "mysql" | "redis";
+            /** @description Only for admins: the user who gets it. */
+            owner?: string;
         };
         /** @description The address of a database. Never contains a password. */
         DatabaseConnection: {
@@ -9896,11 +9956,278 @@ export interface operations {
             504: components["responses"]["deadline"];
         };
     };
+    adoptDatabase: {
+        parameters: {
+            query?: {
+                /** @description ended: wait until all listed operations have finished. */
+                wait?: "ended";
+                /** @description Maximum time to wait. The request continues after that. */
+                timeoutSeconds?: number;
+                /** @description server: lists the changes, but accepts none. */
+                dryRun?: "server";
+            };
+            header?: {
+                /** @description ID for safe retries: the same ID makes the change only once. Default: generated by the server. */
+                "X-Request-ID"?: string;
+                /** @description The same as X-Request-ID. */
+                "Idempotency-Key"?: string;
+            };
+            path: {
+                /** @description A name that is unique among all users, such as orders, or name.namespace, such as orders.shop. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AdoptDatabase"];
+            };
+        };
+        responses: {
+            /** @description A retry. With dryRun: what would happen; the change is the spec. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AcceptedOperation"] | components["schemas"]["DatabaseDryRun"];
+                };
+            };
+            /** @description Accepted. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AcceptedOperation"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. malformed-body: The body could not be read. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description forbidden: Permission denied. quota-exceeded: Quota exceeded. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            /** @description conflict: The request conflicts with the current state. identifier-taken: The identifier is taken. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description policy-violation: Policy violation. idempotency-payload-mismatch: The request ID was used with a different payload. */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
+    unadoptDatabase: {
+        parameters: {
+            query?: {
+                /** @description ended: wait until the operation has finished. */
+                wait?: "ended";
+                /** @description Maximum time to wait. The request continues after that. */
+                timeoutSeconds?: number;
+            };
+            header?: {
+                /** @description ID for safe retries: the same ID makes the change only once. Default: generated by the server. */
+                "X-Request-ID"?: string;
+                /** @description The same as X-Request-ID. */
+                "Idempotency-Key"?: string;
+                /** @description ETag that you have read. If the resource has changed since, the response is 412. */
+                "If-Match"?: string;
+            };
+            path: {
+                /** @description Name or ID of the database. */
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": Record<string, never> | null;
+            };
+        };
+        responses: {
+            /** @description A retry: nothing new was started. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AcceptedOperation"];
+                };
+            };
+            /** @description Accepted. */
+            202: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AcceptedOperation"];
+                };
+            };
+            /** @description validation-failed: The request is not valid. malformed-body: The body could not be read. */
+            400: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description unauthenticated: Authentication required. */
+            401: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description forbidden: Permission denied. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description not-found: Not found. */
+            404: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            405: components["responses"]["method-not-allowed"];
+            408: components["responses"]["request-timeout"];
+            /** @description conflict: The request conflicts with the current state. queue-full: Too many pending changes. */
+            409: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description version-mismatch: The resource has changed. */
+            412: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            413: components["responses"]["body-too-large"];
+            414: components["responses"]["uri-too-long"];
+            415: components["responses"]["unsupported-media-type"];
+            417: components["responses"]["expectation-failed"];
+            /** @description policy-violation: Policy violation. idempotency-payload-mismatch: The request ID was used with a different payload. */
+            422: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            /** @description rate-limited: Too many requests. */
+            429: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            431: components["responses"]["headers-too-large"];
+            500: components["responses"]["internal"];
+            /** @description unavailable: Temporarily unavailable. */
+            503: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
+            504: components["responses"]["deadline"];
+        };
+    };
     listDatabaseOperations: {
         parameters: {
             query?: {
                 /** @description Only operations of this type. */
-                type?: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate";
+                type?: "create" | "delete" | "scale" | "resize" | "grow" | "update" | "restart" | "reconfigure" | "rotate-credentials" | "backup" | "schedule-backups" | "halt" | "resume" | "recreate" | "adopt" | "unadopt";
                 /** @description Items per page. */
                 limit?: number;
                 /** @description `nextCursor` of the previous page. Send the same filters. */
