@@ -16,7 +16,7 @@ export type RecordBackupsDeps = {
 export async function recordBackups(deps: RecordBackupsDeps, term: string): Promise<void> {
   const { store, kube, log, signal } = deps;
   // All engines of an operator have the same kind of backups, so it is listed only once.
-  for (const [kind, sharing] of Map.groupBy(drivers, ({ backups }) => backups?.kind)) {
+  for (const [kind, sharing] of Map.groupBy(drivers, ({ backups }) => backups.kind)) {
     const backups = sharing[0]?.backups ?? null;
     if (backups === null) continue;
     try {
@@ -25,7 +25,7 @@ export async function recordBackups(deps: RecordBackupsDeps, term: string): Prom
       await store.recordBackups(term, operators, await readLastBackups(kube, backups, signal));
     } catch (error) {
       if (signal.aborted || !(error instanceof KubeError)) throw error;
-      log.warn('backups_unseen', { kind: kind?.kind, error });
+      log.warn('backups_unseen', { kind: kind.kind, error });
     }
   }
 }

@@ -45,7 +45,7 @@ export function watchDatabases(deps: WatcherDeps): void {
 
   const kinds = new Set(
     drivers.flatMap(({ resource, requests, backups }) =>
-      [resource, requests?.kind, backups?.sessions.kind].filter((kind) => kind !== undefined),
+      [resource, requests?.kind, backups.sessions.kind].filter((kind) => kind !== undefined),
     ),
   );
   const namespace = settings.watchNamespace;

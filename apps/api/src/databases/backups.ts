@@ -6,15 +6,10 @@ import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { isUnsafeName, type KubeClient } from '@windlass/kube';
 import { clusterDeadlineMs, orNull } from '../cluster/connection.ts';
 
-/** @throws WindlassError if Windlass can't make backups with the database's operator */
+/** @throws WindlassError if the database's operator isn't known yet */
 export function requireBackupDriver({ engine, operator, name }: DatabaseRecord): BackupDriver {
-  const backups = operator === null ? null : getDriver(engine, operator).backups;
-  if (backups !== null) return backups;
-  const reason =
-    operator === null
-      ? `The database ${shortName(name)} has no operator yet.`
-      : `Windlass can't back up databases that ${operator} runs.`;
-  throw new WindlassError('conflict', reason);
+  if (operator !== null) return getDriver(engine, operator).backups;
+  throw new WindlassError('conflict', `The database ${shortName(name)} has no operator yet.`);
 }
 
 /** Null if the schedule is valid, or there is none. */

@@ -70,8 +70,15 @@ export function checkOperation(
   const conflict = findConflict(operation, database);
   if (conflict !== null) throw new WindlassError('conflict', conflict);
   if (type === OperationType.Delete) return;
-  if (type === OperationType.Backup || type === OperationType.ScheduleBackups) {
-    requireBackupDriver(database);
+  // A backup in an archive is useless without the WAL, which is only archived with a schedule.
+  const needsSchedule =
+    type === OperationType.Backup && requireBackupDriver(database).store !== null;
+  if (needsSchedule && database.spec.backupSchedule === null) {
+    const command = `windlass db schedule-backups ${toNameArguments(database.name)} --backup-schedule '0 3 * * *'`;
+    throw new WindlassError(
+      'conflict',
+      `Backups of this database are off. To turn them on, which restarts it, run \`${command}\`.`,
+    );
   }
   const problems = findChangeProblems(database, change, offers);
   if (problems.length > 0) throw invalidChange(problems);

@@ -143,6 +143,7 @@ function buildSpec(
     ...usual,
     ...getRequestedFields(body),
     halted: false,
+    backupsDeclined: body.backupSchedule === null,
     restoredFrom: source?.backup ?? null,
   };
 }
@@ -166,9 +167,9 @@ function requireValidSpec(
   if (offer !== null) {
     // Compares the spec with itself, because rules such as "storage can only grow" only apply to
     // changes. Parameters count as new, unless the backup's database has them.
-    const { replicas, config, backupSchedule } = spec;
+    const { replicas, config } = spec;
     const compared = { ...spec, config: source?.database.spec.config ?? {} };
-    problems.push(...checkChange(offer.driver, compared, { replicas, config, backupSchedule }));
+    problems.push(...checkChange(offer.driver, compared, { replicas, config }));
     const current = source?.database.spec.version ?? null;
     const message =
       version === undefined

@@ -135,11 +135,6 @@ function toPlanError(rejection: PutRejection): WindlassError {
       return invalidChange(rejection.problems);
     case 'halted':
       return new WindlassError('conflict', 'The database is halted. Resume it first.');
-    case 'no-operator':
-      return new WindlassError(
-        'conflict',
-        'The database has no operator yet. Change backupSchedule after the database is created.',
-      );
     default:
       return rejection satisfies never;
   }

@@ -23,6 +23,7 @@ function database(name: string, fields: Partial<Schemas['Database']> = {}): Sche
       config: {},
       halted: false,
       backupSchedule: '0 3 * * *',
+      backupsDeclined: false,
       restoredFrom: null,
     },
     status: 'present',

@@ -27,6 +27,7 @@ import type { Verdict } from '@windlass/nats';
 import { currentTraceparent, type Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import { applyStep, deleteResource, type StepOutcome } from './apply.ts';
+import { addDefaultSchedule } from './backups.ts';
 import { chooseOperator } from './choose-operator.ts';
 import { catchUpIfNewer, markResource } from './marks.ts';
 import {
@@ -107,7 +108,10 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
     return updateWithoutOperation(lease, driver, resource);
   }
   const known = { ...lease, operation, driver, spec, resource };
-  const { context, observation } = await observeOperation(deps, known);
+  const { context, observation } = await observeOperation(deps, {
+    ...known,
+    spec: await addDefaultSchedule(deps, known),
+  });
   const step = nextStep(observation);
   // The first step starts the clock. That moves the deadline, which limits the operator's request.
   const started = (await setClock(deps, lease, true)).operation ?? operation;

@@ -26,6 +26,7 @@ import {
   secrets,
   toUserLabel,
 } from '@windlass/kube';
+import { describeKeptBackups, listIfServed } from './backups.ts';
 import { checkWrite } from './check-write.ts';
 import { type Cluster, findData, type OperationContext } from './observe.ts';
 
@@ -49,7 +50,7 @@ export async function applyStep(
   context: OperationContext,
   step: Step,
 ): Promise<StepOutcome> {
-  if (step.kind === 'end' && step.status === 'done') await pauseBackups(deps, context);
+  if (step.kind === 'end' && step.status === 'done') return finishBackups(deps, context, step);
   if (step.kind === 'end' || step.kind === 'report-deadline') return step;
   if (step.kind === 'wait') return { kind: step.isPending ? 'pending' : 'progressing' };
   if (step.kind === 'wait-to-start')
@@ -79,21 +80,46 @@ async function renewLease({ store, leaseMs }: ApplyDeps, context: OperationConte
 }
 
 /**
- * Pauses the backup schedule after a halt, and unpauses it after a resume. This runs when the
- * operation completes, because it skips its write step if the change was already made with kubectl.
+ * Updates the backup schedule when an operation completes. Earlier, a first backup would fail. And
+ * an operation skips its write step if the change was already made with kubectl.
  */
-async function pauseBackups(deps: ApplyDeps, context: OperationContext): Promise<void> {
-  const { database, operation, driver, spec } = context;
-  const { halted } = operation.change;
-  if (halted === undefined || spec.backupSchedule === null || driver.backups === null) return;
-  const { kind, patch } = driver.backups.toPausePatch(halted);
-  const key = { namespace: database.namespace, name: database.resourceName };
+async function finishBackups(
+  deps: ApplyDeps,
+  context: OperationContext,
+  done: Extract<Step, { readonly kind: 'end' }>,
+): Promise<StepOutcome> {
+  const { kube, signal } = deps;
+  const { database, operation, driver, spec, resource: owner } = context;
+  const { kind, isChangedBy, plan } = driver.backups.schedules;
+  const { namespace } = database;
+  const { type, change } = operation;
+  if (type === OperationType.Delete)
+    return { ...done, reason: await describeKeptBackups(deps, context) };
+  if (owner === null || !isChangedBy({ type, change, spec })) return done;
+  const existing = await listIfServed(deps, kind, { namespace });
+  const planned = plan({
+    type,
+    identity: toIdentity(database),
+    spec: { ...spec, ...change },
+    owner,
+    existing,
+  });
+  const removed = planned.flatMap((write) => (write.kind === 'delete' ? [write.object] : []));
+  const reason = await describeKeptBackups(deps, context, removed);
   await renewLease(deps, context);
-  try {
-    await deps.kube.mergePatch(kind, key, patch, { fieldManager, signal: deps.signal });
-  } catch (error) {
-    if (!(error instanceof KubeError) || classifyKubeError(error) !== 'not-found') throw error;
+  for (const write of planned) {
+    const options = { fieldManager, signal };
+    if (write.kind === 'apply') await kube.apply(kind, write.manifest, { ...options, force: true });
+    else if (write.kind === 'delete') await deleteObject(deps, kind, write.object);
+    else
+      await kube.mergePatch(
+        kind,
+        { namespace, name: write.object.metadata.name ?? '' },
+        write.patch,
+        options,
+      );
   }
+  return { ...done, reason: reason || done.reason };
 }
 
 function toFailure(reason: string): StepOutcome {
@@ -115,7 +141,7 @@ const writes: Record<Write, (deps: ApplyDeps, context: OperationContext) => Prom
   'resume-resource': (deps, context) =>
     changeResource(deps, context, { type: OperationType.Resume, change: { halted: false } }),
   'restore-config': (deps, context) =>
-    changeResource(deps, context, { type: OperationType.Reconfigure, change: {} }),
+    changeResource(deps, context, { type: context.operation.type, change: {} }),
   'delete-resource': (deps, { driver, resource, operation }) => {
     const keepsData = !operation.removesData;
     return deleteResource(deps, driver, required(resource, 'the resource'), { keepsData });
@@ -163,8 +189,10 @@ async function createResource(deps: ApplyDeps, context: OperationContext): Promi
   const { kube, signal } = deps;
   const { database, operation, driver, spec } = context;
   // A recreated database has its data already, and must not wait for a restore.
-  const restoredFrom = operation.type === OperationType.Recreate ? null : spec.restoredFrom;
-  const manifest = driver.toResource(toIdentity(database), { ...spec, restoredFrom });
+  const manifest =
+    operation.type === OperationType.Recreate
+      ? driver.toResource(toIdentity(database), { ...spec, restoredFrom: null }, new Date())
+      : driver.toResource(toIdentity(database), spec);
   const resource =
     context.resource ?? (await kube.create(driver.resource, manifest, { fieldManager, signal }));
   await applyBackupObjects(deps, { ...context, resource });
@@ -192,7 +220,7 @@ async function applyBackupObjects(
   { database, operation, driver, spec, resource, backupObjects }: OperationContext,
 ): Promise<void> {
   for (const { kind } of backupObjects) {
-    const manifest = required(driver.backups, 'a driver with backups').toObject(kind, {
+    const manifest = required(driver.backups.objects, 'a driver with backup objects').make(kind, {
       identity: toIdentity(database),
       spec: { ...spec, ...operation.change },
       owner: required(resource, 'the resource'),

@@ -5,11 +5,11 @@
  */
 import { toNameArguments } from '@windlass/base';
 import {
+  type BackupRequirement,
   checkDatabaseVersion,
   DatabaseHealth,
   isCreation,
   isLarger,
-  kubeStashKinds,
   OperationType,
   type SecretReference,
   type Write,
@@ -17,6 +17,7 @@ import {
 import {
   classifyKubeError,
   fieldManager,
+  findObject,
   isDenied,
   KubeError,
   persistentVolumeClaims,
@@ -32,7 +33,8 @@ export async function checkWrite(
   write: Write,
 ): Promise<string | null> {
   // Otherwise, the request of a failed operation would stay, and the operator could still start it.
-  if (write === 'withdraw-request') return null;
+  // A rejected change must be undone in any case.
+  if (write === 'withdraw-request' || write === 'restore-config') return null;
   return (
     checkOperator(context, write) ??
     (await checkVersion(deps, context)) ??
@@ -46,16 +48,13 @@ export async function checkWrite(
 
 /** When the API accepted the operation, the operator may not have been known yet. */
 function checkOperator(
-  { database, operation, driver, spec }: OperationContext,
+  { database, operation, driver }: OperationContext,
   write: Write,
 ): string | null {
   if (write === 'delete-resource' && !operation.removesData && driver.keepData === null) {
     return `${driver.operator} can't keep the data. To remove it permanently, run \`windlass db delete ${toNameArguments(database.name)} --delete-data\`.`;
   }
-  const needsBackups = spec.backupSchedule !== null || spec.restoredFrom !== null;
-  return isCreation(operation.type) && needsBackups && driver.backups === null
-    ? `Windlass can't back up or restore databases that ${driver.operator} runs.`
-    : null;
+  return null;
 }
 
 /** A user's version must be in the catalogue. CloudNativePG treats any other text as an image. */
@@ -115,7 +114,7 @@ async function checkExpansion(
 /** An earlier attempt may already have created the database that a backup is restored into. */
 async function checkRestore(cluster: Cluster, context: OperationContext): Promise<string | null> {
   const { driver, resource, backupObjects } = context;
-  const restore = backupObjects.find(({ kind }) => kind === kubeStashKinds.restores);
+  const restore = backupObjects.find(({ kind }) => kind === driver.backups.objects?.restoreKind);
   if (restore === undefined) return null;
   const hasData =
     resource === null
@@ -145,16 +144,27 @@ async function checkVolumes(
     : null;
 }
 
-async function checkBackups(
-  { kube, signal, backupSecret }: CheckDeps,
-  { database: { namespace }, backupObjects }: OperationContext,
-): Promise<string | null> {
-  for (const { kind } of backupObjects) {
-    if (!(await kube.serves(kind, { namespace, signal }))) {
-      return 'Backups require KubeStash, which is not installed in the cluster.';
+async function checkBackups(deps: CheckDeps, context: OperationContext): Promise<string | null> {
+  const { database, operation, driver, spec, resource } = context;
+  try {
+    for (const each of driver.backups.listRequirements({ ...operation, spec }, resource)) {
+      if (!(await isMet(deps, database.namespace, each))) return each.problem;
     }
+    return null;
+  } catch (error) {
+    // An operation that waited for the permission would block all later ones.
+    if (isDenied(error)) return error.message;
+    throw error;
   }
-  return backupObjects.length > 0 && backupSecret === null
-    ? 'Backups are not configured. Set BACKUP_ENCRYPTION_SECRET on the worker to the namespace/name of a Secret.'
-    : null;
+}
+
+async function isMet(
+  { kube, signal, backupSecret }: CheckDeps,
+  namespace: string,
+  requirement: BackupRequirement,
+): Promise<boolean> {
+  if (requirement.needs === 'encryption-secret') return backupSecret !== null;
+  if (requirement.needs === 'kind') return kube.serves(requirement.kind, { namespace, signal });
+  const { kind, name } = requirement;
+  return (await findObject(kube, kind, { namespace, name, signal })) !== null;
 }

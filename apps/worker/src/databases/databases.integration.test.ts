@@ -208,7 +208,7 @@ describe('a backup', { timeout: 120_000 }, () => {
     expect(await fixture.databases.getDatabase(databases.scope, 'ledger')).toMatchObject({
       spec: schedule,
     });
-    const backups = required(driver.backups, 'backups of KubeDB');
+    const backups = driver.backups;
     const found = await eventually(async () => {
       const { items } = await fixture.kube.listAll(backups.kind, {
         namespace: fixture.namespace,

@@ -114,14 +114,14 @@ async function findBackupObjects(
   { kube, signal }: Cluster,
   { database, operation, driver, spec }: Omit<OperationContext, 'request' | 'backupObjects'>,
 ): Promise<OperationContext['backupObjects']> {
-  const { backups } = driver;
-  if (backups === null) return [];
+  const { objects } = driver.backups;
+  if (objects === null) return [];
   const { namespace, resourceName: name } = database;
   const { type, change } = operation;
   return Promise.all(
-    backups.getObjectKinds({ type, spec: { ...spec, ...change } }).map(async (kind) => {
+    objects.getKinds({ type, change, spec }).map(async (kind) => {
       const object = await findObject(kube, kind, { namespace, name, signal });
-      return { kind, reading: object === null ? null : backups.readObject(object) };
+      return { kind, reading: object === null ? null : objects.read(object) };
     }),
   );
 }

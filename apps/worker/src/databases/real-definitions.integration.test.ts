@@ -149,19 +149,20 @@ describe.runIf(isAvailable)(
     });
 
     it.each(named)('accept every object for backups of %s', async (_name, driver) => {
-      const backups = required(driver.backups, 'backups');
+      const backups = driver.backups;
+      const objects = required(backups.objects, 'backup objects');
       const session = backups.sessions.make(buildInput(OperationType.Backup, {}));
       await kube.create(backups.sessions.kind, session, dryRun);
       for (const type of [OperationType.ScheduleBackups, OperationType.Create]) {
-        const kind = required(backups.getObjectKinds({ type, spec: backedUp })[0], type);
-        const manifest = backups.toObject(kind, {
+        const kind = required(objects.getKinds({ type, change: {}, spec: backedUp })[0], type);
+        const manifest = objects.make(kind, {
           identity,
           spec: backedUp,
           owner,
           encryptionSecret: { namespace: 'default', name: 'backups' },
         });
         const created = await kube.create(kind, manifest, dryRun);
-        expect(backups.readObject(created).state).toBe('working');
+        expect(objects.read(created).state).toBe('working');
       }
       await kube.create(driver.resource, driver.toResource(identity, backedUp), dryRun);
     });

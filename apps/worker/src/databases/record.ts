@@ -8,7 +8,7 @@
  *               status `deadline`. If it has succeeded, even late, its change goes into the spec.
  */
 import { type BackoffPolicy, backoffDelayMs, systemRandom } from '@windlass/base';
-import { type Driver, isCreation, OperationType } from '@windlass/database-model';
+import { applyChange, type Driver, isCreation, OperationType } from '@windlass/database-model';
 import type {
   DatabaseLease,
   DatabaseOperation,
@@ -47,7 +47,7 @@ export function updateAfterStep(context: OperationContext, outcome: StepOutcome)
   const version = spec.version ?? (resource && driver.read(resource).spec.version);
   return {
     ...update,
-    spec: { ...spec, version, ...operation.change },
+    spec: applyChange({ ...spec, version }, operation.change),
     status: getStatusWhenDone(context),
   };
 }

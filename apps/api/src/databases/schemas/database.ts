@@ -105,7 +105,10 @@ const specSchema = Type.Object({
     additionalProperties: { type: 'string' },
   }),
   halted: Type.Boolean(),
-  backupSchedule: nullableText('Cron schedule in UTC; null: backups on demand only.'),
+  backupSchedule: nullableText('Cron schedule in UTC; null: no regular backups.'),
+  backupsDeclined: Type.Boolean({
+    description: 'True if backupSchedule was set to null on purpose.',
+  }),
   restoredFrom: Type.Unsafe<DatabaseSpec['restoredFrom']>({
     type: ['object', 'null'],
     properties: {

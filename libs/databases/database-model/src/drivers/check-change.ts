@@ -19,10 +19,6 @@ export function checkChange(
     const message = `must be at least ${spec.storage}: volumes can't shrink`;
     problems.push({ field: 'storage', message, limit: spec.storage });
   }
-  if (driver.backups === null && typeof change.backupSchedule === 'string') {
-    const message = `must be left out: Windlass can't back up databases that ${driver.operator} runs`;
-    problems.push({ field: 'backupSchedule', message });
-  }
   for (const [name, value] of Object.entries(change.config ?? {})) {
     // `reconfigure` repeats all parameters.
     if (spec.config[name] === value || !driver.ownParameters.includes(normalizeParameterName(name)))

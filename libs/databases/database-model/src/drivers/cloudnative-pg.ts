@@ -4,6 +4,7 @@
  * still describe the state before the change, so the pods, their logs and the volumes are checked too.
  */
 import { AssertionError } from '@windlass/base';
+import { staysUnscheduled } from '../spec/backup-schedule.ts';
 import { type Offer, parseVersion } from '../spec/choose-version.ts';
 import { isAppliedTo, isLarger, isSameValue, OperationType } from '../spec/operations.ts';
 import {
@@ -16,6 +17,15 @@ import {
   Operator,
   type Reading,
 } from '../spec/types.ts';
+import {
+  cloudNativePgBackups,
+  cloudNativePgKinds,
+  findArchive,
+  hasSidecar,
+  toArchivingFields,
+  toArchivingPatch,
+  toUpdatePatch,
+} from './cloudnative-pg-backups.ts';
 import type {
   Change,
   ChangeInput,
@@ -30,9 +40,14 @@ import { postgresOwnParameters } from './own-parameters.ts';
 import { type Marker, readServerLog } from './server-log.ts';
 
 const group = 'postgresql.cnpg.io';
-const clusters = toObjectKind(group, 'v1', 'Cluster');
+const { clusters } = cloudNativePgKinds;
 const container = 'postgres';
 const healthyPhase = 'Cluster in healthy state';
+/** In these phases, the operator replaces no pods, and doesn't update `readyInstances`. */
+const pluginDownPhases: readonly unknown[] = [
+  'Cluster cannot proceed to reconciliation due to an unknown plugin being required',
+  'Cluster cannot proceed to reconciliation due to an error while interacting with plugins',
+];
 const hibernationName = 'cnpg.io/hibernation';
 const restartName = 'kubectl.kubernetes.io/restartedAt';
 /**
@@ -45,6 +60,8 @@ const markerName = 'windlass.reconfigured';
 const logWaitMsMax = 60_000;
 /** Nothing shows when PostgreSQL gets a new password. On an overloaded node, it took about 5 s. */
 const passwordDelayMs = 10_000;
+/** The operator retries a plugin every 15 s, and single errors are normal. */
+const pluginWaitMsMax = 60_000;
 
 export const cloudNativePgDriver: Driver = {
   engine: Engine.Postgres,
@@ -58,7 +75,10 @@ export const cloudNativePgDriver: Driver = {
   toResource,
   read,
   offers,
-  getMethod: (type) => (type === OperationType.Delete ? 'deletion' : 'change'),
+  getMethod: (type) => {
+    if (type === OperationType.Backup) return 'request';
+    return type === OperationType.Delete ? 'deletion' : 'change';
+  },
   requests: null,
   changes: {
     make,
@@ -72,7 +92,7 @@ export const cloudNativePgDriver: Driver = {
       return marker && { container, since: marker.writtenAt };
     },
   },
-  backups: null,
+  backups: cloudNativePgBackups,
   connection: ({ resourceName, namespace }) => ({
     host: `${resourceName}-rw.${namespace}.svc`,
     port: 5432,
@@ -82,7 +102,7 @@ export const cloudNativePgDriver: Driver = {
   }),
 };
 
-function toResource(identity: DatabaseIdentity, spec: DatabaseSpec): Manifest {
+function toResource(identity: DatabaseIdentity, spec: DatabaseSpec, recreatedAt?: Date): Manifest {
   const clusterSpec = {
     instances: spec.replicas,
     ...image(spec.version),
@@ -92,6 +112,7 @@ function toResource(identity: DatabaseIdentity, spec: DatabaseSpec): Manifest {
     },
     resources: toResources(spec),
     postgresql: { parameters: spec.config },
+    ...toArchivingFields(identity.resourceName, spec, recreatedAt ?? null),
   };
   const annotations = { [hibernationName]: hibernation(spec) };
   return toManifest(clusters, identity, clusterSpec, { annotations });
@@ -157,6 +178,7 @@ function getHealth({ status }: ClusterObject, replicas: number): DatabaseHealth 
   if (field(findCondition(status, hibernationName), 'reason') === 'Hibernated') {
     return DatabaseHealth.Halted;
   }
+  if (pluginDownPhases.includes(field(status, 'phase'))) return DatabaseHealth.Unknown;
   const ready = Number(field(status, 'readyInstances') ?? 0);
   if (ready >= replicas) return DatabaseHealth.Healthy;
   if (ready > 0) return DatabaseHealth.Degraded;
@@ -181,8 +203,15 @@ function make(
       return patch('/spec/resources', toResources(desired));
     case OperationType.Grow:
       return patch('/spec/storage/size', desired.storage);
-    case OperationType.Update:
-      return { kind: 'patch', operations: imageOperations(resource, desired.version) };
+    case OperationType.Update: {
+      const archive = toUpdatePatch(resource, desired.version ?? '');
+      return {
+        kind: 'patch',
+        operations: [...imageOperations(resource, desired.version), ...archive],
+      };
+    }
+    case OperationType.ScheduleBackups:
+      return { kind: 'patch', operations: toArchivingPatch(resource, desired, now) };
     case OperationType.Reconfigure:
       return patch('/spec/postgresql/parameters', {
         ...desired.config,
@@ -236,6 +265,7 @@ function findMarker({ acceptedAt }: ChangeInput, { spec }: ClusterObject): Marke
 }
 
 function progress(input: ChangeInput, live: LiveState): ChangeProgress {
+  if (input.type === OperationType.ScheduleBackups) return readArchivingProgress(input, live);
   if (!isWritten(input, live)) return 'unwritten';
   const logged = readProgressFromLogs(input, live);
   if (logged !== 'reached') return logged;
@@ -244,6 +274,25 @@ function progress(input: ChangeInput, live: LiveState): ChangeProgress {
     ? read(live.resource).health === DatabaseHealth.Halted
     : isSettled(live) && runsWith(input, live);
   return isReached ? 'reached' : 'written';
+}
+
+/** A backup fails without a retry if its pod has no sidecar yet. So the schedule is only written afterwards. */
+function readArchivingProgress(input: ChangeInput, live: LiveState): ChangeProgress {
+  const { resource, pods, wasSubmitted } = live;
+  const [wasOn, isOn] = [input.spec.backupSchedule !== null, input.change.backupSchedule !== null];
+  if (isOn !== (findArchive(resource) !== null)) return 'unwritten';
+  if (staysUnscheduled(input)) return 'reached';
+  // Nothing changes in the resource, but the write checks that the store exists.
+  if (wasOn && isOn && !wasSubmitted) return 'unwritten';
+  const isRolledOut = pods.length > 0 && pods.every((pod) => hasSidecar(pod) === isOn);
+  if (isRolledOut && (wasOn === isOn || isSettled(live))) return 'reached';
+  // Without the plugin, archiving would fail until the disk is full.
+  const since = asString(field(findCondition(resource.status, 'Ready'), 'lastTransitionTime'));
+  const isDown =
+    pluginDownPhases.includes(field(resource.status, 'phase')) &&
+    input.now.getTime() - Date.parse(since) >= pluginWaitMsMax;
+  const rejection = "The Barman Cloud plugin doesn't respond, so backups can't be turned on.";
+  return isDown && !wasOn ? { rejection } : 'written';
 }
 
 /** For new parameters, PostgreSQL reloads or restarts inside its pod. Only its log shows this. */

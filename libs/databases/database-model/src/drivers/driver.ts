@@ -29,7 +29,12 @@ export type Driver = {
 
   /** Returns an error such as `must be …` if the replica count is invalid, and otherwise null. */
   readonly replicasProblem: (desired: number, current: number) => string | null;
-  readonly toResource: (identity: DatabaseIdentity, spec: DatabaseSpec) => Manifest;
+  /** @param recreatedAt only if the database had a resource before */
+  readonly toResource: (
+    identity: DatabaseIdentity,
+    spec: DatabaseSpec,
+    recreatedAt?: Date,
+  ) => Manifest;
   readonly read: (resource: ClusterObject) => Reading;
   /** The versions that new databases may have. */
   readonly offers: (catalogue: readonly ClusterObject[]) => readonly Offer[];
@@ -39,8 +44,7 @@ export type Driver = {
   /** Null if all changes are made in the resource itself. */
   readonly requests: RequestDriver | null;
   readonly changes: ChangeDriver;
-  /** Null if backups aren't supported. */
-  readonly backups: BackupDriver | null;
+  readonly backups: BackupDriver;
 
   readonly connection: (
     identity: Pick<DatabaseIdentity, 'resourceName' | 'namespace'>,
@@ -78,20 +82,68 @@ type ChangeDriver = {
 export type BackupDriver = {
   /** Requests for a single backup. */
   readonly sessions: RequestDriver;
-  /**
-   * Kinds of the backup objects that an operation needs: the configuration of the backups, and a restore. They
-   * have the same name as the database's resource.
-   */
-  readonly getObjectKinds: (input: Pick<ChangeInput, 'type' | 'spec'>) => readonly ObjectKind[];
-  readonly toObject: (kind: ObjectKind, input: BackupObjectInput) => Manifest;
-  readonly readObject: (object: ClusterObject) => BackupObjectReading;
-  /** The merge patch that pauses or continues the schedule, and the kind of its object. */
-  readonly toPausePatch: (paused: boolean) => { readonly kind: ObjectKind; readonly patch: object };
+  /** Objects that an operation creates first, and then waits for. Null if there are none. */
+  readonly objects: BackupObjectDriver | null;
+  /** Where archives are kept. Null if the operator has no archives. */
+  readonly store: {
+    readonly kind: ObjectKind;
+    /** In a namespace with this store, new databases are backed up by default. */
+    readonly defaultName: string;
+    /** The URL of the folder that contains the store's archives. */
+    readonly readPath: (store: ClusterObject) => string;
+    /** The archive that a database writes to; null if it has none. */
+    readonly findArchive: (resource: ClusterObject) => Archive | null;
+    /** The archive of a backup or schedule; null if Windlass hasn't recorded it. */
+    readonly readArchive: (object: ClusterObject) => Archive | null;
+  } | null;
+  /** What must exist before the operation writes anything. */
+  readonly listRequirements: (
+    operation: PlannedChange,
+    resource: ClusterObject | null,
+  ) => readonly BackupRequirement[];
+  /** Schedules are updated in an operation's last step, when the database runs with the change. */
+  readonly schedules: {
+    readonly kind: ObjectKind;
+    readonly isChangedBy: (operation: PlannedChange) => boolean;
+    readonly plan: (input: ScheduleInput) => readonly ScheduleWrite[];
+  };
   /** Kind of the objects that describe existing backups. */
   readonly kind: ObjectKind;
   readonly backupSelector: (resourceName: string) => string;
   readonly readBackup: (backup: ClusterObject) => Backup;
 };
+
+export type PlannedChange = Pick<ChangeInput, 'type' | 'change' | 'spec'>;
+
+/** The configuration of the backups, and a restore. They have the same name as the database's resource. */
+type BackupObjectDriver = {
+  readonly getKinds: (operation: PlannedChange) => readonly ObjectKind[];
+  readonly make: (kind: ObjectKind, input: BackupObjectInput) => Manifest;
+  readonly read: (object: ClusterObject) => BackupObjectReading;
+  readonly restoreKind: ObjectKind;
+};
+
+/** `problem` is the reason for the user if it is missing. */
+export type BackupRequirement = { readonly problem: string } & (
+  | { readonly needs: 'kind'; readonly kind: ObjectKind }
+  | { readonly needs: 'object'; readonly kind: ObjectKind; readonly name: string }
+  | { readonly needs: 'encryption-secret' }
+);
+
+export type ScheduleInput = Omit<BackupObjectInput, 'encryptionSecret'> & {
+  readonly type: OperationType;
+  /** All schedules in the namespace. */
+  readonly existing: readonly ClusterObject[];
+};
+
+export type ScheduleWrite =
+  | { readonly kind: 'apply'; readonly manifest: Manifest }
+  /** A merge patch. */
+  | { readonly kind: 'patch'; readonly object: ClusterObject; readonly patch: object }
+  | { readonly kind: 'delete'; readonly object: ClusterObject };
+
+/** A folder in a backup store, with the backups and the WAL of one database. */
+export type Archive = { readonly store: string; readonly name: string };
 
 export type BackupObjectInput = {
   readonly identity: DatabaseIdentity;
@@ -119,6 +171,13 @@ export type Backup = {
   readonly size: string | null;
   /** RFC 3339 */
   readonly createdAt: string;
+  /** Its ID in the archive. Null until it is done, and if it isn't in an archive. */
+  readonly id: string | null;
+  /** RFC 3339, rounded down to a second. This and the following fields are null if they aren't known. */
+  readonly endedAt: string | null;
+  readonly majorVersion: number | null;
+  /** Only known if Windlass has requested or scheduled the backup. */
+  readonly archive: Archive | null;
 };
 
 export type ChangeInput = {
@@ -167,7 +226,7 @@ export type ChangeProgress =
   /** The database has rejected the new parameters, for this reason. */
   | { readonly rejection: string };
 
-export type RequestInput = Pick<ChangeInput, 'type' | 'change' | 'spec'> & {
+export type RequestInput = PlannedChange & {
   readonly name: string;
   readonly identity: DatabaseIdentity;
   readonly resource: ClusterObject;

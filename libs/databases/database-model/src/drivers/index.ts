@@ -1,9 +1,11 @@
 /** What differs between engines and operators. Pure. Start with driver.ts, then read registry.ts. */
 export { checkChange } from './check-change.ts';
 export type {
+  Archive,
   Backup,
   BackupDriver,
   BackupObjectReading,
+  BackupRequirement,
   ChangeInput,
   ConnectionInfo,
   Driver,

@@ -30,7 +30,7 @@ it('counts a database as created even if it was halted in the meantime', () => {
 it('counts a backup that was skipped as failed, because there is no newer one', () => {
   const message = 'Another backup is running';
   const session = { metadata: {}, status: { phase: 'Skipped', conditions: [{ message }] } };
-  expect(driver.backups?.sessions.read(session)).toEqual({ phase: 'failed', message });
+  expect(driver.backups.sessions.read(session)).toEqual({ phase: 'failed', message });
 });
 
 // The worker's tests give the other engines' files to real servers.

@@ -6,6 +6,7 @@
  * step. Until it has finished, it doesn't reconcile the database otherwise.
  */
 import { AssertionError, unreachable } from '@windlass/base';
+import { staysUnscheduled } from '../spec/backup-schedule.ts';
 import type { Offer } from '../spec/choose-version.ts';
 import { isCreation, OperationType, type SpecChange } from '../spec/operations.ts';
 import {
@@ -231,7 +232,9 @@ function changeProgress(
   { wasSubmitted }: LiveState,
 ): ChangeProgress {
   // The backup object shows the rest of the progress.
-  if (type === OperationType.ScheduleBackups) return wasSubmitted ? 'reached' : 'unwritten';
+  if (type === OperationType.ScheduleBackups) {
+    return wasSubmitted || staysUnscheduled({ change, spec }) ? 'reached' : 'unwritten';
+  }
   // If a database is halted during its creation, it still counts as created. The edit is drift.
   const { halted } = isCreation(type) ? found : { ...spec, ...change };
   if (found.halted !== halted) return 'unwritten';

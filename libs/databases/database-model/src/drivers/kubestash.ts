@@ -4,9 +4,17 @@
  * stored, and for how long.
  */
 import { required } from '@windlass/base';
+import { staysUnscheduled } from '../spec/backup-schedule.ts';
 import { OperationType } from '../spec/operations.ts';
 import { type ClusterObject, type ObjectKind, RequestPhase } from '../spec/types.ts';
-import type { Backup, BackupDriver, BackupObjectInput, BackupObjectReading } from './driver.ts';
+import type {
+  Backup,
+  BackupDriver,
+  BackupObjectInput,
+  BackupObjectReading,
+  BackupRequirement,
+  PlannedChange,
+} from './driver.ts';
 import { asString, field, getLastMessage } from './fields.ts';
 import { toManifest, toObjectKind, toOwnerReferences } from './manifests.ts';
 
@@ -47,36 +55,67 @@ export function kubeStashBackups(resource: ObjectKind, addonPrefix: string): Bac
       getTargetName: ({ spec }) => asString(field(spec, 'invoker', 'name')),
       getChange: () => ({}),
     },
-    getObjectKinds: ({ type, spec }) => {
-      switch (type) {
-        case OperationType.Backup:
-        case OperationType.ScheduleBackups:
-          return [configurations];
-        // An earlier configuration was deleted together with its resource.
-        case OperationType.Create:
-        case OperationType.Recreate:
-          return [
-            ...(type === OperationType.Create && spec.restoredFrom !== null ? [restores] : []),
-            ...(spec.backupSchedule === null ? [] : [configurations]),
-          ];
-        default:
-          return [];
-      }
+    objects: {
+      getKinds,
+      make: (kind, input) => {
+        const { identity, owner } = input;
+        const { namespace, resourceName: name } = identity;
+        const target = { apiGroup: resource.group, kind: resource.kind, namespace, name };
+        const spec =
+          kind === restores ? restoreSpec(addon, input) : configurationSpec(addon, input);
+        const ownerReferences = toOwnerReferences(resource, identity, owner);
+        return toManifest(kind, identity, { target, ...spec }, { ownerReferences });
+      },
+      read: readObject,
+      restoreKind: restores,
     },
-    toObject: (kind, input) => {
-      const { identity, owner } = input;
-      const { namespace, resourceName: name } = identity;
-      const target = { apiGroup: resource.group, kind: resource.kind, namespace, name };
-      const spec = kind === restores ? restoreSpec(addon, input) : configurationSpec(addon, input);
-      const ownerReferences = toOwnerReferences(resource, identity, owner);
-      return toManifest(kind, identity, { target, ...spec }, { ownerReferences });
+    store: null,
+    listRequirements,
+    schedules: {
+      kind: configurations,
+      isChangedBy: ({ change, spec }) =>
+        change.halted !== undefined && spec.backupSchedule !== null,
+      plan: ({ identity, spec, existing }) =>
+        existing
+          .filter(({ metadata }) => metadata.name === identity.resourceName)
+          .map((object) => ({ kind: 'patch', object, patch: { spec: { paused: spec.halted } } })),
     },
-    readObject,
-    toPausePatch: (paused) => ({ kind: configurations, patch: { spec: { paused } } }),
     kind: snapshots,
     backupSelector: (resourceName) => `kubestash.com/app-ref-name=${resourceName}`,
     readBackup,
   };
+}
+
+function getKinds(operation: PlannedChange): readonly ObjectKind[] {
+  const { type } = operation;
+  const spec = { ...operation.spec, ...operation.change };
+  switch (type) {
+    case OperationType.Backup:
+      return [configurations];
+    case OperationType.ScheduleBackups:
+      return staysUnscheduled(operation) ? [] : [configurations];
+    // An earlier configuration was deleted together with its resource.
+    case OperationType.Create:
+    case OperationType.Recreate:
+      return [
+        ...(type === OperationType.Create && spec.restoredFrom !== null ? [restores] : []),
+        ...(spec.backupSchedule === null ? [] : [configurations]),
+      ];
+    default:
+      return [];
+  }
+}
+
+function listRequirements(operation: PlannedChange): readonly BackupRequirement[] {
+  const kinds = getKinds(operation);
+  if (kinds.length === 0) return [];
+  const problem = 'Backups require KubeStash, which is not installed in the cluster.';
+  const noSecret =
+    'Backups are not configured. Set BACKUP_ENCRYPTION_SECRET on the worker to the namespace/name of a Secret.';
+  return [
+    ...kinds.map((kind) => ({ needs: 'kind', kind, problem }) as const),
+    { needs: 'encryption-secret', problem: noSecret },
+  ];
 }
 
 function configurationSpec(addon: string, { identity, spec, encryptionSecret }: BackupObjectInput) {
@@ -141,5 +180,9 @@ function readBackup({ metadata, spec, status }: ClusterObject): Backup {
     status: phase === 'Succeeded' ? 'done' : phase === 'Failed' ? 'failed' : 'running',
     size: asString(field(status, 'size')) || null,
     createdAt: asString(field(status, 'snapshotTime')) || (metadata.creationTimestamp ?? ''),
+    id: null,
+    endedAt: null,
+    majorVersion: null,
+    archive: null,
   };
 }

@@ -85,6 +85,6 @@ export function getRequestDriver(
   { requests, backups, operator }: Driver,
   type: OperationType,
 ): RequestDriver {
-  const found = type === OperationType.Backup ? backups?.sessions : requests;
+  const found = type === OperationType.Backup ? backups.sessions : requests;
   return required(found, `${type} on ${operator}`);
 }

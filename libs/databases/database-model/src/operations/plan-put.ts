@@ -5,6 +5,7 @@
 import { canonicalJson, fail, ok, type Result, type SpecProblem } from '@windlass/base';
 import { checkChange, drivers } from '../drivers/index.ts';
 import {
+  applyChange,
   checkDatabaseVersion,
   type DatabaseSpec,
   type Engine,
@@ -58,9 +59,7 @@ export type PutPlan = {
 
 export type PutRejection =
   | { readonly kind: 'invalid'; readonly problems: readonly SpecProblem[] }
-  | { readonly kind: 'halted' }
-  /** It isn't known yet whether the operator can make backups. */
-  | { readonly kind: 'no-operator' };
+  | { readonly kind: 'halted' };
 
 /** @param offers the operator's versions; null if they aren't known, so the worker checks the version */
 export function planPut(
@@ -68,7 +67,7 @@ export function planPut(
   request: PutRequest,
   offers: readonly Offer[] | null,
 ): Result<PutPlan, PutRejection> {
-  const spec = target.open.reduce((sum, { change }) => ({ ...sum, ...change }), target.spec);
+  const spec = target.open.reduce((sum, { change }) => applyChange(sum, change), target.spec);
   const creation = planCreation(target);
   // The values of a failed creation may be the reason why it failed.
   const startsOver = creation === OperationType.Create && hasNoResource(target);
@@ -85,11 +84,10 @@ export function planPut(
     const later = isEmpty ? {} : pick(change, (field) => ['version', 'storage'].includes(field));
     const first = { ...pick(change, (field) => !(field in later)), halted: false };
     const operations = [{ type: creation, change: first }, ...planOperations(spec, later)];
-    return ok({ spec: { ...spec, ...first }, operations });
+    return ok({ spec: applyChange(spec, first), operations });
   }
   const operations = planOperations(spec, change);
   if (operations.length > 0 && spec.halted) return fail({ kind: 'halted' });
-  if ('backupSchedule' in change && target.operator === null) return fail({ kind: 'no-operator' });
   const first = creation === null ? [] : [{ type: creation, change: {} }];
   return ok({ spec: null, operations: [...first, ...operations] });
 }
@@ -114,6 +112,10 @@ function diffSpec(
   const { version = null } = requested;
   const change = pick(requested, (field) => {
     if (field === 'version') return false;
+    // The first null is a change even without a schedule. For a halted database, it would be an error.
+    if (requested[field] === null && field === 'backupSchedule') {
+      return spec.backupSchedule !== null || !(spec.backupsDeclined || spec.halted);
+    }
     return field === 'cpu' || field === 'memory' || field === 'storage'
       ? !isSameValue(field, requested[field], spec[field])
       : canonicalJson(requested[field]) !== canonicalJson(spec[field]);

@@ -1,4 +1,6 @@
 import { nextRun } from '@windlass/base';
+import type { SpecChange } from './operations.ts';
+import type { DatabaseSpec } from './types.ts';
 
 /** Counting stops here, because a schedule may run every second. */
 export const missedBackupsMax = 10;
@@ -25,4 +27,20 @@ export function countMissedBackups({ schedule, sinceMs, nowMs }: MissedBackupsIn
     after = run.value;
   }
   return missedBackupsMax;
+}
+
+/** Daily, between 01:00 and 05:00 UTC. The time depends on the name, so that backups don't all start at once. */
+export function chooseSchedule(resourceName: string): string {
+  let minutes = 0;
+  for (const character of resourceName) minutes = (minutes * 31 + character.charCodeAt(0)) % 240;
+  return `${minutes % 60} ${1 + Math.floor(minutes / 60)} * * *`;
+}
+
+/** Whether there is no schedule before or after a change. Declining backups then needs nothing from the cluster. */
+export function staysUnscheduled(operation: {
+  readonly spec: DatabaseSpec;
+  readonly change: SpecChange;
+}): boolean {
+  const { spec, change } = operation;
+  return spec.backupSchedule === null && (change.backupSchedule ?? null) === null;
 }

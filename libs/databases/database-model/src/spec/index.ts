@@ -1,5 +1,6 @@
 /** The spec of a database, and the operations that change it. Pure. Start with types.ts. */
 export {
+  chooseSchedule,
   countMissedBackups,
   missedBackupsMax,
 } from './backup-schedule.ts';
@@ -22,6 +23,7 @@ export {
   toResourceName,
 } from './names.ts';
 export {
+  applyChange,
   getOperationType,
   isAppliedTo,
   isCreation,

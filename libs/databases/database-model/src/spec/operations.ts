@@ -33,6 +33,13 @@ export function isCreation(type: OperationType): boolean {
 /** The fields of the spec that an operation changes, with their new values. */
 export type SpecChange = Partial<DatabaseSpec>;
 
+/** The spec after a change. An explicit `backupSchedule: null` declines backups. */
+export function applyChange(spec: DatabaseSpec, change: SpecChange): DatabaseSpec {
+  const { backupSchedule } = change;
+  const declined = backupSchedule === undefined ? {} : { backupsDeclined: backupSchedule === null };
+  return { ...spec, ...change, ...declined };
+}
+
 const changedBy: Readonly<Record<keyof DatabaseSpec, OperationType>> = {
   version: OperationType.Update,
   replicas: OperationType.Scale,
@@ -43,6 +50,7 @@ const changedBy: Readonly<Record<keyof DatabaseSpec, OperationType>> = {
   config: OperationType.Reconfigure,
   halted: OperationType.Halt,
   backupSchedule: OperationType.ScheduleBackups,
+  backupsDeclined: OperationType.ScheduleBackups,
   restoredFrom: OperationType.Create,
 };
 

@@ -27,6 +27,8 @@ export type DatabaseSpec = {
   readonly halted: boolean;
   /** Schedule of regular backups: cron format with five fields, UTC. Null: no regular backups. */
   readonly backupSchedule: string | null;
+  /** The user has set `backupSchedule` to null, so there is no default schedule and no warning. */
+  readonly backupsDeclined: boolean;
   /** Where its first data came from; null: created empty. Never changes. */
   readonly restoredFrom: RestoreSource | null;
 };
@@ -63,6 +65,7 @@ export const defaultSpec: DatabaseSpec = {
   config: {},
   halted: false,
   backupSchedule: null,
+  backupsDeclined: false,
   restoredFrom: null,
 };
 

@@ -4355,8 +4355,10 @@ export interface components {
                     [key: string]: string;
                 };
                 halted: boolean;
-                /** @description Cron schedule in UTC; null: backups on demand only. */
+                /** @description Cron schedule in UTC; null: no regular backups. */
                 backupSchedule: string | null;
+                /** @description True if backupSchedule was set to null on purpose. */
+                backupsDeclined: boolean;
                 /** @description The backup that it was restored from. */
                 restoredFrom: {
                     namespace?: string;

@@ -1,0 +1,92 @@
+/** The default schedule of a new database, and the archives that a database leaves behind. */
+import {
+  chooseSchedule,
+  type DatabaseSpec,
+  type ObjectKind,
+  OperationType,
+} from '@windlass/database-model';
+import { findObject, isDenied, KubeError, type KubeObject } from '@windlass/kube';
+import type { Log } from '@windlass/telemetry';
+import type { Cluster, OperationContext } from './observe.ts';
+
+/**
+ * Adds the default schedule if the namespace has a store. Never for a resource that runs without
+ * backups, because turning them on restarts it.
+ */
+export async function addDefaultSchedule(
+  { kube, signal, log }: Cluster & { readonly log: Log },
+  {
+    database,
+    operation,
+    driver,
+    spec,
+    resource,
+  }: Omit<OperationContext, 'request' | 'backupObjects'>,
+): Promise<DatabaseSpec> {
+  const { store } = driver.backups;
+  const isOpen = spec.backupSchedule === null && !spec.backupsDeclined;
+  if (operation.type !== OperationType.Create || store === null || !isOpen) return spec;
+  const scheduled = { ...spec, backupSchedule: chooseSchedule(database.resourceName) };
+  // An earlier check may have created the resource, and crashed before it recorded the schedule.
+  if (resource !== null) return store.findArchive(resource) === null ? spec : scheduled;
+  try {
+    const key = { namespace: database.namespace, name: store.defaultName, signal };
+    return (await findObject(kube, store.kind, key)) === null ? spec : scheduled;
+  } catch (error) {
+    // A cluster without the plugin needs no permission for it.
+    if (isDenied(error)) log.warn('backup_store_denied', { database: database.name, error });
+    else if (!isUnserved(error)) throw error;
+    return spec;
+  }
+}
+
+/**
+ * Names the folders that no longer expire, because only a running database applies the retention.
+ * Empty if there are none.
+ *
+ * @param schedules those that were removed; without them, the database's backups are listed
+ */
+export async function describeKeptBackups(
+  { kube, signal }: Cluster,
+  { database: { namespace, resourceName }, driver, spec, resource }: OperationContext,
+  schedules?: readonly KubeObject[],
+): Promise<string> {
+  const { store, kind, backupSelector } = driver.backups;
+  if (store === null || (spec.backupSchedule === null && !spec.backupsDeclined)) return '';
+  const labelSelector = backupSelector(resourceName);
+  const current = resource && store.findArchive(resource);
+  try {
+    const objects =
+      schedules ?? (await listIfServed({ kube, signal }, kind, { namespace, labelSelector }));
+    const archives = objects.flatMap((object) => store.readArchive(object) ?? []);
+    const folders = [];
+    for (const [name, [archive]] of Map.groupBy(archives, (each) => each.name)) {
+      if (archive === undefined || name === current?.name) continue;
+      const found = await findObject(kube, store.kind, { namespace, name: archive.store, signal });
+      folders.push(`${found === null ? archive.store : store.readPath(found)}/${name}/`);
+    }
+    if (folders.length === 0) return '';
+    return `The backups in ${folders.sort().join(' and ')} are kept, and no longer expire. An admin can delete them.`;
+  } catch (error) {
+    // The operation itself has succeeded.
+    if (isDenied(error) || isUnserved(error)) return '';
+    throw error;
+  }
+}
+
+export async function listIfServed(
+  { kube, signal }: Cluster,
+  kind: ObjectKind,
+  options: { readonly namespace: string; readonly labelSelector?: string },
+): Promise<readonly KubeObject[]> {
+  try {
+    return (await kube.listAll(kind, { ...options, signal })).items;
+  } catch (error) {
+    if (isUnserved(error)) return [];
+    throw error;
+  }
+}
+
+function isUnserved(error: unknown): boolean {
+  return error instanceof KubeError && error.status === 404;
+}
