@@ -190,6 +190,8 @@ const needed: Readonly<Record<(typeof appCharts)[number], readonly AccessRequest
     ...of('postgreses.kubedb.com', 'get', 'list'),
     ...of('postgresopsrequests.ops.kubedb.com', 'list'),
     ...of('clusters.postgresql.cnpg.io', 'get', 'list'),
+    ...of('backups.postgresql.cnpg.io', 'list'),
+    ...of('objectstores.barmancloud.cnpg.io', 'list'),
     ...of('snapshots.storage.kubestash.com', 'list'),
   ],
 };

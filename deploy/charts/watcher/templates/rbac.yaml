@@ -25,7 +25,7 @@ rules:
     resources: [backupsessions]
     verbs: [list, watch]
   - apiGroups: [postgresql.cnpg.io]
-    resources: [clusters]
+    resources: [clusters, backups]
     verbs: [list, watch]
   {{- end }}
 ---
