@@ -1,6 +1,6 @@
 /** `db`: starts an operation, and waits for it to finish. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, shortName, splitIdentifier } from '@windlass/base';
+import { formatIdentifier, shortName, splitIdentifier, toNameArguments } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -97,6 +97,7 @@ export async function remove(session: Session, text: string, options: DeleteOpti
   const id = await resolveName(session, 'database', text);
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
   await warnOfDependents(session, id);
+  if (options.deleteData) await warnOfUnarchivedWrites(session, id);
   await confirm(session, `delete database ${formatIdentifier(id)} ${what}`, options.yes);
   session.out.print(await deleteDatabase(session, id, options));
 }
@@ -105,6 +106,15 @@ export async function deleteDatabase(session: Session, id: string, options: Dele
   const params = { path: { id }, query: { data: options.deleteData ? 'delete' : 'keep' } } as const;
   const { operation } = await bodyOf(session.api.DELETE('/api/v1/databases/{id}', { params }));
   return toView(await finishOperation(session, operation, options));
+}
+
+/** A halt archives the last writes, and a deletion doesn't. */
+async function warnOfUnarchivedWrites({ api, out }: Session, id: string) {
+  const { operator, spec } = await bodyOf(api.GET('/api/v1/databases/{id}', withId(id)));
+  if (operator !== 'cloudnative-pg' || spec.backupSchedule === null || spec.halted) return;
+  out.note(
+    `warning: The backups may lack the last five minutes of writes. To keep them, first run \`windlass db halt ${toNameArguments(id)}\`.`,
+  );
 }
 
 /** Lists the deployments in the database's namespace whose `env` refers to it. */

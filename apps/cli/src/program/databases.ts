@@ -36,7 +36,11 @@ const operations: Readonly<Record<Type, Operation>> = {
   reconfigure: ['Replace all engine parameters', '--config max_connections=200', 'config'],
   'rotate-credentials': ['Set a new password, and restart the deployments that use it'],
   backup: ['Create a backup now'],
-  'schedule-backups': ['Schedule backups', "--backup-schedule '0 3 * * *'", 'backupSchedule'],
+  'schedule-backups': [
+    'Schedule backups\nWith CloudNativePG, turning them on or off restarts the database.',
+    "--backup-schedule '0 3 * * *'",
+    'backupSchedule',
+  ],
   halt: ['Stop the pods and keep the data'],
   resume: ['Start a halted database'],
   recreate: ['Recreate a deleted Kubernetes resource from the remaining data'],

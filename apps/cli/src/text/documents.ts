@@ -157,6 +157,7 @@ export function databaseDocument(database: Schemas['Database']): object {
     namespace,
     engine,
     ...Object.fromEntries(set),
+    ...(backupSchedule === null && spec.backupsDeclined && { backupSchedule }),
     deletionProtection,
   };
 }
