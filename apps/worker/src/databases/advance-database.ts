@@ -108,9 +108,12 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
     return updateWithoutOperation(lease, driver, resource);
   }
   const known = { ...lease, operation, driver, spec, resource };
+  const completed = await addDefaultSchedule(deps, known);
+  if (!completed.ok)
+    return updateWithoutOperator(await setClock(deps, lease, true), completed.error);
   const { context, observation } = await observeOperation(deps, {
     ...known,
-    spec: await addDefaultSchedule(deps, known),
+    spec: completed.value,
   });
   const step = nextStep(observation);
   // The first step starts the clock. That moves the deadline, which limits the operator's request.

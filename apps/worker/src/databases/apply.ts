@@ -11,6 +11,7 @@ import {
   getRequestDriver,
   isCreation,
   OperationType,
+  type ScheduleWrite,
   type SecretReference,
   type Step,
   toRequestName,
@@ -88,38 +89,37 @@ async function finishBackups(
   context: OperationContext,
   done: Extract<Step, { readonly kind: 'end' }>,
 ): Promise<StepOutcome> {
-  const { kube, signal } = deps;
   const { database, operation, driver, spec, resource: owner } = context;
   const { kind, isChangedBy, plan } = driver.backups.schedules;
-  const { namespace } = database;
   const { type, change } = operation;
   if (type === OperationType.Delete)
     return { ...done, reason: await describeKeptBackups(deps, context) };
   if (owner === null || !isChangedBy({ type, change, spec })) return done;
-  const existing = await listIfServed(deps, kind, { namespace });
-  const planned = plan({
-    type,
-    identity: toIdentity(database),
-    spec: { ...spec, ...change },
-    owner,
-    existing,
-  });
-  const removed = planned.flatMap((write) => (write.kind === 'delete' ? [write.object] : []));
-  const reason = await describeKeptBackups(deps, context, removed);
-  await renewLease(deps, context);
-  for (const write of planned) {
-    const options = { fieldManager, signal };
-    if (write.kind === 'apply') await kube.apply(kind, write.manifest, { ...options, force: true });
-    else if (write.kind === 'delete') await deleteObject(deps, kind, write.object);
-    else
-      await kube.mergePatch(
-        kind,
-        { namespace, name: write.object.metadata.name ?? '' },
-        write.patch,
-        options,
-      );
+  try {
+    const existing = await listIfServed(deps, kind, { namespace: database.namespace });
+    const identity = toIdentity(database);
+    const planned = plan({ type, identity, spec: { ...spec, ...change }, owner, existing });
+    const removed = planned.flatMap((write) => (write.kind === 'delete' ? [write.object] : []));
+    const reason = await describeKeptBackups(deps, context, removed);
+    await renewLease(deps, context);
+    for (const write of planned) await writeSchedule(deps, kind, write);
+    return { ...done, reason: reason || done.reason };
+  } catch (error) {
+    // Other operations have already taken effect, so they are retried.
+    const canFail = isCreation(type) || type === OperationType.ScheduleBackups;
+    if (!canFail || !(error instanceof KubeError) || classifyKubeError(error) !== 'permanent')
+      throw error;
+    return toFailure(`Kubernetes rejected the backup schedule: ${error.message}`);
   }
-  return { ...done, reason: reason || done.reason };
+}
+
+function writeSchedule(cluster: Cluster, kind: Resource, write: ScheduleWrite): Promise<unknown> {
+  const { kube, signal } = cluster;
+  const options = { fieldManager, signal };
+  if (write.kind === 'apply') return kube.apply(kind, write.manifest, { ...options, force: true });
+  if (write.kind === 'delete') return deleteObject(cluster, kind, write.object);
+  const { name = '', namespace = null } = write.object.metadata;
+  return kube.mergePatch(kind, { namespace, name }, write.patch, options);
 }
 
 function toFailure(reason: string): StepOutcome {

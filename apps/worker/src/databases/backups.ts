@@ -1,4 +1,5 @@
 /** The default schedule of a new database, and the archives that a database leaves behind. */
+import { fail, ok, type Result } from '@windlass/base';
 import {
   chooseSchedule,
   type DatabaseSpec,
@@ -6,37 +7,32 @@ import {
   OperationType,
 } from '@windlass/database-model';
 import { findObject, isDenied, KubeError, type KubeObject } from '@windlass/kube';
-import type { Log } from '@windlass/telemetry';
 import type { Cluster, OperationContext } from './observe.ts';
 
 /**
  * Adds the default schedule if the namespace has a store. Never for a resource that runs without
- * backups, because turning them on restarts it.
+ * backups, because turning them on restarts it. Fails if the worker may not look for the store.
  */
 export async function addDefaultSchedule(
-  { kube, signal, log }: Cluster & { readonly log: Log },
-  {
-    database,
-    operation,
-    driver,
-    spec,
-    resource,
-  }: Omit<OperationContext, 'request' | 'backupObjects'>,
-): Promise<DatabaseSpec> {
+  { kube, signal }: Cluster,
+  known: Omit<OperationContext, 'request' | 'backupObjects'>,
+): Promise<Result<DatabaseSpec, string>> {
+  const { database, operation, driver, spec, resource } = known;
   const { store } = driver.backups;
   const isOpen = spec.backupSchedule === null && !spec.backupsDeclined;
-  if (operation.type !== OperationType.Create || store === null || !isOpen) return spec;
+  if (operation.type !== OperationType.Create || store === null || !isOpen) return ok(spec);
   const scheduled = { ...spec, backupSchedule: chooseSchedule(database.resourceName) };
   // An earlier check may have created the resource, and crashed before it recorded the schedule.
-  if (resource !== null) return store.findArchive(resource) === null ? spec : scheduled;
+  if (resource !== null) return ok(store.findArchive(resource) === null ? spec : scheduled);
+  const options = { namespace: database.namespace, signal };
   try {
-    const key = { namespace: database.namespace, name: store.defaultName, signal };
-    return (await findObject(kube, store.kind, key)) === null ? spec : scheduled;
+    // This needs no permission if the plugin isn't installed.
+    if (!(await kube.serves(store.kind, options))) return ok(spec);
+    const found = await findObject(kube, store.kind, { ...options, name: store.defaultName });
+    return ok(found === null ? spec : scheduled);
   } catch (error) {
-    // A cluster without the plugin needs no permission for it.
-    if (isDenied(error)) log.warn('backup_store_denied', { database: database.name, error });
-    else if (!isUnserved(error)) throw error;
-    return spec;
+    if (isDenied(error)) return fail(error.message);
+    throw error;
   }
 }
 

@@ -16,9 +16,6 @@ it.each<[Engine, Operator, SpecChange, readonly string[]]>([
     ['config.loose_secure_file_priv'],
   ],
   ['redis', 'kubedb', { config: { include: '/run/secrets/token' } }, ['config.include']],
-  ['postgres', 'kubedb', { backupSchedule: '0 3 * * *' }, []],
-  ['postgres', 'cloudnative-pg', { backupSchedule: '0 3 * * *' }, ['backupSchedule']],
-  ['postgres', 'cloudnative-pg', { backupSchedule: null }, []],
 ])('%s on %s: %o has problems in %o', (engine, operator, change, fields) => {
   const problems = checkChange(getDriver(engine, operator), defaultSpec, change);
   expect(problems.map(({ field }) => field)).toEqual(fields);

@@ -223,7 +223,7 @@ export type ChangeProgress =
   | 'unwritten'
   | 'written'
   | 'reached'
-  /** The database has rejected the new parameters, for this reason. */
+  /** The database can't run with the change, for this reason. The worker undoes it. */
   | { readonly rejection: string };
 
 export type RequestInput = PlannedChange & {

@@ -12,6 +12,7 @@ export type {
   LiveState,
   RequestDriver,
   RequestInput,
+  ScheduleWrite,
   SecretReference,
 } from './driver.ts';
 export { kubeStashKinds } from './kubestash.ts';

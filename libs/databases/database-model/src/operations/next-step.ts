@@ -77,7 +77,7 @@ export type Write =
   | 'change-resource'
   /** Resumes the database after it was halted outside of Windlass. */
   | 'resume-resource'
-  /** Undoes rejected parameters, with which the database wouldn't start again. */
+  /** Undoes a rejected change, such as parameters with which the database wouldn't start again. */
   | 'restore-config'
   | 'delete-resource'
   | 'remove-data';

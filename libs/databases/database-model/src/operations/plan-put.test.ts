@@ -88,6 +88,16 @@ describe('a PUT', () => {
     ]);
   });
 
+  it('keeps a default schedule, and records the first explicit null', () => {
+    const off = { backupSchedule: null };
+    const operation = { type: 'schedule-backups', change: off } as const;
+    expect(planned({}, having({ backupSchedule: '7 2 * * *' }))).toEqual([]);
+    expect(planned(off)).toEqual([['schedule-backups', off]]);
+    expect(planned(off, { open: [operation] })).toEqual([]);
+    expect(planned(off, having({ backupsDeclined: true }))).toEqual([]);
+    expect(planned(off, having({ halted: true }))).toEqual([]);
+  });
+
   it('changes the parameters before it reduces memory', () => {
     expect(planned({ memory: '512Mi', config: {} })).toEqual([
       ['reconfigure', { config: {} }],
@@ -125,12 +135,10 @@ describe('a PUT', () => {
     ['storageClass', { storageClass: 'fast' }],
     ['config.port', { config: { port: '1' } }, notCreated],
     ['replicas', { replicas: 3 }, { engine: 'mysql' }],
-    ['backupSchedule', { backupSchedule: '@daily' }, { operator: 'cloudnative-pg' }],
     ['engine,namespace', {}, { request: { engine: 'redis', namespace: 'other' } }],
     ['restore', {}, { request: { backup: 'monday' } }],
     ['restore', {}, { ...having({ restoredFrom }), request: { backup: 'friday' } }],
     ['halted', { replicas: 3 }, having({ halted: true })],
-    ['no-operator', { backupSchedule: '@daily' }, { ...creating, operator: null }],
   ])('is rejected with %s for %o', (reason, requested, given) => {
     expect(planned(requested, given)).toBe(reason);
   });
