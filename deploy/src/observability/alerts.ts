@@ -97,6 +97,16 @@ const databases: readonly Alert[] = [
     runbook: 'operation-stuck',
   },
   {
+    name: 'WindlassArchivingFails',
+    // The volume fills up, and then the database stops.
+    severity: 'critical',
+    expr: `${max('windlass_database_archives_failing')} > 0`,
+    // The metric already ignores the first five minutes.
+    for: '1m',
+    summary: '{{ $value }} database(s) cannot upload their changes to the backup store.',
+    runbook: 'archiving-fails',
+  },
+  {
     name: 'WindlassNoReconcilerLeads',
     severity: 'warning',
     expr: `${max('windlass_reconciler_leads')} == 0`,

@@ -61,10 +61,11 @@ const deployments: readonly Graph[] = [
 
 const databases: readonly Graph[] = [
   {
-    title: 'Stuck operations and repairs',
+    title: 'Stuck operations, uploads and repairs',
     unit: 'short',
     lines: {
       'operations past their deadline': total('windlass_database_operations_overdue'),
+      'databases with failing uploads': total('windlass_database_archives_failing'),
       'repairs held back': total('windlass_repairs_held_back'),
     },
   },

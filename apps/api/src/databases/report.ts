@@ -1,5 +1,6 @@
 /** Reads what databases contribute to /overview and /why. The model diagnoses it. */
 import {
+  describeLastRestore,
   describeOperation,
   diagnoseDatabase,
   summarizeDatabases,
@@ -40,8 +41,11 @@ async function report(store: DatabaseStore, scope: Scope, nowMs: number) {
     store.listCandidates(scope, problemThresholds.failureMs),
   ]);
   const diagnoses = candidates.map((each) => diagnose(each, nowMs));
+  const { summary, counts } = summarizeDatabases(total, diagnoses);
+  const databases = candidates.map(({ database }) => database);
   return {
-    ...summarizeDatabases(total, diagnoses),
+    summary: summary + describeLastRestore(databases, nowMs),
+    counts,
     problems: diagnoses.filter(({ severity }) => severity !== 'none'),
     readAtMs: candidates.reduce(
       (oldest, { database }) => Math.min(oldest, database.unreadSince?.getTime() ?? oldest),

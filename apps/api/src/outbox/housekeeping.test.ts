@@ -14,7 +14,7 @@ it('reports the backlog in PostgreSQL, and keeps the values during an outage', a
   const { stop } = startHousekeeping({
     journal: { ping: async () => undefined, outboxLag, prune: async () => 0 },
     deadLetters: { countOpen: async () => 2 },
-    databases: { countOverdue: async () => 3, readStalledOperations: stalled },
+    databases: { countOverdue: async () => 3, countArchiveFailures: async () => 5, readStalledOperations: stalled },
     status: { readStalledRevisions: stalled },
     settings: { activityRetentionMs: 1, outboxRetentionMs: 1 },
     log: { ...createLog({ app: 'test', level: 'error', format: 'text' }), error: () => undefined },
@@ -32,9 +32,10 @@ it('reports the backlog in PostgreSQL, and keeps the values during an outage', a
       'database_operations_overdue',
       'changes_stalled_seconds',
       'postgres_readable',
+      'database_archives_failing',
     ].map((name) => new RegExp(`^windlass_${name}\\S* (.*)`, 'm').exec(text)?.[1]);
   };
-  expect(await valuesLater()).toEqual(['2', '3', '4', '1']);
+  expect(await valuesLater()).toEqual(['2', '3', '4', '1', '5']);
   isDown = true;
-  expect(await valuesLater()).toEqual(['2', '3', '4', '0']);
+  expect(await valuesLater()).toEqual(['2', '3', '4', '0', '5']);
 });

@@ -15,7 +15,7 @@ const backoffPolicy = { initialMs: 1_000, maxMs: 30_000 };
 type HousekeepingOptions = {
   readonly journal: Pick<Journal, 'ping' | 'outboxLag' | 'prune'>;
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
-  readonly databases: Pick<DatabaseStore, 'countOverdue' | 'readStalledOperations'>;
+  readonly databases: Pick<DatabaseStore, 'countOverdue' | 'countArchiveFailures' | 'readStalledOperations'>;
   readonly status: Pick<StatusStore, 'readStalledRevisions'>;
   readonly settings: { readonly activityRetentionMs: number; readonly outboxRetentionMs: number };
   readonly log: Log;
@@ -80,6 +80,10 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
     'database_operations_overdue',
     'Operations that are past their deadline, and still block their database.',
   );
+  const archiveFailures = metrics.gauge(
+    'database_archives_failing',
+    'Databases whose uploads have failed for five minutes, or whose backup store is missing.',
+  );
   const stalled = metrics.gauge(
     'changes_stalled_seconds',
     'Longest time that a revision or an operation has waited for a worker; 0: none is waiting.',
@@ -96,6 +100,7 @@ function createMeasurement(options: HousekeepingOptions): () => Promise<void> {
       unsent.set(lag.unsent);
       open.set(await deadLetters.countOpen());
       overdue.set(await databases.countOverdue());
+      archiveFailures.set(await databases.countArchiveFailures());
       stalled.set({ kind: 'revision' }, (await status.readStalledRevisions()).oldestMs / 1_000);
       stalled.set(
         { kind: 'operation' },

@@ -204,8 +204,10 @@ const readers: Readonly<Record<KindName, Reader>> = {
     );
   },
   backups: async ({ api }, { name }) => {
-    const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(name)));
-    return toListView(tables.backups, items);
+    const data = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(name)));
+    const view = await toListView(tables.backups, data.items);
+    const lines = [...view.lines, ...recoveryWindowLines(data)];
+    return { ...view, data: { ...data, items: data.items.slice(0, view.names.length) }, lines };
   },
   drift: async ({ api, endpoint }, { name }) => {
     const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/drift', withId(name)));
@@ -278,6 +280,18 @@ function deploymentDetails({ url, outsideChanges }: Schemas['Deployment']): stri
     ...(url === null ? [] : [url]),
     ...outsideChanges.map(({ manager, fields }) => `${manager} changed ${fields.join(', ')}`),
   ];
+}
+
+function recoveryWindowLines(list: Schemas['BackupList']): readonly Line[] {
+  const { archive, earliestRestoreAt: from, latestRestoreAt: to } = list;
+  // Older APIs don't send it.
+  if (!archive) return [];
+  const lines = aligned([
+    ['archive', archive],
+    ['earliest restore', from ?? 'none: no backup has completed'],
+    ['latest restore', from && (to ?? 'none yet: only completed backups can be restored')],
+  ]);
+  return ['', ...lines];
 }
 
 function streamDetails({ endpoint }: Session, application: Schemas['StreamApplication']): Line[] {

@@ -237,7 +237,7 @@ export type LeaseOutcome =
 export type DatabaseUpdate = {
   /** State in the cluster, with its resource version. Null if the cluster was unreachable. */
   readonly reading:
-    | (Pick<Reading, 'health' | 'reason' | 'message'> & { readonly resourceVersion: string })
+    | (Pick<Reading, 'health' | 'reason' | 'message' | 'archiving'> & { readonly resourceVersion: string })
     | null;
   /** Chosen at the first check, if the API couldn't reach the cluster. */
   readonly operator: Operator | null;
@@ -331,6 +331,8 @@ export type DatabaseStore = {
   readonly cancelOperation: (scope: Scope, id: string, actor: Actor) => Promise<CancelOutcome>;
   /** Operations of all users that are past their deadline, and aren't settled. */
   readonly countOverdue: () => Promise<number>;
+  /** Databases of all users whose uploads keep failing, or whose backup store is missing. */
+  readonly countArchiveFailures: () => Promise<number>;
   /** Operations of all users whose next step is due, but that no worker has taken. */
   readonly readStalledOperations: () => Promise<{ count: number; oldestMs: number }>;
   /**

@@ -57,6 +57,7 @@ export type ReconcilerStore = {
     term: string,
     operators: readonly Operator[],
     backups: readonly LastBackup[],
+    stores: readonly string[] | null,
   ) => Promise<void>;
 };
 

@@ -1,4 +1,5 @@
 /** The read-only queries that the API uses to diagnose databases. */
+import { archivingGraceMs } from '@windlass/database-model/diagnosis';
 import type { Postgres, Scope } from '@windlass/postgres';
 import { inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, DatabaseWithOperations } from './contract.ts';
@@ -23,6 +24,16 @@ export async function countDatabases({ prisma }: Postgres, scope: Scope): Promis
 
 const countStatement = `SELECT count(*)::int FROM databases d WHERE d.status = 'present' AND ${inScope('d')}`;
 
+const hasArchiveFailure = `(
+  d.archiving_fails_since <= now() - interval '${archivingGraceMs} milliseconds'
+  OR (d.backup_store_missing AND d.backup_store IS NOT NULL))`;
+
+export async function countArchiveFailures({ prisma }: Postgres): Promise<number> {
+  return (await queryOne<{ count: number }>(prisma, failuresStatement))?.count ?? 0;
+}
+
+const failuresStatement = `SELECT count(*)::int FROM databases d WHERE d.status = 'present' AND ${hasArchiveFailure}`;
+
 export async function listCandidates(
   postgres: Postgres,
   scope: Scope,
@@ -44,6 +55,8 @@ SELECT ${databaseColumns}
         OR (d.status = 'present'
             AND (d.health IN ('degraded', 'unhealthy', 'missing', 'unknown')
                  OR d.spec ->> 'backupSchedule' IS NOT NULL
+                 OR d.spec ->> 'backupsDeclined' IS DISTINCT FROM 'true'
+                 OR ${hasArchiveFailure} OR d.last_restored_at IS NOT NULL
                  OR ${unreadSince} IS NOT NULL)))`;
 
 export async function withOperations(

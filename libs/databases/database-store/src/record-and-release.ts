@@ -27,6 +27,8 @@ export function recordAndRelease(
       reading.reason,
       truncateMessage(reading.message),
       reading.resourceVersion,
+      update.reading?.archiving?.store ?? null,
+      update.reading?.archiving?.failsSince ?? null,
     );
     if (held.length === 0) return null;
     if (operation !== null && update.operation !== null) {
@@ -63,6 +65,8 @@ WITH before AS MATERIALIZED (
      SET operator = $3, spec = $4::jsonb, status = $5, health = $6, health_reason = $7,
          health_message = $8, resource_version = coalesce($9::numeric(20, 0), b.resource_version),
          read_at = CASE WHEN $9 IS NULL THEN b.read_at ELSE now() END,
+         backup_store = CASE WHEN $9 IS NULL THEN b.backup_store ELSE $10 END,
+         archiving_fails_since = CASE WHEN $9 IS NULL THEN b.archiving_fails_since ELSE $11 END,
          leased_until = NULL,
          version = d.version + CASE WHEN c.changed THEN 1 ELSE 0 END,
          updated_at = CASE WHEN c.changed THEN now() ELSE d.updated_at END

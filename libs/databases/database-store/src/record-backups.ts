@@ -9,18 +9,20 @@ export type LastBackup = {
   readonly at: Date;
 };
 
+/** @param stores all backup stores, as `namespace/name`; null: unknown */
 export async function recordBackups(
   { prisma }: Postgres,
   term: string,
   operators: readonly Operator[],
   backups: readonly LastBackup[],
+  stores: readonly string[] | null,
 ): Promise<void> {
   const times = backups
     // Anyone can create a backup. Text that PostgreSQL can't store would fail the statement.
     .filter(({ resourceName }) => /^[\w.-]+$/.test(resourceName))
     .map(({ namespace, resourceName, at }) => [`${namespace}/${resourceName}`, at]);
   const byResource = JSON.stringify(Object.fromEntries(times));
-  await prisma.$executeRawUnsafe(backupsStatement, term, operators, byResource);
+  await prisma.$executeRawUnsafe(backupsStatement, term, operators, byResource, stores);
 }
 
 /**
@@ -31,6 +33,8 @@ export async function recordBackups(
 const backupsStatement = `
 UPDATE databases
    SET last_backup_at = ($3::jsonb ->> (namespace || '/' || resource_name))::timestamptz,
+       backup_store_missing = backup_store IS NOT NULL AND coalesce(
+         namespace || '/' || backup_store <> ALL($4::text[]), backup_store_missing),
        backups_read_at = now()
  WHERE id = ANY(ARRAY(
    SELECT id FROM databases

@@ -30,6 +30,7 @@ import {
 } from './read-databases.ts';
 import { createReadResourceOwners } from './read-owners.ts';
 import {
+  countArchiveFailures,
   countDatabases,
   listCandidates,
   listRecentOperations,
@@ -54,6 +55,7 @@ export function createDatabaseStore(postgres: Postgres): DatabaseStore {
     listRecentOperations: bound(listRecentOperations),
     readLeader: bound(readLeader),
     cancelOperation: bound(cancelOperation),
+    countArchiveFailures: bound(countArchiveFailures),
     countOverdue: bound(countOverdue),
     readStalledOperations: bound(readStalledOperations),
     readResourceOwners: createReadResourceOwners(postgres),

@@ -1,7 +1,7 @@
 /** Data from the cluster about a database: addresses, credentials, backups, engines, drift. */
 import { DriftAction } from '@windlass/database-model';
 import { Type } from 'typebox';
-import { nullableText, oneOf, timestamp } from '../../http/schemas/primitives.ts';
+import { nullableText, nullableTimestamp, oneOf, timestamp } from '../../http/schemas/primitives.ts';
 import { engineSchema } from './fields.ts';
 
 const addressSchema = {
@@ -46,6 +46,15 @@ const backupListSchema = Type.Object(
         size: nullableText('For example `2.2 KiB`.'),
         createdAt: timestamp('The time of the data in the backup.'),
       }),
+    ),
+    archive: nullableText(
+      "The database's folder in its backup store, for `restore.archive`. Null with KubeDB.",
+    ),
+    earliestRestoreAt: nullableTimestamp(
+      'The earliest `restore.time`: the end of the oldest backup. Null: there is no backup.',
+    ),
+    latestRestoreAt: nullableTimestamp(
+      'The latest `restore.time`: six minutes ago, or before uploads stopped. Null: no time can be restored.',
     ),
   },
   { $id: 'BackupList', description: 'The existing backups, newest first.' },

@@ -145,6 +145,7 @@ export const databaseSchema = Type.Object(
     lastBackupAt: nullableTimestamp(
       'Time of its newest good backup; null if none is known. Updated every five minutes by default.',
     ),
+    lastRestoredAt: nullableTimestamp('When a restore of it last succeeded; null: never.'),
     deletionProtection: Type.Boolean(),
     driftPolicy: Type.Unsafe<DriftPolicy>(driftPolicySchema),
     createdAt: timestamp('When it was accepted.'),
@@ -170,6 +171,7 @@ export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Dat
     status: record.status,
     ...presentHealth(record),
     lastBackupAt: record.lastBackupAt?.toISOString() ?? null,
+    lastRestoredAt: record.lastRestoredAt?.toISOString() ?? null,
     deletionProtection: record.deletionProtection,
     driftPolicy: record.driftPolicy,
     createdAt: record.createdAt.toISOString(),
@@ -178,12 +180,13 @@ export function presentDatabase(record: DatabaseRecord, teams: CallerTeams): Dat
 }
 
 /**
- * The ETag also changes when the health becomes unknown, and with each backup. Neither changes the
- * version, so neither makes an If-Match fail.
+ * The ETag also changes when the health becomes unknown, and with each backup or restore. These
+ * don't change the version, so they don't make an If-Match fail.
  */
-export function getDatabaseEtag({ version, unreadSince, lastBackupAt }: DatabaseRecord): string {
-  const observed = (unreadSince?.getTime() ?? 0) + (lastBackupAt?.getTime() ?? 0);
-  return entityTag(version, observed > 0 ? observed : null);
+export function getDatabaseEtag(record: DatabaseRecord): string {
+  const times = [record.unreadSince, record.lastBackupAt, record.lastRestoredAt];
+  const observed = times.reduce((sum, time) => sum + (time?.getTime() ?? 0), 0);
+  return entityTag(record.version, observed > 0 ? observed : null);
 }
 
 function presentHealth(record: DatabaseRecord) {

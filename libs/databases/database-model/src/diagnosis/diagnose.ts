@@ -3,10 +3,12 @@ import {
   canonicalJson,
   describeSchedule,
   formatCount,
+  formatIdentifier,
   namespaceDeletedReason,
   shortName,
 } from '@windlass/base';
 import {
+  addCause,
   capitalize,
   type Diagnosis,
   describeDeletedNamespace,
@@ -23,7 +25,8 @@ import {
   toDiagnosis,
 } from '@windlass/diagnosis';
 import { repairsPerHourMax } from '../drift/index.ts';
-import { countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
+import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
+import { checkArchiving, checkBackupStore, checkSchedule } from './backup-findings.ts';
 import type { Database, DatabaseFacts, Operation } from './types.ts';
 
 type Context = DatabaseFacts & { readonly nowMs: number };
@@ -42,11 +45,22 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
     // Without its namespace, nothing else can be repaired.
     ...(database.healthReason === namespaceDeletedReason
       ? []
-      : [...listFailedOperations(context), checkBackups(context), checkDrift(context)]),
+      : [
+          checkBackupStore(database),
+          checkArchiving(database, nowMs),
+          ...listFailedOperations(context),
+          checkBackups(context),
+          checkDrift(context),
+        ]),
+    // It would hide any other health, and a halted database can't get a schedule.
+    health.state === 'healthy' ? checkSchedule(context) : null,
   ].filter((finding) => finding !== null);
-  const { name, namespace, userId } = database;
+  const { name, namespace, userId, lastRestoredAt } = database;
   const stillWorks = main.severity === 'none' ? null : describeAvailability(database);
-  return toDiagnosis({ kind: 'database', name, namespace, userId, stillWorks }, main, others);
+  const subject = { kind: 'database', name, namespace, userId, stillWorks } as const;
+  const diagnosis = toDiagnosis(subject, main, others);
+  if (lastRestoredAt === null) return diagnosis;
+  return addCause(diagnosis, `Its last restore succeeded ${formatSince(lastRestoredAt, nowMs)} ago`);
 }
 
 /** The states that the overview counts, each with its key in `counts` and its label. */
@@ -57,9 +71,12 @@ const countedStates = [
   ['degraded', 'degraded', 'degraded'],
   ['unknown', 'unknown', 'unknown'],
   ['operation-stuck', 'operationStuck', 'with a stuck operation'],
+  ['backup-store-missing', 'backupStoreMissing', 'without its backup store'],
+  ['archiving-fails', 'archivingFails', 'with failing uploads'],
   ['operation-failed', 'operationFailed', 'with a failed operation'],
   ['backups-missing', 'backupsMissing', 'without a recent backup'],
   ['repairs-held-back', 'repairsHeldBack', 'with repeated drift'],
+  ['no-backups', 'noBackups', 'without backups'],
 ] as const;
 
 /** The summary line for databases in the overview. */
@@ -71,6 +88,15 @@ export function summarizeDatabases(total: number, diagnoses: readonly Diagnosis[
     summary: formatTotals(total, byLabel, 'no issues'),
     counts: { total, ...Object.fromEntries(byKey) },
   };
+}
+
+/** Such as `; last restore: orders, 2 h ago`, for the end of that line. Empty if there is none. */
+export function describeLastRestore(databases: readonly Database[], nowMs: number): string {
+  const [last] = databases
+    .flatMap(({ name, lastRestoredAt: at }) => (at === null ? [] : { name, at }))
+    .toSorted((left, right) => right.at.getTime() - left.at.getTime());
+  if (last === undefined) return '';
+  return `; last restore: ${formatIdentifier(last.name)}, ${formatSince(last.at, nowMs)} ago`;
 }
 
 /** Such as `resize (cpu 4)`, or `restart`. It omits the values of the engine's configuration. */
@@ -238,7 +264,12 @@ function checkBackups({ database, operations, nowMs }: Context): Finding | null 
     sinceMs: since.getTime(),
     nowMs: backupsReadAt.getTime(),
   });
-  if (missed < missedBackupsMin) return null;
+  // An archive can't be restored without a backup, and the first one starts immediately.
+  const lacksFirst =
+    database.backupStore !== null &&
+    lastAt === null &&
+    backupsReadAt.getTime() - since.getTime() >= backupGraceMs;
+  if (missed < missedBackupsMin && !lacksFirst) return null;
   const last =
     lastAt === null
       ? 'No backup has succeeded yet'
@@ -251,7 +282,7 @@ function checkBackups({ database, operations, nowMs }: Context): Finding | null 
     since,
     title: 'Scheduled backups are missing',
     summary: `${last} (scheduled ${describeSchedule(schedule)})`,
-    causes: [`${count} backups in a row failed or did not start`],
+    causes: [`${missed < missedBackupsMin ? 'The first backup' : `${count} backups in a row`} failed or did not start`],
     next: [
       { action: 'backups', label: 'View backups' },
       ...(describeAvailability(database) === null ? [] : [backUp]),

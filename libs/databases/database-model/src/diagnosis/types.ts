@@ -12,6 +12,8 @@ import type {
 export type Database = {
   readonly name: string;
   readonly namespace: string;
+  /** Name of its resource in the cluster. */
+  readonly resourceName: string;
   readonly userId: string;
   readonly engine: Engine;
   /** Null until an operator has been found in the cluster. */

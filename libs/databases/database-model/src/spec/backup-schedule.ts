@@ -4,7 +4,7 @@ import { nextRun } from '@windlass/base';
 export const missedBackupsMax = 10;
 
 /** A backup may still be running this long after its time. This is also the default timeout of operations. */
-const backupGraceMs = 3_600_000;
+export const backupGraceMs = 3_600_000;
 
 type MissedBackupsInput = {
   readonly schedule: string;

@@ -1,5 +1,6 @@
 /** The spec of a database, and the operations that change it. Pure. Start with types.ts. */
 export {
+  backupGraceMs,
   countMissedBackups,
   missedBackupsMax,
 } from './backup-schedule.ts';

@@ -112,6 +112,8 @@ export type Reading = {
   readonly spec: Pick<DatabaseSpec, ComparedField>;
   /** True while the operator carries out a request: it doesn't reconcile the database otherwise. */
   readonly isPaused: boolean;
+  /** Only if the operator uploads each change to a store. */
+  readonly archiving?: { readonly store: string | null; readonly failsSince: Date | null };
 };
 
 /** The state of a request to the operator. */

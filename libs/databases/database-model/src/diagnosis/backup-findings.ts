@@ -1,0 +1,61 @@
+/** Findings about a database that has no backups, or can't reach their store. */
+import { toNameArguments } from '@windlass/base';
+import { type Finding, formatSince, runbook } from '@windlass/diagnosis';
+import { Operator } from '../spec/index.ts';
+import type { Database, DatabaseFacts } from './types.ts';
+
+/** PostgreSQL retries a failed upload, so a short outage of the bucket does no harm. */
+export const archivingGraceMs = 300_000;
+
+export function checkBackupStore(database: Database): Finding | null {
+  const { status, namespace, backupStore, backupStoreMissing } = database;
+  if (status !== 'present' || backupStore === null || !backupStoreMissing) return null;
+  return {
+    severity: 'warning',
+    state: 'backup-store-missing',
+    since: null,
+    title: 'The backup store is missing',
+    summary: `The ObjectStore ${backupStore} does not exist in the namespace ${namespace}`,
+    causes: ['Until an admin creates it again, nothing is backed up, and lost pods are not replaced'],
+    next: [runbook('archiving-fails')],
+  };
+}
+
+export function checkArchiving(database: Database, nowMs: number): Finding | null {
+  const { status, namespace, resourceName, spec, archivingFailsSince: since } = database;
+  if (status !== 'present' || since === null) return null;
+  if (nowMs - since.getTime() < archivingGraceMs) return null;
+  // The operator's message is only an exit status.
+  const logs = `kubectl logs -n ${namespace} -l cnpg.io/cluster=${resourceName} -c plugin-barman-cloud`;
+  return {
+    severity: 'warning',
+    state: 'archiving-fails',
+    since,
+    title: 'Changes are not being backed up',
+    summary: `Uploads to the backup store have been failing for ${formatSince(since, nowMs)}`,
+    causes: spec.halted
+      ? ['Its last changes are only on its volume. To upload them, resume the database.']
+      : ['The changes pile up on its volume, which will fill up', `For the error, run \`${logs}\``],
+    next: [runbook('archiving-fails')],
+  };
+}
+
+export function checkSchedule({ database, operations }: DatabaseFacts): Finding | null {
+  const { name, spec, operator } = database;
+  if (spec.backupSchedule !== null || spec.backupsDeclined === true) return null;
+  const isBeingSet = operations.some(
+    ({ type, isSettled }) => !isSettled && (type === 'create' || type === 'schedule-backups'),
+  );
+  if (isBeingSet) return null;
+  const command = `windlass db schedule-backups ${toNameArguments(name)} --backup-schedule`;
+  const restart = operator === Operator.CloudNativePg ? ' This restarts the database.' : '';
+  return {
+    severity: 'warning',
+    state: 'no-backups',
+    since: null,
+    title: 'No backups are scheduled',
+    summary: 'If its volumes are lost, so is all data that was not backed up by hand',
+    advice: `To turn backups on, run \`${command} '0 3 * * *'\`.${restart} If it needs none, run \`${command} none\`.`,
+    next: [runbook('backups-missing')],
+  };
+}
