@@ -15,6 +15,7 @@ import {
   infraParts,
   listPrograms,
   locateServers,
+  optionalParts,
   ownIdentity,
   pinnedParts,
   releaseLock,
@@ -55,8 +56,8 @@ export async function ensureParts(
         print(await install(conda, context));
       });
     }
-    const mayCompile = go !== undefined && (env['WINDLASS_INFRA'] !== 'path' || part === 'cnpg');
-    if (mayCompile && !servers.has(part)) {
+    const mayCompile = env['WINDLASS_INFRA'] !== 'path' || optionalParts.includes(part);
+    if (go !== undefined && mayCompile && !servers.has(part)) {
       if (conda !== undefined && hint === null) {
         hint = describeFasterStart(conda, env);
         if (hint !== null) print(hint);

@@ -1,7 +1,7 @@
 /**
  * Installs or compiles the pinned programs if they are missing: node tools/infra/src/main.ts
  *
- *   (nothing)      gets what `make test` needs: all parts except cnpg
+ *   (nothing)      gets what `make test` needs: all parts except cnpg and barman
  *   PART…          gets these parts
  *   path PROGRAM   gets the part of a program, and prints the program's path; for tools/bin
  */
@@ -10,6 +10,7 @@ import {
   infraParts,
   listPrograms,
   locateServers,
+  optionalParts,
   ServersMissingError,
 } from '@windlass/testkit';
 import { BuildError } from './build.ts';
@@ -34,7 +35,7 @@ try {
 async function run(words: readonly string[]): Promise<number> {
   if (words[0] === 'path') return printPath(words.slice(1));
   const parts = infraParts.filter((part) =>
-    words.length === 0 ? part !== 'cnpg' : words.includes(part),
+    words.length === 0 ? !optionalParts.includes(part) : words.includes(part),
   );
   if (words.length > parts.length) {
     return usage(`[path PROGRAM | PART…]; parts: ${infraParts.join(', ')}`);

@@ -18,6 +18,7 @@ import {
   infraDir,
   infraModuleDir,
   listPrograms,
+  optionalParts,
   type ProgramName,
   pinnedParts,
 } from './pins.ts';
@@ -55,7 +56,7 @@ export function locateServers(env: NodeJS.ProcessEnv = process.env): ServerBinar
       if (existsSync(join(prefix, condaMarker))) return file;
     }
     if (part === 'postgres') return findInNpmPackage(name);
-    if (source === 'path' && part !== 'cnpg') return findOnPath(name, env);
+    if (source === 'path' && !optionalParts.includes(part)) return findOnPath(name, env);
     const folder = infraDir(part, env);
     return existsSync(folder) ? join(folder, 'bin', name) : null;
   };

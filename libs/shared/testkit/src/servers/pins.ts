@@ -26,6 +26,7 @@ const programs = {
   helm3: ['helm3'],
   promtool: ['promtool'],
   cnpg: ['manager'],
+  barman: ['barman-plugin'],
 } as const;
 
 export type InfraPart = keyof typeof programs;
@@ -84,11 +85,20 @@ export const pinnedParts: Readonly<
       },
     },
   },
+  barman: {
+    go: {
+      packages: ['github.com/cloudnative-pg/plugin-barman-cloud/cmd/manager'],
+      ownModule: 'barman-cloud',
+    },
+  },
 };
 
 export const infraParts = Object.keys(programs).filter(
   (name): name is InfraPart => name in programs,
 );
+
+/** `make test` doesn't need these parts, and they never come from the PATH. */
+export const optionalParts: readonly InfraPart[] = ['cnpg', 'barman'];
 
 export function listPrograms(part: InfraPart): readonly ProgramName[] {
   return programs[part];
