@@ -33,7 +33,9 @@ describe('the cluster status from instance managers', () => {
   it('reports that a restart is needed, and that the primary has restarted', () => {
     const primary = { targetPrimary: 'orders-1', currentPrimary: 'orders-1' };
     const healthy = { ...primary, phase: Phase.Healthy };
-    expect(next(healthy, { 'orders-1': parameters })).toBeNull();
+    const { conditions } = next(healthy, { 'orders-1': parameters });
+    expect(conditions).toMatchObject([{ type: 'ContinuousArchiving', status: 'True' }]);
+    expect(next({ ...healthy, conditions }, { 'orders-1': parameters })).toBeNull();
     expect(next(healthy, { 'orders-1': { max_connections: '100' } })).toMatchObject({
       phase: Phase.ApplyingConfiguration,
       conditions: [{ type: 'Ready', status: 'False' }],

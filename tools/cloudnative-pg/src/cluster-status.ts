@@ -1,6 +1,12 @@
 /** Calculates what instance managers write into a cluster's status. No I/O. */
 import type { JsonPatchOperation, ObjectCondition } from '@windlass/kube';
-import { type Cluster, getParameters, type Parameters, Phase } from './cluster.ts';
+import {
+  type Cluster,
+  getParameters,
+  isBucketUnreachable,
+  type Parameters,
+  Phase,
+} from './cluster.ts';
 import { needsRestart } from './status.ts';
 
 export type StatusChange = {
@@ -48,7 +54,20 @@ export function nextStatusChange(
       restarts: null,
     };
   }
-  return null;
+  return startedWith.has(currentPrimary) ? reportArchiving(cluster, now) : null;
+}
+
+/** As in production, the condition is also true for a cluster without an archive. */
+function reportArchiving(cluster: Cluster, now: string): StatusChange | null {
+  const type = 'ContinuousArchiving';
+  const [status, reason, message] = isBucketUnreachable(cluster)
+    ? (['False', 'ContinuousArchivingFailing', 'exit status 4'] as const)
+    : (['True', 'ContinuousArchivingSuccess', 'Continuous archiving is working'] as const);
+  const conditions = cluster.status?.conditions ?? [];
+  if (conditions.some((each) => each.type === type && each.status === status)) return null;
+  const others = conditions.filter((each) => each.type !== type);
+  const condition = { type, status, reason, message, lastTransitionTime: now };
+  return { operations: [add('conditions', [...others, condition])], restarts: null };
 }
 
 function phaseOperations(

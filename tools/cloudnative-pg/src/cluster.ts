@@ -3,9 +3,13 @@ import type { KubeObject, ObjectCondition, Resource } from '@windlass/kube';
 
 export type Parameters = Readonly<Record<string, string>>;
 
+export type Plugin = { readonly parameters?: { readonly barmanObjectName?: string } };
+
 export type Cluster = KubeObject & {
   readonly spec?: {
     readonly postgresql?: { readonly parameters?: Parameters };
+    readonly plugins?: readonly Plugin[];
+    readonly externalClusters?: readonly { readonly plugin?: Plugin }[];
     readonly bootstrap?: {
       readonly initdb?: {
         readonly database?: string;
@@ -20,6 +24,7 @@ export type Cluster = KubeObject & {
     /** A pod's name, or `pending` during a failover. Only the operator writes it. */
     readonly targetPrimary?: string;
     readonly timelineID?: number;
+    readonly pgDataImageInfo?: { readonly majorVersion?: number };
     /** SHA-256 of the operator's program. Instance managers are a copy of this program. */
     readonly cloudNativePGOperatorHash?: string;
     readonly instancesReportedState?: Readonly<Record<string, { readonly ip?: string }>>;
@@ -48,6 +53,18 @@ export const clusterLabel = 'cnpg.io/cluster';
 export const instanceSelector = 'cnpg.io/podRole=instance';
 export const logEvents = { retry: 'cloudnative_pg_retry', failed: 'cloudnative_pg_failed' };
 export const fieldManager = 'cloudnative-pg-stand-in';
+
+/** The annotation of a Cluster that simulates an outage of its bucket. */
+const unreachableName = 'stand-in.windlass.dev/bucket-unreachable';
+
+export function isBucketUnreachable({ metadata, spec }: Cluster): boolean {
+  return spec?.plugins !== undefined && metadata.annotations?.[unreachableName] === 'true';
+}
+
+/** Kubernetes stores times in whole seconds. */
+export function timestamp(): string {
+  return new Date().toISOString().replace(/\.\d+Z$/, 'Z');
+}
 
 export function getParameters(cluster: Cluster): Parameters {
   return cluster.spec?.postgresql?.parameters ?? {};

@@ -37,17 +37,19 @@ const toWebhookResource = (kind: string): Resource => ({
 const servedPollMs = 100;
 const owned = { fieldManager, force: true } as const;
 
+export function readDefinitions(folder: string): readonly CustomResourceDefinition[] {
+  return readdirSync(folder).map((file) => parse(readFileSync(join(folder, file), 'utf8')));
+}
+
 /**
  * Creates the definitions, and waits until the API server serves all of them. The operator exits if
  * one is missing.
  */
 export async function installDefinitions(
   kube: KubeClient,
-  folder: string,
+  installed: readonly CustomResourceDefinition[],
   signal: AbortSignal,
 ): Promise<void> {
-  const texts = readdirSync(folder).map((file) => readFileSync(join(folder, file), 'utf8'));
-  const installed = texts.map((text): CustomResourceDefinition => parse(text));
   // If an API server was stopped while it installed a definition, it only continues when the
   // definition changes.
   const appliedAt = { 'stand-in.windlass.dev/applied-at': new Date().toISOString() };
@@ -56,7 +58,6 @@ export async function installDefinitions(
     const metadata = { ...each.metadata, annotations };
     await kube.apply(definitions, { ...each, metadata }, { ...owned, signal });
   }
-  await kube.apply(storageClasses, storageClass, { ...owned, signal });
   for (const { spec } of installed) {
     const { group, names, scope } = spec;
     const kind = { ...names, group, version: 'v1', namespaced: scope === 'Namespaced' };
@@ -73,6 +74,10 @@ const storageClass: KubeInput = {
   provisioner: 'stand-in.windlass.dev/nothing',
   allowVolumeExpansion: true,
 };
+
+export async function installStorageClass(kube: KubeClient): Promise<void> {
+  await kube.apply(storageClasses, storageClass, owned);
+}
 
 type WebhookConfiguration = KubeInput & {
   readonly kind: string;

@@ -23,6 +23,7 @@ import {
   instanceSelector,
   logEvents,
   type Parameters,
+  timestamp,
 } from './cluster.ts';
 import { nextStatusChange } from './cluster-status.ts';
 import type { Databases } from './databases.ts';
@@ -170,9 +171,4 @@ async function writeStatus(kube: KubeClient, running: AllRunning, cluster: Clust
   await kube.jsonPatch(clusters, { namespace, name }, [isUnchanged, ...change.operations], write);
   const restarted = running.get(`${namespace}/${change.restarts}`);
   if (restarted !== undefined) restarted.startedWith = getParameters(cluster);
-}
-
-/** Kubernetes stores times in whole seconds. */
-function timestamp(): string {
-  return new Date().toISOString().replace(/\.\d+Z$/, 'Z');
 }

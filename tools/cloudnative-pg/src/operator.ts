@@ -18,6 +18,8 @@ export type OperatorOptions = {
   readonly kubeconfigPath: string;
   /** For its certificates and its log. */
   readonly folder: string;
+  /** The operator connects to each socket in this folder. */
+  readonly pluginsFolder: string;
   readonly signal: AbortSignal;
 };
 
@@ -46,7 +48,12 @@ export async function startOperator(options: OperatorOptions): Promise<Operator>
     name: 'cloudnative-pg',
     command: manager,
     args: ['controller', '--metrics-bind-address=0', `--webhook-port=${webhookPort}`],
-    env: { ...plainEnv(), KUBECONFIG: kubeconfigPath, WEBHOOK_CERT_DIR: certificatesDir },
+    env: {
+      ...plainEnv(),
+      KUBECONFIG: kubeconfigPath,
+      WEBHOOK_CERT_DIR: certificatesDir,
+      PLUGIN_SOCKET_DIR: options.pluginsFolder,
+    },
     workDir: folder,
     logFile,
     pidFile: join(folder, 'operator.pid'),

@@ -8,20 +8,23 @@ export function runningPod(pod: Pod, address: string, now: string): JsonPatchOpe
     ...(pod.status?.conditions ?? []).filter(({ type }) => !types.includes(type)),
     ...types.map((type) => ({ type, status: 'True', lastTransitionTime: now })),
   ];
+  const running = { started: true, state: { running: { startedAt: now } } };
+  const completed = {
+    state: { terminated: { exitCode: 0, reason: 'Completed', startedAt: now, finishedAt: now } },
+  };
   const status = {
     phase: 'Running',
     podIP: address,
     podIPs: [{ ip: address }],
     startTime: now,
     conditions,
-    initContainerStatuses: asContainers(pod.spec?.['initContainers']).map(({ name, image }) => ({
-      ...containerStatus(name, image),
-      state: { terminated: { exitCode: 0, reason: 'Completed', startedAt: now, finishedAt: now } },
+    initContainerStatuses: asContainers(pod.spec?.['initContainers']).map((container) => ({
+      ...containerStatus(container.name, container.image),
+      ...(container['restartPolicy'] === 'Always' ? running : completed),
     })),
     containerStatuses: asContainers(pod.spec?.containers).map(({ name, image }) => ({
       ...containerStatus(name, image),
-      started: true,
-      state: { running: { startedAt: now } },
+      ...running,
     })),
   };
   return Object.entries(status).map(([field, value]) => ({

@@ -2,20 +2,27 @@
  * Runs the real CloudNativePG operator on a cluster whose pods run no containers.
  *
  * The operator (operator.ts) creates pods, jobs, claims and secrets as usual. This tool simulates
- * the rest of a real cluster: the instance manager in each pod (instances.ts, instance.ts) and the
- * volumes (volumes.ts).
+ * the rest of a real cluster: the instance manager in each pod (instances.ts, instance.ts), the
+ * volumes (volumes.ts), and the plugin for backups (plugin.ts, backups.ts).
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KubeClient } from '@windlass/kube';
 import type { Log } from '@windlass/telemetry';
-import { infraDir, locateServers, type ProcessExit } from '@windlass/testkit';
+import { downloadSources, infraDir, locateServers, type ProcessExit } from '@windlass/testkit';
 import { ensureParts } from '@windlass/tool-infra';
 import { createServers } from '@windlass/tool-kubedb-stand-in';
+import { createStore } from './backups.ts';
 import { createDatabases } from './databases.ts';
-import { installDefinitions, installWebhooks } from './definitions.ts';
+import {
+  installDefinitions,
+  installStorageClass,
+  installWebhooks,
+  readDefinitions,
+} from './definitions.ts';
 import { runInstances } from './instances.ts';
 import { startOperator } from './operator.ts';
+import { startPlugin } from './plugin.ts';
 import { provideVolumes } from './volumes.ts';
 
 export type CloudNativePgOptions = {
@@ -44,13 +51,29 @@ export async function startCloudNativePg(options: CloudNativePgOptions): Promise
   await ensureParts(['cnpg'], { output: process.stderr, signal });
   const build = infraDir('cnpg');
   const manager = locateServers().path('manager');
-  await installDefinitions(kube, join(build, 'definitions'), signal);
-  const operator = await startOperator({ manager, kubeconfigPath, folder, signal });
+  const barman = await downloadSources('plugin-barman-cloud');
+  const folders = [join(build, 'definitions'), join(barman.folder, 'config/crd/bases')];
+  await installDefinitions(kube, folders.flatMap(readDefinitions), signal);
+  await installStorageClass(kube);
+  await createStore(kube);
+  const plugin = await startPlugin(kube);
+  const pluginsFolder = plugin.folder;
+  const operator = await startOperator({
+    manager,
+    kubeconfigPath,
+    folder,
+    pluginsFolder,
+    signal,
+  }).catch((error: unknown) => {
+    plugin.stop();
+    throw error;
+  });
   const removeWebhooks = await installWebhooks(kube, join(build, 'webhooks/manifests.yaml'), {
     port: operator.webhookPort,
     authority: operator.authority,
   }).catch(async (error: unknown) => {
     await operator.process.stop();
+    plugin.stop();
     throw error;
   });
   const servers = createServers(join(folder, 'databases'));
@@ -69,6 +92,7 @@ export async function startCloudNativePg(options: CloudNativePgOptions): Promise
         await removeWebhooks();
       } finally {
         await operator.process.stop();
+        plugin.stop();
       }
     },
   };
