@@ -33,5 +33,8 @@ export const images = {
   dynamodb: env.DYNAMODB_IMAGE || undefined,
   cnpg: env.CNPG_IMAGE || undefined,
   cnpgPostgres: env.CNPG_POSTGRES_IMAGE || undefined,
+  barman: env.BARMAN_IMAGE || undefined,
+  barmanSidecar: env.BARMAN_SIDECAR_IMAGE || undefined,
+  rclone: env.RCLONE_IMAGE || 'rclone/rclone:1',
   cnpgCatalog: env.CNPG_CATALOG_IMAGE || 'ghcr.io/cloudnative-pg/postgresql:18-system-trixie',
 };

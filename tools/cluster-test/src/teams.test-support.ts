@@ -19,15 +19,23 @@ export function installForTeams(
       installTables(),
       ...namespaces.map(createTeamNamespace),
     ]);
-    await installSinglePod(
-      '--set=rbac.databases=true,rbac.secrets=true',
-      `--set=rbac.namespaces={default,${namespaces.join(',')}}`,
-      ...helmArgs,
-    );
+    await installWindlass(namespaces, ...helmArgs);
   });
   afterAll(async () => {
     if (!settings.keep) await removeOperator?.();
   });
+}
+
+/** Needs `installTables`, and the namespaces. */
+export function installWindlass(
+  namespaces: readonly string[],
+  ...helmArgs: readonly string[]
+): Promise<void> {
+  return installSinglePod(
+    '--set=rbac.databases=true,rbac.secrets=true',
+    `--set=rbac.namespaces={default,${namespaces.join(',')}}`,
+    ...helmArgs,
+  );
 }
 
 /** The command line of the only member of this namespace's team. */
@@ -37,7 +45,7 @@ export async function connectMember(namespace: string): Promise<Windlass> {
   return member;
 }
 
-async function createTeamNamespace(name: string): Promise<void> {
+export async function createTeamNamespace(name: string): Promise<void> {
   await createNamespace(name);
   await kubectl('annotate', 'namespace', name, `windlass.dev/users=${getMember(name)}`);
   await kubectl('label', 'namespace', name, `windlass.dev/team=${getTeam(name)}`);

@@ -1,0 +1,294 @@
+/**
+ * Backups with CloudNativePG and its Barman Cloud plugin, while a program writes numbered rows.
+ * No test makes PostgreSQL archive sooner, so the waits are those of production. The tests of each
+ * group build on each other.
+ */
+import { join } from 'node:path';
+import { required } from '@windlass/base';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { createBucket, createStore, setReachable } from './bucket.ts';
+import { createClientPod } from './client-pod.ts';
+import type { Row } from './clients/numbered-rows.ts';
+import { installPlugin } from './cloudnative-pg.ts';
+import { helm, kubectl, podTimeout, stopForwards } from './cluster.ts';
+import { installTables, runDocumented } from './install.ts';
+import { root, settings } from './settings.ts';
+import {
+  connectMember,
+  createTeamNamespace,
+  installForTeams,
+  installWindlass,
+} from './teams.test-support.ts';
+import { connectWindlass, type Windlass } from './windlass.ts';
+
+/** The limits of "What can be lost" in docs/backups.md. */
+const lossMsMax = { failover: 1_000, region: 6 * 60_000 };
+const warningMsMax = 6 * 60_000;
+const slowly = { timeout: 480_000, interval: 5_000 };
+const inOrder = { concurrent: false, timeout: 900_000 };
+
+const shopKey = { id: 'shop', folder: 'shop-prod' };
+const blogKey = { id: 'blog', folder: 'blog-prod' };
+const readOnlyKey = { id: 'shop-reader', folder: 'shop-prod', isReadOnly: true };
+const small = ['--cpu=200m', '--memory=256Mi', '--storage=1Gi'];
+const orders = 'orders.shop-prod';
+const posts = 'posts.blog-prod';
+const runbook = 'docs/runbooks/database-region-lost.md';
+
+let shop: Windlass;
+let blog: Windlass;
+let removePlugin: (() => Promise<void>) | undefined;
+let writer: { readonly finish: () => Promise<readonly Row[]> };
+/** The rows up to the end of the failover: those that were acknowledged, and not lost in it. */
+let earlyRows: readonly Row[];
+let killedAtMs: number;
+
+// Hooks run in reverse order here, so the databases are gone before their plugin.
+afterAll(async () => {
+  if (!settings.keep) await removePlugin?.();
+});
+installForTeams(['shop-prod', 'blog-prod']);
+
+beforeAll(async () => {
+  [removePlugin] = await Promise.all([
+    installPlugin(),
+    createBucket([shopKey, blogKey, readOnlyKey]),
+  ]);
+  for (const key of [shopKey, blogKey]) await createStore('docs/backups.md', key.folder, key);
+  [shop, blog] = await Promise.all([connectMember('shop-prod'), connectMember('blog-prod')]);
+});
+
+it('backs up new databases without being asked', async () => {
+  await Promise.all([
+    shop.succeed('db', 'create', orders, '--engine=postgres', '--replicas=3', ...small),
+    blog.succeed('db', 'create', posts, '--engine=postgres', ...small),
+  ]);
+  writer = await startWriter('before', 1);
+  await expect.poll(() => listCompletedBackups(orders), slowly).toHaveLength(1);
+  await expect.poll(() => listCompletedBackups(posts), slowly).toHaveLength(1);
+});
+
+describe('a database with three instances', { concurrent: true }, () => {
+  it('keeps the acknowledged rows when its primary is killed', inOrder, async () => {
+    const [backup] = await listCompletedBackups(orders);
+    const backupEnd = `'${required(backup, 'the backup').status.stoppedAt}'`;
+    await waitForRows(`at > ${backupEnd}`);
+    const primary = await findPrimary(orders);
+    killedAtMs = Date.parse(await query(orders, "SELECT to_json(now()) #>> '{}'"));
+    await kubectl('-n', 'shop-prod', 'delete', primary, '--grace-period=1');
+    await expect.poll(() => findPrimary(orders), slowly).not.toBe(primary);
+    await waitForRows('at > (SELECT checkpoint_time FROM pg_control_checkpoint())');
+
+    const acknowledged = await writer.finish();
+    const stored = new Set(await readNumbers(orders));
+    const lost = acknowledged.filter(({ n }) => !stored.has(n));
+    console.log(`The failover lost ${lost.length} of ${acknowledged.length} acknowledged rows.`);
+    const lastLostMs = lost.at(-1)?.atMs ?? 0;
+    expect(lost.filter(({ atMs }) => atMs < lastLostMs - lossMsMax.failover)).toEqual([]);
+    earlyRows = acknowledged.filter(({ n }) => stored.has(n));
+    writer = await startWriter('after', 1_000_000);
+  });
+
+  it('rejects a time outside the recovery window, and names the window', inOrder, async () => {
+    for (const time of ['1h', '1s']) {
+      const { exitCode, stderr } = await shop.run(
+        'db',
+        'restore',
+        orders,
+        'none',
+        `--time=${time}`,
+      );
+      expect(exitCode).not.toBe(0);
+      expect(stderr).toMatch(/\d{4}-\d\d-\d\dT\d\d:\d\d/);
+    }
+    expect(await shop.succeed('get', 'databases')).not.toContain('none');
+  });
+
+  it('restores exactly the earlier rows, before and after the failover', inOrder, async () => {
+    const before = required(earlyRows.filter(({ atMs }) => atMs < killedAtMs).at(-10), 'a row');
+    const after = required(earlyRows.at(-10), 'a row');
+    await waitUntilRestorable(shop, orders, after.atMs);
+    const stored = await readNumbers(orders);
+    await Promise.all(
+      Object.entries({ before, after }).map(async ([name, row]) => {
+        // This row was being inserted at that time, and the previous one was committed.
+        const time = `--time=${new Date(row.atMs).toISOString()}`;
+        const copy = `${name}.shop-prod`;
+        await shop.succeed('db', 'restore', orders, copy, time, '--replicas=1');
+        expect(await readNumbers(copy)).toEqual(stored.filter((n) => n < row.n));
+        await shop.succeed('db', 'delete', copy, '--delete-data', '--yes');
+      }),
+    );
+  });
+});
+
+describe('the database of another team', { concurrent: true }, () => {
+  it('has a warning while its bucket is unreachable', inOrder, async () => {
+    const readStatus = async () => (await blog.run('status')).stdout;
+    await setReachable(blogKey, false);
+    await query(posts, 'CREATE TABLE kept AS SELECT 1');
+    // The first upload that fails.
+    await query(posts, 'SELECT pg_switch_wal()');
+    const failedAtMs = Date.now();
+    await expect.poll(readStatus, slowly).toMatch(/archiv/i);
+    console.log(`The warning took ${Math.round((Date.now() - failedAtMs) / 1_000)} s.`);
+    expect.soft(Date.now() - failedAtMs).toBeLessThan(warningMsMax);
+    await setReachable(blogKey, true);
+    await expect.poll(readStatus, slowly).toContain('No issues found');
+  });
+
+  it('passes the drill', inOrder, async () => {
+    await blog.succeed('db', 'verify', posts);
+    expect(await request(blog, `databases/${posts}`)).toMatchObject({
+      lastRestoredAt: expect.any(String),
+    });
+    expect(await blog.succeed('get', 'databases')).not.toContain('posts-verify');
+  });
+});
+
+it("doesn't let another team list, read or restore the backups", async () => {
+  const { archive } = await request(shop, `databases/${orders}/backups`);
+  const [backup] = await listCompletedBackups(orders);
+  const { name } = required(backup, 'the backup').metadata;
+  expect(await request(blog, `databases/${orders}/backups`)).toMatchObject({ status: 404 });
+  const version = `--version=${await readMajorVersion(orders)}`;
+  const fromStore = ['--store=windlass-backups', version, ...small];
+  for (const args of [
+    [orders, 'stolen.blog-prod'],
+    [orders, 'stolen.shop-prod'],
+    [orders, name, 'stolen'],
+    ['stolen.shop-prod', ...fromStore, `--archive=${archive}`],
+    ['stolen.default', ...fromStore, `--archive=${archive}`],
+    ['stolen.blog-prod', ...fromStore, `--archive=../shop-prod/${archive}`],
+  ]) {
+    const { exitCode } = await blog.run('db', 'restore', ...args, '--no-wait');
+    expect.soft(exitCode, args.join(' ')).not.toBe(0);
+  }
+  // The team's own store has no such archive. This restore must fail, and not hang.
+  const own = await blog.run(
+    'db',
+    'restore',
+    'stolen.blog-prod',
+    ...fromStore,
+    `--archive=${archive}`,
+  );
+  expect(own.exitCode).toBe(1);
+  expect(own.stdout + own.stderr).toMatch(/no target backup found/i);
+});
+
+it('restores from the bucket after the namespace and Windlass are lost', inOrder, async () => {
+  const { archive } = await request(shop, `databases/${orders}/backups`);
+  const version = await readMajorVersion(orders);
+  // As in a lost region, nothing is archived during the shutdown.
+  await setReachable(shopKey, false);
+  const acknowledged = [...earlyRows, ...(await writer.finish())];
+  const stored = await readNumbers(orders);
+  stopForwards();
+  await helm('uninstall', 'windlass', 'windlass-migrations', '-n', 'windlass');
+  await kubectl('-n', 'shop-prod', 'delete', 'clusters.postgresql.cnpg.io', '--all');
+  await kubectl('-n', 'shop-prod', 'delete', 'pods', '--all', '--grace-period=1');
+  await kubectl('delete', 'namespaces', 'shop-prod', 'windlass', 'dep-manager', podTimeout);
+
+  await Promise.all([installTables(), createTeamNamespace('shop-new')]);
+  await installWindlass(['shop-new', 'blog-prod']);
+  await createStore(runbook, 'shop-new', readOnlyKey);
+  shop = await connectMember('shop-new');
+  const cli = `WINDLASS_URL=${shop.url} WINDLASS_USER=shop-developer ${join(root, 'tools/bin/windlass')}`;
+  const replace = {
+    'windlass db': `${cli} db`,
+    'shop-prod': 'shop-new',
+    'orders-x7k2p': archive,
+    '--version 17 --storage 20Gi': `--version ${version} ${small.join(' ')}`,
+  };
+  await runDocumented(runbook, 'windlass db restore', { replace });
+
+  const restored = await readNumbers('orders.shop-new');
+  expect(restored).toEqual(stored.slice(0, restored.length));
+  const lost = acknowledged.filter(({ n }) => n > (restored.at(-1) ?? 0));
+  const lossMs = (lost.at(-1)?.atMs ?? 0) - (lost[0]?.atMs ?? 0);
+  console.log(
+    `The restore lost ${lost.length} rows, from the last ${Math.round(lossMs / 1_000)} s.`,
+  );
+  expect(lossMs).toBeLessThan(lossMsMax.region);
+  expect(restored.length).toBeGreaterThanOrEqual(earlyRows.length);
+});
+
+it('adopts the database that has survived, with its backups and without a restart', async () => {
+  const started = await query(posts, 'SELECT pg_postmaster_start_time()');
+  const admin = await connectWindlass();
+  const readStatus = async () => (await admin.run('status')).stdout;
+  await expect.poll(readStatus, slowly).toContain('windlass db adopt');
+  const command = /windlass (db adopt .*)/.exec(await readStatus())?.[1] ?? '';
+  blog = await connectMember('blog-prod');
+  await expect(blog.succeed('db', 'create', posts, '--engine=postgres')).rejects.toThrow('adopt');
+  await admin.succeed(...command.split(' '));
+  expect((await request(blog, `databases/${posts}/backups`)).earliestRestoreAt).toBeTruthy();
+  await blog.succeed('db', 'backup', posts);
+  expect(await query(posts, 'SELECT pg_postmaster_start_time()')).toBe(started);
+});
+
+async function startWriter(pod: string, first: number) {
+  const { resourceName } = await request(shop, `databases/${orders}`);
+  const secret = ['get', `secret/${resourceName}-app`, '--output=jsonpath={.data.uri}'];
+  const url = atob(await kubectl('-n', 'shop-prod', ...secret));
+  const client = await createClientPod(pod);
+  return client.start<readonly Row[]>('numbered-rows', url, String(first));
+}
+
+/** Waits for a few seconds of rows with this condition. */
+async function waitForRows(condition: string): Promise<void> {
+  const count = `SELECT count(*) FROM numbers WHERE ${condition}`;
+  await expect.poll(async () => Number(await query(orders, count)), slowly).toBeGreaterThan(50);
+}
+
+async function waitUntilRestorable(user: Windlass, database: string, atMs: number): Promise<void> {
+  const readEnd = async () =>
+    Date.parse((await request(user, `databases/${database}/backups`)).latestRestoreAt);
+  await expect.poll(readEnd, slowly).toBeGreaterThan(atMs);
+}
+
+/** A GET request as the member of a team. Returns the body, also for an error. */
+async function request(user: Windlass, path: string) {
+  const headers = { 'x-user-id': user === shop ? 'shop-developer' : 'blog-developer' };
+  return JSON.parse(await (await fetch(`${user.url}/api/v1/${path}`, { headers })).text());
+}
+
+type Backup = {
+  readonly metadata: { readonly name: string };
+  readonly status: { readonly phase?: string; readonly stoppedAt?: string };
+};
+
+async function listCompletedBackups(database: string): Promise<readonly Backup[]> {
+  const backups = await listObjects<Backup>(database, 'backups.postgresql.cnpg.io');
+  return backups.filter(({ status }) => status.phase === 'completed');
+}
+
+async function findPrimary(database: string): Promise<string> {
+  const [pod] = await listObjects(database, 'pods', '--selector=cnpg.io/instanceRole=primary');
+  return `pod/${required(pod, `the primary of ${database}`).metadata.name}`;
+}
+
+async function listObjects<Item extends Pick<Backup, 'metadata'>>(
+  database: string,
+  ...args: readonly string[]
+): Promise<readonly Item[]> {
+  const [name, namespace = ''] = database.split('.');
+  const output = await kubectl('-n', namespace, 'get', ...args, '--output=json');
+  const items: readonly Item[] = JSON.parse(output).items;
+  return items.filter(({ metadata }) => metadata.name.startsWith(`${name}-`));
+}
+
+/** Runs SQL on the primary, as its superuser. */
+async function query(database: string, statement: string): Promise<string> {
+  const exec = ['exec', await findPrimary(database), '--container=postgres', '--'];
+  const psql = ['psql', 'app', '-Atc', statement];
+  return (await kubectl('-n', database.split('.')[1] ?? '', ...exec, ...psql)).trim();
+}
+
+async function readNumbers(database: string): Promise<readonly number[]> {
+  return (await query(database, 'SELECT n FROM numbers ORDER BY n')).split('\n').map(Number);
+}
+
+async function readMajorVersion(database: string): Promise<number> {
+  return Number.parseInt(await query(database, 'SHOW server_version'), 10);
+}

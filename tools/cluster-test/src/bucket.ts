@@ -1,0 +1,64 @@
+/**
+ * An S3 bucket with a folder for each namespace. rclone has no access policies, so each key has a
+ * server of its own, which sees only one folder.
+ */
+import { apply, createNamespace, kubectl, podTimeout } from './cluster.ts';
+import { runDocumented } from './install.ts';
+import { images } from './settings.ts';
+
+export type BucketKey = {
+  /** Also the name of its Service. */
+  readonly id: string;
+  readonly folder: string;
+  readonly isReadOnly?: boolean;
+};
+
+const namespace = 'bucket';
+const firstPort = 9_000;
+
+export async function createBucket(keys: readonly BucketKey[]): Promise<void> {
+  await createNamespace(namespace);
+  const containers = keys.map(({ id, folder, isReadOnly = false }, index) => ({
+    name: id,
+    image: images.rclone,
+    args: [
+      ...['serve', 's3', '/data', `--addr=:${firstPort + index}`, `--auth-key=${id},${id}-secret`],
+      // Another server writes the files that a read-only one serves.
+      ...['--etag-hash=', ...(isReadOnly ? ['--read-only', '--dir-cache-time=1s'] : [])],
+    ],
+    resources: { requests: { cpu: '100m' } },
+    volumeMounts: [{ name: 'data', subPath: folder, mountPath: `/data/backups/${folder}` }],
+  }));
+  const labels = { app: 'bucket' };
+  await apply(
+    {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { namespace, name: 'bucket', labels },
+      spec: { containers, volumes: [{ name: 'data', emptyDir: {} }] },
+    },
+    ...keys.map(({ id }, index) => ({
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { namespace, name: id },
+      spec: { selector: labels, ports: [{ port: 80, targetPort: firstPort + index }] },
+    })),
+  );
+  await kubectl('-n', namespace, 'wait', 'pod/bucket', '--for=condition=Ready', podTimeout);
+}
+
+/** Runs the example of a document that creates a store with this key. */
+export async function createStore(document: string, target: string, { id }: BucketKey) {
+  const replace = {
+    'namespace=shop-prod': `namespace=${target}`,
+    'https://s3.example.com': `http://${id}.${namespace}.svc`,
+    YOUR_KEY_ID: id,
+    YOUR_SECRET_KEY: `${id}-secret`,
+  };
+  await runDocumented(document, 'kind: ObjectStore', { replace });
+}
+
+export async function setReachable({ id }: BucketKey, isReachable: boolean): Promise<void> {
+  const selector = `app=${isReachable ? 'bucket' : 'none'}`;
+  await kubectl('-n', namespace, 'set', 'selector', `service/${id}`, selector);
+}
