@@ -124,10 +124,11 @@ export function toArchivingPatch(
 export function toUpdatePatch(resource: ClusterObject, version: string): readonly PatchOperation[] {
   const { metadata, spec, status } = resource;
   const current = asString(field(status, 'pgDataImageInfo', 'majorVersion'));
-  if (findArchive(resource) === null || parseMajor(version) === current) return [];
+  const major = parseMajor(version);
+  if (findArchive(resource) === null || major === '' || major === current) return [];
   const index = listField(spec, 'plugins').findIndex(isOurPlugin);
   const path = `/spec/plugins/${index}/parameters/serverName`;
-  return [{ op: 'add', path, value: `${metadata.name}-pg${parseMajor(version)}` }];
+  return [{ op: 'add', path, value: `${metadata.name}-pg${major}` }];
 }
 
 function parseMajor(version: string): string {
