@@ -12,6 +12,7 @@ import {
   isCreation,
   isHandover,
   OperationType,
+  type ScheduleWrite,
   type SecretReference,
   type Step,
   toRequestName,
@@ -28,6 +29,7 @@ import {
   toUserLabel,
 } from '@windlass/kube';
 import { writeHandover } from './adoption.ts';
+import { describeKeptBackups, listIfServed } from './backups.ts';
 import { checkWrite } from './check-write.ts';
 import { type Cluster, findData, type OperationContext } from './observe.ts';
 
@@ -51,7 +53,7 @@ export async function applyStep(
   context: OperationContext,
   step: Step,
 ): Promise<StepOutcome> {
-  if (step.kind === 'end' && step.status === 'done') await pauseBackups(deps, context);
+  if (step.kind === 'end' && step.status === 'done') return finishBackups(deps, context, step);
   if (step.kind === 'end' || step.kind === 'report-deadline') return step;
   if (step.kind === 'wait') return { kind: step.isPending ? 'pending' : 'progressing' };
   if (step.kind === 'wait-to-start')
@@ -81,21 +83,45 @@ async function renewLease({ store, leaseMs }: ApplyDeps, context: OperationConte
 }
 
 /**
- * Pauses the backup schedule after a halt, and unpauses it after a resume. This runs when the
- * operation completes, because it skips its write step if the change was already made with kubectl.
+ * Updates the backup schedule when an operation completes. Earlier, a first backup would fail. And
+ * an operation skips its write step if the change was already made with kubectl.
  */
-async function pauseBackups(deps: ApplyDeps, context: OperationContext): Promise<void> {
-  const { database, operation, driver, spec } = context;
-  const { halted } = operation.change;
-  if (halted === undefined || spec.backupSchedule === null || driver.backups === null) return;
-  const { kind, patch } = driver.backups.toPausePatch(halted);
-  const key = { namespace: database.namespace, name: database.resourceName };
-  await renewLease(deps, context);
+async function finishBackups(
+  deps: ApplyDeps,
+  context: OperationContext,
+  done: Extract<Step, { readonly kind: 'end' }>,
+): Promise<StepOutcome> {
+  const { database, operation, driver, spec, resource: owner } = context;
+  const { kind, isChangedBy, plan } = driver.backups.schedules;
+  const { type, change } = operation;
+  if (type === OperationType.Delete)
+    return { ...done, reason: await describeKeptBackups(deps, context) };
+  if (owner === null || !isChangedBy({ type, change, spec })) return done;
   try {
-    await deps.kube.mergePatch(kind, key, patch, { fieldManager, signal: deps.signal });
+    const existing = await listIfServed(deps, kind, { namespace: database.namespace });
+    const identity = toIdentity(database);
+    const planned = plan({ type, identity, spec: { ...spec, ...change }, owner, existing });
+    const removed = planned.flatMap((write) => (write.kind === 'delete' ? [write.object] : []));
+    const reason = await describeKeptBackups(deps, context, removed);
+    await renewLease(deps, context);
+    for (const write of planned) await writeSchedule(deps, kind, write);
+    return { ...done, reason: reason || done.reason };
   } catch (error) {
-    if (!(error instanceof KubeError) || classifyKubeError(error) !== 'not-found') throw error;
+    // Other operations have already taken effect, so they are retried.
+    const canFail = isCreation(type) || type === OperationType.ScheduleBackups;
+    if (!canFail || !(error instanceof KubeError) || classifyKubeError(error) !== 'permanent')
+      throw error;
+    return toFailure(`Kubernetes rejected the backup schedule: ${error.message}`);
   }
+}
+
+function writeSchedule(cluster: Cluster, kind: Resource, write: ScheduleWrite): Promise<unknown> {
+  const { kube, signal } = cluster;
+  const options = { fieldManager, signal };
+  if (write.kind === 'apply') return kube.apply(kind, write.manifest, { ...options, force: true });
+  if (write.kind === 'delete') return deleteObject(cluster, kind, write.object);
+  const { name = '', namespace = null } = write.object.metadata;
+  return kube.mergePatch(kind, { namespace, name }, write.patch, options);
 }
 
 function toFailure(reason: string): StepOutcome {
@@ -119,7 +145,7 @@ const writes: Record<Write, (deps: ApplyDeps, context: OperationContext) => Prom
   'resume-resource': (deps, context) =>
     changeResource(deps, context, { type: OperationType.Resume, change: { halted: false } }),
   'restore-config': (deps, context) =>
-    changeResource(deps, context, { type: OperationType.Reconfigure, change: {} }),
+    changeResource(deps, context, { type: context.operation.type, change: {} }),
   'delete-resource': (deps, { driver, resource, operation }) => {
     const keepsData = !operation.removesData;
     return deleteResource(deps, driver, required(resource, 'the resource'), { keepsData });
@@ -167,8 +193,10 @@ async function createResource(deps: ApplyDeps, context: OperationContext): Promi
   const { kube, signal } = deps;
   const { database, operation, driver, spec } = context;
   // A recreated database has its data already, and must not wait for a restore.
-  const restoredFrom = operation.type === OperationType.Recreate ? null : spec.restoredFrom;
-  const manifest = driver.toResource(toIdentity(database), { ...spec, restoredFrom });
+  const manifest =
+    operation.type === OperationType.Recreate
+      ? driver.toResource(toIdentity(database), { ...spec, restoredFrom: null }, new Date())
+      : driver.toResource(toIdentity(database), spec);
   const resource =
     context.resource ?? (await kube.create(driver.resource, manifest, { fieldManager, signal }));
   await applyBackupObjects(deps, { ...context, resource });
@@ -196,7 +224,7 @@ async function applyBackupObjects(
   { database, operation, driver, spec, resource, backupObjects }: OperationContext,
 ): Promise<void> {
   for (const { kind } of backupObjects) {
-    const manifest = required(driver.backups, 'a driver with backups').toObject(kind, {
+    const manifest = required(driver.backups.objects, 'a driver with backup objects').make(kind, {
       identity: toIdentity(database),
       spec: { ...spec, ...operation.change },
       owner: required(resource, 'the resource'),
