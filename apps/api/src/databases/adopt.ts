@@ -82,7 +82,7 @@ async function prepare(
   if (manager !== null) throw new WindlassError('conflict', `${title} ${manager}.`);
   const options = { namespace, deadlineMs: clusterDeadlineMs };
   const schedules = await orNull(
-    requireKube(deps.kube).listAll(driver.adoption.schedules, options),
+    requireKube(deps.kube).listAll(driver.backups.schedules.kind, options),
   );
   const read = readAdoption(driver, resource, schedules?.items ?? []);
   if (!read.ok) throw new WindlassError('conflict', `${title} ${read.error}.`);

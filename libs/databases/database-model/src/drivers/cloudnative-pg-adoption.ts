@@ -1,11 +1,8 @@
 /** Reads a Cluster of CloudNativePG for its adoption. */
 import type { ClusterObject } from '../spec/types.ts';
+import { findArchive, findSchedules, pluginName } from './cloudnative-pg-backups.ts';
 import type { AdoptionDriver } from './driver.ts';
 import { asString, field, listField } from './fields.ts';
-import { toObjectKind } from './manifests.ts';
-
-const pluginName = 'barman-cloud.cloudnative-pg.io';
-const storeName = 'windlass-backups';
 
 /** The operator adds these parameters to every Cluster, and adds them again if they are removed. */
 const defaultParameters: Readonly<Record<string, string>> = {
@@ -35,11 +32,10 @@ const defaultParameters: Readonly<Record<string, string>> = {
 };
 
 export const cloudNativePgAdoption: AdoptionDriver = {
-  schedules: toObjectKind('postgresql.cnpg.io', 'v1', 'ScheduledBackup'),
   derivedSuffixes: /^-(app|superuser|ca|server|replication|rw|ro|r|\d+(-wal|-tbs-.+)?)$/,
   toSelector: (resourceName) => `cnpg.io/cluster=${resourceName}`,
   read: (resource, schedules, knownConfig) => {
-    const { spec, metadata } = resource;
+    const { spec } = resource;
     const parameters = Object.entries(field(spec, 'postgresql', 'parameters') ?? {}).filter(
       ([name, value]) =>
         !name.startsWith('windlass.') && (name in knownConfig || value !== defaultParameters[name]),
@@ -47,17 +43,12 @@ export const cloudNativePgAdoption: AdoptionDriver = {
     const storageClass =
       field(spec, 'storage', 'storageClass') ??
       field(spec, 'storage', 'pvcTemplate', 'storageClassName');
-    const own = schedules.filter((each) => field(each.spec, 'cluster', 'name') === metadata.name);
-    // The operator's schedules start with the seconds.
-    const schedule = asString(field(own[0]?.spec, 'schedule')).replace(
-      /^\d+ (?=(\S+ ){4}\S+$)/,
-      '',
-    );
+    const [schedule] = findSchedules(resource, schedules);
     return {
       config: Object.fromEntries(parameters),
       storageClass: asString(storageClass) || null,
-      backupSchedule: schedule || null,
-      problem: findProblem(spec) ?? findBackupProblem(resource, own, schedules),
+      backupSchedule: schedule === undefined ? null : toFiveFields(schedule),
+      problem: findProblem(spec) ?? findBackupProblem(resource, schedules),
     };
   },
 };
@@ -78,29 +69,29 @@ function findProblem(spec: unknown): string | null {
     : null;
 }
 
-/** Operations on backups would replace or break any other setup than that of Windlass. */
-function findBackupProblem(
-  { spec, metadata: { name, annotations } }: ClusterObject,
-  own: readonly ClusterObject[],
-  all: readonly ClusterObject[],
-): string | null {
-  const archivers = listField(spec, 'plugins').filter(
-    (each) => field(each, 'name') === pluginName || field(each, 'isWALArchiver') === true,
+/** Operations on backups would replace or break any other setup. */
+function findBackupProblem(resource: ClusterObject, all: readonly ClusterObject[]): string | null {
+  const { spec, metadata } = resource;
+  const hasOtherArchiver = listField(spec, 'plugins').some(
+    (each) => (field(each, 'name') === pluginName) !== (field(each, 'isWALArchiver') === true),
   );
-  const isOurs = (plugin: unknown) =>
-    field(plugin, 'parameters', 'barmanObjectName') === storeName &&
-    field(plugin, 'isWALArchiver') === true &&
-    field(plugin, 'enabled') !== false;
-  if (field(spec, 'backup', 'barmanObjectStore') !== undefined || !archivers.every(isOurs))
-    return `has another archive than the ObjectStore ${storeName}. Switch it to that store first`;
-  const schedule = all.find(({ metadata }) => metadata.name === name);
-  if (own.length > 1 || own[0] !== schedule)
-    return `can only have one ScheduledBackup, which must be called ${name}`;
+  if (hasOtherArchiver || field(spec, 'backup', 'barmanObjectStore') !== undefined)
+    return 'has backups, but not with the Barman Cloud plugin as its WAL archiver. Switch to the plugin first';
+  const [schedule, second] = findSchedules(resource, all);
+  if (second !== undefined) return 'has several ScheduledBackups. Keep one of them';
+  if (all.some((each) => each !== schedule && each.metadata.name === metadata.name))
+    return `needs the name ${metadata.name} for its ScheduledBackup, but another one has it`;
   if (schedule === undefined) return null;
-  const isSuspended = field(schedule.spec, 'suspend') === true;
-  if (isSuspended && annotations?.['cnpg.io/hibernation'] !== 'on')
-    return 'has a suspended ScheduledBackup. Resume or delete it first';
-  return archivers.length === 0 || field(schedule.spec, 'method') !== 'plugin'
-    ? `has a ScheduledBackup that doesn't use the ObjectStore ${storeName}`
+  const isHalted = metadata.annotations?.['cnpg.io/hibernation'] === 'on';
+  return findArchive(resource) === null || (field(schedule.spec, 'suspend') === true && !isHalted)
+    ? `has the ScheduledBackup ${schedule.metadata.name}, which is suspended or has no store. Repair or delete it first`
     : null;
+}
+
+/** The operator's first field is the second, and its last one, the weekday, is optional. */
+function toFiveFields({ spec }: ClusterObject): string {
+  const fields = asString(field(spec, 'schedule')).trim().split(/\s+/);
+  if (fields.length === 5) fields.push('*');
+  // With several seconds, all six fields stay, and the API rejects them.
+  return fields.join(' ').replace(/^\d+ /, '');
 }

@@ -114,9 +114,15 @@ export function toArchivingPatch(
   if (isOn && findArchive(resource) !== null) return [];
   const added = isOn ? [toPlugin(resource.metadata.name ?? '', now)] : [];
   const plugins = [...found.filter((plugin) => !isOurPlugin(plugin)), ...added];
+  // An adopted Cluster keeps a timeout that isn't the default.
+  const seconds = field(resource.spec, 'smartShutdownTimeout') ?? 180;
   return [
     { op: 'add', path: '/spec/plugins', value: plugins },
-    { op: 'add', path: '/spec/smartShutdownTimeout', value: smartShutdownSeconds },
+    {
+      op: 'add',
+      path: '/spec/smartShutdownTimeout',
+      value: seconds === 180 ? smartShutdownSeconds : seconds,
+    },
   ];
 }
 

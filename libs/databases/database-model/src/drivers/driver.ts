@@ -54,8 +54,6 @@ export type Driver = {
 
 /** What is needed for resources that Windlass may not have created. */
 export type AdoptionDriver = {
-  /** Kind of the objects with backup schedules. */
-  readonly schedules: ObjectKind;
   /** Matches the rest of the names of the resource's Secrets, Services and volumes, such as `-app`. */
   readonly derivedSuffixes: RegExp;
   /** Selects the operator's objects for a resource, and not those of an application with its name. */

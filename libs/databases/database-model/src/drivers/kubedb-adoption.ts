@@ -3,7 +3,6 @@ import { isManaged } from '@windlass/base';
 import type { ClusterObject, ObjectKind } from '../spec/types.ts';
 import type { AdoptionDriver } from './driver.ts';
 import { asString, field, listField } from './fields.ts';
-import { kubeStashKinds } from './kubestash.ts';
 
 type ConfigFormat = {
   readonly configFile: string;
@@ -16,7 +15,6 @@ export function kubeDbAdoption(
   format: ConfigFormat,
 ): AdoptionDriver {
   return {
-    schedules: kubeStashKinds.configurations,
     derivedSuffixes: /^-(auth|url|pods|standby|\d+|(server|client|metrics-exporter)-cert)$/,
     toSelector: (name) =>
       `app.kubernetes.io/instance=${name},app.kubernetes.io/name=${plural}.${group}`,

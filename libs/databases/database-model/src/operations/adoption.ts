@@ -19,7 +19,7 @@ const foreignName = 'windlass.dev/adopted';
 /**
  * The error follows the name of the resource, for example "is being deleted".
  *
- * @param schedules the objects of the kind `driver.adoption.schedules` in its namespace
+ * @param schedules the objects of the kind `driver.backups.schedules.kind` in its namespace
  */
 export function readAdoption(
   driver: Driver,
