@@ -2,13 +2,14 @@
  * Restores PostgreSQL to an earlier state while a pod is running, with a stand-in for KubeDB. The
  * suite `recovery` of `make test-cluster` does this with pg_restore, and also loses the database.
  */
-import { getDriver } from '@windlass/database-model';
+import { defaultSpec, getDriver } from '@windlass/database-model';
 import {
   connectKube,
   deployments,
   findObject,
   type KubeClient,
   namespaces,
+  secrets,
   services,
 } from '@windlass/kube';
 import { createLog, createMetrics } from '@windlass/telemetry';
@@ -86,7 +87,7 @@ beforeAll(async () => {
     putDatabase('orders', resized),
     putDatabase('waiting', { memory: '2Gi' }).then(() => putDatabase('waiting', { memory: '3Gi' })),
     putDatabase('kept', {}),
-    putDatabase('newer', {}),
+    putDatabase('newer', resized),
   ]);
   await addWaitingChangesToDump();
   await restore();
@@ -292,10 +293,110 @@ describe.concurrent('after a restore', { timeout: 120_000 }, () => {
     expect(resource.metadata.deletionTimestamp).toBeUndefined();
   });
 
-  it('reports a database created after the dump, and rejects a new one with its name', async () => {
+  it('reports a database created after the dump, rejects a new one with its name, and adopts it', async () => {
     await becomesUnknown('newer');
     expect(await call('PUT', 'databases/newer', { engine: 'postgres' })).toMatchObject({
       code: 'conflict',
     });
+    const { problems } = await call('GET', 'overview', undefined, 'admin');
+    const command = /windlass db adopt (\S+)\/(\S+) --as newer/.exec(JSON.stringify(problems));
+    const [, namespace, resource] = command ?? [];
+    const body = { namespace, resource };
+    expect(await call('POST', 'databases/newer/adopt?wait=ended', body, 'admin')).toMatchObject({
+      database: { userId: 'alice', spec: resized, canKeepData: true },
+      operation: { status: 'done' },
+    });
+    const put = await call('PUT', 'databases/newer', { engine: 'postgres', ...resized });
+    expect(put.operations).toEqual([]);
+    const { items } = await call('GET', 'unknown-objects', undefined, 'admin');
+    expect(items.map(({ name }: Json) => name)).not.toContain(resource);
+    expect(await call('POST', 'databases/newer/unadopt', {})).toMatchObject({ code: 'forbidden' });
+  });
+});
+
+describe('a database that was created with kubectl', { timeout: 120_000 }, () => {
+  const options = { fieldManager: 'kubectl' };
+  const labels = { 'app.kubernetes.io/name': 'accounting' };
+  const operate = async (path: string, body: object, user = 'alice') =>
+    (await call('POST', `databases/${path}?wait=ended`, body, user)).operation;
+
+  async function createLedger(namespace: string, memory: string): Promise<Json> {
+    const name = 'ledger';
+    const identity = { name, resourceName: name, namespace, userId: '', userLabel: '' };
+    const manifest = driver.toResource(identity, { ...defaultSpec, version: '17.2', memory });
+    await kube.create(
+      driver.resource,
+      { ...manifest, metadata: { name, namespace, labels } },
+      options,
+    );
+    return eventually(async () => {
+      const resource = await kube.get(driver.resource, { name, namespace });
+      expect(driver.read(resource).health).toBe('healthy');
+      return resource;
+    }, longWait);
+  }
+
+  it('is adopted in two namespaces, given back unchanged, and deleted without its neighbours', async () => {
+    const { namespace } = servers.cluster;
+    const other = `${namespace}-other`;
+    await kube.create(namespaces, { metadata: { name: other } }, options);
+    const [before] = await Promise.all([
+      createLedger(namespace, '1Gi'),
+      createLedger(other, '2Gi'),
+    ]);
+    const dryRun = await call('POST', 'databases/ledger/adopt?dryRun=server', { namespace });
+    expect(dryRun).toMatchObject({ valid: true, operations: [{ change: { memory: '1Gi' } }] });
+    const outside = await call('POST', 'databases/ledger/adopt', { namespace: other });
+    expect(outside.code).toBe('policy-violation');
+    const done = { status: 'done' };
+    expect(await operate('ledger/adopt', { namespace })).toMatchObject(done);
+    expect(await operate(`ledger.${other}/adopt`, { namespace: other }, 'admin')).toMatchObject(
+      done,
+    );
+    const twice = await call('POST', 'databases/twice/adopt', { namespace, resource: 'ledger' });
+    expect(twice.code).toBe('conflict');
+    expect((await call('GET', 'databases/ledger/drift')).items).toEqual([]);
+
+    // Only the operator's own names belong to the database.
+    const setSecret = (name: string) =>
+      call('PATCH', `secrets/${namespace}/${name}`, { values: { key: 'value' } });
+    expect(await setSecret('ledger-auth')).toMatchObject({ code: 'conflict' });
+    expect(await setSecret('ledger-auth-api')).toMatchObject({ changedKeys: ['key'] });
+    await deploy('ledger-api', old);
+
+    // The reconciler tells the two apart.
+    const otherKey = { namespace: other, name: 'ledger' };
+    await kube.mergePatch(driver.resource, otherKey, { spec: { replicas: 3 } }, options);
+    await eventually(async () => {
+      const { items } = await call(
+        'GET',
+        `databases/ledger.${other}/operations`,
+        undefined,
+        'admin',
+      );
+      expect(items[0]).toMatchObject({ origin: 'drift', type: 'scale', ...done });
+    }, longWait);
+    expect((await settledOperations('ledger')).map(({ type }) => type)).toEqual(['adopt']);
+
+    expect(await call('DELETE', 'databases/ledger')).toMatchObject({ code: 'conflict' });
+    expect(await operate('ledger/unadopt', {})).toMatchObject(done);
+    const release = { ...otherKey, labels: { 'app.kubernetes.io/instance': 'ledger' } };
+    await kube.create(secrets, { metadata: release }, options);
+    const deletion = await call(
+      'DELETE',
+      `databases/ledger.${other}?data=delete&wait=ended`,
+      undefined,
+      'admin',
+    );
+    expect(deletion.operation).toMatchObject(done);
+    expect(await findObject(kube, secrets, otherKey)).not.toBeNull();
+    expect(await findObject(kube, secrets, { ...otherKey, name: 'ledger-auth' })).toBeNull();
+    await kube.delete(namespaces, { namespace: null, name: other });
+
+    const { metadata } = await kube.get(driver.resource, key('ledger'));
+    const { uid, generation } = before.metadata;
+    expect(metadata).toMatchObject({ uid, generation });
+    expect([metadata.labels, metadata.annotations]).toEqual([labels, undefined]);
+    expect(await operate('ledger/adopt', { namespace })).toMatchObject(done);
   });
 });

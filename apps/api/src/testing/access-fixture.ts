@@ -43,6 +43,7 @@ function buildBodies({ name, namespace }: Target): Readonly<Record<string, objec
     'POST /api/v1/deployments/{id}/adopt': { namespace },
     'POST /api/v1/databases': { name, namespace, engine: 'postgres' },
     'PUT /api/v1/databases/{id}': { namespace, engine: 'postgres', replicas: 2 },
+    'POST /api/v1/databases/{id}/adopt': { namespace },
     'PATCH /api/v1/databases/{id}': { deletionProtection: false },
     'POST /api/v1/databases/{id}/operations': { type: 'restart' },
   };

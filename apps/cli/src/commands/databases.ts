@@ -112,6 +112,7 @@ export async function unadopt(session: Session, text: string, options: WaitOptio
   await warnOfDependents(session, id);
   const call = session.api.POST('/api/v1/databases/{id}/unadopt', { ...withId(id), body: {} });
   await report(session, await bodyOf(call), options);
+  session.out.note('Remove it from your files. Otherwise, `apply` creates an empty database.');
 }
 
 export async function operate(
