@@ -202,6 +202,16 @@ it("exports a database's version only if a catalogue can offer it", () => {
   expect(exported('postgresql:15.0')).not.toHaveProperty('version');
 });
 
+it('exports a null schedule only if backups were declined', () => {
+  const exported = (backupsDeclined: boolean) => {
+    const spec = { backupSchedule: null, backupsDeclined };
+    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- nothing else is needed
+    return databaseDocument({ name: 'a', spec } as Schemas['Database']);
+  };
+  expect(exported(true)).toHaveProperty('backupSchedule', null);
+  expect(exported(false)).not.toHaveProperty('backupSchedule');
+});
+
 it('reads a duration as kubectl and Helm write it', () => {
   expect(['5m0s', '1h30m', '1.5h', '2d'].map(parseDuration)).toEqual([
     300_000, 5_400_000, 5_400_000, 172_800_000,

@@ -124,6 +124,19 @@ describe('a database', () => {
   });
 });
 
+it('rejects a backup with CloudNativePG, unless a schedule is set or queued', async () => {
+  const { database } = (await create('nora', { name: 'scratch', backupSchedule: null })).body;
+  expect(database.spec.backupsDeclined).toBe(true);
+  const leased = await api.databases.leaseDatabase(database.resourceName, 60_000);
+  if (leased.kind !== 'leased') throw new Error(leased.kind);
+  const unchanged = { status: 'present', spec: null, reading: null, operation: null } as const;
+  await api.databases.recordAndRelease(leased.lease, { ...unchanged, operator: 'cloudnative-pg' });
+  const backUp = async () => (await operate('nora', 'scratch', { type: 'backup' })).status;
+  expect(await backUp()).toBe(409);
+  await operate('nora', 'scratch', { type: 'schedule-backups', backupSchedule: '@daily' });
+  expect(await backUp()).toBe(202);
+});
+
 it('shows the health of a database as unknown while the cluster is unreadable', async () => {
   await create('lena', { name: 'remote' });
   const log = createLog({ app: 'test', level: 'error', format: 'json' });
