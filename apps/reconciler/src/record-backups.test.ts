@@ -1,3 +1,4 @@
+import type { ObjectKind } from '@windlass/database-model';
 import { KubeError } from '@windlass/kube';
 import { createLog } from '@windlass/telemetry';
 import { expect, it } from 'vitest';
@@ -15,7 +16,7 @@ function snapshot(namespace: string, phase: string, day: number) {
 }
 
 /** Returns what is recorded if listing backups yields these pages, or these error statuses. */
-async function writtenFor(responses: (readonly object[] | number)[], hasOperator = true) {
+async function writtenFor(responses: (readonly object[] | number)[], served = 'Postgres') {
   const written: unknown[] = [];
   const list = async () => {
     const response = responses.shift();
@@ -25,7 +26,11 @@ async function writtenFor(responses: (readonly object[] | number)[], hasOperator
   };
   const deps = {
     store: { recordBackups: async (...values: unknown[]) => written.push(values) },
-    kube: { serves: async () => hasOperator, list },
+    kube: {
+      serves: async ({ kind }: ObjectKind) => kind === served,
+      list,
+      listMetadata: async () => (await list()).items,
+    },
     log,
     signal: new AbortController().signal,
   };
@@ -44,15 +49,25 @@ it('records the latest successful backup of each resource, from one list for all
     { namespace: 'shop', resourceName: 'orders', at: toDate(2) },
     { namespace: 'other', resourceName: 'orders', at: toDate(5) },
   ];
-  expect(await writtenFor(pages)).toEqual([['1', ['kubedb'], last]]);
+  expect(await writtenFor(pages)).toEqual([['1', ['kubedb'], last, null]]);
 });
 
 it('records that there are no backups if KubeStash is not installed', async () => {
-  expect(await writtenFor([404])).toEqual([['1', ['kubedb'], []]]);
+  expect(await writtenFor([404])).toEqual([['1', ['kubedb'], [], null]]);
+});
+
+it.each([
+  ['exist', [{ metadata: { namespace: 'shop', name: 'store' } }], ['shop/store']],
+  ['are gone with their plugin', 404, []],
+  ['are unknown', 403, null],
+])('records that the stores %s', async (_what, response, stores) => {
+  expect(await writtenFor([[], response], 'Cluster')).toEqual([
+    ['1', ['cloudnative-pg'], [], stores],
+  ]);
 });
 
 it('records nothing if the permission or operator is missing, or the list is partial', async () => {
   expect(await writtenFor([403])).toEqual([]);
   expect(await writtenFor([[snapshot('shop', 'Succeeded', 1)], 503])).toEqual([]);
-  expect(await writtenFor([[]], false)).toEqual([]);
+  expect(await writtenFor([[]], '')).toEqual([]);
 });

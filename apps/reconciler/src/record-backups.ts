@@ -1,4 +1,4 @@
-/** Records the latest successful backup of each database, to detect missing backups. */
+/** Records the latest successful backup of each database, and whether its store exists. */
 import { type BackupDriver, type Driver, drivers } from '@windlass/database-model';
 import type { LastBackup, ReconcilerStore } from '@windlass/database-store';
 import { type KubeClient, KubeError } from '@windlass/kube';
@@ -22,11 +22,29 @@ export async function recordBackups(deps: RecordBackupsDeps, term: string): Prom
     try {
       if (!(await servesAny(kube, sharing, signal))) continue;
       const operators = [...new Set(sharing.map(({ operator }) => operator))];
-      await store.recordBackups(term, operators, await readLastBackups(kube, backups, signal));
+      const last = await readLastBackups(kube, backups, signal);
+      await store.recordBackups(term, operators, last, await listStores(deps, backups));
     } catch (error) {
       if (signal.aborted || !(error instanceof KubeError)) throw error;
       log.warn('backups_unseen', { kind: kind.kind, error });
     }
+  }
+}
+
+/** Each as `namespace/name`. Null if they can't be read: they are unknown, not missing. */
+async function listStores(
+  { kube, log, signal }: RecordBackupsDeps,
+  { store }: BackupDriver,
+): Promise<readonly string[] | null> {
+  if (store === null) return null;
+  try {
+    const found = await kube.listMetadata(store.kind, { namespace: null, signal });
+    return found.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
+  } catch (error) {
+    if (signal.aborted || !(error instanceof KubeError)) throw error;
+    if (error.status === 404) return [];
+    log.warn('backups_unseen', { kind: store.kind.kind, error });
+    return null;
   }
 }
 

@@ -1,6 +1,12 @@
 /** Backup schedules, and the backups that a new database can be restored from. */
 import { nextRun, shortName } from '@windlass/base';
-import { type Backup, type BackupDriver, getDriver } from '@windlass/database-model';
+import {
+  type Backup,
+  type BackupDriver,
+  findRecoveryWindow,
+  getDriver,
+  type RecoveryWindow,
+} from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { isUnsafeName, type KubeClient } from '@windlass/kube';
@@ -10,6 +16,33 @@ import { clusterDeadlineMs, orNull } from '../cluster/connection.ts';
 export function requireBackupDriver({ engine, operator, name }: DatabaseRecord): BackupDriver {
   if (operator !== null) return getDriver(engine, operator).backups;
   throw new WindlassError('conflict', `The database ${shortName(name)} has no operator yet.`);
+}
+
+/** Newest first. The database may be deleted. `window` is null if its operator has no archives. */
+export async function readBackups(
+  kube: KubeClient,
+  database: DatabaseRecord,
+): Promise<{ readonly backups: readonly Backup[]; readonly window: RecoveryWindow | null }> {
+  const { kind, backupSelector, readBackup, store } = requireBackupDriver(database);
+  const { engine, operator, namespace, resourceName: name, status, spec } = database;
+  const options = { namespace, deadlineMs: clusterDeadlineMs };
+  const found = await orNull(
+    kube.listAll(kind, { ...options, labelSelector: backupSelector(name) }),
+  );
+  const backups = (found?.items ?? [])
+    .map(readBackup)
+    .toSorted((left, right) => (left.createdAt > right.createdAt ? -1 : 1));
+  if (store === null || operator === null) return { backups, window: null };
+  const resource =
+    status === 'present'
+      ? await orNull(kube.get(getDriver(engine, operator).resource, { ...options, name }))
+      : null;
+  // The health has been `missing` since the resource was deleted.
+  const stoppedAt = spec.backupSchedule === null ? null : database.healthSince;
+  return {
+    backups,
+    window: findRecoveryWindow(backups, resource, resource ? new Date() : stoppedAt),
+  };
 }
 
 /** Null if the schedule is valid, or there is none. */

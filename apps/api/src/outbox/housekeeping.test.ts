@@ -14,7 +14,11 @@ it('reports the backlog in PostgreSQL, and keeps the values during an outage', a
   const { stop } = startHousekeeping({
     journal: { ping: async () => undefined, outboxLag, prune: async () => 0 },
     deadLetters: { countOpen: async () => 2 },
-    databases: { countOverdue: async () => 3, countArchiveFailures: async () => 5, readStalledOperations: stalled },
+    databases: {
+      countOverdue: async () => 3,
+      countArchiveFailures: async () => 5,
+      readStalledOperations: stalled,
+    },
     status: { readStalledRevisions: stalled },
     settings: { activityRetentionMs: 1, outboxRetentionMs: 1 },
     log: { ...createLog({ app: 'test', level: 'error', format: 'text' }), error: () => undefined },

@@ -15,7 +15,10 @@ const backoffPolicy = { initialMs: 1_000, maxMs: 30_000 };
 type HousekeepingOptions = {
   readonly journal: Pick<Journal, 'ping' | 'outboxLag' | 'prune'>;
   readonly deadLetters: Pick<DeadLetterStore, 'countOpen'>;
-  readonly databases: Pick<DatabaseStore, 'countOverdue' | 'countArchiveFailures' | 'readStalledOperations'>;
+  readonly databases: Pick<
+    DatabaseStore,
+    'countOverdue' | 'countArchiveFailures' | 'readStalledOperations'
+  >;
   readonly status: Pick<StatusStore, 'readStalledRevisions'>;
   readonly settings: { readonly activityRetentionMs: number; readonly outboxRetentionMs: number };
   readonly log: Log;

@@ -175,10 +175,28 @@ it('misses no database with a problem', async () => {
     ...Object.values(DatabaseHealth).map((health) => ({ health, health_reason: '' })),
     { health: DatabaseHealth.Missing, health_reason: namespaceDeletedReason },
   ];
+  const archive = {
+    backup_store: 'store',
+    backup_store_missing: false,
+    archiving_fails_since: null,
+  };
   const states = [
     ...healths.map((health) => ({ ...health, status: 'present', backupSchedule: null })),
     { health: 'healthy', health_reason: '', status: 'present', backupSchedule: '0 1 * * *' },
     { health: 'missing', health_reason: '', status: 'deleted', backupSchedule: null },
+  ].map((state) => ({ ...state, backupsDeclined: state.backupSchedule === null, ...archive }));
+  const quiet = {
+    health: 'healthy',
+    health_reason: '',
+    status: 'present',
+    backupSchedule: null,
+    backupsDeclined: true,
+    ...archive,
+  };
+  const backupStates = [
+    { ...quiet, backupsDeclined: false },
+    { ...quiet, archiving_fails_since: ago(600_000) },
+    { ...quiet, backup_store_missing: true },
   ];
   const operation = { type: 'scale', origin: 'user', settled: true };
   const histories = [
@@ -192,12 +210,14 @@ it('misses no database with a problem', async () => {
     [{ ...operation, type: 'delete', status: 'failed' }],
     Array.from({ length: 5 }, () => ({ ...operation, origin: 'drift', status: 'done' })),
   ];
-  const cases = cross(cross(states, histories), times).map(([[state, operations], at], index) => {
-    return { id: newUuid(), name: `db${index}`, state, operations, at };
-  });
+  const cases = cross(cross([...states, ...backupStates], histories), times).map(
+    ([[state, operations], at], index) => {
+      return { id: newUuid(), name: `db${index}`, state, operations, at };
+    },
+  );
   await insert(
     'databases',
-    cases.map(({ id, name, state: { backupSchedule, ...state }, at }) => ({
+    cases.map(({ id, name, state: { backupSchedule, backupsDeclined, ...state }, at }) => ({
       ...owner,
       ...state,
       id,
@@ -205,7 +225,7 @@ it('misses no database with a problem', async () => {
       resource_name: name,
       engine: 'postgres',
       storage_bytes: 0,
-      spec: { ...defaultSpec, backupSchedule },
+      spec: { ...defaultSpec, backupSchedule, backupsDeclined },
       health_since: at,
       read_at: ago(0),
       backup_schedule_since: at,

@@ -32,8 +32,6 @@ export type DatabaseStatus = (typeof DatabaseStatus)[keyof typeof DatabaseStatus
 
 export type DatabaseRecord = Database & {
   readonly id: string;
-  /** Name of its resource in the cluster. Never used for another database. */
-  readonly resourceName: string;
   readonly driftPolicy: DriftPolicy;
   /** Increases with every change, except when the reconciler records backups. Used in the ETag. */
   readonly version: number;
@@ -237,7 +235,9 @@ export type LeaseOutcome =
 export type DatabaseUpdate = {
   /** State in the cluster, with its resource version. Null if the cluster was unreachable. */
   readonly reading:
-    | (Pick<Reading, 'health' | 'reason' | 'message' | 'archiving'> & { readonly resourceVersion: string })
+    | (Pick<Reading, 'health' | 'reason' | 'message' | 'archiving'> & {
+        readonly resourceVersion: string;
+      })
     | null;
   /** Chosen at the first check, if the API couldn't reach the cluster. */
   readonly operator: Operator | null;

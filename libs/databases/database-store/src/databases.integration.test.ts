@@ -357,15 +357,15 @@ describe('a term', () => {
     const backup = { namespace, resourceName, at: new Date(1_000) };
     const old = await reconciler.begin('pod-h', leaseMs);
     const term = await reconciler.begin('pod-i', leaseMs);
-    await reconciler.recordBackups(old, ['kubedb'], [backup]);
-    await reconciler.recordBackups(term, ['cloudnative-pg'], [backup]);
+    await reconciler.recordBackups(old, ['kubedb'], [backup], null);
+    await reconciler.recordBackups(term, ['cloudnative-pg'], [backup], null);
     expect(await required('saved')).toMatchObject({ lastBackupAt: null, backupsReadAt: null });
     const read = { ...before, backupsReadAt: expect.any(Date) };
     // Anyone can create a backup, with any text as the name of its resource.
     const unstorable = { ...backup, resourceName: 'a\0' };
-    await reconciler.recordBackups(term, ['kubedb'], [backup, unstorable]);
+    await reconciler.recordBackups(term, ['kubedb'], [backup, unstorable], null);
     expect(await required('saved')).toEqual({ ...read, lastBackupAt: backup.at });
-    await reconciler.recordBackups(term, ['kubedb'], [{ ...backup, namespace: 'other' }]);
+    await reconciler.recordBackups(term, ['kubedb'], [{ ...backup, namespace: 'other' }], null);
     expect(await required('saved')).toEqual(read);
   });
 

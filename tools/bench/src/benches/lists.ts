@@ -150,7 +150,7 @@ INSERT INTO databases
        (id, name, namespace, resource_name, user_id, engine, operator, spec, status, storage_bytes,
         health, resource_version)
 SELECT request_id, replace(identifier, 'app', 'db'), namespace, identifier, user_id, 'postgres',
-       'kubedb', '{}', 'present', 0, 'healthy', 1
+       'kubedb', '{"backupsDeclined": true}', 'present', 0, 'healthy', 1
   FROM identifiers`;
 
 /** For the overview: 100 deployments are degraded, and 100 databases have missed their backups. */

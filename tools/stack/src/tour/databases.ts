@@ -37,7 +37,13 @@ async function deleteLeftovers(context: TourContext): Promise<string | null> {
 
 async function create({ api, namespace, ...context }: TourContext): Promise<string> {
   // Backups would outlast the tour, and without a choice, `status` would warn.
-  const body = { name, engine: 'postgres', namespace, storage: '1Gi', backupSchedule: null } as const;
+  const body = {
+    name,
+    engine: 'postgres',
+    namespace,
+    storage: '1Gi',
+    backupSchedule: null,
+  } as const;
   const { operation } = await bodyOf(api.POST('/api/v1/databases', { body }));
   await waitForOperation({ api, namespace, ...context }, operation.id);
   const { spec, operator } = await getDatabase({ api, namespace, ...context });

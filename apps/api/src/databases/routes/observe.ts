@@ -24,7 +24,7 @@ import { listPods, presentPod } from '../../cluster/pods.ts';
 import type { ApiServer } from '../../http/api-server.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
-import { requireBackupDriver } from '../backups.ts';
+import { readBackups } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { adviseRecreate } from '../errors.ts';
 import { requireRunning, requireSource } from '../find.ts';
@@ -224,22 +224,18 @@ function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
     },
     handler: async (request, reply) => {
       const database = await requireSource(deps, request.caller, request.params.id);
-      const backups = requireBackupDriver(database);
-      const labelSelector = backups.backupSelector(database.resourceName);
-      const { namespace } = database;
-      const kube = requireKube(deps.kube);
-      const options = { namespace, labelSelector, deadlineMs: clusterDeadlineMs };
-      const found = await orNull(kube.listAll(backups.kind, options));
-      const items = (found?.items ?? [])
-        .map(backups.readBackup)
-        .toSorted((left, right) => (left.createdAt > right.createdAt ? -1 : 1))
-        .map(({ reference, status, size, createdAt }) => ({
+      const { backups, window } = await readBackups(requireKube(deps.kube), database);
+      return reply.send({
+        items: backups.map(({ reference, status, size, createdAt }) => ({
           name: reference.name,
           status,
           size,
           createdAt,
-        }));
-      return reply.send({ items });
+        })),
+        archive: window?.archive?.name ?? null,
+        earliestRestoreAt: window?.earliest?.toISOString() ?? null,
+        latestRestoreAt: window?.latest?.toISOString() ?? null,
+      });
     },
   });
 }

@@ -1,7 +1,12 @@
 /** Data from the cluster about a database: addresses, credentials, backups, engines, drift. */
 import { DriftAction } from '@windlass/database-model';
 import { Type } from 'typebox';
-import { nullableText, nullableTimestamp, oneOf, timestamp } from '../../http/schemas/primitives.ts';
+import {
+  nullableText,
+  nullableTimestamp,
+  oneOf,
+  timestamp,
+} from '../../http/schemas/primitives.ts';
 import { engineSchema } from './fields.ts';
 
 const addressSchema = {

@@ -16,7 +16,9 @@ export function checkBackupStore(database: Database): Finding | null {
     since: null,
     title: 'The backup store is missing',
     summary: `The ObjectStore ${backupStore} does not exist in the namespace ${namespace}`,
-    causes: ['Until an admin creates it again, nothing is backed up, and lost pods are not replaced'],
+    causes: [
+      'Until an admin creates it again, nothing is backed up, and lost pods are not replaced',
+    ],
     next: [runbook('archiving-fails')],
   };
 }
@@ -42,7 +44,7 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
 
 export function checkSchedule({ database, operations }: DatabaseFacts): Finding | null {
   const { name, spec, operator } = database;
-  if (spec.backupSchedule !== null || spec.backupsDeclined === true) return null;
+  if (spec.backupSchedule !== null || spec.backupsDeclined) return null;
   const isBeingSet = operations.some(
     ({ type, isSettled }) => !isSettled && (type === 'create' || type === 'schedule-backups'),
   );

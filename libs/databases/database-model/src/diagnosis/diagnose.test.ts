@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { defaultSpec } from '../spec/index.ts';
-import { diagnoseDatabase } from './diagnose.ts';
+import { describeLastRestore, diagnoseDatabase } from './diagnose.ts';
 import type { Database, Operation } from './types.ts';
 
 const nowMs = Date.parse('2026-12-26T03:12:00Z');
@@ -24,14 +24,15 @@ const operation = (fields: Partial<Operation> = {}): Operation => ({
   ...fields,
 });
 
-function diagnose(operations: readonly Operation[], fields: Partial<Database> = {}) {
-  const database: Database = {
+function toDatabase(fields: Partial<Database>): Database {
+  return {
     name: 'orders',
     namespace: 'shop',
+    resourceName: 'orders-x7k2p',
     userId: 'alice',
     engine: 'postgres',
     operator: 'kubedb',
-    spec: defaultSpec,
+    spec: { ...defaultSpec, backupsDeclined: true },
     status: 'present',
     deletionProtection: false,
     health: 'healthy',
@@ -48,13 +49,16 @@ function diagnose(operations: readonly Operation[], fields: Partial<Database> = 
     unreadSince: null,
     ...fields,
   };
-  const diagnosis = diagnoseDatabase({ database, operations }, nowMs);
+}
+
+function diagnose(operations: readonly Operation[], fields: Partial<Database> = {}) {
+  const diagnosis = diagnoseDatabase({ database: toDatabase(fields), operations }, nowMs);
   const { severity, title, summary, causes, stillWorks, next } = diagnosis;
   const steps = next.map(({ label, path }) => path ?? label).join('; ');
   return [`${severity}: ${title}`, summary, ...causes, stillWorks, steps];
 }
 
-const scheduled = (lastBackupAt: Date, backupsReadAt = ago(0)) => ({
+const scheduled = (lastBackupAt: Date | null, backupsReadAt = ago(0)) => ({
   spec: { ...defaultSpec, backupSchedule: '0 1 * * *' },
   backupScheduleSince: ago(90_000),
   lastBackupAt,
@@ -76,6 +80,33 @@ it('offers to recreate a missing resource', () => {
   expect(diagnose([], { health: 'missing' }).at(-1)).toContain('Recreate with existing data');
 });
 
+it('shows the commands that turn backups on, or end the warning', () => {
+  const database = toDatabase({
+    name: 'orders.shop',
+    operator: 'cloudnative-pg',
+    spec: defaultSpec,
+  });
+  const command = 'windlass db schedule-backups orders -n shop --backup-schedule';
+  expect(diagnoseDatabase({ database, operations: [] }, nowMs)).toMatchObject({
+    state: 'no-backups',
+    advice: `To turn backups on, run \`${command} '0 3 * * *'\`. This restarts the database. If it needs none, run \`${command} none\`.`,
+  });
+});
+
+it('shows the last restore', () => {
+  expect(diagnose([], { lastRestoredAt: ago(7) })).toContain(
+    'Its last restore succeeded 7 min ago',
+  );
+  const databases = [null, ago(9), ago(7)].map((lastRestoredAt) => toDatabase({ lastRestoredAt }));
+  expect(describeLastRestore(databases, nowMs)).toBe('; last restore: orders, 7 min ago');
+});
+
+const unscheduled = { spec: defaultSpec };
+const archiving = (minutes: number) => ({
+  ...scheduled(null),
+  backupStore: 'store',
+  backupScheduleSince: ago(minutes),
+});
 const healthy = 'none: Healthy for 5 min';
 const running = operation({ status: 'running', isSettled: false });
 const repair = operation({ origin: 'drift', status: 'done' });
@@ -111,6 +142,35 @@ it.each([
     ),
     healthy,
   ],
+  ['no schedule', diagnose([], unscheduled), 'warning: No backups are scheduled'],
+  [
+    'a schedule that is being set',
+    diagnose([{ ...running, type: 'schedule-backups' }], unscheduled),
+    healthy,
+  ],
+  [
+    'no schedule while halted',
+    diagnose([], { ...unscheduled, health: 'halted' }),
+    'none: Halted for 5 min',
+  ],
+  ['a first backup that may still run', diagnose([], archiving(59)), healthy],
+  [
+    'an archive without a backup',
+    diagnose([], archiving(60)),
+    'warning: Scheduled backups are missing',
+  ],
+  ['a short outage of the bucket', diagnose([], { archivingFailsSince: ago(4) }), healthy],
+  [
+    'a long one',
+    diagnose([], { archivingFailsSince: ago(5) }),
+    'warning: Changes are not being backed up',
+  ],
+  [
+    'a missing store, which also stops the uploads',
+    diagnose([], { backupStore: 'store', backupStoreMissing: true, archivingFailsSince: ago(9) }),
+    'warning: The backup store is missing',
+  ],
+  ['a missing store that is no longer used', diagnose([], { backupStoreMissing: true }), healthy],
   ['a lost replica', diagnose([], { health: 'degraded' }), 'warning: Degraded for 5 min'],
   ['a rolling restart', diagnose([running], { health: 'degraded' }), 'none: Degraded for 5 min'],
   ['an outage', diagnose([running], { health: 'unhealthy' }), 'critical: Unhealthy for 5 min'],

@@ -60,7 +60,10 @@ export function diagnoseDatabase(facts: DatabaseFacts, nowMs: number): Diagnosis
   const subject = { kind: 'database', name, namespace, userId, stillWorks } as const;
   const diagnosis = toDiagnosis(subject, main, others);
   if (lastRestoredAt === null) return diagnosis;
-  return addCause(diagnosis, `Its last restore succeeded ${formatSince(lastRestoredAt, nowMs)} ago`);
+  return addCause(
+    diagnosis,
+    `Its last restore succeeded ${formatSince(lastRestoredAt, nowMs)} ago`,
+  );
 }
 
 /** The states that the overview counts, each with its key in `counts` and its label. */
@@ -282,7 +285,9 @@ function checkBackups({ database, operations, nowMs }: Context): Finding | null 
     since,
     title: 'Scheduled backups are missing',
     summary: `${last} (scheduled ${describeSchedule(schedule)})`,
-    causes: [`${missed < missedBackupsMin ? 'The first backup' : `${count} backups in a row`} failed or did not start`],
+    causes: [
+      `${missed < missedBackupsMin ? 'The first backup' : `${count} backups in a row`} failed or did not start`,
+    ],
     next: [
       { action: 'backups', label: 'View backups' },
       ...(describeAvailability(database) === null ? [] : [backUp]),

@@ -1,4 +1,9 @@
 /** What is wrong with a database. Read next: diagnose.ts. */
 export { archivingGraceMs } from './backup-findings.ts';
-export { describeLastRestore, describeOperation, diagnoseDatabase, summarizeDatabases } from './diagnose.ts';
+export {
+  describeLastRestore,
+  describeOperation,
+  diagnoseDatabase,
+  summarizeDatabases,
+} from './diagnose.ts';
 export type { Database, Operation } from './types.ts';

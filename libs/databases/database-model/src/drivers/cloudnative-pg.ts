@@ -17,6 +17,7 @@ import {
   Operator,
   type Reading,
 } from '../spec/types.ts';
+import { readArchiving } from './cloudnative-pg-archive.ts';
 import {
   cloudNativePgBackups,
   cloudNativePgKinds,
@@ -171,6 +172,7 @@ function read(object: ClusterObject): Reading {
       halted: metadata.annotations?.[hibernationName] === 'on',
     },
     isPaused: false,
+    archiving: readArchiving(object),
   };
 }
 

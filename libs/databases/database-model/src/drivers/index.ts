@@ -1,5 +1,10 @@
 /** What differs between engines and operators. Pure. Start with driver.ts, then read registry.ts. */
 export { checkChange } from './check-change.ts';
+export {
+  archiveDelayMs,
+  findRecoveryWindow,
+  type RecoveryWindow,
+} from './cloudnative-pg-archive.ts';
 export type {
   Archive,
   Backup,
