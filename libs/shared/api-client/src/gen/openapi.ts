@@ -4390,6 +4390,11 @@ export interface components {
              * @description Time of its newest good backup; null if none is known. Updated every five minutes by default.
              */
             lastBackupAt: string | null;
+            /**
+             * Format: date-time
+             * @description When a restore of it last succeeded; null: never.
+             */
+            lastRestoredAt: string | null;
             deletionProtection: boolean;
             /** @description By field. Direct edits of fields that are left out are reverted. */
             driftPolicy: {
@@ -4631,6 +4636,18 @@ export interface components {
                  */
                 createdAt: string;
             }[];
+            /** @description The database's folder in its backup store, for `restore.archive`. Null with KubeDB. */
+            archive: string | null;
+            /**
+             * Format: date-time
+             * @description The earliest `restore.time`: the end of the oldest backup. Null: there is no backup.
+             */
+            earliestRestoreAt: string | null;
+            /**
+             * Format: date-time
+             * @description The latest `restore.time`: six minutes ago, or before uploads stopped. Null: no time can be restored.
+             */
+            latestRestoreAt: string | null;
         };
         /** @description The engines and versions that the cluster offers. */
         EngineList: {
