@@ -44,7 +44,7 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
 
 export function checkSchedule({ database, operations }: DatabaseFacts): Finding | null {
   const { name, spec, operator } = database;
-  if (spec.backupSchedule !== null || spec.backupsDeclined === true) return null;
+  if (spec.backupSchedule !== null || spec.backupsDeclined) return null;
   const isBeingSet = operations.some(
     ({ type, isSettled }) => !isSettled && (type === 'create' || type === 'schedule-backups'),
   );

@@ -18,6 +18,7 @@ import {
   type Reading,
 } from '../spec/types.ts';
 import { cloudNativePgAdoption } from './cloudnative-pg-adoption.ts';
+import { readArchiving } from './cloudnative-pg-archive.ts';
 import {
   cloudNativePgBackups,
   cloudNativePgKinds,
@@ -177,6 +178,7 @@ function read(object: ClusterObject): Reading {
       halted: metadata.annotations?.[hibernationName] === 'on',
     },
     isPaused: false,
+    archiving: readArchiving(object),
   };
 }
 
