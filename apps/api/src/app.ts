@@ -36,7 +36,11 @@ import { createLogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
 import { rewriteConsoleUrl } from './console/route.ts';
 import { toConsoleOptions } from './console/settings.ts';
-import { readConnections, readObjectOwners } from './databases/for-deployments.ts';
+import {
+  readConnections,
+  readObjectOwners,
+  readRestoreOptions,
+} from './databases/for-deployments.ts';
 import { createDatabaseReports } from './databases/report.ts';
 import { dryRunLimits } from './deployments/cluster-dry-run.ts';
 import type { DeploymentDeps } from './deployments/dependencies.ts';
@@ -223,6 +227,7 @@ function buildRouteDeps(
       policy,
       readDatabaseOwners,
       readDatabaseConnections: readConnections.bind(null, databases),
+      readRestoreOptions: readRestoreOptions.bind(null, databases),
       quota: {
         deploymentsMax: settings.quotaDeploymentsMax,
         replicasMax: settings.quotaReplicasMax,
@@ -254,7 +259,13 @@ function buildOverviewReader(
   return createOverviewReader({
     ...running,
     pingKubernetes: () => pingCluster(kube),
-    deployments: createDeploymentReports({ requests, status, kube, nowMs }),
+    deployments: createDeploymentReports({
+      requests,
+      status,
+      kube,
+      nowMs,
+      readRestoreOptions: readRestoreOptions.bind(null, databases),
+    }),
     databases: createDatabaseReports(databases, nowMs),
     recovery: { ...recovery, installation },
     stores: { ...journal, ...status, ...databases },

@@ -228,10 +228,15 @@ describe.concurrent('advice about deployments', () => {
     const env = { WINDLASS_URL: url, WINDLASS_USER: 'ada' };
     const declined = await runWindlass('rollback next', env, '', { prompt: async () => 'n' });
     expect(declined.stderr).toMatch(warning);
+    expect(declined.stderr).toContain(`windlass get backups data -n ${shop}`);
     const { stdout } = await start('ada', 'rollback app 1 --no-wait -o json');
     const releases = [{ revision: 3 }, { revision: 2, startedAt: expect.any(String) }];
     expect(JSON.parse(stdout)).toMatchObject({ revision: 5, dataWarning: { releases } });
-    await why('ada', 'app', /Revision 2 may have changed.*has not undone this: check that a:1/s);
+    await why(
+      'ada',
+      'app',
+      /Revision 2 may have changed.*has not undone this: check that a:1.*To get data/s,
+    );
   });
 
   it('explains a first release, and reports its failure although a deletion is queued', async () => {

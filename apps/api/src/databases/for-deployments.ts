@@ -1,6 +1,13 @@
 /** What the endpoints of deployments need to know about databases. app.ts connects the two. */
-import { type ConnectionInfo, getDriver, possibleResourceNames } from '@windlass/database-model';
+import {
+  archiveDelayMs,
+  type ConnectionInfo,
+  getDriver,
+  Operator,
+  possibleResourceNames,
+} from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
+import type { RestoreOptions } from '@windlass/deployment-model/diagnosis';
 import type { Scope, Transaction } from '@windlass/postgres';
 
 /** Maps each name to the owners of the namespace's databases that it may belong to. Skips other names. */
@@ -41,4 +48,25 @@ export async function readConnections(
     );
   }
   return connections;
+}
+
+/** Skips databases outside the scope. */
+export async function readRestoreOptions(
+  databases: Pick<DatabaseStore, 'resolveDatabase'>,
+  scope: Scope,
+  names: readonly string[],
+  from: string,
+): Promise<RestoreOptions> {
+  const options = [];
+  for (const variable of new Set(names)) {
+    const database = await databases.resolveDatabase(scope, variable, from);
+    if (database === null) continue;
+    const { name, namespace, operator, spec } = database;
+    const hasArchive = operator === Operator.CloudNativePg && spec.backupSchedule !== null;
+    options.push([
+      variable,
+      { name, namespace, delayMs: hasArchive ? archiveDelayMs : null },
+    ] as const);
+  }
+  return new Map(options);
 }

@@ -7,7 +7,7 @@ import {
   type SpecChange,
   settleReplicas,
 } from '@windlass/deployment-model';
-import { findDataWarning } from '@windlass/deployment-model/diagnosis';
+import { findDataWarning, listRestores } from '@windlass/deployment-model/diagnosis';
 import {
   addRevision,
   type CurrentRequest,
@@ -79,13 +79,21 @@ export async function changeDeployment(
   return dataWarning ? { ...result, dataWarning } : result;
 }
 
-async function warnAboutData({ requests, nowMs }: DeploymentDeps, scope: Scope, outcome: Outcome) {
+async function warnAboutData(
+  { requests, readRestoreOptions, nowMs }: DeploymentDeps,
+  scope: Scope,
+  outcome: Outcome,
+) {
   if (!('request' in outcome)) return null;
   const { request } = outcome;
   // An accepted rollback is in the history, with its target.
   const { spec, patch } = outcome.kind === 'planned' ? outcome.change : { ...request, patch: null };
   const target = { ...request, spec, revision: readRestored(patch)?.revision ?? request.revision };
-  return findDataWarning(await requests.listReleases(scope, target), target, nowMs());
+  const warning = findDataWarning(await requests.listReleases(scope, target), target, nowMs());
+  if (warning === null) return null;
+  const names = warning.releases.flatMap(({ databases }) => databases);
+  const options = await readRestoreOptions(scope, names, request.namespace);
+  return { ...warning, restores: listRestores(warning.releases, options, nowMs()) };
 }
 
 /** Computes the new spec, and checks it against the policy where the operation needs that. */

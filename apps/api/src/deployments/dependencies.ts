@@ -7,6 +7,7 @@ import type {
   PolicyContext,
   SafetyPolicy,
 } from '@windlass/deployment-model';
+import type { RestoreOptions } from '@windlass/deployment-model/diagnosis';
 import type { DeadLetterStore, Quota, RequestStore } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
 import type { KubeClient } from '@windlass/kube';
@@ -55,6 +56,12 @@ export type DeploymentDeps = {
     deploymentNamespace: string,
     tx?: Transaction,
   ) => Promise<DatabaseConnections>;
+  /** How these databases can be restored, if they are in the scope. */
+  readonly readRestoreOptions: (
+    scope: Scope,
+    names: readonly string[],
+    deploymentNamespace: string,
+  ) => Promise<RestoreOptions>;
   readonly defaultNamespace: string;
   readonly quota: Quota;
   readonly openRevisionsMax: number;

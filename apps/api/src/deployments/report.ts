@@ -15,7 +15,7 @@ import type { JobReports } from '../overview/sources.ts';
 import { readPods } from './cluster.ts';
 import type { DeploymentDeps } from './dependencies.ts';
 
-type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'nowMs'> & {
+type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'readRestoreOptions' | 'nowMs'> & {
   readonly status: StatusStore;
 };
 
@@ -30,7 +30,9 @@ export function createDeploymentReports(deps: Deps): JobReports {
       const [found] = await status.readStatuses(scope, [name]);
       if (found === undefined) return [];
       const pods = await tryReadPods(deps, found.deployment);
-      return [diagnoseDeployment({ ...found, pods }, nowMs())];
+      const names = found.revisions.flatMap(({ release }) => release?.databases ?? []);
+      const restoreOptions = await deps.readRestoreOptions(scope, names, found.request.namespace);
+      return [diagnoseDeployment({ ...found, pods, restoreOptions }, nowMs())];
     },
     changes: async (scope, ageMs, limit) =>
       (await status.listRecentRevisions(scope, ageMs, limit)).map((each) => {

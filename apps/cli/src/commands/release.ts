@@ -3,7 +3,7 @@ import type { Schemas, WaitedRequest } from '@windlass/api-client';
 import { pause } from '@windlass/base';
 import { toFailure } from '../failure.ts';
 import type { Session } from '../session.ts';
-import { quote } from '../text/next-steps.ts';
+import { addContext, quote } from '../text/next-steps.ts';
 import { followRun } from './follow-run.ts';
 
 const POLL_INTERVAL_MS = 500;
@@ -65,8 +65,13 @@ export async function withReleaseLog(
   }
 }
 
-export function printDataWarning({ out }: Session, from: Pick<Schemas['DryRun'], 'dataWarning'>) {
+export function printDataWarning(
+  { out, endpoint }: Session,
+  from: Pick<Schemas['DryRun'], 'dataWarning'>,
+) {
   if (from.dataWarning === undefined) return;
   out.note(`warning: ${from.dataWarning.message}`);
-  for (const { message } of from.dataWarning.releases) out.note(`  ${message}.`);
+  const { releases, restores = [] } = from.dataWarning;
+  for (const { message } of [...releases, ...restores])
+    out.note(`  ${addContext(message, endpoint)}.`);
 }

@@ -142,8 +142,8 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
       {dataWarning && (
         <div data-tone="warning">
           {dataWarning.message}
-          {dataWarning.releases.map(({ job, message }) => (
-            <div key={job}>{message}.</div>
+          {[...dataWarning.releases, ...(dataWarning.restores ?? [])].map(({ message }) => (
+            <div key={message}>{message}.</div>
           ))}
         </div>
       )}

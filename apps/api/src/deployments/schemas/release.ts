@@ -1,6 +1,12 @@
 /** The release of a revision, and the warning of a rollback that goes back past releases. */
 import { type Static, Type } from 'typebox';
-import { nullableInteger, nullableText, oneOf, timestamp } from '../../http/schemas/primitives.ts';
+import {
+  nullableInteger,
+  nullableText,
+  nullableTimestamp,
+  oneOf,
+  timestamp,
+} from '../../http/schemas/primitives.ts';
 
 export const releaseSchema = Type.Object({
   job: Type.String({ description: 'The name of its Job. `logs?run=` returns its log.' }),
@@ -26,6 +32,19 @@ export const dataWarningSchema = Type.Object(
         ...releaseSchema.properties,
       }),
       { description: 'For each deployment, newest first. Includes failed ones.' },
+    ),
+    restores: Type.Optional(
+      Type.Array(
+        Type.Object({
+          database: Type.String(),
+          time: timestamp('The moment before the first of these releases.'),
+          acceptedAt: nullableTimestamp(
+            'From when a restore accepts `time`. Null: it needs a backup.',
+          ),
+          message: Type.String(),
+        }),
+        { description: 'How to get the earlier data of each database.' },
+      ),
     ),
   },
   { description: 'Only for a rollback past releases that may have changed data.' },

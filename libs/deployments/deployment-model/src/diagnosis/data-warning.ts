@@ -2,7 +2,7 @@
 import { formatCount, formatNames, shortName } from '@windlass/base';
 import { addCause, type Diagnosis, formatSince } from '@windlass/diagnosis';
 import type { ReleaseRecord } from '../release/index.ts';
-import type { Revision } from './types.ts';
+import type { DeploymentDetails, RestoreOptions, Revision } from './types.ts';
 
 type Version = Pick<Revision, 'revision'> & { readonly spec: { readonly image: string } };
 type Entry = Version & Pick<Revision, 'status' | 'release' | 'restoredRevision' | 'createdAt'>;
@@ -13,6 +13,9 @@ export type ReleaseHistory = readonly (Entry & { readonly identifier: string })[
 
 /** More would hide the rest of a diagnosis. Older ones are only listed by number. */
 const releasesDescribedMax = 3;
+
+/** With `-restored`, a database's name has at most 35 characters. */
+const copyPrefixLengthMax = 26;
 
 /** With these reasons, the command has never started. */
 const notStarted = /Image|^(?:CreateContainerConfigError|FailedCreate|FailedMount|Unschedulable)$/;
@@ -48,7 +51,11 @@ export function findDataWarning(
 }
 
 /** Adds the releases that a suggested rollback would go back past, or else those newer than the pods. */
-export function addDataWarning(found: Diagnosis, revisions: readonly Revision[], nowMs: number) {
+export function addDataWarning(
+  found: Diagnosis,
+  { revisions, restoreOptions = new Map() }: DeploymentDetails,
+  nowMs: number,
+) {
   const rollback = found.next.find(({ action }) => action === 'rollback');
   const applied = revisions.filter(({ status }) => status === 'SUCCESS');
   const pods = applied.find(({ revision, healthy }) =>
@@ -64,7 +71,43 @@ export function addDataWarning(found: Diagnosis, revisions: readonly Revision[],
     causes.push(`Earlier revisions that may have changed data: ${formatNames(older)}`);
   if (rollback) causes.push(`A rollback restores the pods, but not the data: ${advise(target)}`);
   else if (pods) causes.push(`Windlass has not undone this: ${advise(target)}`);
+  causes.push(...listRestores(releases, restoreOptions, nowMs).map(({ message }) => message));
   return causes.reduce(addCause, found);
+}
+
+/** How to get each database as it was before the first of these releases that has used it. */
+export function listRestores(
+  releases: readonly Pick<ReleaseRecord, 'databases' | 'startedAt'>[],
+  options: RestoreOptions,
+  nowMs: number,
+) {
+  const uses = releases
+    .flatMap(({ databases, startedAt }) =>
+      databases.flatMap((name) => {
+        const option = options.get(name);
+        return option === undefined ? [] : { ...option, time: new Date(startedAt).toISOString() };
+      }),
+    )
+    .toSorted((left, right) => left.time.localeCompare(right.time));
+  // A variable can use either form of a name.
+  const firstUses = uses.filter((use) => uses.find(({ name }) => name === use.name) === use);
+  return firstUses.map(({ name: database, namespace, delayMs, time }) => {
+    const name = shortName(database);
+    const start = `To get ${name} as it was before`;
+    if (delayMs === null) {
+      const message = `${start}, you need a backup from before ${time}: see \`windlass get backups ${name} -n ${namespace}\``;
+      return { database, time, acceptedAt: null, message };
+    }
+    const accepted = new Date(Math.ceil((Date.parse(time) + delayMs) / 1_000) * 1_000);
+    const acceptedAt = accepted.toISOString().replace('.000', '');
+    const copy = `${name.slice(0, copyPrefixLengthMax)}-restored`;
+    const wait =
+      accepted.getTime() > nowMs
+        ? `will be accepted from ${acceptedAt}, in ${formatSince(new Date(nowMs), accepted.getTime())}`
+        : `is accepted from ${acceptedAt}, so you can run it now`;
+    const message = `${start}, run \`windlass db restore ${name} ${copy} -n ${namespace} --time ${time}\`. It ${wait}`;
+    return { database, time, acceptedAt, message };
+  });
 }
 
 function advise({ spec }: Version): string {

@@ -1,7 +1,7 @@
 import { required } from '@windlass/base';
 import { expect, it } from 'vitest';
 import type { ReleaseRecord } from '../release/index.ts';
-import { findDataWarning } from './data-warning.ts';
+import { findDataWarning, listRestores } from './data-warning.ts';
 import { diagnoseDeployment, summarizeDeployments } from './diagnose.ts';
 import { selectUnhealthy } from './problems.ts';
 import type { DeploymentDetails, Observed, Revision } from './types.ts';
@@ -296,6 +296,23 @@ it('names the releases that a rollback goes back past, and their databases', () 
     'Revision 2 may have changed the database orders: its release ran 15 min ago (schema version 7 -> 8)',
   ]);
   expect(warning?.releases.at(-1)).toMatchObject({ startedAt: ago(15).toISOString() });
+});
+
+it('gives the command to restore each database to the moment before its first release', () => {
+  const releases = [
+    { databases: ['orders', 'stock', 'hidden'], startedAt: '2026-12-27T09:32:00.000Z' },
+    { databases: ['orders.shop'], startedAt: '2026-12-27T09:30:00.250Z' },
+  ];
+  const orders = { name: 'orders.shop', namespace: 'shop', delayMs: 360_000 };
+  const stock = { name: 'stock', namespace: 'shop', delayMs: null };
+  const options = new Map(Object.entries({ orders, 'orders.shop': orders, stock }));
+  const list = (now: string) =>
+    listRestores(releases, options, Date.parse(now)).map(({ message }) => message);
+  expect(list('2026-12-27T09:33:01Z')).toEqual([
+    'To get orders as it was before, run `windlass db restore orders orders-restored -n shop --time 2026-12-27T09:30:00.250Z`. It will be accepted from 2026-12-27T09:36:01Z, in 3 min',
+    'To get stock as it was before, you need a backup from before 2026-12-27T09:32:00.000Z: see `windlass get backups stock -n shop`',
+  ]);
+  expect(list('2026-12-27T09:37:00Z')[0]).toContain('you can run it now');
 });
 
 const neverPulled = { ...exited, exitCode: null, reason: 'ImagePullBackOff' };

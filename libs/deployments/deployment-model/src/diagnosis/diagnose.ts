@@ -38,7 +38,7 @@ type Context = DeploymentDetails & { readonly nowMs: number };
 type Explanation = Omit<Finding, 'severity' | 'state' | 'since'>;
 
 export function diagnoseDeployment(details: DeploymentDetails, nowMs: number): Diagnosis {
-  return addDataWarning(explainState(details, nowMs), details.revisions, nowMs);
+  return addDataWarning(explainState(details, nowMs), details, nowMs);
 }
 
 function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {

@@ -30,6 +30,17 @@ export type Observed = NonNullable<DeploymentFacts['deployment']> & {
   readonly unreadSince: Date | null;
 };
 
+/** The databases of releases, by the name in the variable. */
+export type RestoreOptions = ReadonlyMap<
+  string,
+  {
+    readonly name: string;
+    readonly namespace: string;
+    /** How old a time must be to restore it. Null: only backups can be restored. */
+    readonly delayMs: number | null;
+  }
+>;
+
 /** The facts that decide whether a deployment has a problem, plus the details that explain it. */
 export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter'> & {
   readonly request: DeploymentFacts['request'] & {
@@ -41,6 +52,8 @@ export type DeploymentDetails = Pick<DeploymentFacts, 'deadLetter'> & {
   readonly deployment: Observed | null;
   /** Newest first. */
   readonly revisions: readonly Revision[];
+  /** Only read for `why`. */
+  readonly restoreOptions?: RestoreOptions;
   /** Null if Windlass has created the Deployment. */
   readonly adopted: Adopted | null;
   /** The exit code of the failing container. Null if it hasn't exited, or if that is unknown. */
