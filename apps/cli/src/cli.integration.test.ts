@@ -341,6 +341,13 @@ items:
     }
     const backup = (await windlass('get backups orders -o name')).trim();
     expect(await windlass(`db restore orders ${backup} copy`)).toContain('copy: create done');
+    expect(await failing('db restore orders other --time 10m')).toMatch(/--time must be left out/);
+    expect(await windlass('db verify orders')).toContain(`orders verified: ${backup}`);
+    expect(JSON.parse(await windlass('get database orders -o json')).lastRestoredAt).not.toBeNull();
+    // The name is free again, and a database that has it isn't deleted.
+    await windlass('db create orders-verify --engine postgres --no-wait');
+    expect(await failing('db verify orders')).toMatch(/^3 .*is taken/);
+    expect(await windlass('get operations orders-verify')).not.toContain('delete');
     for (const kind of ['database', 'operations', 'drift', 'connection', 'credentials', 'events']) {
       await windlass(`get ${kind} orders`);
     }

@@ -1,10 +1,10 @@
 /** `db`: starts an operation, and waits for it to finish. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, shortName, splitIdentifier } from '@windlass/base';
+import { formatIdentifier, shortName } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import { inNamespace, resolveName, withId } from './names.ts';
+import { resolveName, withId } from './names.ts';
 import { confirm, readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Operation = Schemas['DatabaseOperation'];
@@ -65,21 +65,6 @@ export async function create(
     session.namespace === null ? fields.name : await resolveName(session, 'database', fields.name);
   const body = { ...fields, name };
   await report(session, await bodyOf(session.api.POST('/api/v1/databases', { body })), options);
-}
-
-export async function restore(
-  session: Session,
-  from: string,
-  backup: string,
-  fields: Omit<Schemas['CreateDatabase'], 'engine' | 'restore'>,
-  options: WaitOptions,
-) {
-  const database = await resolveName(session, 'database', from, 'read');
-  const { engine } = await bodyOf(session.api.GET('/api/v1/databases/{id}', withId(database)));
-  const { namespace } = splitIdentifier(database);
-  const target =
-    namespace === null || session.hasNamespaceOption ? session : inNamespace(session, namespace);
-  await create(target, { ...fields, engine, restore: { database, backup } }, options);
 }
 
 export async function operate(

@@ -2,12 +2,21 @@
 import type { Schemas } from '@windlass/api-client';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { DeleteOptions } from '../commands/databases.ts';
+import type { RestoreFields } from '../commands/restore.ts';
 import type { ShellOptions } from '../commands/shell.ts';
 import type { WaitOptions } from '../commands/wait.ts';
 import type { CommonOptions } from '../io.ts';
-import { define, defineChange, parseCount, type Run } from './define.ts';
+import {
+  define,
+  defineChange,
+  parseCount,
+  parseDuration,
+  type Run,
+  timeoutOption,
+} from './define.ts';
 
 const load = () => import('../commands/databases.ts');
+const restores = () => import('../commands/restore.ts');
 const shell = () => import('../commands/shell.ts');
 
 const fields = {
@@ -55,6 +64,13 @@ function parsePort(text: string): number {
   const port = parseCount(text);
   if (port >= 1 && port <= 65_535) return port;
   throw new InvalidArgumentError('Use a port from 1 to 65535.');
+}
+
+/** An age becomes a time. The API checks any other text. */
+function parseTime(text: string): string {
+  return /^[\d.smhd]+[smhd]$/.test(text)
+    ? new Date(Date.now() - parseDuration(text)).toISOString()
+    : text;
 }
 
 type Options<Body> = Body & WaitOptions & CommonOptions;
@@ -152,14 +168,29 @@ function addCreateCommands(db: Command, run: Run): void {
     );
   const restore = defineChange(
     db,
-    'restore <name> <backup> <new-name>',
-    'Create a new database from a backup\nThe original database is not changed. Use `get backups NAME` to list its backups.',
+    'restore <name> [backup] [new-name]',
+    'Create a new database from a backup, or as it was at a time\nThe original database is not changed. Without a backup or --time, all archived data is restored. `get backups NAME` lists the backups, and the times that you can choose.',
+    'db restore orders orders-copy --time 10m',
     'db restore orders orders-x7k2p-0123456789ab orders-copy',
-  ).action((from: string, backup: string, name: string, options: Options<Fields>) =>
-    run(load, (cmd, session) =>
-      cmd.restore(session, from, backup, { ...toRequestBody(options), name }, options),
-    ),
-  );
+    'db restore orders --store lost-region --archive orders-x7k2p --version 17',
+  )
+    .usage('[options] [name [backup]] <new-name>')
+    .option('--time <time>', 'such as 2026-12-27T09:30:00Z, or an age such as 10m', parseTime)
+    .option('--store <name>', 'backup store to read, if there is no original')
+    .option('--archive <name>', 'archive in that store')
+    .action((_name, _backup, _newName, options: Options<RestoreFields>, { args }: Command) =>
+      run(restores, (cmd, session) => cmd.restore(session, args, toRequestBody(options), options)),
+    );
+  define(
+    db,
+    'verify <name>',
+    'Check that a database can be restored\nRestores its latest data into NAME-verify, waits until that is healthy, and deletes it.',
+    'db verify orders',
+  )
+    .addOption(timeoutOption())
+    .action((name: string, options: WaitOptions) =>
+      run(restores, (cmd, session) => cmd.verify(session, name, options)),
+    );
   for (const command of [create, restore]) {
     for (const option of Object.values(fields)) command.addOption(option());
     command.option('--storage-class <name>', 'storage class of the volumes');

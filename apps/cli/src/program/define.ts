@@ -74,16 +74,18 @@ export function define(parent: Command, usage: string, help: string, ...examples
   return withCommonOptions(command).addHelpText('after', ['', 'Examples:', ...lines].join('\n'));
 }
 
+export function timeoutOption(): Option {
+  return new Option('--timeout <duration>', 'how long to wait for the change')
+    .implies({ isTimeoutSet: true })
+    .argParser(parseTimeout)
+    .default(parseTimeout(TIMEOUT_DEFAULT), TIMEOUT_DEFAULT);
+}
+
 /** A command that changes something, and waits until that is done. */
 export function defineChange(parent: Command, usage: string, help: string, ...examples: string[]) {
-  const timeout = new Option('--timeout <duration>', 'how long to wait for the change').implies({
-    isTimeoutSet: true,
-  });
   return define(parent, usage, help, ...examples)
     .option('--no-wait', 'return as soon as the change is accepted')
-    .addOption(
-      timeout.argParser(parseTimeout).default(parseTimeout(TIMEOUT_DEFAULT), TIMEOUT_DEFAULT),
-    );
+    .addOption(timeoutOption());
 }
 
 /** A change that can go through several contexts, such as regions. */

@@ -18,6 +18,9 @@ const sources: Readonly<Record<string, readonly string[]>> = {
   name: ['new-name', 'name'],
   'restore.backup': ['backup'],
   'restore.database': ['name'],
+  'restore.time': ['time'],
+  'restore.store': ['store'],
+  'restore.archive': ['archive'],
 };
 
 export function inTermsOfCommand(failure: Failure, terms: Terms, options: CommonOptions): Failure {

@@ -1,0 +1,102 @@
+/** `db restore`, and `db verify`, which restores into a temporary database. */
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import {
+  formatIdentifier,
+  qualifyName,
+  shortName,
+  splitIdentifier,
+  toNameArguments,
+} from '@windlass/base';
+import { Failure, isProblem } from '../failure.ts';
+import type { Session } from '../session.ts';
+import { addContext } from '../text/next-steps.ts';
+import { create, deleteDatabase, finishOperation } from './databases.ts';
+import { defined, fetchDatabase, inNamespace, resolveName, withId } from './names.ts';
+import type { WaitOptions } from './wait.ts';
+
+export type RestoreFields = Omit<Schemas['CreateDatabase'], 'name' | 'engine' | 'restore'> & {
+  readonly time?: string;
+  readonly store?: string;
+  readonly archive?: string;
+};
+
+/** With `-verify`, a name has at most 35 characters. */
+const PREFIX_LENGTH_MAX = 28;
+
+/** @param names the original, its backup and the new name. Only the last one is always there */
+export async function restore(
+  session: Session,
+  names: readonly string[],
+  { time, store, archive, ...fields }: RestoreFields,
+  options: WaitOptions,
+) {
+  const [from, backup] = names.slice(0, -1);
+  const name = names.at(-1) ?? '';
+  if ((from ?? store ?? archive) === undefined) {
+    const detail = 'Name the original and the new database, or use --store and --archive.';
+    throw new Failure('usage', detail);
+  }
+  const database = from && (await resolveName(session, 'database', from, 'read'));
+  // A database that was deleted with its data isn't found by name here, but its backups are.
+  const source = database ? await fetchDatabase(session, database) : null;
+  const { namespace } = splitIdentifier(source?.name ?? database ?? '');
+  const target =
+    namespace === null || session.hasNamespaceOption ? session : inNamespace(session, namespace);
+  const request = defined({ database, backup, time, store, archive });
+  const engine = source?.engine ?? 'postgres';
+  await create(target, { ...fields, name, engine, restore: request }, options);
+  if (options.wait && backup === undefined && time === undefined)
+    session.out.note('It has all archived data. Changes that were not archived yet are missing.');
+}
+
+export async function verify(session: Session, text: string, { timeout }: WaitOptions) {
+  const { api, io, out, endpoint } = session;
+  const options = { wait: true, timeout };
+  const id = await resolveName(session, 'database', text);
+  const source = await bodyOf(api.GET('/api/v1/databases/{id}', withId(id)));
+  const short = `${shortName(source.name).slice(0, PREFIX_LENGTH_MAX)}-verify`;
+  const name = qualifyName(short, source.namespace);
+  const command = `\`windlass db delete ${toNameArguments(name)} --delete-data\``;
+  const backup = source.operator === 'kubedb' ? await findNewestBackup(session, source) : undefined;
+  const body = {
+    name,
+    engine: source.engine,
+    replicas: 1,
+    backupSchedule: null,
+    restore: defined({ database: source.id, backup }),
+  };
+  // A POST never returns a database that existed before.
+  const { database, operation } = await bodyOf(api.POST('/api/v1/databases', { body })).catch(
+    (error: unknown) => {
+      if (!isProblem(error, 'identifier-taken')) throw error;
+      const notes = [`If an interrupted \`db verify\` has left it behind, run ${command}.`];
+      throw new Failure(error.code, `The name ${formatIdentifier(name)} is taken.`, { notes });
+    },
+  );
+  const hint = addContext(`The copy still exists. To delete it, run ${command}.`, endpoint);
+  const forget = io.onInterrupt(async () => hint);
+  const [restored] = await Promise.allSettled([finishOperation(session, operation, options)]);
+  // By ID, because the name may belong to another database by now.
+  const [deleted] = await Promise.allSettled([
+    deleteDatabase(session, database.id, { ...options, deleteData: true }),
+  ]);
+  forget();
+  out.note(deleted.status === 'fulfilled' ? `Deleted ${formatIdentifier(name)}.` : hint);
+  if (restored.status === 'rejected') {
+    const { reason } = restored;
+    // Its notes are about the copy.
+    throw reason instanceof Failure ? new Failure(reason.code, reason.message) : reason;
+  }
+  if (deleted.status === 'rejected') throw deleted.reason;
+  const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored`;
+  out.print({ data: restored.value, names: [`database/${source.name}`], lines: [line] });
+}
+
+async function findNewestBackup({ api }: Session, { id, name }: Schemas['Database']) {
+  const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(id)));
+  const found = items.find(({ status }) => status === 'done');
+  if (found !== undefined) return found.name;
+  const notes = [`To create one, run \`windlass db backup ${toNameArguments(name)}\`.`];
+  const detail = `Database ${formatIdentifier(name)} has no completed backup.`;
+  throw new Failure('conflict', detail, { notes });
+}
