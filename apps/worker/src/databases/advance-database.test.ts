@@ -9,7 +9,7 @@ import type {
 } from '@windlass/database-store';
 import { type JsonPatchOperation, KubeError, type KubeObject } from '@windlass/kube';
 import { createLog } from '@windlass/telemetry';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type AdvanceDeps, advanceDatabase } from './advance-database.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'text' });
@@ -97,6 +97,7 @@ function createFakeCluster(objects: Readonly<Record<string, readonly KubeObject[
     list: async () => ({ items: [{ metadata: { name: 'the-namespace' } }] }),
     listAll: async (kind: Kind) => ({ items: listItems(kind) }),
     listMetadata: async (kind: Kind) => listItems(kind),
+    podLogs: async () => JSON.stringify({ level: 'error', error: 'no target backup found' }),
     create: writing('create'),
     apply: writing('apply'),
     delete: writing('delete'),
@@ -210,6 +211,57 @@ it('never restores a backup into a database that already has data', async () => 
   }
   const first = await check(database, buildOperation(database, 'create'), served);
   expect(first.writes).toEqual(['create postgreses', 'apply restoresessions']);
+});
+
+describe('a restore from an archive', () => {
+  const restoredFrom = { store: 'lost', archive: 'old', time: '2026-12-27T09:30:00Z' };
+  const restored = { ...spec, version: 'pg:15', restoredFrom };
+  const database = databaseWith({ operator: 'cloudnative-pg', spec: restored });
+  const operation = buildOperation(database, 'create', { step: 'progressing' });
+  const cluster = {
+    metadata: { ...metadata, creationTimestamp: '2026-12-27T10:00:00Z' },
+    spec: { bootstrap: { recovery: { source: 'windlass-restore' } } },
+    status: { phase: 'Setting up primary' },
+  };
+  const stores = { objectstores: [{ metadata }] };
+  const pod = (phase: string, creationTimestamp = '2026-12-27T10:01:00Z') => ({
+    metadata: { creationTimestamp, labels: { 'cnpg.io/jobRole': 'full-recovery' } },
+    status: { phase },
+  });
+  const checkWith = (...pods: readonly KubeObject[]) =>
+    check(database, operation, { ...stores, clusters: [cluster], pods }, { wasCreated: false });
+
+  it("starts with the original's image, if the store exists", async () => {
+    const start = (objects: typeof stores) =>
+      check(database, buildOperation(database, 'create'), objects, { wasCreated: false });
+    expect((await start(stores)).writes).toEqual(['create clusters']);
+    expect(await start({ objectstores: [] })).toMatchObject({
+      writes: [],
+      operation: { status: 'failed', reason: expect.stringContaining('store lost') },
+    });
+  });
+
+  it('fails at the second failed pod, and no longer looks like progress', async () => {
+    const reason = expect.stringMatching(/no target backup.*omit the time/);
+    expect(await checkWith(pod('Failed'), pod('Failed'))).toMatchObject({
+      writes: ['delete clusters'],
+      operation: { status: 'failed', reason },
+      reading: { health: 'missing', message: reason },
+    });
+  });
+
+  it('continues after one failure, and never deletes restored data', async () => {
+    const open = { writes: [], operation: { kind: 'open' } };
+    const earlier = pod('Failed', '2026-12-27T09:59:00Z');
+    expect(await checkWith(earlier, pod('Failed'), pod('Running'))).toMatchObject(open);
+    expect(await checkWith(pod('Failed'), pod('Failed'), pod('Succeeded'))).toMatchObject(open);
+  });
+
+  it('forgets its source when an instance is ready', async () => {
+    const clusters = [{ ...cluster, status: { readyInstances: 1 } }];
+    const { writes } = await check(database, operation, { clusters });
+    expect(writes).toEqual(['remove /spec/bootstrap', 'remove /spec/externalClusters']);
+  });
 });
 
 it('never replaces a lost database with an empty one, unless it was never created', async () => {

@@ -43,6 +43,7 @@ import {
   updateWithoutOperation,
   updateWithoutOperator,
 } from './record.ts';
+import { cleanUpRestore, findRestoreFailure } from './restore.ts';
 
 export type AdvanceDeps = Cluster & {
   readonly store: Pick<
@@ -102,12 +103,15 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
   const resource = await findResource(deps, driver, database);
   const caughtUp = await catchUpIfNewer(deps, lease, driver, resource);
   if (caughtUp !== null) return caughtUp;
+  await cleanUpRestore(deps, driver, resource);
   if (operation === null) {
     await deleteStrayResource(deps, lease, driver, resource);
     return updateWithoutOperation(lease, driver, resource);
   }
   const known = { ...lease, operation, driver, spec, resource };
   const { context, observation } = await observeOperation(deps, known);
+  const failure = await findRestoreFailure(deps, context);
+  if (failure !== null) return abandonRestore(deps, context, failure);
   const step = nextStep(observation);
   // The first step starts the clock. That moves the deadline, which limits the operator's request.
   const started = (await setClock(deps, lease, true)).operation ?? operation;
@@ -115,6 +119,19 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
   const isSubmitted = outcome.kind === 'pending' || outcome.kind === 'progressing';
   if (isSubmitted || observation.wasSubmitted) await markResource(deps, context);
   return updateAfterStep(context, await restartAfterRotation(deps, context, outcome));
+}
+
+/** Deletes the resource, which has no data. Otherwise, it would keep trying, and look like progress. */
+async function abandonRestore(
+  deps: AdvanceDeps,
+  context: OperationContext,
+  reason: string,
+): Promise<DatabaseUpdate> {
+  const { driver, resource } = context;
+  if (resource !== null && (await deps.store.renewLease(context, leaseMs))) {
+    await deleteResource(deps, driver, resource, { keepsData: false });
+  }
+  return updateAfterStep({ ...context, resource: null }, { kind: 'end', status: 'failed', reason });
 }
 
 /**

@@ -66,7 +66,13 @@ async function checkVersion(
   const creates = isCreation(type);
   const isNew = creates ? !wasCreated : type === OperationType.Update && origin === 'user';
   const { version } = { ...spec, ...change };
-  if (!isNew || version === null) return null;
+  // The API has checked the version of an archive. It may be the original's image.
+  if (
+    !isNew ||
+    version === null ||
+    (type === OperationType.Create && spec.restoredFrom?.archive !== undefined)
+  )
+    return null;
   const current = creates || resource === null ? null : driver.read(resource).spec.version;
   const { items } = await kube.listAll(driver.catalogue, { namespace: null, signal });
   const problem = checkDatabaseVersion(driver.offers(items), version, current);

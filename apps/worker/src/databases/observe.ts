@@ -194,13 +194,19 @@ async function readLiveState(
   };
 }
 
-async function readLog(
+export async function readLog(
   { kube, signal }: Cluster,
   { metadata: { name = '', namespace = '' } }: KubeObject,
-  { container, since }: { readonly container: string; readonly since: Date },
+  {
+    container,
+    ...start
+  }: { readonly container: string } & ({ readonly since: Date } | { readonly tailLines: number }),
 ): Promise<string> {
-  const sinceSeconds = Math.max(1, Math.ceil((Date.now() - since.getTime()) / 1_000)) + 1;
-  const limits = { sinceSeconds, limitBytes: logBytesMax, deadlineMs: logDeadlineMs };
+  const lines =
+    'since' in start
+      ? { sinceSeconds: Math.max(1, Math.ceil((Date.now() - start.since.getTime()) / 1_000)) + 1 }
+      : start;
+  const limits = { ...lines, limitBytes: logBytesMax, deadlineMs: logDeadlineMs };
   try {
     return await kube.podLogs({ namespace, name, container, ...limits, signal });
   } catch (error) {

@@ -16,6 +16,14 @@ export function recordAndRelease(
     const spec = update.spec ?? database.spec;
     const { health, healthReason: reason, healthMessage: message } = database;
     const reading = update.reading ?? { health, reason, message, resourceVersion: null };
+    const sourceId = operation?.type === 'create' ? spec.restoredFrom?.databaseId : undefined;
+    if (
+      sourceId !== undefined &&
+      update.operation?.kind === 'settled' &&
+      update.operation.status === 'done'
+    ) {
+      await client.$executeRawUnsafe(restoredStatement, sourceId);
+    }
     const held = await client.$queryRawUnsafe<unknown[]>(
       readingStatement,
       database.id,
@@ -54,6 +62,8 @@ function progressValues(id: string, progress: OperationProgress): readonly unkno
     values.hasFailed,
   ];
 }
+
+const restoredStatement = 'UPDATE databases SET last_restored_at = now() WHERE id = $1';
 
 const readingStatement = `
 WITH before AS MATERIALIZED (

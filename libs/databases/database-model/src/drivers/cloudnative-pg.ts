@@ -16,6 +16,7 @@ import {
   Operator,
   type Reading,
 } from '../spec/types.ts';
+import { toRecoveryFields } from './cloudnative-pg-restore.ts';
 import type {
   Change,
   ChangeInput,
@@ -92,6 +93,7 @@ function toResource(identity: DatabaseIdentity, spec: DatabaseSpec): Manifest {
     },
     resources: toResources(spec),
     postgresql: { parameters: spec.config },
+    ...toRecoveryFields(spec.restoredFrom),
   };
   const annotations = { [hibernationName]: hibernation(spec) };
   return toManifest(clusters, identity, clusterSpec, { annotations });
@@ -160,7 +162,8 @@ function getHealth({ status }: ClusterObject, replicas: number): DatabaseHealth 
   const ready = Number(field(status, 'readyInstances') ?? 0);
   if (ready >= replicas) return DatabaseHealth.Healthy;
   if (ready > 0) return DatabaseHealth.Degraded;
-  // Set as soon as an instance has run, and never cleared.
+  if (field(status, 'phase') === 'Setting up primary') return DatabaseHealth.Provisioning;
+  // Set as soon as an instance has a volume, and never cleared.
   const hasRun = field(findCondition(status, 'Initialized'), 'status') === 'True';
   return hasRun ? DatabaseHealth.Unhealthy : DatabaseHealth.Provisioning;
 }

@@ -1,5 +1,12 @@
 /** What differs between engines and operators. Pure. Start with driver.ts, then read registry.ts. */
 export { checkChange } from './check-change.ts';
+export {
+  explainFailedRecovery,
+  isRestoring,
+  planRestoreCleanup,
+  readRecovery,
+  recoveryContainers,
+} from './cloudnative-pg-restore.ts';
 export type {
   Backup,
   BackupDriver,

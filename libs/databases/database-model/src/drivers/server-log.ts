@@ -37,7 +37,7 @@ export function readServerLog(log: string, marker: Marker): ServerState {
 }
 
 /** Null if the line isn't JSON, such as a last line that was cut off. */
-function parseEntry(line: string): unknown {
+export function parseEntry(line: string): unknown {
   try {
     return JSON.parse(line);
   } catch (error) {

@@ -34,7 +34,7 @@ type Case = Partial<PutTarget> & {
 /** The operations, or why there are none. Also checks that the same PUT then has no difference. */
 function planned(requested: SpecChange, given: Case = {}) {
   const target = { ...running, ...given };
-  const request = { engine: target.engine, namespace: null, backup: null, spec: requested };
+  const request = { engine: target.engine, namespace: null, restore: null, spec: requested };
   const plan = (state: PutTarget) =>
     planPut(state, { ...request, ...given.request }, given.offers === null ? null : offers);
   const first = plan(target);
@@ -62,7 +62,16 @@ describe('a PUT', () => {
     ['a halted database', { replicas: 1 }, having({ halted: true })],
     ['a creation that runs', { replicas: 1 }, { ...creating, isMissing: true }],
     ['an open operation', { replicas: 3 }, { open: [{ type: 'scale', change: { replicas: 3 } }] }],
-    ['the restored backup', {}, { ...having({ restoredFrom }), request: { backup: 'monday' } }],
+    [
+      'the version of a restore with the default image',
+      { version: '15' },
+      having({ restoredFrom, version: null }),
+    ],
+    [
+      'the restored backup',
+      {},
+      { ...having({ restoredFrom }), request: { restore: { database: 'old', backup: 'monday' } } },
+    ],
   ])('finds no difference with %s', (_case, requested, given) => {
     expect(planned(requested, given)).toEqual([]);
   });
@@ -127,8 +136,12 @@ describe('a PUT', () => {
     ['replicas', { replicas: 3 }, { engine: 'mysql' }],
     ['backupSchedule', { backupSchedule: '@daily' }, { operator: 'cloudnative-pg' }],
     ['engine,namespace', {}, { request: { engine: 'redis', namespace: 'other' } }],
-    ['restore', {}, { request: { backup: 'monday' } }],
-    ['restore', {}, { ...having({ restoredFrom }), request: { backup: 'friday' } }],
+    ['restore', {}, { request: { restore: { database: 'old', backup: 'monday' } } }],
+    [
+      'restore',
+      {},
+      { ...having({ restoredFrom }), request: { restore: { database: 'old', backup: 'friday' } } },
+    ],
     ['halted', { replicas: 3 }, having({ halted: true })],
     ['no-operator', { backupSchedule: '@daily' }, { ...creating, operator: null }],
   ])('is rejected with %s for %o', (reason, requested, given) => {

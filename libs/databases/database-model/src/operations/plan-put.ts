@@ -12,10 +12,12 @@ import {
   hasVersion,
   isCreation,
   isLarger,
+  isSameRestore,
   isSameValue,
   type Offer,
   OperationType,
   type Operator,
+  type RestoreRequest,
   resolveVersion,
   type SpecChange,
 } from '../spec/index.ts';
@@ -44,8 +46,7 @@ export type PutTarget = {
 export type PutRequest = {
   readonly engine: Engine;
   readonly namespace: string | null;
-  /** Name of the backup to restore. */
-  readonly backup: string | null;
+  readonly restore: RestoreRequest | null;
   readonly spec: SpecChange;
 };
 
@@ -118,12 +119,14 @@ function diffSpec(
       ? !isSameValue(field, requested[field], spec[field])
       : canonicalJson(requested[field]) !== canonicalJson(spec[field]);
   });
+  // A restore without a catalogue uses the operator's own image, which isn't known yet.
+  if (spec.restoredFrom !== null && spec.version === null) return change;
   if (version === null || hasVersion(offers ?? [], spec.version, version)) return change;
   return { ...change, version: resolveVersion(offers ?? [], version, spec.version) };
 }
 
 function identityProblems(
-  { engine, namespace, spec }: PutTarget,
+  { engine, namespace, spec, wasCreated }: PutTarget,
   request: PutRequest,
 ): readonly SpecProblem[] {
   const problems: SpecProblem[] = [];
@@ -132,8 +135,10 @@ function identityProblems(
     problems.push(unchangeable('namespace', namespace));
   }
   // The backup itself isn't looked up: it may have expired since the restore.
-  if (request.backup !== null && request.backup !== spec.restoredFrom?.name) {
-    const message = 'must be left out: a backup can only be restored under a new name';
+  if (request.restore !== null && !isSameRestore(request.restore, spec.restoredFrom)) {
+    const message = wasCreated
+      ? 'must be left out: a backup can only be restored under a new name'
+      : "can't be changed: delete this database with its data, and create it again";
     problems.push({ field: 'restore', message });
   }
   return problems;

@@ -31,6 +31,7 @@ export {
   type SpecChange,
   storageBytes,
 } from './operations.ts';
+export { isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
 export {
   quantityForms,
   quantityLengthMax,

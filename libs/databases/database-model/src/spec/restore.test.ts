@@ -1,0 +1,40 @@
+import { expect, it } from 'vitest';
+import { isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
+
+const database = 'orders';
+const stored = { store: 'lost', archive: 'orders-x7k2p' };
+const time = '2026-12-27T09:30:00Z';
+
+it.each<[RestoreRequest, string]>([
+  [{}, 'store'],
+  [{ store: 'lost' }, 'archive'],
+  [{ database, store: 'lost' }, 'store'],
+  [{ database, archive: 'of-another-user' }, 'archive'],
+  [{ ...stored, backup: 'monday' }, 'backup'],
+  [{ database, backup: 'monday', time }, 'time'],
+  [{ database, time: '10m' }, 'time'],
+  [{ database, time: '2026-12-27T09:30:00' }, 'time'],
+  [{ database, time: '2026-02-30T09:30:00Z' }, 'time'],
+])('rejects %j', (request, field) => {
+  expect(parseRestore(request)).toMatchObject({ error: { field: `restore.${field}` } });
+});
+
+it.each([
+  ['2026-12-27T10:30:00.000+01:00', time],
+  ['2026-12-27 09:30:00.123456789z', '2026-12-27T09:30:00.123456Z'],
+])('converts %s to UTC, with microseconds', (sent, expected) => {
+  expect(parseRestore({ database, time: sent })).toMatchObject({ value: { time: expected } });
+});
+
+it.each<[RestoreRequest, boolean]>([
+  [{ database, time }, true],
+  [{ database: 'id', time }, true],
+  [{ ...stored, time }, true],
+  [{ database }, false],
+  [{ database: 'stock', time }, false],
+  [{ ...stored, archive: 'stock-x7k2p', time }, false],
+  [{ database, backup: 'monday' }, false],
+])('compares %j with the source of a database', (request, expected) => {
+  const source = { ...stored, database: 'orders.shop', databaseId: 'id', time };
+  expect(isSameRestore(request, source)).toBe(expected);
+});
