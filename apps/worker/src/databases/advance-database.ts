@@ -27,6 +27,7 @@ import type { Verdict } from '@windlass/nats';
 import { currentTraceparent, type Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
 import { applyStep, deleteResource, type StepOutcome } from './apply.ts';
+import { addDefaultSchedule } from './backups.ts';
 import { chooseOperator } from './choose-operator.ts';
 import { catchUpIfNewer, markResource } from './marks.ts';
 import {
@@ -109,7 +110,10 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
     return updateWithoutOperation(lease, driver, resource);
   }
   const known = { ...lease, operation, driver, spec, resource };
-  const { context, observation } = await observeOperation(deps, known);
+  const { context, observation } = await observeOperation(deps, {
+    ...known,
+    spec: await addDefaultSchedule(deps, known),
+  });
   const failure = await findRestoreFailure(deps, context);
   if (failure !== null) return abandonRestore(deps, context, failure);
   const step = nextStep(observation);

@@ -8,9 +8,11 @@ export {
   recoveryContainers,
 } from './cloudnative-pg-restore.ts';
 export type {
+  Archive,
   Backup,
   BackupDriver,
   BackupObjectReading,
+  BackupRequirement,
   ChangeInput,
   ConnectionInfo,
   Driver,

@@ -27,6 +27,8 @@ export type DatabaseSpec = {
   readonly halted: boolean;
   /** Schedule of regular backups: cron format with five fields, UTC. Null: no regular backups. */
   readonly backupSchedule: string | null;
+  /** The user has set `backupSchedule` to null, so there is no default schedule and no warning. */
+  readonly backupsDeclined: boolean;
   /** Where its first data came from; null: created empty. Never changes. */
   readonly restoredFrom: RestoreSource | null;
 };
@@ -63,6 +65,7 @@ export const defaultSpec: DatabaseSpec = {
   config: {},
   halted: false,
   backupSchedule: null,
+  backupsDeclined: false,
   restoredFrom: null,
 };
 
@@ -112,6 +115,8 @@ export type Reading = {
   readonly spec: Pick<DatabaseSpec, ComparedField>;
   /** True while the operator carries out a request: it doesn't reconcile the database otherwise. */
   readonly isPaused: boolean;
+  /** Only if the operator uploads each change to a store. */
+  readonly archiving?: { readonly store: string | null; readonly failsSince: Date | null };
 };
 
 /** The state of a request to the operator. */
