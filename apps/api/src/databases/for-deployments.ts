@@ -4,6 +4,7 @@ import {
   type ConnectionInfo,
   getDriver,
   Operator,
+  findForeignDriver,
   possibleResourceNames,
 } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';
@@ -21,7 +22,12 @@ export async function readObjectOwners(
   const owners = await databases.readResourceOwners(namespace, [...resources], tx);
   return new Map(
     objectNames.flatMap((name) => {
-      const users = possibleResourceNames(name).flatMap((resource) => owners.get(resource) ?? []);
+      const users = possibleResourceNames(name).flatMap((resource) => {
+        const owner = owners.get(resource);
+        // An adopted `orders` has `orders-app`, but not `orders-uploads`.
+        const suffixes = owner && findForeignDriver(owner)?.derivedSuffixes;
+        return owner && (suffixes?.test(name.slice(resource.length)) ?? true) ? [owner.userId] : [];
+      });
       return users.length === 0 ? [] : [[name, users] as const];
     }),
   );

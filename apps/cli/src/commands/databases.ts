@@ -1,10 +1,12 @@
 /** `db`: starts an operation, and waits for it to finish. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, shortName } from '@windlass/base';
+import { formatIdentifier, shortName, toNameArguments } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
-import { resolveName, withId } from './names.ts';
+import { formatValue } from '../text/lines.ts';
+import { assertValid } from './deployments.ts';
+import { defined, inNamespace, parseObjectName, resolveName, withId } from './names.ts';
 import { confirm, readAdvice, timedOut, type WaitOptions, waitWithProgress } from './wait.ts';
 
 type Operation = Schemas['DatabaseOperation'];
@@ -67,6 +69,36 @@ export async function create(
   await report(session, await bodyOf(session.api.POST('/api/v1/databases', { body })), options);
 }
 
+export type AdoptOptions = WaitOptions &
+  Pick<Schemas['AdoptDatabase'], 'engine' | 'owner'> & {
+    readonly as?: string;
+    readonly dryRun?: true;
+  };
+
+export async function adopt(session: Session, text: string, options: AdoptOptions) {
+  const { namespace, name: resource } = parseObjectName(session, text);
+  const { as = resource, engine, owner } = options;
+  const id = await resolveName(inNamespace(session, namespace), 'database', as);
+  const params = { path: { id }, query: options.dryRun ? { dryRun: 'server' as const } : {} };
+  const body = { namespace, resource, ...defined({ engine, owner }) };
+  const data = await bodyOf(session.api.POST('/api/v1/databases/{id}/adopt', { params, body }));
+  if (!('valid' in data)) return report(session, data, options);
+  assertValid(data);
+  const fields = Object.entries(data.operations[0]?.change ?? {}).filter(([, value]) => value);
+  const lines = [
+    `database ${formatIdentifier(id)} would be adopted, and no pod restarts`,
+    ...fields.map(([field, value]) => `  ${field}: ${formatValue(value)}`),
+  ];
+  session.out.print({ data, names: [`database/${id}`], lines });
+}
+
+export async function unadopt(session: Session, text: string, options: WaitOptions) {
+  const id = await resolveName(session, 'database', text);
+  await warnOfDependents(session, id);
+  const call = session.api.POST('/api/v1/databases/{id}/unadopt', { ...withId(id), body: {} });
+  await report(session, await bodyOf(call), options);
+}
+
 export async function operate(
   session: Session,
   name: string,
@@ -82,6 +114,7 @@ export async function remove(session: Session, text: string, options: DeleteOpti
   const id = await resolveName(session, 'database', text);
   const what = options.deleteData ? 'and its data permanently' : 'and keep its data';
   await warnOfDependents(session, id);
+  if (options.deleteData) await warnOfUnarchivedWrites(session, id);
   await confirm(session, `delete database ${formatIdentifier(id)} ${what}`, options.yes);
   session.out.print(await deleteDatabase(session, id, options));
 }
@@ -90,6 +123,15 @@ export async function deleteDatabase(session: Session, id: string, options: Dele
   const params = { path: { id }, query: { data: options.deleteData ? 'delete' : 'keep' } } as const;
   const { operation } = await bodyOf(session.api.DELETE('/api/v1/databases/{id}', { params }));
   return toView(await finishOperation(session, operation, options));
+}
+
+/** A halt archives the last writes, and a deletion doesn't. */
+async function warnOfUnarchivedWrites({ api, out }: Session, id: string) {
+  const { operator, spec } = await bodyOf(api.GET('/api/v1/databases/{id}', withId(id)));
+  if (operator !== 'cloudnative-pg' || spec.backupSchedule === null || spec.halted) return;
+  out.note(
+    `warning: The backups may lack the last five minutes of writes. To keep them, first run \`windlass db halt ${toNameArguments(id)}\`.`,
+  );
 }
 
 /** Lists the deployments in the database's namespace whose `env` refers to it. */

@@ -60,6 +60,8 @@ export type AdvanceDeps = Cluster & {
   readonly log: Log;
   /** Wakes the readers of the activity feed. */
   readonly wakeActivity: (name: string) => void;
+  /** Wakes a worker for each of these databases. */
+  readonly wake: (keys: readonly string[]) => Promise<void>;
   /** Wakes a worker again if a newer wake-up arrived during the check. */
   readonly wakeIfReplaced: () => Promise<void>;
   /** The Secret that encrypts backups; null: no backups. */
@@ -69,14 +71,18 @@ export type AdvanceDeps = Cluster & {
 /** A check takes milliseconds. A worker that holds the lease for longer counts as crashed. */
 export const leaseMs = 15_000;
 
-/** @param attempting called with the database's namespace, before the cluster is called */
+/**
+ * @param key see `leaseDatabase`
+ * @param attempting called with the database's namespace, before the cluster is called
+ */
 export async function advanceDatabase(
   deps: AdvanceDeps,
-  resourceName: string,
+  key: string,
   attempting?: (namespace: string) => void,
 ): Promise<Verdict> {
-  const leased = await deps.store.leaseDatabase(resourceName, leaseMs);
-  if (leased.kind === 'unknown') return { kind: 'ack' };
+  const leased = await deps.store.leaseDatabase(key, leaseMs);
+  if (leased.kind === 'ambiguous') await deps.wake(leased.keys);
+  if (leased.kind === 'unknown' || leased.kind === 'ambiguous') return { kind: 'ack' };
   if (leased.kind === 'busy') {
     return { kind: 'retry', delayMs: leased.delayMs, reason: 'another worker has the lease' };
   }
@@ -110,9 +116,12 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
     return updateWithoutOperation(lease, driver, resource);
   }
   const known = { ...lease, operation, driver, spec, resource };
+  const completed = await addDefaultSchedule(deps, known);
+  if (!completed.ok)
+    return updateWithoutOperator(await setClock(deps, lease, true), completed.error);
   const { context, observation } = await observeOperation(deps, {
     ...known,
-    spec: await addDefaultSchedule(deps, known),
+    spec: completed.value,
   });
   const failure = await findRestoreFailure(deps, context);
   if (failure !== null) return abandonRestore(deps, context, failure);
@@ -215,7 +224,9 @@ async function deleteStrayResource(
   driver: Driver,
   resource: KubeObject | null,
 ): Promise<void> {
-  if (lease.database.status === 'present' || resource === null) return;
+  const { status, adopted } = lease.database;
+  // Windlass never creates an adopted resource, so one with its name is somebody else's.
+  if (status === 'present' || adopted?.isForeign || resource === null) return;
   // The resource may belong to the same database, created again in the meantime.
   if (!(await deps.store.renewLease(lease, leaseMs))) return;
   await deleteResource(deps, driver, resource, { keepsData: true });

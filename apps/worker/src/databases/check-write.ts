@@ -22,6 +22,7 @@ import {
   KubeError,
   persistentVolumeClaims,
 } from '@windlass/kube';
+import { checkAdopted } from './adoption.ts';
 import { type Cluster, hasVolumes, type OperationContext } from './observe.ts';
 
 type CheckDeps = Cluster & { readonly backupSecret: SecretReference | null };
@@ -36,6 +37,7 @@ export async function checkWrite(
   // A rejected change must be undone in any case.
   if (write === 'withdraw-request' || write === 'restore-config') return null;
   return (
+    checkAdopted(context) ??
     checkOperator(context, write) ??
     (await checkVersion(deps, context)) ??
     checkStorage(context) ??

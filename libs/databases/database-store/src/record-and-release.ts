@@ -37,6 +37,7 @@ export function recordAndRelease(
       reading.resourceVersion,
       update.reading?.archiving?.store ?? null,
       update.reading?.archiving?.failsSince ?? null,
+      update.isUnadopted ?? false,
     );
     if (held.length === 0) return null;
     if (operation !== null && update.operation !== null) {
@@ -78,6 +79,7 @@ WITH before AS MATERIALIZED (
          backup_store = CASE WHEN $9 IS NULL THEN b.backup_store ELSE $10 END,
          archiving_fails_since = CASE WHEN $9 IS NULL THEN b.archiving_fails_since ELSE $11 END,
          leased_until = NULL,
+         resource_name = CASE WHEN $12 THEN d.id::text ELSE d.resource_name END,
          version = d.version + CASE WHEN c.changed THEN 1 ELSE 0 END,
          updated_at = CASE WHEN c.changed THEN now() ELSE d.updated_at END
     FROM before b,

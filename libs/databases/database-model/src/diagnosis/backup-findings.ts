@@ -16,7 +16,9 @@ export function checkBackupStore(database: Database): Finding | null {
     since: null,
     title: 'The backup store is missing',
     summary: `The ObjectStore ${backupStore} does not exist in the namespace ${namespace}`,
-    causes: ['Until an admin creates it again, nothing is backed up, and lost pods are not replaced'],
+    causes: [
+      'Until an admin creates it again, nothing is backed up, and lost pods are not replaced',
+    ],
     next: [runbook('archiving-fails')],
   };
 }

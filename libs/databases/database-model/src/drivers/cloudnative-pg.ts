@@ -18,6 +18,7 @@ import {
   type Reading,
 } from '../spec/types.ts';
 import { toRecoveryFields } from './cloudnative-pg-restore.ts';
+import { cloudNativePgAdoption } from './cloudnative-pg-adoption.ts';
 import {
   cloudNativePgBackups,
   cloudNativePgKinds,
@@ -86,13 +87,15 @@ export const cloudNativePgDriver: Driver = {
     progress,
     labelSelectors: (name) => ({
       pods: `cnpg.io/cluster=${name},cnpg.io/podRole=instance`,
-      claims: `cnpg.io/cluster=${name}`,
+      // An adopted Cluster can have further volumes, which `storage` doesn't describe.
+      claims: `cnpg.io/cluster=${name},cnpg.io/pvcRole notin (PG_WAL,PG_TABLESPACE)`,
     }),
     findLogs: (input, resource) => {
       const marker = findMarker(input, resource);
       return marker && { container, since: marker.writtenAt };
     },
   },
+  adoption: cloudNativePgAdoption,
   backups: cloudNativePgBackups,
   connection: ({ resourceName, namespace }) => ({
     host: `${resourceName}-rw.${namespace}.svc`,
@@ -169,7 +172,10 @@ function read(object: ClusterObject): Reading {
       replicas,
       cpu: asString(field(requests, 'cpu')),
       memory: asString(field(requests, 'memory')),
-      storage: asString(field(spec, 'storage', 'size')),
+      storage: asString(
+        field(spec, 'storage', 'size') ??
+          field(spec, 'storage', 'pvcTemplate', 'resources', 'requests', 'storage'),
+      ),
       halted: metadata.annotations?.[hibernationName] === 'on',
     },
     isPaused: false,
@@ -203,7 +209,7 @@ function make(
     case OperationType.Scale:
       return patch('/spec/instances', desired.replicas);
     case OperationType.Resize:
-      return patch('/spec/resources', toResources(desired));
+      return patch('/spec/resources', toResources(desired, field(resource.spec, 'resources')));
     case OperationType.Grow:
       return patch('/spec/storage/size', desired.storage);
     case OperationType.Update: {
@@ -363,13 +369,14 @@ function runsWith(
     case OperationType.Resize:
       return pods.every((pod) => {
         const found = field(findContainer(pod.spec, container), 'resources');
-        return (['cpu', 'memory'] as const).every((name) =>
-          isSameValue(
-            name,
-            field(found, 'requests', name),
-            field(spec, 'resources', 'requests', name),
-          ),
-        );
+        return (['cpu', 'memory'] as const).every((name) => {
+          // Without a request, Kubernetes uses the limit.
+          const desired =
+            field(spec, 'resources', 'requests', name) ?? field(spec, 'resources', 'limits', name);
+          return (
+            desired === undefined || isSameValue(name, field(found, 'requests', name), desired)
+          );
+        });
       });
     case OperationType.Grow:
       return claims.every(

@@ -19,8 +19,16 @@ export type {
   LiveState,
   RequestDriver,
   RequestInput,
+  ScheduleWrite,
   SecretReference,
 } from './driver.ts';
 export { kubeStashKinds } from './kubestash.ts';
-export { canKeepData, drivers, findDrivers, getDriver, getRequestDriver } from './registry.ts';
+export {
+  canKeepData,
+  drivers,
+  findDrivers,
+  findForeignDriver,
+  getDriver,
+  getRequestDriver,
+} from './registry.ts';
 export { toUrl } from './url.ts';

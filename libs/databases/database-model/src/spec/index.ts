@@ -16,11 +16,14 @@ export {
   resolveVersion,
 } from './choose-version.ts';
 export {
+  databaseLabels,
   nameLengthMax,
   parseResourceName,
   possibleResourceNames,
   reservedNames,
+  resourceNameLengthMax,
   toRequestName,
+  toResourceKey,
   toResourceName,
 } from './names.ts';
 export {
@@ -28,6 +31,7 @@ export {
   getOperationType,
   isAppliedTo,
   isCreation,
+  isHandover,
   isLarger,
   isSameValue,
   OperationType,
