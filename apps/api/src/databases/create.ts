@@ -2,31 +2,27 @@
 import { randomInt } from 'node:crypto';
 import { shortName } from '@windlass/base';
 import {
-  type BackupReference,
   checkChange,
   checkDatabaseVersion,
   type DatabaseSpec,
   defaultSpec,
   findNewestVersion,
-  findVersionAt,
-  OperationType,
   reservedNames,
   resolveVersion,
   type SpecChange,
   toResourceName,
 } from '@windlass/database-model';
-import { type DatabaseRecord, DatabaseStatus, type NewDatabase } from '@windlass/database-store';
+import { DatabaseStatus, type NewDatabase } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { buildNamespaceContext } from '../auth/namespaces.ts';
-import { requireKube } from '../cluster/connection.ts';
 import { type Caller, toScope } from '../http/caller.ts';
 import { type Command, toWriteContext } from '../use-cases/command.ts';
 import { chooseNamespace } from '../use-cases/names.ts';
-import { requireBackup, scheduleProblem } from './backups.ts';
+import { scheduleProblem } from './backups.ts';
 import { type EngineOffer, findOffer } from './catalogue.ts';
 import { type ChangeResult, completeOperation } from './complete.ts';
 import type { DatabaseDeps } from './dependencies.ts';
-import { requireSource } from './find.ts';
+import { chooseArchiveVersion, findRestore, type Restore } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 
 export async function createDatabase(
@@ -47,16 +43,19 @@ export async function prepareCreation(
   sent: CreateDatabaseBody,
 ): Promise<{ readonly creation: NewDatabase; readonly offer: EngineOffer | null }> {
   const requested = chooseNamespace(sent.name, sent.namespace);
-  const source = await findSource(deps, caller, sent, requested);
-  const operator = source?.database.operator ?? null;
+  const source = await findRestore(deps, caller, sent, requested);
+  const operator = source?.operator ?? null;
   const offer = await findOffer(deps.kube, { engine: sent.engine, operator });
-  const current = source?.database.spec.version ?? null;
+  const current = source?.database?.spec.version ?? null;
   const body =
     sent.version === undefined
       ? sent
       : { ...sent, version: resolveVersion(offer?.offers ?? [], sent.version, current) };
-  const spec = buildSpec(body, offer, source);
-  const namespace = requested ?? source?.database.namespace ?? deps.defaultNamespace;
+  const spec = {
+    ...buildSpec(body, offer, source),
+    ...(source?.from.archive && { version: chooseArchiveVersion(source, offer, sent.version) }),
+  };
+  const namespace = requested ?? source?.database?.namespace ?? deps.defaultNamespace;
   requireValidSpec(body, spec, offer, source);
   const rejection = deps.namespaceAdmission(buildNamespaceContext(caller, namespace));
   if (rejection !== null) {
@@ -91,60 +90,20 @@ async function requireNoUnknownObject({ recovery }: DatabaseDeps, name: string, 
   );
 }
 
-type RestoreSource = {
-  readonly database: DatabaseRecord;
-  readonly backup: BackupReference;
-  /** The version from which the backup was made; null if it isn't known. */
-  readonly version: string | null;
-};
-
-/** Far more than any database has in practice. */
-const updatesMax = 100;
-
-/** The backup to restore; null without one. */
-async function findSource(
-  deps: DatabaseDeps,
-  caller: Caller,
-  { restore, engine }: CreateDatabaseBody,
-  namespace: string | undefined,
-): Promise<RestoreSource | null> {
-  if (restore === undefined) return null;
-  const database = await requireSource(deps, caller, restore.database, namespace);
-  if (database.engine !== engine) {
-    throw new WindlassError('validation-failed', 'The backup is from another engine.', {
-      fields: [{ field: 'engine', message: `must be ${database.engine}, as in the backup` }],
-    });
-  }
-  if (namespace !== undefined && namespace !== database.namespace) {
-    throw new WindlassError('validation-failed', 'The backup is in another namespace.', {
-      fields: [{ field: 'namespace', message: `must be ${database.namespace}, as in the backup` }],
-    });
-  }
-  const backup = await requireBackup(requireKube(deps.kube), database, restore.backup);
-  const updates = await deps.databases.listOperations(
-    toScope(caller),
-    database.id,
-    { type: OperationType.Update },
-    { limit: updatesMax, after: null },
-  );
-  const version = findVersionAt(new Date(backup.createdAt), updates.items, database.spec.version);
-  return { database, backup: backup.reference, version };
-}
-
 /** Missing fields are taken from the backup's database, or else from the defaults. */
 function buildSpec(
   body: CreateDatabaseBody,
   offer: EngineOffer | null,
-  source: RestoreSource | null,
+  source: Restore | null,
 ): DatabaseSpec {
   const version = offer === null ? null : findNewestVersion(offer.offers);
-  const usual = source?.database.spec ?? { ...defaultSpec, version };
+  const usual = source?.database?.spec ?? { ...defaultSpec, version };
   return {
     ...usual,
     ...getRequestedFields(body),
     halted: false,
     backupsDeclined: body.backupSchedule === null,
-    restoredFrom: source?.backup ?? null,
+    restoredFrom: source?.from ?? null,
   };
 }
 
@@ -156,7 +115,7 @@ function requireValidSpec(
   { name, version }: CreateDatabaseBody,
   spec: DatabaseSpec,
   offer: EngineOffer | null,
-  source: RestoreSource | null,
+  source: Restore | null,
 ): void {
   const short = shortName(name);
   const problems: FieldProblem[] = reservedNames.includes(short)
@@ -168,11 +127,11 @@ function requireValidSpec(
     // Compares the spec with itself, because rules such as "storage can only grow" only apply to
     // changes. Parameters count as new, unless the backup's database has them.
     const { replicas, config } = spec;
-    const compared = { ...spec, config: source?.database.spec.config ?? {} };
+    const compared = { ...spec, config: source?.database?.spec.config ?? {} };
     problems.push(...checkChange(offer.driver, compared, { replicas, config }));
-    const current = source?.database.spec.version ?? null;
+    const current = source?.database?.spec.version ?? null;
     const message =
-      version === undefined
+      version === undefined || source?.from.archive !== undefined
         ? null
         : checkDatabaseVersion(offer.offers, version, current, source?.version);
     if (message !== null) problems.push({ field: 'version', message });

@@ -25,6 +25,7 @@ import { type ChangeResult, completeChange } from './complete.ts';
 import { getRequestedFields, prepareCreation } from './create.ts';
 import type { DatabaseDeps } from './dependencies.ts';
 import { invalidChange, toError } from './errors.ts';
+import { readRestoreRequest } from './restore.ts';
 import type { CreateDatabaseBody } from './schemas/database.ts';
 import type { DatabaseDryRun } from './schemas/put.ts';
 
@@ -127,7 +128,7 @@ async function updateExisting(
   const requested = {
     engine: body.engine,
     namespace: body.namespace ?? null,
-    backup: body.restore?.backup ?? null,
+    restore: readRestoreRequest(body),
     spec: getRequestedFields(body),
   };
   const plan = planPut({ ...database, open, isDeleted, isMissing, wasCreated }, requested, offers);

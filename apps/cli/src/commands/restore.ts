@@ -57,7 +57,13 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
   const short = `${shortName(source.name).slice(0, PREFIX_LENGTH_MAX)}-verify`;
   const name = qualifyName(short, source.namespace);
   const command = `\`windlass db delete ${toNameArguments(name)} --delete-data\``;
-  const backup = source.operator === 'kubedb' ? await findNewestBackup(session, source) : undefined;
+  const list = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(source.id)));
+  const newest = list.items.find(({ status }) => status === 'done')?.name;
+  if (newest === undefined) {
+    const notes = [`To create one, run \`windlass db backup ${toNameArguments(source.name)}\`.`];
+    throw new Failure('conflict', `Database ${formatIdentifier(source.name)} has no completed backup.`, { notes });
+  }
+  const backup = list.archive ? undefined : newest;
   const body = {
     name,
     engine: source.engine,
@@ -88,15 +94,8 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
     throw reason instanceof Failure ? new Failure(reason.code, reason.message) : reason;
   }
   if (deleted.status === 'rejected') throw deleted.reason;
-  const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored`;
+  // If archiving is broken, the restore succeeds with old data.
+  const until = list.latestRestoreAt ? `, with its data up to ${list.latestRestoreAt}` : '';
+  const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored${until}`;
   out.print({ data: restored.value, names: [`database/${source.name}`], lines: [line] });
-}
-
-async function findNewestBackup({ api }: Session, { id, name }: Schemas['Database']) {
-  const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(id)));
-  const found = items.find(({ status }) => status === 'done');
-  if (found !== undefined) return found.name;
-  const notes = [`To create one, run \`windlass db backup ${toNameArguments(name)}\`.`];
-  const detail = `Database ${formatIdentifier(name)} has no completed backup.`;
-  throw new Failure('conflict', detail, { notes });
 }

@@ -4,7 +4,7 @@ import {
   explainFailedRecovery,
   isRestoring,
   OperationType,
-  objectStores,
+  cloudNativePgKinds,
   planRestoreCleanup,
   readRecovery,
   recoveryContainers,
@@ -47,6 +47,6 @@ export async function findRestoreFailure(
       return explainFailedRecovery(source, await Promise.all(logs));
     }
   }
-  const store = await findObject(kube, objectStores, { namespace, name: source.store, signal });
+  const store = await findObject(kube, cloudNativePgKinds.stores, { namespace, name: source.store, signal });
   return store === null ? `The backup store ${source.store} doesn't exist in ${namespace}.` : null;
 }

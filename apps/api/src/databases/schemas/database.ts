@@ -26,6 +26,28 @@ import {
 import { changeable, databaseNameSchema, engineSchema, scheduleSchema } from './fields.ts';
 import { databaseParams } from './parameters.ts';
 
+const restoreSchema = Type.Object(
+  {
+    database: Type.Optional(databaseParams.properties.id),
+    backup: Type.Optional(Type.String({ maxLength: 253 })),
+    time: Type.Optional(Type.String({ maxLength: 40, description: 'RFC 3339.' })),
+    store: Type.Optional(subdomain('An ObjectStore in the namespace of the new database.')),
+    // Becomes part of a path, and must not lead out of the store's folder.
+    archive: Type.Optional(
+      Type.String({
+        maxLength: 253,
+        pattern: '^[A-Za-z0-9][A-Za-z0-9._-]*$',
+        'x-form': 'the name of one folder in the store, such as orders-x7k2p',
+      }),
+    ),
+  },
+  {
+    additionalProperties: false,
+    description:
+      'Restores `database` to a `backup` or a `time`; without either, all archived data. Admins, and teams in their namespaces, can name `store` and `archive` instead of `database`, and must then set `version`. KubeDB only restores a `backup`.',
+  },
+);
+
 export const createDatabaseSchema = Type.Object(
   {
     name: databaseNameSchema,
@@ -37,16 +59,7 @@ export const createDatabaseSchema = Type.Object(
       Type.Boolean({ description: 'Prevents the deletion of the database.' }),
     ),
     backupSchedule: Type.Optional(scheduleSchema),
-    restore: Type.Optional(
-      Type.Object(
-        { database: databaseParams.properties.id, backup: Type.String({ maxLength: 253 }) },
-        {
-          additionalProperties: false,
-          description:
-            'Restores a backup: the database that it belongs to, and the name of the backup.',
-        },
-      ),
-    ),
+    restore: Type.Optional(restoreSchema),
   },
   {
     $id: 'CreateDatabase',
@@ -111,12 +124,10 @@ const specSchema = Type.Object({
   }),
   restoredFrom: Type.Unsafe<DatabaseSpec['restoredFrom']>({
     type: ['object', 'null'],
-    properties: {
-      namespace: { type: 'string' },
-      repository: { type: 'string' },
-      name: { type: 'string' },
-    },
-    description: 'The backup that it was restored from.',
+    properties: Object.fromEntries(
+      ['database', 'databaseId', 'name', 'time', 'store', 'archive', 'backupId', 'namespace', 'repository'].map((name) => [name, { type: 'string' }]),
+    ),
+    description: 'What it was restored from. `name` is that of a backup.',
   }),
 });
 

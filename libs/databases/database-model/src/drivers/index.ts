@@ -1,5 +1,6 @@
 /** What differs between engines and operators. Pure. Start with driver.ts, then read registry.ts. */
 export { checkChange } from './check-change.ts';
+export { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
 export {
   explainFailedRecovery,
   isRestoring,

@@ -1,0 +1,194 @@
+/** Finds what a new database is restored from, and checks that the caller may read it. */
+import { shortName } from '@windlass/base';
+import {
+  type Archive,
+  checkDatabaseVersion,
+  cloudNativePgKinds,
+  Engine,
+  findVersionAt,
+  hasVersion,
+  OperationType,
+  Operator,
+  parseRestore,
+  parseVersion,
+  type RecoveryWindow,
+  type RestoreRequest,
+  type RestoreSource,
+  resolveVersion,
+} from '@windlass/database-model';
+import type { DatabaseRecord } from '@windlass/database-store';
+import { WindlassError } from '@windlass/errors';
+import { clusterDeadlineMs, orNull, requireKube } from '../cluster/connection.ts';
+import { type Caller, toScope } from '../http/caller.ts';
+import { readBackups, requireBackup, requireBackupDriver } from './backups.ts';
+import type { EngineOffer } from './catalogue.ts';
+import type { DatabaseDeps } from './dependencies.ts';
+import { requireSource } from './find.ts';
+import type { CreateDatabaseBody } from './schemas/database.ts';
+
+export type Restore = {
+  /** Null if the user has named a store. */
+  readonly database: DatabaseRecord | null;
+  readonly operator: Operator | null;
+  readonly from: RestoreSource;
+  /** The version of the data; for an archive, its major version. Null if it isn't known. */
+  readonly version: string | null;
+};
+
+/** Far more than any database has in practice. */
+const updatesMax = 100;
+
+function toInvalid(field: string, message: string, detail = "This can't be restored.") {
+  return new WindlassError('validation-failed', detail, { fields: [{ field, message }] });
+}
+
+/** @throws WindlassError if its fields don't fit together */
+export function readRestoreRequest({ restore }: CreateDatabaseBody): RestoreRequest | null {
+  const parsed = restore && parseRestore(restore);
+  if (parsed?.ok === false) throw toInvalid(parsed.error.field, parsed.error.message);
+  return parsed?.value ?? null;
+}
+
+/** Null if the body has no `restore`. @param namespace as requested */
+export async function findRestore(
+  deps: DatabaseDeps,
+  caller: Caller,
+  body: CreateDatabaseBody,
+  namespace: string | undefined,
+): Promise<Restore | null> {
+  const request = readRestoreRequest(body);
+  if (request === null) return null;
+  if (request.database === undefined)
+    return findInStore(deps, caller, body, request, namespace ?? deps.defaultNamespace);
+  const database = await requireSource(deps, caller, request.database, namespace);
+  if (database.engine !== body.engine) {
+    const message = `must be ${database.engine}, as in the backup`;
+    throw toInvalid('engine', message, 'The backup is from another engine.');
+  }
+  if (namespace !== undefined && namespace !== database.namespace) {
+    const message = `must be ${database.namespace}, as in the backup`;
+    throw toInvalid('namespace', message, 'The backup is in another namespace.');
+  }
+  const { from, version } =
+    requireBackupDriver(database).store === null
+      ? await findSnapshot(deps, caller, database, request)
+      : await findInArchive(deps, database, request);
+  const original = { database: database.name, databaseId: database.id };
+  return { database, operator: database.operator, from: { ...from, ...original }, version };
+}
+
+async function findSnapshot(
+  deps: DatabaseDeps,
+  caller: Caller,
+  database: DatabaseRecord,
+  { backup: name, time }: RestoreRequest,
+) {
+  const reason = `${database.operator} can only restore a backup`;
+  if (time !== undefined) throw toInvalid('restore.time', `must be left out: ${reason}`);
+  if (name === undefined) throw toInvalid('restore.backup', `is required: ${reason}`);
+  const backup = await requireBackup(requireKube(deps.kube), database, name);
+  const updates = await deps.databases.listOperations(
+    toScope(caller),
+    database.id,
+    { type: OperationType.Update },
+    { limit: updatesMax, after: null },
+  );
+  const version = findVersionAt(new Date(backup.createdAt), updates.items, database.spec.version);
+  return { from: backup.reference, version };
+}
+
+async function findInArchive(
+  deps: DatabaseDeps,
+  database: DatabaseRecord,
+  { backup: name, time }: RestoreRequest,
+) {
+  const kube = requireKube(deps.kube);
+  const { backups, window } = await readBackups(kube, database);
+  const named = name === undefined ? null : await requireBackup(kube, database, name);
+  const archive = named?.archive ?? window?.archive ?? null;
+  if (window === null || archive === null || (named ? named.id : window.earliest) === null) {
+    const message = `must have a completed backup in its archive. If there was an earlier ${shortName(database.name)}, use its ID`;
+    throw toInvalid('restore.database', message);
+  }
+  if (time !== undefined) requireInWindow(time, window);
+  await requireStore(deps, database.namespace, archive);
+  const backup =
+    named ?? backups.find((each) => each.status === 'done' && each.archive?.name === archive.name);
+  const from = {
+    store: archive.store,
+    archive: archive.name,
+    ...(named?.id && { name: named.reference.name, backupId: named.id }),
+    ...(time !== undefined && { time }),
+  };
+  return { from, version: backup?.majorVersion?.toString() ?? null };
+}
+
+function requireInWindow(time: string, { earliest, latest }: RecoveryWindow): void {
+  const at = new Date(time);
+  if (earliest !== null && latest !== null && earliest <= at && at <= latest) return;
+  const message =
+    latest === null
+      ? `must be left out for now: the window starts at ${earliest?.toISOString()}, and no later time is sure to be archived yet`
+      : `must be between ${earliest?.toISOString()} and ${latest.toISOString()}. To get all archived data, omit it`;
+  throw toInvalid('restore.time', message, 'The time is outside the recovery window.');
+}
+
+/** Nothing says whose an archive is. In a shared namespace, users could read each other's. */
+async function findInStore(
+  deps: DatabaseDeps,
+  { role, teams }: Caller,
+  { engine, version }: CreateDatabaseBody,
+  from: RestoreRequest,
+  namespace: string,
+): Promise<Restore> {
+  if (role !== 'admin' && !teams.own.includes(namespace)) {
+    const message = `must be left out: in ${namespace}, only admins can use it. Name a database, or use a namespace of your team`;
+    throw new WindlassError('policy-violation', "You can't restore from a store here.", {
+      fields: [{ field: 'restore.store', message }],
+    });
+  }
+  if (engine !== Engine.Postgres) throw toInvalid('engine', 'must be postgres to restore from a store');
+  if (version === undefined)
+    throw toInvalid('version', "is required: the archive's major version, such as 17");
+  if (from.time !== undefined && Date.parse(from.time) > Date.now())
+    throw toInvalid('restore.time', 'must not be in the future');
+  await requireStore(deps, namespace, { store: from.store ?? '' });
+  return { database: null, operator: Operator.CloudNativePg, from, version: null };
+}
+
+/** Without the store, the operator would wait forever. */
+async function requireStore({ kube }: DatabaseDeps, namespace: string, { store }: Pick<Archive, 'store'>) {
+  const key = { namespace, name: store, deadlineMs: clusterDeadlineMs };
+  if ((await orNull(requireKube(kube).get(cloudNativePgKinds.stores, key))) !== null) return;
+  const message = `must exist: ${namespace} has no ObjectStore ${store}. It needs CloudNativePG and its Barman Cloud plugin`;
+  throw toInvalid('restore.store', message);
+}
+
+/**
+ * An archive needs its own major version. The worker doesn't check the result, so it must be the
+ * original's version, or one of the catalogue. Null: the operator's own image.
+ */
+export function chooseArchiveVersion(
+  { database, version: major }: Restore,
+  offer: EngineOffer | null,
+  requested: string | undefined,
+): string | null {
+  if (offer === null)
+    throw new WindlassError('unavailable', "The versions of CloudNativePG can't be read.");
+  const { offers } = offer;
+  const current = database?.spec.version ?? null;
+  // The name of an image may not show its version.
+  const fits = (version: string) =>
+    major === null || parseVersion(version) === null || hasVersion(offers, version, major);
+  const wanted = requested ?? (current !== null && fits(current) ? current : major);
+  if (wanted === null) return null;
+  const isCurrent = hasVersion(offers, current, wanted);
+  const version = isCurrent && current !== null ? current : resolveVersion(offers, wanted, current);
+  if (!fits(version)) throw toInvalid('version', `must be ${major}, as in the backup`);
+  if (isCurrent) return version;
+  if (offers.length === 0 && /^[\d.]+$/.test(wanted)) return null;
+  const problem =
+    offers.length === 0 ? 'must be a number, such as 17' : checkDatabaseVersion(offers, version, null);
+  if (problem !== null) throw toInvalid('version', problem);
+  return version;
+}
