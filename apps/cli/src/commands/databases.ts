@@ -1,6 +1,6 @@
 /** `db`: starts an operation, and waits for it to finish. */
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatIdentifier, shortName, splitIdentifier, toNameArguments } from '@windlass/base';
+import { formatIdentifier, shortName, toNameArguments } from '@windlass/base';
 import { Failure } from '../failure.ts';
 import type { View } from '../output.ts';
 import type { Session } from '../session.ts';
@@ -67,21 +67,6 @@ export async function create(
     session.namespace === null ? fields.name : await resolveName(session, 'database', fields.name);
   const body = { ...fields, name };
   await report(session, await bodyOf(session.api.POST('/api/v1/databases', { body })), options);
-}
-
-export async function restore(
-  session: Session,
-  from: string,
-  backup: string,
-  fields: Omit<Schemas['CreateDatabase'], 'engine' | 'restore'>,
-  options: WaitOptions,
-) {
-  const database = await resolveName(session, 'database', from, 'read');
-  const { engine } = await bodyOf(session.api.GET('/api/v1/databases/{id}', withId(database)));
-  const { namespace } = splitIdentifier(database);
-  const target =
-    namespace === null || session.hasNamespaceOption ? session : inNamespace(session, namespace);
-  await create(target, { ...fields, engine, restore: { database, backup } }, options);
 }
 
 export type AdoptOptions = WaitOptions &

@@ -17,6 +17,7 @@ import {
   Operator,
   type Reading,
 } from '../spec/types.ts';
+import { toRecoveryFields } from './cloudnative-pg-restore.ts';
 import { cloudNativePgAdoption } from './cloudnative-pg-adoption.ts';
 import { readArchiving } from './cloudnative-pg-archive.ts';
 import {
@@ -116,6 +117,7 @@ function toResource(identity: DatabaseIdentity, spec: DatabaseSpec, recreatedAt?
     },
     resources: toResources(spec),
     postgresql: { parameters: spec.config },
+    ...toRecoveryFields(spec.restoredFrom),
     ...toArchivingFields(identity.resourceName, spec, recreatedAt ?? null),
   };
   const annotations = { [hibernationName]: hibernation(spec) };
@@ -190,7 +192,8 @@ function getHealth({ status }: ClusterObject, replicas: number): DatabaseHealth 
   const ready = Number(field(status, 'readyInstances') ?? 0);
   if (ready >= replicas) return DatabaseHealth.Healthy;
   if (ready > 0) return DatabaseHealth.Degraded;
-  // Set as soon as an instance has run, and never cleared.
+  if (field(status, 'phase') === 'Setting up primary') return DatabaseHealth.Provisioning;
+  // Set as soon as an instance has a volume, and never cleared.
   const hasRun = field(findCondition(status, 'Initialized'), 'status') === 'True';
   return hasRun ? DatabaseHealth.Unhealthy : DatabaseHealth.Provisioning;
 }

@@ -5,6 +5,14 @@ export {
   findRecoveryWindow,
   type RecoveryWindow,
 } from './cloudnative-pg-archive.ts';
+export { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
+export {
+  explainFailedRecovery,
+  isRestoring,
+  planRestoreCleanup,
+  readRecovery,
+  recoveryContainers,
+} from './cloudnative-pg-restore.ts';
 export type {
   Archive,
   Backup,

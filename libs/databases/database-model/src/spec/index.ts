@@ -38,6 +38,7 @@ export {
   type SpecChange,
   storageBytes,
 } from './operations.ts';
+export { isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
 export {
   quantityForms,
   quantityLengthMax,
