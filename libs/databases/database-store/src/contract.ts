@@ -33,11 +33,6 @@ export type DatabaseStatus = (typeof DatabaseStatus)[keyof typeof DatabaseStatus
 
 export type DatabaseRecord = Database & {
   readonly id: string;
-  /**
-   * Name of its resource. No other database in the namespace gets it, unless this one is unadopted:
-   * it is then replaced by the ID, so that no worker finds the resource any more.
-   */
-  readonly resourceName: string;
   /** Null if this record has created the resource. */
   readonly adopted: Adopted | null;
   readonly driftPolicy: DriftPolicy;
