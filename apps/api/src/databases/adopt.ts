@@ -81,10 +81,13 @@ async function prepare(
   const manager = await findManager(deps, caller, resource);
   if (manager !== null) throw new WindlassError('conflict', `${title} ${manager}.`);
   const options = { namespace, deadlineMs: clusterDeadlineMs };
-  const schedules = await orNull(
-    requireKube(deps.kube).listAll(driver.backups.schedules.kind, options),
-  );
-  const read = readAdoption(driver, resource, schedules?.items ?? []);
+  const { schedules, kind, backupSelector } = driver.backups;
+  const kube = requireKube(deps.kube);
+  const [scheduled, backups] = await Promise.all([
+    orNull(kube.listAll(schedules.kind, options)),
+    orNull(kube.listAll(kind, { ...options, labelSelector: backupSelector(resourceName) })),
+  ]);
+  const read = readAdoption(driver, resource, scheduled?.items ?? [], backups?.items ?? []);
   if (!read.ok) throw new WindlassError('conflict', `${title} ${read.error}.`);
   const { spec, adopted } = read.value;
   const fields = findSpecProblems(driver, spec, validateSpec);

@@ -110,7 +110,8 @@ async function takeStep(deps: AdvanceDeps, lease: DatabaseLease): Promise<Databa
   const resource = await findResource(deps, driver, database);
   const caughtUp = await catchUpIfNewer(deps, lease, driver, resource);
   if (caughtUp !== null) return caughtUp;
-  await cleanUpRestore(deps, driver, resource);
+  // An adoption fails if the resource changes.
+  if (operation?.type !== OperationType.Adopt) await cleanUpRestore(deps, driver, resource);
   if (operation === null) {
     await deleteStrayResource(deps, lease, driver, resource);
     return updateWithoutOperation(lease, driver, resource);

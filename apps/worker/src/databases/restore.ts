@@ -1,10 +1,10 @@
 /** What a restore with CloudNativePG needs in addition to the steps of a creation. */
 import {
+  cloudNativePgKinds,
   type Driver,
   explainFailedRecovery,
   isRestoring,
   OperationType,
-  cloudNativePgKinds,
   planRestoreCleanup,
   readRecovery,
   recoveryContainers,
@@ -47,6 +47,10 @@ export async function findRestoreFailure(
       return explainFailedRecovery(source, await Promise.all(logs));
     }
   }
-  const store = await findObject(kube, cloudNativePgKinds.stores, { namespace, name: source.store, signal });
+  const store = await findObject(kube, cloudNativePgKinds.stores, {
+    namespace,
+    name: source.store,
+    signal,
+  });
   return store === null ? `The backup store ${source.store} doesn't exist in ${namespace}.` : null;
 }

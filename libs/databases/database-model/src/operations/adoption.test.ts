@@ -42,7 +42,7 @@ function buildSchedule(name: string, spec: object = {}): ClusterObject {
 }
 
 function adopt(driver: Driver, resource: ClusterObject, schedules: ClusterObject[] = []) {
-  const result = readAdoption(driver, resource, schedules);
+  const result = readAdoption(driver, resource, schedules, []);
   if (!result.ok) throw new Error(result.error);
   return result.value;
 }
@@ -98,6 +98,16 @@ describe('the adoption of a Cluster', () => {
     expect(() => adopt(cnpg, buildCluster(spec), schedules)).toThrow(reason);
   });
 
+  it('is rejected if an earlier Cluster with its name has left backups', () => {
+    const cluster = {
+      ...buildCluster(),
+      metadata: { ...metadata, creationTimestamp: '2026-02-01T00:00:00Z' },
+    };
+    const isAdopted = (startedAt: string) =>
+      readAdoption(cnpg, cluster, [], [{ metadata, status: { startedAt } }]).ok;
+    expect(['2026-01-31T00:00:00Z', '2026-02-02T00:00:00Z'].map(isAdopted)).toEqual([false, true]);
+  });
+
   it.each<[SpecChange, object, object]>([
     [{ cpu: '1' }, {}, { requests: { cpu: '1' }, limits: {} }],
     [
@@ -141,7 +151,7 @@ describe('the adoption of a resource of KubeDB', () => {
     const driver = getDriver(engine, 'kubedb');
     const config = { plain: '1', empty: '', words: "it's a \\ b", save: '900 1' };
     const spec = { ...defaultSpec, version: '8', storageClass: 'fast', config };
-    const manifest = driver.toResource(identity, spec);
+    const manifest = driver.toResource({ ...identity, resourceName: 'orders-x7k2p' }, spec);
     const annotations = toMarkAnnotations({ id, type: 'create', change: {} }, spec);
     const resource = {
       ...manifest,

@@ -20,11 +20,13 @@ const foreignName = 'windlass.dev/adopted';
  * The error follows the name of the resource, for example "is being deleted".
  *
  * @param schedules the objects of the kind `driver.backups.schedules.kind` in its namespace
+ * @param backups those with the resource's name
  */
 export function readAdoption(
   driver: Driver,
   resource: ClusterObject,
   schedules: readonly ClusterObject[],
+  backups: readonly ClusterObject[],
 ): Result<{ readonly spec: DatabaseSpec; readonly adopted: Adopted }, string> {
   const { metadata } = resource;
   const { name = '', uid = '', generation = 0, ownerReferences: [owner] = [] } = metadata;
@@ -38,7 +40,18 @@ export function readAdoption(
   if (problem !== null) return fail(problem);
   if (isPaused || health === DatabaseHealth.Provisioning)
     return fail('is being set up or changed by its operator. Try again when that has finished');
-  const isForeign = !isManaged(metadata) || metadata.annotations?.[foreignName] !== undefined;
+  // Labels get copied, so the name must have a suffix too.
+  const isOwn = isManaged(metadata) && /-[a-z0-9]{5}$/.test(name);
+  const isForeign = !isOwn || metadata.annotations?.[foreignName] !== undefined;
+  // They would count as its own backups, and widen its recovery window.
+  const isOlder = (backup: ClusterObject) =>
+    Date.parse(driver.backups.readBackup(backup).createdAt) <
+    Date.parse(metadata.creationTimestamp ?? '');
+  const older = isForeign && driver.backups.store !== null ? backups.find(isOlder) : undefined;
+  if (older !== undefined)
+    return fail(
+      `has Backup objects of an earlier Cluster with its name, such as ${older.metadata.name}. Delete them first`,
+    );
   return ok({
     spec: { ...defaultSpec, ...spec, ...more },
     adopted: { uid, generation, isForeign },
