@@ -30,13 +30,17 @@ import type { FastifyInstance } from 'fastify';
 import { createFailedLogins } from './audit/failed-logins.ts';
 import { createRejectionAudit } from './audit/rejections.ts';
 import { createAccess } from './auth/authenticate.ts';
-import { createNamespaceAdmission } from './auth/namespaces.ts';
+import { createAdoptionAdmission, createNamespaceAdmission } from './auth/namespaces.ts';
 import { pingCluster } from './cluster/connection.ts';
 import { createLogStreams } from './cluster/log-streams.ts';
 import type { ApiSettings } from './config.ts';
 import { rewriteConsoleUrl } from './console/route.ts';
 import { toConsoleOptions } from './console/settings.ts';
-import { readConnections, readObjectOwners } from './databases/for-deployments.ts';
+import {
+  readConnections,
+  readObjectOwners,
+  readRestoreOptions,
+} from './databases/for-deployments.ts';
 import { createDatabaseReports } from './databases/report.ts';
 import { dryRunLimits } from './deployments/cluster-dry-run.ts';
 import type { DeploymentDeps } from './deployments/dependencies.ts';
@@ -223,6 +227,7 @@ function buildRouteDeps(
       policy,
       readDatabaseOwners,
       readDatabaseConnections: readConnections.bind(null, databases),
+      readRestoreOptions: readRestoreOptions.bind(null, databases),
       quota: {
         deploymentsMax: settings.quotaDeploymentsMax,
         replicasMax: settings.quotaReplicasMax,
@@ -235,6 +240,7 @@ function buildRouteDeps(
       ...shared,
       databases,
       namespaceAdmission: createNamespaceAdmission(policy),
+      adoptionAdmission: createAdoptionAdmission(policy),
       limits: {
         quota: {
           databasesMax: settings.quotaDatabasesMax,
@@ -254,7 +260,13 @@ function buildOverviewReader(
   return createOverviewReader({
     ...running,
     pingKubernetes: () => pingCluster(kube),
-    deployments: createDeploymentReports({ requests, status, kube, nowMs }),
+    deployments: createDeploymentReports({
+      requests,
+      status,
+      kube,
+      nowMs,
+      readRestoreOptions: readRestoreOptions.bind(null, databases),
+    }),
     databases: createDatabaseReports(databases, nowMs),
     recovery: { ...recovery, installation },
     stores: { ...journal, ...status, ...databases },

@@ -1,6 +1,12 @@
 /** Single checks of a database, with a cluster in memory. */
 import { required } from '@windlass/base';
-import { type DatabaseSpec, defaultSpec, type OperationType } from '@windlass/database-model';
+import {
+  type DatabaseSpec,
+  defaultSpec,
+  getDriver,
+  type OperationType,
+  type SpecChange,
+} from '@windlass/database-model';
 import type {
   DatabaseLease,
   DatabaseOperation,
@@ -9,7 +15,7 @@ import type {
 } from '@windlass/database-store';
 import { type JsonPatchOperation, KubeError, type KubeObject } from '@windlass/kube';
 import { createLog } from '@windlass/telemetry';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { type AdvanceDeps, advanceDatabase } from './advance-database.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'text' });
@@ -27,6 +33,7 @@ function databaseWith(change: Partial<DatabaseRecord>): DatabaseRecord {
     name: 'orders',
     namespace: metadata.namespace,
     resourceName: metadata.name,
+    adopted: null,
     userId: 'alice',
     engine: 'postgres',
     operator: 'kubedb',
@@ -101,6 +108,7 @@ function createFakeCluster(objects: Readonly<Record<string, readonly KubeObject[
     list: async () => ({ items: [{ metadata: { name: 'the-namespace' } }] }),
     listAll: async (kind: Kind) => ({ items: listItems(kind) }),
     listMetadata: async (kind: Kind) => listItems(kind),
+    podLogs: async () => JSON.stringify({ level: 'error', error: 'no target backup found' }),
     create: writing('create'),
     apply: writing('apply'),
     delete: writing('delete'),
@@ -139,6 +147,7 @@ async function check(
     log,
     signal: new AbortController().signal,
     wakeActivity: () => undefined,
+    wake: async () => undefined,
     wakeIfReplaced: async () => undefined,
     backupSecret: { namespace: 'default', name: 'backups' },
   };
@@ -157,14 +166,83 @@ it('deletes a late resource of a deleted database, unless the database was recre
   expect(kept.writes).toEqual(['add /spec/deletionPolicy', 'delete postgreses']);
 });
 
-it("doesn't create a database with backups if the operator can't make them", async () => {
-  const operator = 'cloudnative-pg';
-  const database = databaseWith({ operator, spec: { ...spec, backupSchedule: '0 3 * * *' } });
-  const created = await check(database, buildOperation(database, 'create'), {});
-  expect(created).toMatchObject({
-    writes: [],
-    operation: { status: 'failed', reason: expect.stringContaining("can't back up") },
+describe('backups with CloudNativePG', () => {
+  const driver = getDriver('postgres', 'cloudnative-pg');
+  const identity = { ...databaseWith({}), userLabel: 'alice' };
+  const unscheduled = { ...spec, version: '17-standard' };
+  const scheduled = { ...unscheduled, backupSchedule: '0 3 * * *' };
+  const store = { metadata, spec: { configuration: { destinationPath: 's3://backups/shop/' } } };
+  const served = { objectstores: [store], scheduledbackups: [] };
+  const pods = [{ metadata, status: { conditions: [{ type: 'Ready', status: 'True' }] } }];
+  const running = (from: DatabaseSpec) => {
+    const status = { phase: 'Cluster in healthy state', readyInstances: 1 };
+    return { ...served, pods, clusters: [{ ...driver.toResource(identity, from), status }] };
+  };
+  const run = (
+    from: DatabaseSpec,
+    type: OperationType,
+    objects: Parameters<typeof check>[2],
+    change: SpecChange = {},
+  ) => {
+    const database = databaseWith({ operator: driver.operator, spec: from });
+    return check(database, buildOperation(database, type, { change }), objects);
+  };
+
+  it.each([
+    ['with a store', unscheduled, served, true],
+    ['after a crash', unscheduled, running(scheduled), true],
+    ['without a store', unscheduled, { objectstores: [] }, false],
+    ['without the plugin', unscheduled, {}, false],
+    ['after an explicit null', { ...unscheduled, backupsDeclined: true }, served, false],
+    ['that already runs without them', unscheduled, running(unscheduled), false],
+  ])('are the default for a new database, or not: %s', async (_case, from, objects, isOn) => {
+    const created = await run(from, 'create', objects);
+    expect(created.spec?.backupSchedule).toEqual(isOn ? '34 1 * * *' : null);
   });
+
+  it('are only scheduled when the database runs', async () => {
+    expect((await run(scheduled, 'create', served)).writes).toEqual(['create clusters']);
+    expect(await run(scheduled, 'create', running(scheduled))).toMatchObject({
+      writes: ['apply scheduledbackups'],
+      operation: { status: 'done' },
+    });
+  });
+
+  it.each([
+    ['Barman Cloud plugin', { clusters: running(unscheduled).clusters }],
+    ['ObjectStore windlass-backups', { ...running(unscheduled), objectstores: [] }],
+  ])("aren't turned on without the %s", async (missing, objects) => {
+    const change = { backupSchedule: '@daily' };
+    expect(await run(unscheduled, 'schedule-backups', objects, change)).toMatchObject({
+      writes: [],
+      operation: { status: 'failed', reason: expect.stringContaining(missing) },
+    });
+  });
+
+  it('outlive the database, whose deletion names their folder', async () => {
+    const resource = driver.toResource(identity, scheduled);
+    const request = { type: 'backup', change: {}, spec, timeoutSeconds: 1 } as const;
+    const backup = driver.backups.sessions.make({ ...request, name: 'first', identity, resource });
+    expect(backup.metadata.ownerReferences).toBeUndefined();
+    expect(await run(scheduled, 'delete', { ...served, backups: [backup] })).toMatchObject({
+      writes: [],
+      operation: { reason: expect.stringContaining(' s3://backups/shop/orders-x7k2p/ ') },
+    });
+  });
+});
+
+it.each([
+  ['kubedb', { postgreses: [ready] }],
+  ['cloudnative-pg', { clusters: [{ metadata }] }],
+] as const)('declines backups on %s without changing the cluster', async (operator, objects) => {
+  const database = databaseWith({ operator });
+  const change = { backupSchedule: null };
+  const declined = await check(
+    database,
+    buildOperation(database, 'schedule-backups', { change }),
+    objects,
+  );
+  expect(declined).toMatchObject({ writes: [], spec: { backupsDeclined: true } });
 });
 
 it.each([
@@ -214,6 +292,57 @@ it('never restores a backup into a database that already has data', async () => 
   }
   const first = await check(database, buildOperation(database, 'create'), served);
   expect(first.writes).toEqual(['create postgreses', 'apply restoresessions']);
+});
+
+describe('a restore from an archive', () => {
+  const restoredFrom = { store: 'lost', archive: 'old', time: '2026-12-27T09:30:00Z' };
+  const restored = { ...spec, version: 'pg:15', restoredFrom };
+  const database = databaseWith({ operator: 'cloudnative-pg', spec: restored });
+  const operation = buildOperation(database, 'create', { step: 'progressing' });
+  const cluster = {
+    metadata: { ...metadata, creationTimestamp: '2026-12-27T10:00:00Z' },
+    spec: { bootstrap: { recovery: { source: 'windlass-restore' } } },
+    status: { phase: 'Setting up primary' },
+  };
+  const stores = { objectstores: [{ metadata }] };
+  const pod = (phase: string, creationTimestamp = '2026-12-27T10:01:00Z') => ({
+    metadata: { creationTimestamp, labels: { 'cnpg.io/jobRole': 'full-recovery' } },
+    status: { phase },
+  });
+  const checkWith = (...pods: readonly KubeObject[]) =>
+    check(database, operation, { ...stores, clusters: [cluster], pods }, { wasCreated: false });
+
+  it("starts with the original's image, if the store exists", async () => {
+    const start = (objects: typeof stores) =>
+      check(database, buildOperation(database, 'create'), objects, { wasCreated: false });
+    expect((await start(stores)).writes).toEqual(['create clusters']);
+    expect(await start({ objectstores: [] })).toMatchObject({
+      writes: [],
+      operation: { status: 'failed', reason: expect.stringContaining('store lost') },
+    });
+  });
+
+  it('fails at the second failed pod, and no longer looks like progress', async () => {
+    const reason = expect.stringMatching(/no target backup.*omit the time/);
+    expect(await checkWith(pod('Failed'), pod('Failed'))).toMatchObject({
+      writes: ['delete clusters'],
+      operation: { status: 'failed', reason },
+      reading: { health: 'missing', message: reason },
+    });
+  });
+
+  it('continues after one failure, and never deletes restored data', async () => {
+    const open = { writes: [], operation: { kind: 'open' } };
+    const earlier = pod('Failed', '2026-12-27T09:59:00Z');
+    expect(await checkWith(earlier, pod('Failed'), pod('Running'))).toMatchObject(open);
+    expect(await checkWith(pod('Failed'), pod('Failed'), pod('Succeeded'))).toMatchObject(open);
+  });
+
+  it('forgets its source when an instance is ready', async () => {
+    const clusters = [{ ...cluster, status: { readyInstances: 1 } }];
+    const { writes } = await check(database, operation, { clusters });
+    expect(writes).toEqual(['remove /spec/bootstrap', 'remove /spec/externalClusters']);
+  });
 });
 
 it('never replaces a lost database with an empty one, unless it was never created', async () => {

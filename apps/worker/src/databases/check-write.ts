@@ -22,6 +22,7 @@ import {
   KubeError,
   persistentVolumeClaims,
 } from '@windlass/kube';
+import { checkAdopted } from './adoption.ts';
 import { type Cluster, hasVolumes, type OperationContext } from './observe.ts';
 
 type CheckDeps = Cluster & { readonly backupSecret: SecretReference | null };
@@ -36,6 +37,7 @@ export async function checkWrite(
   // A rejected change must be undone in any case.
   if (write === 'withdraw-request' || write === 'restore-config') return null;
   return (
+    checkAdopted(context) ??
     checkOperator(context, write) ??
     (await checkVersion(deps, context)) ??
     checkStorage(context) ??
@@ -65,7 +67,13 @@ async function checkVersion(
   const creates = isCreation(type);
   const isNew = creates ? !wasCreated : type === OperationType.Update && origin === 'user';
   const { version } = { ...spec, ...change };
-  if (!isNew || version === null) return null;
+  // The API has checked the version of an archive. It may be the original's image.
+  if (
+    !isNew ||
+    version === null ||
+    (type === OperationType.Create && spec.restoredFrom?.archive !== undefined)
+  )
+    return null;
   const current = creates || resource === null ? null : driver.read(resource).spec.version;
   const { items } = await kube.listAll(driver.catalogue, { namespace: null, signal });
   const problem = checkDatabaseVersion(driver.offers(items), version, current);

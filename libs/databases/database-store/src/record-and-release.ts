@@ -16,6 +16,14 @@ export function recordAndRelease(
     const spec = update.spec ?? database.spec;
     const { health, healthReason: reason, healthMessage: message } = database;
     const reading = update.reading ?? { health, reason, message, resourceVersion: null };
+    const sourceId = operation?.type === 'create' ? spec.restoredFrom?.databaseId : undefined;
+    if (
+      sourceId !== undefined &&
+      update.operation?.kind === 'settled' &&
+      update.operation.status === 'done'
+    ) {
+      await client.$executeRawUnsafe(restoredStatement, sourceId);
+    }
     const held = await client.$queryRawUnsafe<unknown[]>(
       readingStatement,
       database.id,
@@ -29,6 +37,7 @@ export function recordAndRelease(
       reading.resourceVersion,
       update.reading?.archiving?.store ?? null,
       update.reading?.archiving?.failsSince ?? null,
+      update.isUnadopted ?? false,
     );
     if (held.length === 0) return null;
     if (operation !== null && update.operation !== null) {
@@ -57,6 +66,8 @@ function progressValues(id: string, progress: OperationProgress): readonly unkno
   ];
 }
 
+const restoredStatement = 'UPDATE databases SET last_restored_at = now() WHERE id = $1';
+
 const readingStatement = `
 WITH before AS MATERIALIZED (
   SELECT * FROM databases WHERE id = $1 AND leases = $2 FOR NO KEY UPDATE
@@ -68,6 +79,7 @@ WITH before AS MATERIALIZED (
          backup_store = CASE WHEN $9 IS NULL THEN b.backup_store ELSE $10 END,
          archiving_fails_since = CASE WHEN $9 IS NULL THEN b.archiving_fails_since ELSE $11 END,
          leased_until = NULL,
+         resource_name = CASE WHEN $12 THEN d.id::text ELSE d.resource_name END,
          version = d.version + CASE WHEN c.changed THEN 1 ELSE 0 END,
          updated_at = CASE WHEN c.changed THEN now() ELSE d.updated_at END
     FROM before b,

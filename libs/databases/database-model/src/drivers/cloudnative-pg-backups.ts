@@ -114,9 +114,15 @@ export function toArchivingPatch(
   if (isOn && findArchive(resource) !== null) return [];
   const added = isOn ? [toPlugin(resource.metadata.name ?? '', now)] : [];
   const plugins = [...found.filter((plugin) => !isOurPlugin(plugin)), ...added];
+  // An adopted Cluster keeps a timeout that isn't the default.
+  const seconds = field(resource.spec, 'smartShutdownTimeout') ?? 180;
   return [
     { op: 'add', path: '/spec/plugins', value: plugins },
-    { op: 'add', path: '/spec/smartShutdownTimeout', value: smartShutdownSeconds },
+    {
+      op: 'add',
+      path: '/spec/smartShutdownTimeout',
+      value: seconds === 180 ? smartShutdownSeconds : seconds,
+    },
   ];
 }
 
@@ -124,10 +130,11 @@ export function toArchivingPatch(
 export function toUpdatePatch(resource: ClusterObject, version: string): readonly PatchOperation[] {
   const { metadata, spec, status } = resource;
   const current = asString(field(status, 'pgDataImageInfo', 'majorVersion'));
-  if (findArchive(resource) === null || parseMajor(version) === current) return [];
+  const major = parseMajor(version);
+  if (findArchive(resource) === null || major === '' || major === current) return [];
   const index = listField(spec, 'plugins').findIndex(isOurPlugin);
   const path = `/spec/plugins/${index}/parameters/serverName`;
-  return [{ op: 'add', path, value: `${metadata.name}-pg${parseMajor(version)}` }];
+  return [{ op: 'add', path, value: `${metadata.name}-pg${major}` }];
 }
 
 function parseMajor(version: string): string {

@@ -17,6 +17,7 @@ import {
   Operator,
   type Reading,
 } from '../spec/types.ts';
+import { cloudNativePgAdoption } from './cloudnative-pg-adoption.ts';
 import { readArchiving } from './cloudnative-pg-archive.ts';
 import {
   cloudNativePgBackups,
@@ -27,6 +28,7 @@ import {
   toArchivingPatch,
   toUpdatePatch,
 } from './cloudnative-pg-backups.ts';
+import { toRecoveryFields } from './cloudnative-pg-restore.ts';
 import type {
   Change,
   ChangeInput,
@@ -86,13 +88,15 @@ export const cloudNativePgDriver: Driver = {
     progress,
     labelSelectors: (name) => ({
       pods: `cnpg.io/cluster=${name},cnpg.io/podRole=instance`,
-      claims: `cnpg.io/cluster=${name}`,
+      // An adopted Cluster can have further volumes, which `storage` doesn't describe.
+      claims: `cnpg.io/cluster=${name},cnpg.io/pvcRole notin (PG_WAL,PG_TABLESPACE)`,
     }),
     findLogs: (input, resource) => {
       const marker = findMarker(input, resource);
       return marker && { container, since: marker.writtenAt };
     },
   },
+  adoption: cloudNativePgAdoption,
   backups: cloudNativePgBackups,
   connection: ({ resourceName, namespace }) => ({
     host: `${resourceName}-rw.${namespace}.svc`,
@@ -113,6 +117,7 @@ function toResource(identity: DatabaseIdentity, spec: DatabaseSpec, recreatedAt?
     },
     resources: toResources(spec),
     postgresql: { parameters: spec.config },
+    ...toRecoveryFields(spec.restoredFrom),
     ...toArchivingFields(identity.resourceName, spec, recreatedAt ?? null),
   };
   const annotations = { [hibernationName]: hibernation(spec) };
@@ -168,7 +173,10 @@ function read(object: ClusterObject): Reading {
       replicas,
       cpu: asString(field(requests, 'cpu')),
       memory: asString(field(requests, 'memory')),
-      storage: asString(field(spec, 'storage', 'size')),
+      storage: asString(
+        field(spec, 'storage', 'size') ??
+          field(spec, 'storage', 'pvcTemplate', 'resources', 'requests', 'storage'),
+      ),
       halted: metadata.annotations?.[hibernationName] === 'on',
     },
     isPaused: false,
@@ -184,7 +192,8 @@ function getHealth({ status }: ClusterObject, replicas: number): DatabaseHealth 
   const ready = Number(field(status, 'readyInstances') ?? 0);
   if (ready >= replicas) return DatabaseHealth.Healthy;
   if (ready > 0) return DatabaseHealth.Degraded;
-  // Set as soon as an instance has run, and never cleared.
+  if (field(status, 'phase') === 'Setting up primary') return DatabaseHealth.Provisioning;
+  // Set as soon as an instance has a volume, and never cleared.
   const hasRun = field(findCondition(status, 'Initialized'), 'status') === 'True';
   return hasRun ? DatabaseHealth.Unhealthy : DatabaseHealth.Provisioning;
 }
@@ -202,7 +211,7 @@ function make(
     case OperationType.Scale:
       return patch('/spec/instances', desired.replicas);
     case OperationType.Resize:
-      return patch('/spec/resources', toResources(desired));
+      return patch('/spec/resources', toResources(desired, field(resource.spec, 'resources')));
     case OperationType.Grow:
       return patch('/spec/storage/size', desired.storage);
     case OperationType.Update: {
@@ -362,13 +371,14 @@ function runsWith(
     case OperationType.Resize:
       return pods.every((pod) => {
         const found = field(findContainer(pod.spec, container), 'resources');
-        return (['cpu', 'memory'] as const).every((name) =>
-          isSameValue(
-            name,
-            field(found, 'requests', name),
-            field(spec, 'resources', 'requests', name),
-          ),
-        );
+        return (['cpu', 'memory'] as const).every((name) => {
+          // Without a request, Kubernetes uses the limit.
+          const desired =
+            field(spec, 'resources', 'requests', name) ?? field(spec, 'resources', 'limits', name);
+          return (
+            desired === undefined || isSameValue(name, field(found, 'requests', name), desired)
+          );
+        });
       });
     case OperationType.Grow:
       return claims.every(

@@ -45,10 +45,31 @@ export type Driver = {
   readonly requests: RequestDriver | null;
   readonly changes: ChangeDriver;
   readonly backups: BackupDriver;
+  readonly adoption: AdoptionDriver;
 
   readonly connection: (
     identity: Pick<DatabaseIdentity, 'resourceName' | 'namespace'>,
   ) => ConnectionInfo;
+};
+
+/** What is needed for resources that Windlass may not have created. */
+export type AdoptionDriver = {
+  /** Matches the rest of the names of the resource's Secrets, Services and volumes, such as `-app`. */
+  readonly derivedSuffixes: RegExp;
+  /** Selects the operator's objects for a resource, and not those of an application with its name. */
+  readonly toSelector: (resourceName: string) => string;
+  /**
+   * The fields that `Driver.read` lacks, and why the resource can't be adopted; null if it can.
+   *
+   * @param knownConfig what Windlass has last set. Only decides between values that mean the same
+   */
+  readonly read: (
+    resource: ClusterObject,
+    schedules: readonly ClusterObject[],
+    knownConfig: DatabaseSpec['config'],
+  ) => Pick<DatabaseSpec, 'config' | 'storageClass' | 'backupSchedule'> & {
+    readonly problem: string | null;
+  };
 };
 
 /** Objects that request a change from the operator, such as a PostgresOpsRequest. */
@@ -223,7 +244,7 @@ export type ChangeProgress =
   | 'unwritten'
   | 'written'
   | 'reached'
-  /** The database has rejected the new parameters, for this reason. */
+  /** The database can't run with the change, for this reason. The worker undoes it. */
   | { readonly rejection: string };
 
 export type RequestInput = PlannedChange & {

@@ -5,6 +5,14 @@ export {
   findRecoveryWindow,
   type RecoveryWindow,
 } from './cloudnative-pg-archive.ts';
+export { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
+export {
+  explainFailedRecovery,
+  isRestoring,
+  planRestoreCleanup,
+  readRecovery,
+  recoveryContainers,
+} from './cloudnative-pg-restore.ts';
 export type {
   Archive,
   Backup,
@@ -17,8 +25,16 @@ export type {
   LiveState,
   RequestDriver,
   RequestInput,
+  ScheduleWrite,
   SecretReference,
 } from './driver.ts';
 export { kubeStashKinds } from './kubestash.ts';
-export { canKeepData, drivers, findDrivers, getDriver, getRequestDriver } from './registry.ts';
+export {
+  canKeepData,
+  drivers,
+  findDrivers,
+  findForeignDriver,
+  getDriver,
+  getRequestDriver,
+} from './registry.ts';
 export { toUrl } from './url.ts';

@@ -16,11 +16,14 @@ export {
   resolveVersion,
 } from './choose-version.ts';
 export {
+  databaseLabels,
   nameLengthMax,
   parseResourceName,
   possibleResourceNames,
   reservedNames,
+  resourceNameLengthMax,
   toRequestName,
+  toResourceKey,
   toResourceName,
 } from './names.ts';
 export {
@@ -28,12 +31,14 @@ export {
   getOperationType,
   isAppliedTo,
   isCreation,
+  isHandover,
   isLarger,
   isSameValue,
   OperationType,
   type SpecChange,
   storageBytes,
 } from './operations.ts';
+export { isSameRestore, parseRestore, type RestoreRequest } from './restore.ts';
 export {
   quantityForms,
   quantityLengthMax,
