@@ -355,11 +355,10 @@ describe.concurrent('advice about databases', () => {
       `\`windlass db recreate lost -n ${shop}\``,
     );
     await followWhy('lost', /windlass db recreate/);
-    await eventually(async () => {
-      await sql(`UPDATE databases SET spec = spec || '{"backupSchedule": "0 3 * * *"}', backups_read_at = now(),
-                   backup_schedule_since = now() - interval '5 days' WHERE name = 'lost.${shop}'`);
-      expect(await run('ada', 'why lost')).toContain('windlass db backup');
-    }, waitOptions);
+    const advice = await why('ada', 'lost', /No backups/);
+    await follow('ada', advice.replace("'0 3 * * *'", '@daily'), /@daily/);
+    await sql(`UPDATE databases SET backups_read_at = now(), backup_schedule_since = now() - interval '5 days'
+                WHERE name = 'lost.${shop}'`);
     await followWhy('lost', /backups are missing/);
   });
 

@@ -16,20 +16,20 @@ function snapshot(namespace: string, phase: string, day: number) {
 }
 
 /** Returns what is recorded if listing backups yields these pages, or these error statuses. */
-async function writtenFor(responses: (readonly object[] | number)[], served = 'Postgres') {
+async function writtenFor(responses: (readonly object[] | number)[], served = 'Postgres', stores: typeof responses = []) {
   const written: unknown[] = [];
-  const list = async () => {
-    const response = responses.shift();
+  const respond = async (remaining: typeof responses) => {
+    const response = remaining.shift();
     if (typeof response === 'object')
-      return { items: response, continue: responses.length ? 'on' : null };
+      return { items: response, continue: remaining.length ? 'on' : null };
     throw new KubeError({ operation: 'list', status: response ?? 404, reason: '', message: '' });
   };
   const deps = {
     store: { recordBackups: async (...values: unknown[]) => written.push(values) },
     kube: {
       serves: async ({ kind }: ObjectKind) => kind === served,
-      list,
-      listMetadata: async () => (await list()).items,
+      list: () => respond(responses),
+      listMetadata: async () => (await respond(stores)).items,
     },
     log,
     signal: new AbortController().signal,
@@ -61,7 +61,7 @@ it.each([
   ['are gone with their plugin', 404, []],
   ['are unknown', 403, null],
 ])('records that the stores %s', async (_what, response, stores) => {
-  expect(await writtenFor([[], response], 'Cluster')).toEqual([
+  expect(await writtenFor([[]], 'Cluster', [response])).toEqual([
     ['1', ['cloudnative-pg'], [], stores],
   ]);
 });

@@ -195,7 +195,7 @@ it('misses no database with a problem', async () => {
   };
   const backupStates = [
     { ...quiet, backupsDeclined: false },
-    { ...quiet, archiving_fails_since: ago(600_000) },
+    { ...quiet, archiving_fails_since: ago(10) },
     { ...quiet, backup_store_missing: true },
   ];
   const operation = { type: 'scale', origin: 'user', settled: true };

@@ -32,6 +32,7 @@ function database(name: string, fields: Partial<Schemas['Database']> = {}): Sche
     healthMessage: '',
     healthSince: ago(9_000),
     lastBackupAt: ago(13),
+    lastRestoredAt: null,
     deletionProtection: true,
     driftPolicy: {},
     createdAt: ago(90_000),
@@ -149,4 +150,7 @@ export const backups: Schemas['BackupList'] = {
     { name: 'orders-1798247400', status: 'failed', size: null, createdAt: ago(123) },
     { name: 'orders-1798074780', status: 'done', size: '4.2 GiB', createdAt: ago(3_000) },
   ],
+  archive: null,
+  earliestRestoreAt: null,
+  latestRestoreAt: null,
 };

@@ -369,6 +369,26 @@ describe('a term', () => {
     expect(await required('saved')).toEqual(read);
   });
 
+  it('counts an archive as failing until its uploads work, and its store exists', async () => {
+    const database = await settledDatabase('archived');
+    const read = async (failsSince: Date | null) => {
+      const update = result(null);
+      const reading = update.reading && { ...update.reading, archiving: { store: 'store', failsSince } };
+      await databases.recordAndRelease(await lease(database), { ...update, reading });
+      // The cluster is unreachable at the next check.
+      await databases.recordAndRelease(await lease(database), { ...update, reading: null });
+      return databases.countArchiveFailures();
+    };
+    expect([await read(new Date()), await read(new Date(0)), await read(null)]).toEqual([0, 1, 0]);
+    const term = await reconciler.begin('pod-j', leaseMs);
+    const counts = [];
+    for (const stores of [null, ['other/store'], null, ['default/store'], []]) {
+      await reconciler.recordBackups(term, ['kubedb'], [], stores);
+      counts.push(await databases.countArchiveFailures());
+    }
+    expect(counts).toEqual([0, 1, 1, 0, 1]);
+  });
+
   it("starts one repair for concurrent callers, and none during a user's operation", async () => {
     const database = await settledDatabase('once');
     const term = await reconciler.begin('pod-c', leaseMs);

@@ -43,19 +43,21 @@ export function checkArchiving(database: Database, nowMs: number): Finding | nul
 }
 
 export function checkSchedule({ database, operations }: DatabaseFacts): Finding | null {
-  const { name, spec, operator } = database;
-  if (spec.backupSchedule !== null || spec.backupsDeclined) return null;
+  const { name, spec, operator, backupStore } = database;
+  const needsStore = operator === Operator.CloudNativePg;
+  const isScheduled = spec.backupSchedule !== null;
+  if (isScheduled ? !needsStore || backupStore !== null : spec.backupsDeclined) return null;
   const isBeingSet = operations.some(
-    ({ type, isSettled }) => !isSettled && (type === 'create' || type === 'schedule-backups'),
+    ({ type, isSettled }) => !isSettled && ['create', 'adopt', 'schedule-backups'].includes(type),
   );
   if (isBeingSet) return null;
   const command = `windlass db schedule-backups ${toNameArguments(name)} --backup-schedule`;
-  const restart = operator === Operator.CloudNativePg ? ' This restarts the database.' : '';
+  const restart = needsStore ? ' This restarts the database.' : '';
   return {
     severity: 'warning',
     state: 'no-backups',
     since: null,
-    title: 'No backups are scheduled',
+    title: isScheduled ? 'Backups were turned off outside Windlass' : 'No backups are scheduled',
     summary: 'If its volumes are lost, so is all data that was not backed up by hand',
     advice: `To turn backups on, run \`${command} '0 3 * * *'\`.${restart} If it needs none, run \`${command} none\`.`,
     next: [runbook('backups-missing')],
