@@ -68,6 +68,14 @@ spec:
           annotations:
             summary: "{{ $value }} database operation(s) exceeded the deadline."
             runbook_url: https://windlass.example.com/runbooks/operation-stuck
+        - alert: WindlassArchivingFails
+          expr: max by (cluster, region, namespace, job) (windlass_database_archives_failing) > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "{{ $value }} database(s) cannot upload their changes to the backup store."
+            runbook_url: https://windlass.example.com/runbooks/archiving-fails
         - alert: WindlassNoReconcilerLeads
           expr: max by (cluster, region, namespace, job) (windlass_reconciler_leads) == 0
           for: 1m
