@@ -2,9 +2,9 @@
 import {
   archiveDelayMs,
   type ConnectionInfo,
+  findForeignDriver,
   getDriver,
   Operator,
-  findForeignDriver,
   possibleResourceNames,
 } from '@windlass/database-model';
 import type { DatabaseStore } from '@windlass/database-store';

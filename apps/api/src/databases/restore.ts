@@ -147,7 +147,8 @@ async function findInStore(
       fields: [{ field: 'restore.store', message }],
     });
   }
-  if (engine !== Engine.Postgres) throw toInvalid('engine', 'must be postgres to restore from a store');
+  if (engine !== Engine.Postgres)
+    throw toInvalid('engine', 'must be postgres to restore from a store');
   if (version === undefined)
     throw toInvalid('version', "is required: the archive's major version, such as 17");
   if (from.time !== undefined && Date.parse(from.time) > Date.now())
@@ -157,7 +158,11 @@ async function findInStore(
 }
 
 /** Without the store, the operator would wait forever. */
-async function requireStore({ kube }: DatabaseDeps, namespace: string, { store }: Pick<Archive, 'store'>) {
+async function requireStore(
+  { kube }: DatabaseDeps,
+  namespace: string,
+  { store }: Pick<Archive, 'store'>,
+) {
   const key = { namespace, name: store, deadlineMs: clusterDeadlineMs };
   if ((await orNull(requireKube(kube).get(cloudNativePgKinds.stores, key))) !== null) return;
   const message = `must exist: ${namespace} has no ObjectStore ${store}. It needs CloudNativePG and its Barman Cloud plugin`;
@@ -188,7 +193,9 @@ export function chooseArchiveVersion(
   if (isCurrent) return version;
   if (offers.length === 0 && /^[\d.]+$/.test(wanted)) return null;
   const problem =
-    offers.length === 0 ? 'must be a number, such as 17' : checkDatabaseVersion(offers, version, null);
+    offers.length === 0
+      ? 'must be a number, such as 17'
+      : checkDatabaseVersion(offers, version, null);
   if (problem !== null) throw toInvalid('version', problem);
   return version;
 }

@@ -23,6 +23,9 @@ export type RestoreFields = Omit<Schemas['CreateDatabase'], 'name' | 'engine' | 
 /** With `-verify`, a name has at most 35 characters. */
 const PREFIX_LENGTH_MAX = 28;
 
+/** A working archive is six minutes behind. A broken one can be restored too, but with old data. */
+const ARCHIVE_AGE_MS_MAX = 600_000;
+
 /** @param names the original, its backup and the new name. Only the last one is always there */
 export async function restore(
   session: Session,
@@ -57,11 +60,16 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
   const short = `${shortName(source.name).slice(0, PREFIX_LENGTH_MAX)}-verify`;
   const name = qualifyName(short, source.namespace);
   const command = `\`windlass db delete ${toNameArguments(name)} --delete-data\``;
+  const startedMs = Date.now();
   const list = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(source.id)));
   const newest = list.items.find(({ status }) => status === 'done')?.name;
   if (newest === undefined) {
     const notes = [`To create one, run \`windlass db backup ${toNameArguments(source.name)}\`.`];
-    throw new Failure('conflict', `Database ${formatIdentifier(source.name)} has no completed backup.`, { notes });
+    throw new Failure(
+      'conflict',
+      `Database ${formatIdentifier(source.name)} has no completed backup.`,
+      { notes },
+    );
   }
   const backup = list.archive ? undefined : newest;
   const body = {
@@ -94,8 +102,9 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
     throw reason instanceof Failure ? new Failure(reason.code, reason.message) : reason;
   }
   if (deleted.status === 'rejected') throw deleted.reason;
-  // If archiving is broken, the restore succeeds with old data.
-  const until = list.latestRestoreAt ? `, with its data up to ${list.latestRestoreAt}` : '';
-  const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored${until}`;
+  const { latestRestoreAt: latest = null } = list;
+  if (latest !== null && startedMs - Date.parse(latest) > ARCHIVE_AGE_MS_MAX)
+    out.note(`warning: Changes since ${latest} may not be archived. See \`windlass status\`.`);
+  const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored`;
   out.print({ data: restored.value, names: [`database/${source.name}`], lines: [line] });
 }

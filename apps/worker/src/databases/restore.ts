@@ -1,10 +1,10 @@
 /** What a restore with CloudNativePG needs in addition to the steps of a creation. */
 import {
+  cloudNativePgKinds,
   type Driver,
   explainFailedRecovery,
   isRestoring,
   OperationType,
-  cloudNativePgKinds,
   planRestoreCleanup,
   readRecovery,
   recoveryContainers,
@@ -30,13 +30,13 @@ export async function cleanUpRestore(
 /** Why the restore can't succeed. Null if it still can, or if the operation is no such restore. */
 export async function findRestoreFailure(
   { kube, signal }: Cluster,
-  { database: { namespace, resourceName }, operation, driver, spec, resource }: OperationContext,
+  { database: { namespace, resourceName }, operation, spec, resource }: OperationContext,
 ): Promise<string | null> {
   const source = spec.restoredFrom;
   if (operation.type !== OperationType.Create || source?.store === undefined) return null;
   if (resource !== null) {
     if (!isRestoring(resource) || planRestoreCleanup(resource).length > 0) return null;
-    const labelSelector = driver.changes.labelSelectors?.(resourceName).claims ?? '';
+    const labelSelector = `cnpg.io/cluster=${resourceName}`;
     const { items } = await kube.listAll(pods, { namespace, labelSelector, signal });
     const state = readRecovery(resource, items);
     if (state.kind === 'recovered') return null;
@@ -47,6 +47,10 @@ export async function findRestoreFailure(
       return explainFailedRecovery(source, await Promise.all(logs));
     }
   }
-  const store = await findObject(kube, cloudNativePgKinds.stores, { namespace, name: source.store, signal });
+  const store = await findObject(kube, cloudNativePgKinds.stores, {
+    namespace,
+    name: source.store,
+    signal,
+  });
   return store === null ? `The backup store ${source.store} doesn't exist in ${namespace}.` : null;
 }

@@ -125,7 +125,17 @@ const specSchema = Type.Object({
   restoredFrom: Type.Unsafe<DatabaseSpec['restoredFrom']>({
     type: ['object', 'null'],
     properties: Object.fromEntries(
-      ['database', 'databaseId', 'name', 'time', 'store', 'archive', 'backupId', 'namespace', 'repository'].map((name) => [name, { type: 'string' }]),
+      [
+        'database',
+        'databaseId',
+        'name',
+        'time',
+        'store',
+        'archive',
+        'backupId',
+        'namespace',
+        'repository',
+      ].map((name) => [name, { type: 'string' }]),
     ),
     description: 'What it was restored from. `name` is that of a backup.',
   }),

@@ -17,7 +17,6 @@ import {
   Operator,
   type Reading,
 } from '../spec/types.ts';
-import { toRecoveryFields } from './cloudnative-pg-restore.ts';
 import { cloudNativePgAdoption } from './cloudnative-pg-adoption.ts';
 import {
   cloudNativePgBackups,
@@ -28,6 +27,7 @@ import {
   toArchivingPatch,
   toUpdatePatch,
 } from './cloudnative-pg-backups.ts';
+import { toRecoveryFields } from './cloudnative-pg-restore.ts';
 import type {
   Change,
   ChangeInput,
