@@ -357,16 +357,36 @@ describe('a term', () => {
     const backup = { namespace, resourceName, at: new Date(1_000) };
     const old = await reconciler.begin('pod-h', leaseMs);
     const term = await reconciler.begin('pod-i', leaseMs);
-    await reconciler.recordBackups(old, ['kubedb'], [backup]);
-    await reconciler.recordBackups(term, ['cloudnative-pg'], [backup]);
+    await reconciler.recordBackups(old, ['kubedb'], [backup], null);
+    await reconciler.recordBackups(term, ['cloudnative-pg'], [backup], null);
     expect(await required('saved')).toMatchObject({ lastBackupAt: null, backupsReadAt: null });
     const read = { ...before, backupsReadAt: expect.any(Date) };
     // Anyone can create a backup, with any text as the name of its resource.
     const unstorable = { ...backup, resourceName: 'a\0' };
-    await reconciler.recordBackups(term, ['kubedb'], [backup, unstorable]);
+    await reconciler.recordBackups(term, ['kubedb'], [backup, unstorable], null);
     expect(await required('saved')).toEqual({ ...read, lastBackupAt: backup.at });
-    await reconciler.recordBackups(term, ['kubedb'], [{ ...backup, namespace: 'other' }]);
+    await reconciler.recordBackups(term, ['kubedb'], [{ ...backup, namespace: 'other' }], null);
     expect(await required('saved')).toEqual(read);
+  });
+
+  it('counts an archive as failing until its uploads work, and its store exists', async () => {
+    const database = await settledDatabase('archived');
+    const read = async (failsSince: Date | null) => {
+      const update = result(null);
+      const reading = update.reading && { ...update.reading, archiving: { store: 'store', failsSince } };
+      await databases.recordAndRelease(await lease(database), { ...update, reading });
+      // The cluster is unreachable at the next check.
+      await databases.recordAndRelease(await lease(database), { ...update, reading: null });
+      return databases.countArchiveFailures();
+    };
+    expect([await read(new Date()), await read(new Date(0)), await read(null)]).toEqual([0, 1, 0]);
+    const term = await reconciler.begin('pod-j', leaseMs);
+    const counts = [];
+    for (const stores of [null, ['other/store'], null, ['default/store'], []]) {
+      await reconciler.recordBackups(term, ['kubedb'], [], stores);
+      counts.push(await databases.countArchiveFailures());
+    }
+    expect(counts).toEqual([0, 1, 1, 0, 1]);
   });
 
   it("starts one repair for concurrent callers, and none during a user's operation", async () => {
