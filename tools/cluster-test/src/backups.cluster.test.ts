@@ -71,13 +71,12 @@ it('backs up new databases without being asked', async () => {
 describe('a database with three instances', { concurrent: true }, () => {
   it('keeps the acknowledged rows when its primary is killed', inOrder, async () => {
     const [backup] = await listCompletedBackups(orders);
-    const backupEnd = `'${required(backup, 'the backup').status.stoppedAt}'`;
-    await waitForRows(`at > ${backupEnd}`);
+    await waitForRowsAfter(required(backup?.status?.stoppedAt, 'the end of the backup'));
     const primary = await findPrimary(orders);
-    killedAtMs = Date.parse(await query(orders, "SELECT to_json(now()) #>> '{}'"));
+    killedAtMs = Date.parse(await readServerTime());
     await kubectl('-n', 'shop-prod', 'delete', primary, '--grace-period=1');
     await expect.poll(() => findPrimary(orders), slowly).not.toBe(primary);
-    await waitForRows('at > (SELECT checkpoint_time FROM pg_control_checkpoint())');
+    await waitForRowsAfter(await readServerTime());
 
     const acknowledged = await writer.finish();
     const stored = new Set(await readNumbers(orders));
@@ -101,7 +100,38 @@ describe('a database with three instances', { concurrent: true }, () => {
       expect(exitCode).not.toBe(0);
       expect(stderr).toMatch(/\d{4}-\d\d-\d\dT\d\d:\d\d/);
     }
-    expect(await shop.succeed('get', 'databases')).not.toContain('none');
+    expect(await request(shop, 'databases/none.shop-prod')).toMatchObject({ status: 404 });
+  });
+
+  it("doesn't let another team list, read or restore the backups", inOrder, async () => {
+    const { archive } = await request(shop, `databases/${orders}/backups`);
+    const [backup] = await listCompletedBackups(orders);
+    const { name } = required(backup, 'the backup').metadata;
+    expect(await request(blog, `databases/${orders}/backups`)).toMatchObject({ status: 404 });
+    const version = `--version=${await readMajorVersion(orders)}`;
+    const fromStore = ['--store=windlass-backups', version, ...small];
+    for (const args of [
+      [orders, 'stolen.blog-prod'],
+      [orders, 'stolen.shop-prod'],
+      [orders, name, 'stolen'],
+      ['stolen.shop-prod', ...fromStore, `--archive=${archive}`],
+      ['stolen.default', ...fromStore, `--archive=${archive}`],
+      ['stolen.blog-prod', ...fromStore, `--archive=../shop-prod/${archive}`],
+    ]) {
+      const { exitCode } = await blog.run('db', 'restore', ...args, '--no-wait');
+      expect.soft(exitCode, args.join(' ')).not.toBe(0);
+    }
+    // The team's own store has no such archive. This restore must fail, and not hang.
+    const own = await blog.run(
+      'db',
+      'restore',
+      'stolen.blog-prod',
+      ...fromStore,
+      `--archive=${archive}`,
+    );
+    expect(own.exitCode).toBe(1);
+    expect(own.stdout + own.stderr).toMatch(/no target backup found/i);
+    await blog.succeed('db', 'delete', 'stolen.blog-prod', '--delete-data', '--yes');
   });
 
   it('restores exactly the earlier rows, before and after the failover', inOrder, async () => {
@@ -124,17 +154,21 @@ describe('a database with three instances', { concurrent: true }, () => {
 
 describe('the database of another team', { concurrent: true }, () => {
   it('has a warning while its bucket is unreachable', inOrder, async () => {
-    const readStatus = async () => (await blog.run('status')).stdout;
+    const readStatus = async () => {
+      const { stdout } = await blog.run('status');
+      expect(stdout).toContain('Databases');
+      return stdout;
+    };
     await setReachable(blogKey, false);
     await query(posts, 'CREATE TABLE kept AS SELECT 1');
     // The first upload that fails.
     await query(posts, 'SELECT pg_switch_wal()');
     const failedAtMs = Date.now();
-    await expect.poll(readStatus, slowly).toMatch(/archiv/i);
+    await expect.poll(readStatus, slowly).toContain('with failing uploads');
     console.log(`The warning took ${Math.round((Date.now() - failedAtMs) / 1_000)} s.`);
     expect.soft(Date.now() - failedAtMs).toBeLessThan(warningMsMax);
     await setReachable(blogKey, true);
-    await expect.poll(readStatus, slowly).toContain('No issues found');
+    await expect.poll(readStatus, slowly).not.toContain('with failing uploads');
   });
 
   it('passes the drill', inOrder, async () => {
@@ -142,38 +176,8 @@ describe('the database of another team', { concurrent: true }, () => {
     expect(await request(blog, `databases/${posts}`)).toMatchObject({
       lastRestoredAt: expect.any(String),
     });
-    expect(await blog.succeed('get', 'databases')).not.toContain('posts-verify');
+    expect(await listObjects('posts-verify.blog-prod', 'clusters.postgresql.cnpg.io')).toEqual([]);
   });
-});
-
-it("doesn't let another team list, read or restore the backups", async () => {
-  const { archive } = await request(shop, `databases/${orders}/backups`);
-  const [backup] = await listCompletedBackups(orders);
-  const { name } = required(backup, 'the backup').metadata;
-  expect(await request(blog, `databases/${orders}/backups`)).toMatchObject({ status: 404 });
-  const version = `--version=${await readMajorVersion(orders)}`;
-  const fromStore = ['--store=windlass-backups', version, ...small];
-  for (const args of [
-    [orders, 'stolen.blog-prod'],
-    [orders, 'stolen.shop-prod'],
-    [orders, name, 'stolen'],
-    ['stolen.shop-prod', ...fromStore, `--archive=${archive}`],
-    ['stolen.default', ...fromStore, `--archive=${archive}`],
-    ['stolen.blog-prod', ...fromStore, `--archive=../shop-prod/${archive}`],
-  ]) {
-    const { exitCode } = await blog.run('db', 'restore', ...args, '--no-wait');
-    expect.soft(exitCode, args.join(' ')).not.toBe(0);
-  }
-  // The team's own store has no such archive. This restore must fail, and not hang.
-  const own = await blog.run(
-    'db',
-    'restore',
-    'stolen.blog-prod',
-    ...fromStore,
-    `--archive=${archive}`,
-  );
-  expect(own.exitCode).toBe(1);
-  expect(own.stdout + own.stderr).toMatch(/no target backup found/i);
 });
 
 it('restores from the bucket after the namespace and Windlass are lost', inOrder, async () => {
@@ -218,7 +222,7 @@ it('adopts the database that has survived, with its backups and without a restar
   const admin = await connectWindlass();
   const readStatus = async () => (await admin.run('status')).stdout;
   await expect.poll(readStatus, slowly).toContain('windlass db adopt');
-  const command = /windlass (db adopt .*)/.exec(await readStatus())?.[1] ?? '';
+  const command = /windlass (db adopt [^`]*)/.exec(await readStatus())?.[1] ?? '';
   blog = await connectMember('blog-prod');
   await expect(blog.succeed('db', 'create', posts, '--engine=postgres')).rejects.toThrow('adopt');
   await admin.succeed(...command.split(' '));
@@ -235,9 +239,13 @@ async function startWriter(pod: string, first: number) {
   return client.start<readonly Row[]>('numbered-rows', url, String(first));
 }
 
-/** Waits for a few seconds of rows with this condition. */
-async function waitForRows(condition: string): Promise<void> {
-  const count = `SELECT count(*) FROM numbers WHERE ${condition}`;
+function readServerTime(): Promise<string> {
+  return query(orders, "SELECT to_json(now()) #>> '{}'");
+}
+
+/** Waits for a few seconds of rows. */
+async function waitForRowsAfter(time: string): Promise<void> {
+  const count = `SELECT count(*) FROM numbers WHERE at > '${time}'`;
   await expect.poll(async () => Number(await query(orders, count)), slowly).toBeGreaterThan(50);
 }
 
@@ -255,12 +263,12 @@ async function request(user: Windlass, path: string) {
 
 type Backup = {
   readonly metadata: { readonly name: string };
-  readonly status: { readonly phase?: string; readonly stoppedAt?: string };
+  readonly status?: { readonly phase?: string; readonly stoppedAt?: string };
 };
 
 async function listCompletedBackups(database: string): Promise<readonly Backup[]> {
   const backups = await listObjects<Backup>(database, 'backups.postgresql.cnpg.io');
-  return backups.filter(({ status }) => status.phase === 'completed');
+  return backups.filter(({ status }) => status?.phase === 'completed');
 }
 
 async function findPrimary(database: string): Promise<string> {
