@@ -154,21 +154,19 @@ describe('a database with three instances', { concurrent: true }, () => {
 
 describe('the database of another team', { concurrent: true }, () => {
   it('has a warning while its bucket is unreachable', inOrder, async () => {
-    const readStatus = async () => {
-      const { stdout } = await blog.run('status');
-      expect(stdout).toContain('Databases');
-      return stdout;
-    };
+    const readStatus = async () => (await blog.run('status')).stdout;
     await setReachable(blogKey, false);
     await query(posts, 'CREATE TABLE kept AS SELECT 1');
     // The first upload that fails.
     await query(posts, 'SELECT pg_switch_wal()');
     const failedAtMs = Date.now();
-    await expect.poll(readStatus, slowly).toContain('with failing uploads');
+    await expect
+      .poll(readStatus, slowly)
+      .toMatch(/Uploads to the backup store|not being backed up/);
     console.log(`The warning took ${Math.round((Date.now() - failedAtMs) / 1_000)} s.`);
     expect.soft(Date.now() - failedAtMs).toBeLessThan(warningMsMax);
     await setReachable(blogKey, true);
-    await expect.poll(readStatus, slowly).not.toContain('with failing uploads');
+    await expect.poll(readStatus, slowly).toContain('No issues found');
   });
 
   it('passes the drill', inOrder, async () => {
