@@ -30,13 +30,13 @@ export async function cleanUpRestore(
 /** Why the restore can't succeed. Null if it still can, or if the operation is no such restore. */
 export async function findRestoreFailure(
   { kube, signal }: Cluster,
-  { database: { namespace, resourceName }, operation, driver, spec, resource }: OperationContext,
+  { database: { namespace, resourceName }, operation, spec, resource }: OperationContext,
 ): Promise<string | null> {
   const source = spec.restoredFrom;
   if (operation.type !== OperationType.Create || source?.store === undefined) return null;
   if (resource !== null) {
     if (!isRestoring(resource) || planRestoreCleanup(resource).length > 0) return null;
-    const labelSelector = driver.changes.labelSelectors?.(resourceName).claims ?? '';
+    const labelSelector = `cnpg.io/cluster=${resourceName}`;
     const { items } = await kube.listAll(pods, { namespace, labelSelector, signal });
     const state = readRecovery(resource, items);
     if (state.kind === 'recovered') return null;
