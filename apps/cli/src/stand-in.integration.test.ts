@@ -217,6 +217,15 @@ it("doesn't mistake a shared namespace with a wildcard for that of others", asyn
   expect(await api.run('get deployments -n my-dev-1')).toMatchObject({ code: 3 });
 });
 
+it('shows the recovery window below the backups', async () => {
+  const items = [{ name: 'first', status: 'done', size: null, createdAt: '2026-12-27T03:00:00Z' }];
+  const window = { archive: 'orders-x7k2p', earliestRestoreAt: '2026-12-27T03:01:00Z' };
+  const api = await standIn([[200, { items, ...window, latestRestoreAt: null }]]);
+  expect((await api.run('get backups orders.shop')).stdout).toMatch(
+    /archive +orders-x7k2p\nearliest restore +2026-12-27T03:01:00Z\nlatest restore +none yet/,
+  );
+});
+
 it('does not claim that unlisted problems are in the namespace, or that it has none', async () => {
   const overview = { problemCount: 3, problems: [{ namespace: 'blog' }], parts: [] };
   const api = await standIn([[200, { ...overview, changes: { items: [] } }]]);
