@@ -36,7 +36,10 @@ export async function crash(stack: Stack, name: string): Promise<void> {
 
 /** A restart fails. A retry will work. */
 export async function failOperation({ client, kubectl }: Stack, name: string): Promise<void> {
-  const { database, operations } = await client.putDatabase(name, { engine: 'postgres' });
+  const { database, operations } = await client.putDatabase(name, {
+    engine: 'postgres',
+    backupSchedule: null,
+  });
   for (const { id } of operations) await client.waitForOperation(id);
   const annotate = `annotate postgres ${database.resourceName} stand-in.windlass.dev/operations`;
   await kubectl(`${annotate}=failed`);
