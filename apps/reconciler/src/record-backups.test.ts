@@ -16,7 +16,11 @@ function snapshot(namespace: string, phase: string, day: number) {
 }
 
 /** Returns what is recorded if listing backups yields these pages, or these error statuses. */
-async function writtenFor(responses: (readonly object[] | number)[], served = 'Postgres', stores: typeof responses = []) {
+async function writtenFor(
+  responses: (readonly object[] | number)[],
+  served = 'Postgres',
+  stores: typeof responses = [],
+) {
   const written: unknown[] = [];
   const respond = async (remaining: typeof responses) => {
     const response = remaining.shift();

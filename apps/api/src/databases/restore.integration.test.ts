@@ -112,3 +112,26 @@ it('restores from the database of its own namespace', async () => {
     body: { detail: 'The backup is in another namespace.' },
   });
 });
+
+it("never reads an archive of a database that the caller can't see", async () => {
+  const { namespace } = cluster;
+  await api.setTeams([{ namespace, team: 'shop', users: ['alice'] }]);
+  await api.call('alice', 'POST', path, { body: { name: 'private', engine: 'postgres' } });
+  const restore = async (user: string, source: object, name = 'taken') => {
+    const body = { name, engine: 'postgres', version: '17', restore: source };
+    const response = await api.call(user, 'POST', path, { body });
+    return [response.body.code, response.body.errors?.[0].field];
+  };
+  const stored = { store: 'windlass-backups', archive: 'private-x7k2p' };
+  const denied = ['policy-violation', 'restore.store'];
+  const inTeam = `taken.${namespace}`;
+  expect(await restore('bob', { database: 'private' })).toEqual(['not-found', undefined]);
+  expect(await restore('alice', stored)).toEqual(denied);
+  expect(await restore('bob', stored, inTeam)).toEqual(denied);
+  const invalid = (field: string) => ['validation-failed', `restore.${field}`];
+  const outside = { ...stored, archive: '../blog/posts' };
+  expect(await restore('alice', outside, inTeam)).toEqual(invalid('archive'));
+  // These are allowed, but KubeDB has no archives.
+  expect(await restore('alice', stored, inTeam)).toEqual(invalid('store'));
+  expect(await restore('alice', { database: 'private' })).toEqual(invalid('backup'));
+}, 60_000);

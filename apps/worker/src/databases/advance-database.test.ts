@@ -304,7 +304,7 @@ describe('a restore from an archive', () => {
     spec: { bootstrap: { recovery: { source: 'windlass-restore' } } },
     status: { phase: 'Setting up primary' },
   };
-  const stores = { objectstores: [{ metadata }] };
+  const stores = { objectstores: [{ metadata }], scheduledbackups: [] };
   const pod = (phase: string, creationTimestamp = '2026-12-27T10:01:00Z') => ({
     metadata: { creationTimestamp, labels: { 'cnpg.io/jobRole': 'full-recovery' } },
     status: { phase },
@@ -316,7 +316,7 @@ describe('a restore from an archive', () => {
     const start = (objects: typeof stores) =>
       check(database, buildOperation(database, 'create'), objects, { wasCreated: false });
     expect((await start(stores)).writes).toEqual(['create clusters']);
-    expect(await start({ objectstores: [] })).toMatchObject({
+    expect(await start({ ...stores, objectstores: [] })).toMatchObject({
       writes: [],
       operation: { status: 'failed', reason: expect.stringContaining('store lost') },
     });

@@ -373,7 +373,10 @@ describe('a term', () => {
     const database = await settledDatabase('archived');
     const read = async (failsSince: Date | null) => {
       const update = result(null);
-      const reading = update.reading && { ...update.reading, archiving: { store: 'store', failsSince } };
+      const reading = update.reading && {
+        ...update.reading,
+        archiving: { store: 'store', failsSince },
+      };
       await databases.recordAndRelease(await lease(database), { ...update, reading });
       // The cluster is unreachable at the next check.
       await databases.recordAndRelease(await lease(database), { ...update, reading: null });

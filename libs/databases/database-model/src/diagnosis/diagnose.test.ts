@@ -153,7 +153,11 @@ it.each([
     diagnose([], { ...unscheduled, health: 'halted' }),
     'none: Halted for 5 min',
   ],
-  ['a schedule without its plugin', diagnose([], { ...scheduled(ago(1)), operator: 'cloudnative-pg' }), 'warning: Backups were turned off outside Windlass'],
+  [
+    'a schedule without its plugin',
+    diagnose([], { ...scheduled(ago(1)), operator: 'cloudnative-pg' }),
+    'warning: Backups were turned off outside Windlass',
+  ],
   ['a first backup that may still run', diagnose([], archiving(59)), healthy],
   [
     'an archive without a backup',
