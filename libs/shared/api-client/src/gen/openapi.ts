@@ -2553,6 +2553,21 @@ export interface components {
                     /** @description What it wrote to /dev/termination-log, if it succeeded. */
                     schemaVersion: string | null;
                 }[];
+                /** @description How to get the earlier data of each database. */
+                restores?: {
+                    database: string;
+                    /**
+                     * Format: date-time
+                     * @description The moment before the first of these releases.
+                     */
+                    time: string;
+                    /**
+                     * Format: date-time
+                     * @description From when a restore accepts `time`. Null: it needs a backup.
+                     */
+                    acceptedAt: string | null;
+                    message: string;
+                }[];
             };
             /** @description Only with ?wait. */
             waited?: {
@@ -2966,6 +2981,21 @@ export interface components {
                     reason: string | null;
                     /** @description What it wrote to /dev/termination-log, if it succeeded. */
                     schemaVersion: string | null;
+                }[];
+                /** @description How to get the earlier data of each database. */
+                restores?: {
+                    database: string;
+                    /**
+                     * Format: date-time
+                     * @description The moment before the first of these releases.
+                     */
+                    time: string;
+                    /**
+                     * Format: date-time
+                     * @description From when a restore accepts `time`. Null: it needs a backup.
+                     */
+                    acceptedAt: string | null;
+                    message: string;
                 }[];
             };
             /** @description The Deployment that would be sent; null for a deletion, an adoption or an unadoption. */
@@ -4270,11 +4300,16 @@ export interface components {
             deletionProtection?: boolean;
             /** @description Backup schedule: a cron schedule in UTC, as Kubernetes reads it, such as `0 3 * * *`; null: backups on demand only. */
             backupSchedule?: string | null;
-            /** @description Restores a backup: the database that it belongs to, and the name of the backup. */
+            /** @description Restores `database` to a `backup` or a `time`; without either, all archived data. Admins, and teams in their namespaces, can name `store` and `archive` instead of `database`, and must then set `version`. KubeDB only restores a `backup`. */
             restore?: {
                 /** @description Name or ID of the database. */
-                database: string;
-                backup: string;
+                database?: string;
+                backup?: string;
+                /** @description RFC 3339. */
+                time?: string;
+                /** @description An ObjectStore in the namespace of the new database. */
+                store?: string;
+                archive?: string;
             };
         };
         /**
@@ -4399,11 +4434,17 @@ export interface components {
                 backupSchedule: string | null;
                 /** @description True if backupSchedule was set to null on purpose. */
                 backupsDeclined: boolean;
-                /** @description The backup that it was restored from. */
+                /** @description What it was restored from. `name` is that of a backup. */
                 restoredFrom: {
+                    database?: string;
+                    databaseId?: string;
+                    name?: string;
+                    time?: string;
+                    store?: string;
+                    archive?: string;
+                    backupId?: string;
                     namespace?: string;
                     repository?: string;
-                    name?: string;
                 } | null;
             };
             /**
@@ -4594,11 +4635,16 @@ export interface components {
             deletionProtection?: boolean;
             /** @description Backup schedule: a cron schedule in UTC, as Kubernetes reads it, such as `0 3 * * *`; null: backups on demand only. */
             backupSchedule?: string | null;
-            /** @description Restores a backup: the database that it belongs to, and the name of the backup. */
+            /** @description Restores `database` to a `backup` or a `time`; without either, all archived data. Admins, and teams in their namespaces, can name `store` and `archive` instead of `database`, and must then set `version`. KubeDB only restores a `backup`. */
             restore?: {
                 /** @description Name or ID of the database. */
-                database: string;
-                backup: string;
+                database?: string;
+                backup?: string;
+                /** @description RFC 3339. */
+                time?: string;
+                /** @description An ObjectStore in the namespace of the new database. */
+                store?: string;
+                archive?: string;
             };
         };
         /** @description The database, and its operations in order. */
