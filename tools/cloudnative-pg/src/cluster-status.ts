@@ -54,7 +54,7 @@ export function nextStatusChange(
       restarts: null,
     };
   }
-  return startedWith.has(currentPrimary) ? reportArchiving(cluster, now) : null;
+  return startedWith.has(targetPrimary) ? reportArchiving(cluster, now) : null;
 }
 
 /** As in production, the condition is also true for a cluster without an archive. */
