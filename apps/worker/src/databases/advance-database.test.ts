@@ -225,6 +225,18 @@ it('never replaces a lost database with an empty one, unless it was never create
   expect((await recreate(false)).writes).toEqual(['create postgreses']);
 });
 
+it('starts a new database that was halted with kubectl before it had volumes', async () => {
+  const database = databaseWith({});
+  const metadata = { name: database.resourceName };
+  const objects = {
+    postgresversions: [{ metadata: { name: '17.2' }, spec: { version: '17.2' } }],
+    postgreses: [{ metadata, spec: { halted: true }, status: { phase: 'Halted' } }],
+  };
+  const creation = buildOperation(database, 'create');
+  const { writes } = await check(database, creation, objects, { wasCreated: false });
+  expect(writes).toContain('add /spec/halted');
+});
+
 it('deletes a database that never had an operator, even with its data', async () => {
   const database = databaseWith({ engine: 'mysql', operator: null });
   for (const removesData of [false, true]) {

@@ -136,7 +136,7 @@ async function checkVolumes(
   const { operation, spec, resource, wasCreated } = context;
   const hadData = wasCreated || spec.restoredFrom !== null;
   const needsData =
-    write === 'resume-resource' ||
+    (write === 'resume-resource' && (wasCreated || !isCreation(operation.type))) ||
     (write === 'change-resource' && operation.type === OperationType.Resume) ||
     (operation.type === OperationType.Recreate && resource === null && hadData);
   return needsData && !(await hasVolumes(cluster, context))

@@ -232,7 +232,7 @@ function changeProgress(
 ): ChangeProgress {
   // The backup object shows the rest of the progress.
   if (type === OperationType.ScheduleBackups) return wasSubmitted ? 'reached' : 'unwritten';
-  // If a database is halted during its creation, it still counts as created. The edit is drift.
+  // If a database is halted during its creation, it still counts as created, unless its drift policy resumes it.
   const { halted } = isCreation(type) ? found : { ...spec, ...change };
   if (found.halted !== halted) return 'unwritten';
   const desired = halted ? DatabaseHealth.Halted : DatabaseHealth.Healthy;

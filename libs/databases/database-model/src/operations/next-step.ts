@@ -149,6 +149,9 @@ function nextChangeStep(
   if (observation.resource === 'terminating' && !observation.wasSubmitted) {
     return finishBeforeStart(observation) ?? { kind: 'wait-to-start' };
   }
+  // It may have no volumes yet, and a later repair would take that for lost data.
+  if (creates && isWritten && observation.isHaltedByOthers)
+    return reportDeadline(observation) ?? resume;
   if (observation.isReached) return done;
   if (failure !== null) return finish(FinalStatus.Failed, `The operator failed: ${failure}`);
   if (rejection !== null) {
