@@ -54,9 +54,12 @@ describe('permissions', () => {
     expect(expected).toContain('* list namespaces ');
   });
 
-  it('of the API are read-only if dry runs are disabled', async () => {
+  it('of the API only change Jobs, for runs, if dry runs are disabled', async () => {
     const permissions = listPermissions(await render('api', { set: ['rbac.dryRun=false'] }));
-    expect(permissions.filter((permission) => !/ (get|list) /.test(permission))).toEqual([]);
+    expect(permissions.filter((permission) => !/ (get|list) /.test(permission))).toEqual([
+      'default create jobs batch',
+      'default patch jobs batch',
+    ]);
   });
 
   it("aren't given to the account `default`, which other pods use", async () => {
