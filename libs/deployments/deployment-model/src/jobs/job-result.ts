@@ -34,6 +34,9 @@ export type ObservedJob = {
 
 type Cause = Pick<JobResult, 'reason' | 'message'>;
 
+/** A stopped Job has `FailureTarget` before its pod is deleted, and `Failed` only afterwards. */
+const endConditions = ['Complete', 'Failed', 'FailureTarget'];
+
 const stoppedAnnotation = 'windlass.dev/stopped';
 const exitCodeAnnotation = 'windlass.dev/exit-code';
 
@@ -98,7 +101,7 @@ export function readJobResult(
   const started = isPodActive && (running ?? terminated);
   if (started) return { ...pending, state: 'running', startedAt: started.startedAt ?? null };
   const end = job.status?.conditions?.find(
-    ({ type, status }) => status === 'True' && (type === 'Complete' || type === 'Failed'),
+    ({ type, status }) => status === 'True' && endConditions.includes(type),
   );
   const { cause, isStuck } = findStartProblem(job, pod, events, nowMs) ?? {};
   if (pod ? isPodActive : !end)

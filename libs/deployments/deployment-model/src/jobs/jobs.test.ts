@@ -153,7 +153,7 @@ describe('readJobResult', () => {
       exitCode: 0,
     });
     expect(readJobResult(ended('Failed'), [], 0)).toMatchObject({ state: 'failed', active: false });
-    const stopped = ended('Failed', toStopPatch('was stopped').metadata);
+    const stopped = ended('FailureTarget', toStopPatch('was stopped').metadata);
     expect(readJobResult(stopped, [], 0)).toMatchObject({
       reason: 'Stopped',
       message: 'was stopped',
