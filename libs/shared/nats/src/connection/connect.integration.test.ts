@@ -217,10 +217,10 @@ describe('credentials', () => {
     const bus = await openBus(server.url, { credentials });
     await rm(path);
     await server.current().process.kill();
-    const failures = () => bus.logged('nats_connection_failed');
-    await eventually(() => expect(failures()).toHaveLength(1));
     await server.restart();
-    await eventually(() => expect(failures()).toHaveLength(2));
+    // Earlier attempts are refused or reset, depending on how far the server is.
+    const lastFailure = () => JSON.stringify(bus.logged('nats_connection_failed').at(-1) ?? {});
+    await eventually(() => expect(lastFailure()).toContain('ENOENT'));
     await writeFile(path, credentialsFile());
     await eventually(() => bus.ping());
     expect(JSON.stringify(bus.lines)).not.toMatch(/SUA|s3cret/);
