@@ -242,7 +242,7 @@ function changeProgress(
   if (type === OperationType.ScheduleBackups) {
     return wasSubmitted || staysUnscheduled({ change, spec }) ? 'reached' : 'unwritten';
   }
-  // If a database is halted during its creation, it still counts as created. The edit is drift.
+  // If a database is halted during its creation, it still counts as created, unless its drift policy resumes it.
   const { halted } = isCreation(type) ? found : { ...spec, ...change };
   if (found.halted !== halted) return 'unwritten';
   const desired = halted ? DatabaseHealth.Halted : DatabaseHealth.Healthy;
