@@ -49,16 +49,16 @@ it('rereads only changed resources, and forgets deleted ones', async () => {
       reading.spec.replicas,
     ]);
   expect(await replicas()).toEqual([
-    ['a', 1],
-    ['b', 1],
-    ['c', 1],
+    ['a.default', 1],
+    ['b.default', 1],
+    ['c.default', 1],
   ]);
   read.length = 0;
   objects.set('b', postgres('b', 2, 3));
   objects.delete('c');
   expect(await replicas()).toEqual([
-    ['a', 1],
-    ['b', 3],
+    ['a.default', 1],
+    ['b.default', 3],
   ]);
   expect(read).toEqual(['b']);
 });
@@ -66,21 +66,21 @@ it('rereads only changed resources, and forgets deleted ones', async () => {
 it('finds the request behind each change, even if it finishes during the read', async () => {
   const { signal } = new AbortController();
   const request = (phase: string) => ({
-    metadata: { name: 'autoscaler-1' },
+    metadata: { name: 'autoscaler-1', namespace: 'default' },
     spec: { databaseRef: { name: 'a' }, horizontalScaling: { replicas: 5 } },
     status: { phase },
   });
   const objects = new Map([['a', postgres('a', 1, 3)]]);
   const requests = [request('Progressing')];
   const running = await createClusterReader(createFakeCluster(objects, requests).kube)(signal);
-  expect(running.resources.get('a')).toMatchObject({ reading: { isPaused: true }, requests: [] });
+  expect(running.resources.get('a.default')).toMatchObject({ reading: { isPaused: true }, requests: [] });
 
   const { kube } = createFakeCluster(objects, requests, () => {
     objects.set('a', postgres('a', 2, 5));
     requests[0] = request('Successful');
   });
   const finished = await createClusterReader(kube)(signal);
-  expect(finished.resources.get('a')).toMatchObject({
+  expect(finished.resources.get('a.default')).toMatchObject({
     reading: { isPaused: false, spec: { replicas: 3 } },
     requests: [{ name: 'autoscaler-1', change: { replicas: 5 } }],
   });

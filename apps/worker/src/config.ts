@@ -96,7 +96,7 @@ export const settings = defineSettings(
       pattern: /^[a-z0-9-]+\/[a-z0-9.-]+$/,
       form: 'namespace/name of a Secret',
       description:
-        'Secret with the key RESTIC_PASSWORD, which encrypts backups of databases. Unset: backups are disabled.',
+        'Secret with the key RESTIC_PASSWORD, which encrypts the backups of KubeDB. Unset: KubeDB has no backups.',
     }),
     otherInstallations: setting.list({
       env: 'OTHER_INSTALLATIONS',

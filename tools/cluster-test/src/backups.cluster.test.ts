@@ -21,7 +21,7 @@ import {
 } from './teams.test-support.ts';
 import { connectWindlass, type Windlass } from './windlass.ts';
 
-/** The limits of "What can be lost" in docs/backups.md. */
+/** The limits of "What can be lost" in docs/databases.md. */
 const lossMsMax = { failover: 1_000, region: 6 * 60_000 };
 const warningMsMax = 6 * 60_000;
 const slowly = { timeout: 480_000, interval: 5_000 };

@@ -3,27 +3,13 @@ import { isManaged, required, toNameArguments } from '@windlass/base';
 import {
   type DatabaseIdentity,
   isCreation,
-  type Observation,
   OperationType,
-  readMark,
   toAdoptedMetadata,
   toMarkAnnotations,
   toUnadoptedMetadata,
 } from '@windlass/database-model';
 import { fieldManager } from '@windlass/kube';
 import type { Cluster, OperationContext } from './observe.ts';
-
-export function observeHandover({
-  operation,
-  resource,
-}: OperationContext): Pick<Observation, 'method' | 'isReached'> {
-  const isReached =
-    operation.type === OperationType.Adopt
-      ? resource !== null && readMark(resource)?.id === operation.id
-      : resource === null || !isManaged(resource.metadata);
-  const progress = { isWritten: isReached, failure: null, rejection: null };
-  return { method: { kind: 'change', creates: false, ...progress }, isReached };
-}
 
 /** Returns the reason for the user; null if the write may happen. */
 export function checkAdopted({ database, operation, resource }: OperationContext): string | null {

@@ -32,7 +32,6 @@ import {
   pods,
   secrets,
 } from '@windlass/kube';
-import { observeHandover } from './adoption.ts';
 
 /** A node that doesn't respond must not use up the lease of the database. */
 const logDeadlineMs = 5_000;
@@ -163,6 +162,18 @@ async function observeProgress(
     default:
       return kind satisfies never;
   }
+}
+
+function observeHandover({
+  operation,
+  resource,
+}: OperationContext): Pick<Observation, 'method' | 'isReached'> {
+  const isReached =
+    operation.type === OperationType.Adopt
+      ? resource !== null && readMark(resource)?.id === operation.id
+      : resource === null || !isManaged(resource.metadata);
+  const progress = { isWritten: isReached, failure: null, rejection: null };
+  return { method: { kind: 'change', creates: false, ...progress }, isReached };
 }
 
 async function readLiveState(

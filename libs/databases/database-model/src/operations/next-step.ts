@@ -157,7 +157,7 @@ function nextChangeStep(
   if (rejection !== null) {
     return {
       kind: 'restore-config',
-      failure: `${rejection} The previous parameters were restored.`,
+      failure: `${rejection} The change was undone.`,
     };
   }
   if (isWritten) return reportDeadline(observation) ?? wait;
