@@ -73,7 +73,10 @@ it('finds the request behind each change, even if it finishes during the read', 
   const objects = new Map([['a', postgres('a', 1, 3)]]);
   const requests = [request('Progressing')];
   const running = await createClusterReader(createFakeCluster(objects, requests).kube)(signal);
-  expect(running.resources.get('a.default')).toMatchObject({ reading: { isPaused: true }, requests: [] });
+  expect(running.resources.get('a.default')).toMatchObject({
+    reading: { isPaused: true },
+    requests: [],
+  });
 
   const { kube } = createFakeCluster(objects, requests, () => {
     objects.set('a', postgres('a', 2, 5));

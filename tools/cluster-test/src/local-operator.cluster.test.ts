@@ -70,6 +70,21 @@ describe.runIf(process.platform === 'linux')('a Cluster of CloudNativePG', () =>
     await isHealthyWith(3);
   });
 
+  it('is backed up by the fake plugin', async () => {
+    const name = 'barman-cloud.cloudnative-pg.io';
+    const parameters = { barmanObjectName: 'windlass-backups' };
+    const plugins = [{ name, isWALArchiver: true, parameters }];
+    const metadata = { ...key, name: 'saved' };
+    const spec = { instances: 1, storage: { size: '1Gi' }, plugins };
+    await kube.create(clusters, { metadata, spec }, write);
+    const backups = { ...clusters, plural: 'backups', kind: 'Backup' };
+    const backup = { cluster: { name: 'saved' }, method: 'plugin', pluginConfiguration: { name } };
+    await kube.create(backups, { metadata, spec: backup }, write);
+    await eventually(async () =>
+      expect(await kube.get(backups, metadata)).toHaveProperty('status.phase', 'completed'),
+    );
+  });
+
   it('is rejected when it is invalid', async () => {
     const invalid = { metadata: { ...key, name: 'none' }, spec: { instances: 1, storage: {} } };
     await expect(kube.create(clusters, invalid, write)).rejects.toThrow(/storage/);

@@ -2,6 +2,7 @@
  * Reads a database's objects from the cluster: its resource, the request to the operator, backup
  * objects and volumes. Summarizes them in an `Observation`, the input of `nextStep`.
  */
+import { isManaged } from '@windlass/base';
 import {
   type BackupObjectReading,
   type ChangeInput,
