@@ -3,7 +3,7 @@ import type { KubeObject, ObjectCondition, Resource } from '@windlass/kube';
 
 export type Parameters = Readonly<Record<string, string>>;
 
-export type Plugin = { readonly parameters?: { readonly barmanObjectName?: string } };
+type Plugin = { readonly parameters?: { readonly barmanObjectName?: string } };
 
 export type Cluster = KubeObject & {
   readonly spec?: {

@@ -31,7 +31,7 @@ export const cloudNativePgKinds = {
 const { clusters, backups, schedules, stores } = cloudNativePgKinds;
 
 export const pluginName = 'barman-cloud.cloudnative-pg.io';
-export const defaultStoreName = 'windlass-backups';
+const defaultStoreName = 'windlass-backups';
 const sidecarName = 'plugin-barman-cloud';
 const clusterLabel = 'cnpg.io/cluster';
 

@@ -46,21 +46,23 @@ export function planRestoreCleanup(resource: ClusterObject): readonly PatchOpera
   return ['/spec/bootstrap', '/spec/externalClusters'].map((path) => ({ op: 'remove', path }));
 }
 
-export type RecoveryState =
+type RecoveryState =
   | { readonly kind: 'running' | 'recovered' }
   | { readonly kind: 'failed'; readonly pod: ClusterObject };
 
 /** @param pods all pods of the Cluster */
-export function readRecovery(resource: ClusterObject, pods: readonly ClusterObject[]) {
+export function readRecovery(
+  resource: ClusterObject,
+  pods: readonly ClusterObject[],
+): RecoveryState {
   const getCreation = ({ metadata }: ClusterObject) => metadata.creationTimestamp ?? '';
   // Kubernetes may not have deleted the pods of an earlier attempt yet.
   const own = pods.filter((pod) => getCreation(pod) >= getCreation(resource));
   const hasData = ({ metadata, status }: ClusterObject) =>
     metadata.labels?.['cnpg.io/jobRole'] !== jobRole || field(status, 'phase') === 'Succeeded';
-  const failed = own.filter(({ status }) => field(status, 'phase') === 'Failed');
-  const pod = failed[failedPodsMax - 1];
-  const state: RecoveryState = pod === undefined ? { kind: 'running' } : { kind: 'failed', pod };
-  return own.some(hasData) ? ({ kind: 'recovered' } as const) : state;
+  if (own.some(hasData)) return { kind: 'recovered' };
+  const pod = own.filter(({ status }) => field(status, 'phase') === 'Failed')[failedPodsMax - 1];
+  return pod === undefined ? { kind: 'running' } : { kind: 'failed', pod };
 }
 
 /** @param logs of a failed pod, one for each of `recoveryContainers` */
