@@ -16,6 +16,14 @@ it.each<[Engine, Operator, SpecChange, readonly string[]]>([
     ['config.loose_secure_file_priv'],
   ],
   ['redis', 'kubedb', { config: { include: '/run/secrets/token' } }, ['config.include']],
+  ['postgres', 'cloudnative-pg', { config: { archive_timeout: '30s' } }, []],
+  ['postgres', 'cloudnative-pg', { config: { archive_timeout: '0' } }, ['config.archive_timeout']],
+  [
+    'postgres',
+    'cloudnative-pg',
+    { config: { archive_timeout: '6min' } },
+    ['config.archive_timeout'],
+  ],
 ])('%s on %s: %o has problems in %o', (engine, operator, change, fields) => {
   const problems = checkChange(getDriver(engine, operator), defaultSpec, change);
   expect(problems.map(({ field }) => field)).toEqual(fields);

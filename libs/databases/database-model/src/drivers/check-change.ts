@@ -1,7 +1,8 @@
 /** Which changes of a spec are allowed. */
 import type { SpecProblem } from '@windlass/base';
 import { isLarger, type SpecChange } from '../spec/operations.ts';
-import type { DatabaseSpec } from '../spec/types.ts';
+import { type DatabaseSpec, Operator } from '../spec/types.ts';
+import { checkArchiveTimeout } from './cloudnative-pg-archive.ts';
 import type { Driver } from './driver.ts';
 
 /** The problems of a change of the spec; empty if it is valid. */
@@ -21,14 +22,17 @@ export function checkChange(
   }
   for (const [name, value] of Object.entries(change.config ?? {})) {
     // `reconfigure` repeats all parameters.
-    if (spec.config[name] === value || !driver.ownParameters.includes(normalizeParameterName(name)))
-      continue;
-    problems.push({
-      field: `config.${name}`,
-      message: 'must be left out: only the operator sets it',
-    });
+    const message = spec.config[name] === value ? null : checkParameter(driver, name, value);
+    if (message !== null) problems.push({ field: `config.${name}`, message });
   }
   return problems;
+}
+
+function checkParameter({ ownParameters, operator }: Driver, parameter: string, value: string) {
+  const name = normalizeParameterName(parameter);
+  if (ownParameters.includes(name)) return 'must be left out: only the operator sets it';
+  const delaysArchive = name === 'archive_timeout' && operator === Operator.CloudNativePg;
+  return delaysArchive ? checkArchiveTimeout(value) : null;
 }
 
 /** The engines accept `PORT` for `port`. MySQL also accepts `bind-address` and `loose_bind_address`. */

@@ -10,6 +10,15 @@ import { asString, field, listField } from './fields.ts';
 /** PostgreSQL uploads an incomplete WAL file after five minutes. One more is for the upload. */
 export const archiveDelayMs = 360_000;
 
+/** The recovery window relies on the default of `archive_timeout`, or less. 0 turns it off. */
+export function checkArchiveTimeout(value: string): string | null {
+  const [, count, unit] = /^(\d+) ?(s|min)?$/.exec(value) ?? [];
+  const seconds = Number(count) * (unit === 'min' ? 60 : 1);
+  return seconds > 0 && seconds <= 300
+    ? null
+    : 'must be from 1s to 5min, so that the backups lack at most six minutes of writes';
+}
+
 export type RecoveryWindow = {
   /** The Cluster's archive, or else that of its newest backup. Null: it has none. */
   readonly archive: Archive | null;
