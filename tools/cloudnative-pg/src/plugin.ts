@@ -1,6 +1,6 @@
 /** A fake of the Barman Cloud plugin: the gRPC server that the operator calls. See backups.ts. */
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { callbackify, promisify } from 'node:util';
 import { type handleUnaryCall, Server, ServerCredentials } from '@grpc/grpc-js';
 import { loadSync } from '@grpc/proto-loader';
 import { assert } from '@windlass/base';
@@ -30,9 +30,8 @@ export async function startPlugin(kube: KubeClient): Promise<RunningPlugin> {
     const service = protocol[name];
     assert(service !== undefined && !('format' in service), `${name} is a service`);
     const handlers = Object.entries(methods).map(([method, respond]) => {
-      const handle: handleUnaryCall<Request, object> = ({ request }, callback) => {
-        respond(request).then((response) => callback(null, response), callback);
-      };
+      const handle: handleUnaryCall<Request, object> = ({ request }, callback) =>
+        callbackify(respond)(request, callback);
       return [method, handle];
     });
     server.addService(service, Object.fromEntries(handlers));
@@ -50,8 +49,9 @@ export async function startPlugin(kube: KubeClient): Promise<RunningPlugin> {
   };
 }
 
+const parse = (json: Buffer) => JSON.parse(json.toString('utf8'));
+
 function createServices(kube: KubeClient): Readonly<Record<string, Methods>> {
-  const parse = (json: Buffer) => JSON.parse(json.toString('utf8'));
   const services = ['TYPE_LIFECYCLE_SERVICE', 'TYPE_RECONCILER_HOOKS'];
   const operationTypes = [{ type: 'TYPE_CREATE' }, { type: 'TYPE_EVALUATE' }];
   return {

@@ -22,9 +22,11 @@ export async function createBucket(keys: readonly BucketKey[]): Promise<void> {
     name: id,
     image: images.rclone,
     args: [
-      ...['serve', 's3', '/data', `--addr=:${firstPort + index}`, `--auth-key=${id},${id}-secret`],
+      ...`serve s3 /data --addr=:${firstPort + index} --auth-key=${id},${id}-secret --etag-hash=`.split(
+        ' ',
+      ),
       // Another server writes the files that a read-only one serves.
-      ...['--etag-hash=', ...(isReadOnly ? ['--read-only', '--dir-cache-time=1s'] : [])],
+      ...(isReadOnly ? ['--read-only', '--dir-cache-time=1s'] : []),
     ],
     resources: { requests: { cpu: '100m' } },
     volumeMounts: [{ name: 'data', subPath: folder, mountPath: `/data/backups/${folder}` }],

@@ -30,8 +30,13 @@ type Fields = Partial<CreateDatabaseBody>;
 async function restore(fields: Fields, { backups = own, catalogues = [catalogue] } = {}) {
   type Kind = { readonly plural: string };
   const database = {
-    ...{ id: 'id', name: 'orders', namespace: 'shop', resourceName: 'orders-x', status: 'present' },
-    ...{ engine: 'postgres', operator: 'cloudnative-pg' },
+    id: 'id',
+    name: 'orders',
+    namespace: 'shop',
+    resourceName: 'orders-x',
+    status: 'present',
+    engine: 'postgres',
+    operator: 'cloudnative-pg',
     spec: { ...defaultSpec, version: 'pg:17.2' },
   };
   const cluster = { metadata: {}, spec: { plugins: [toPlugin('orders-x-pg17')] } };

@@ -102,8 +102,8 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
     throw reason instanceof Failure ? new Failure(reason.code, reason.message) : reason;
   }
   if (deleted.status === 'rejected') throw deleted.reason;
-  const { latestRestoreAt: latest = null } = list;
-  if (latest !== null && startedMs - Date.parse(latest) > ARCHIVE_AGE_MS_MAX)
+  const latest = list.latestRestoreAt;
+  if (latest && startedMs - Date.parse(latest) > ARCHIVE_AGE_MS_MAX)
     out.note(`warning: Changes since ${latest} may not be archived. See \`windlass status\`.`);
   const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored`;
   out.print({ data: restored.value, names: [`database/${source.name}`], lines: [line] });

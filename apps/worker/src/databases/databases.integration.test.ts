@@ -1,5 +1,4 @@
 /** Databases on a real API server, with a stand-in for KubeDB. */
-import { required } from '@windlass/base';
 import { getDriver, kubeStashKinds } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { findObject, persistentVolumeClaims, secrets } from '@windlass/kube';

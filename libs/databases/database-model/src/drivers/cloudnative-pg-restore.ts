@@ -50,16 +50,17 @@ type RecoveryState =
   | { readonly kind: 'running' | 'recovered' }
   | { readonly kind: 'failed'; readonly pod: ClusterObject };
 
+const getCreation = ({ metadata }: ClusterObject) => metadata.creationTimestamp ?? '';
+const hasData = ({ metadata, status }: ClusterObject) =>
+  metadata.labels?.['cnpg.io/jobRole'] !== jobRole || field(status, 'phase') === 'Succeeded';
+
 /** @param pods all pods of the Cluster */
 export function readRecovery(
   resource: ClusterObject,
   pods: readonly ClusterObject[],
 ): RecoveryState {
-  const getCreation = ({ metadata }: ClusterObject) => metadata.creationTimestamp ?? '';
   // Kubernetes may not have deleted the pods of an earlier attempt yet.
   const own = pods.filter((pod) => getCreation(pod) >= getCreation(resource));
-  const hasData = ({ metadata, status }: ClusterObject) =>
-    metadata.labels?.['cnpg.io/jobRole'] !== jobRole || field(status, 'phase') === 'Succeeded';
   if (own.some(hasData)) return { kind: 'recovered' };
   const pod = own.filter(({ status }) => field(status, 'phase') === 'Failed')[failedPodsMax - 1];
   return pod === undefined ? { kind: 'running' } : { kind: 'failed', pod };

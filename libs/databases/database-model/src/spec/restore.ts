@@ -11,10 +11,11 @@ export type RestoreRequest = {
   readonly time?: string;
 };
 
+const reject = (name: string, message: string) => fail({ field: `restore.${name}`, message });
+
 /** Checks the combination of fields, and converts `time` to UTC. */
 export function parseRestore(request: RestoreRequest): Result<RestoreRequest, SpecProblem> {
   const has = (name: keyof RestoreRequest) => request[name] !== undefined;
-  const reject = (name: string, message: string) => fail({ field: `restore.${name}`, message });
   for (const name of ['store', 'archive'] as const) {
     if (has(name) !== has('database')) continue;
     return reject(
