@@ -9,20 +9,17 @@ import { createLockClient } from '@windlass/lock-client';
 import {
   eventually,
   locateServers,
-  ownServer,
   queryOnce,
   runExample,
-  startDynamodb,
-  startKinesis,
   startLockmgr,
   temporaryFolder,
   testKubernetes,
   testNats,
   testPostgres,
 } from '@windlass/testkit';
-import { standInEnv, startLeaseConsumer } from '@windlass/testkit/streams';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { setUpCluster } from './testing/cluster.ts';
+import { consumeMissingStream } from './testing/consumer.ts';
 import { type Pod, startPod } from './testing/pod.ts';
 import { runWindlass } from './testing/run.ts';
 import { listSuggestions } from './testing/suggestions.ts';
@@ -221,22 +218,19 @@ describe.concurrent('advice about deployments', () => {
       /\| .*Revision 3 of app.* failed.*3 may have changed the database data/s,
     );
     expect(await run('ada', 'get revisions next')).not.toContain('a:3');
-    expect((await follow('viewer', failed, /--run/))[0]).toMatch(/^logs app --run app-release-3-/);
+    const commands = await follow('viewer', failed, /--run|backups/);
+    expect(commands.join()).toMatch(/get backups data .*logs app --run app-release-3-/);
     expect(await run('ada', 'rollback app 3')).toContain('revision 3 has not succeeded');
     expect(await run('ada', 'rollback app')).toMatch(/past 1 release.*unchanged: a:2 stays/s);
     const warning = /past 2 releases.*a:1.*Revision 3 of app .*with code 3.*Revision 2 .*7 -> 8/s;
     const env = { WINDLASS_URL: url, WINDLASS_USER: 'ada' };
     const declined = await runWindlass('rollback next', env, '', { prompt: async () => 'n' });
     expect(declined.stderr).toMatch(warning);
-    expect(declined.stderr).toContain(`windlass get backups data -n ${shop}`);
+    expect(declined.stderr).toContain('To get data as it was');
     const { stdout } = await start('ada', 'rollback app 1 --no-wait -o json');
     const releases = [{ revision: 3 }, { revision: 2, startedAt: expect.any(String) }];
     expect(JSON.parse(stdout)).toMatchObject({ revision: 5, dataWarning: { releases } });
-    await why(
-      'ada',
-      'app',
-      /Revision 2 may have changed.*has not undone this: check that a:1.*To get data/s,
-    );
+    await why('ada', 'app', /Revision 2 may have changed.*has not undone this: check that a:1/s);
   });
 
   it('explains a first release, and reports its failure although a deletion is queued', async () => {
@@ -355,11 +349,18 @@ describe.concurrent('advice about databases', () => {
       `\`windlass db recreate lost -n ${shop}\``,
     );
     await followWhy('lost', /windlass db recreate/);
-    const advice = await why('ada', 'lost', /No backups/);
-    await follow('ada', advice.replace("'0 3 * * *'", '@daily'), /@daily/);
+    await followWhy('lost', /No backups/, /0 3/);
     await sql(`UPDATE databases SET backups_read_at = now(), backup_schedule_since = now() - interval '5 days'
                 WHERE name = 'lost.${shop}'`);
     await followWhy('lost', /backups are missing/);
+  });
+
+  it('adopts a database without a record, and gives it up when its resource is gone', async () => {
+    await why('admin', 'unknown-databases', /db adopt/);
+    const rejection = await run('ada', `db create stray --engine postgres -n ${shop}`);
+    await eventually(() => follow('ada', rejection));
+    await kubectl('delete postgres stray');
+    await followWhy('stray', /db unadopt/);
   });
 
   it("rotates a database's password instead of setting its secret", async () => {
@@ -467,33 +468,19 @@ describe.concurrent('other advice', () => {
   });
 
   it('shows the workers of a stream that is missing', async () => {
-    const [kinesis, dynamodb] = await Promise.all([
-      ownServer(startKinesis, {}),
-      ownServer(startDynamodb, {}),
-    ]);
-    const { url: natsUrl, prefix } = servers[1];
-    const env = {
-      ...standInEnv({
-        kinesisUrl: kinesis.current().url,
-        dynamodbUrl: dynamodb.current().url,
-        natsUrl,
-      }),
-      NATS_SUBJECT_PREFIX: prefix,
-      APPLICATION_NAME: 'clicks',
-      STREAM_NAME: 'missing',
-    };
-    const consumer = await startLeaseConsumer({ worker: 'clicks-0', folder: folder.path, env });
+    const stop = await consumeMissingStream('clicks', servers[1], folder.path);
     try {
       const output = await why('viewer', 'clicks', /ResourceNotFoundException: Stream /);
       expect(await follow('viewer', output)).toEqual(['get streams clicks']);
     } finally {
-      await Promise.all([consumer.kill(), kinesis.drop(), dynamodb.drop()]);
+      await stop();
     }
   });
 });
 
 it('has run every suggestion', () => {
-  const patterns = listSuggestions();
+  // That needs an archive. The suite `backups` of `make test-cluster` runs it.
+  const patterns = listSuggestions().filter(({ source }) => !source.includes('--time'));
   expect(patterns.length).toBeGreaterThan(25);
   expect(patterns.filter((each) => !followed.some((command) => each.test(command)))).toEqual([]);
 });

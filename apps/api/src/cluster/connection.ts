@@ -35,6 +35,14 @@ export async function orNull<Value>(call: Promise<Value>): Promise<Value | null>
   }
 }
 
+/** Like `orNull`, but also null if the kind isn't installed. */
+export function orUnserved<Value>(call: Promise<Value>): Promise<Value | null> {
+  return call.catch((error: unknown) => {
+    if (error instanceof KubeError && error.status === 404) return null;
+    throw clusterFailure(error);
+  });
+}
+
 /**
  * The error for the client: 409 with the cluster's message if it rejected the request, 503 if it is
  * unavailable or busy. Errors other than KubeError are bugs, and are returned unchanged.

@@ -14,7 +14,7 @@ import { findManagingTool, toolTitles } from '@windlass/deployment-model';
 import { WindlassError } from '@windlass/errors';
 import { toUserLabel } from '@windlass/kube';
 import { requireRole } from '../auth/roles.ts';
-import { clusterDeadlineMs, orNull, requireKube } from '../cluster/connection.ts';
+import { clusterDeadlineMs, orUnserved, requireKube } from '../cluster/connection.ts';
 import { listSchemaProblems, type SpecValidator } from '../deployments/apply-patch.ts';
 import type { Caller } from '../http/caller.ts';
 import { type Command, toWriteContext } from '../use-cases/command.ts';
@@ -84,8 +84,8 @@ async function prepare(
   const { schedules, kind, backupSelector } = driver.backups;
   const kube = requireKube(deps.kube);
   const [scheduled, backups] = await Promise.all([
-    orNull(kube.listAll(schedules.kind, options)),
-    orNull(kube.listAll(kind, { ...options, labelSelector: backupSelector(resourceName) })),
+    orUnserved(kube.listAll(schedules.kind, options)),
+    orUnserved(kube.listAll(kind, { ...options, labelSelector: backupSelector(resourceName) })),
   ]);
   const read = readAdoption(driver, resource, scheduled?.items ?? [], backups?.items ?? []);
   if (!read.ok) throw new WindlassError('conflict', `${title} ${read.error}.`);
@@ -109,7 +109,7 @@ async function requireResource(
   const reads = drivers
     .filter((driver) => engine === undefined || driver.engine === engine)
     .map(async (driver) => {
-      const resource = await orNull(requireKube(deps.kube).get(driver.resource, key));
+      const resource = await orUnserved(requireKube(deps.kube).get(driver.resource, key));
       return resource === null ? [] : [{ driver, resource }];
     });
   const [found, other] = (await Promise.all(reads)).flat();

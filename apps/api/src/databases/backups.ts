@@ -10,7 +10,7 @@ import {
 import type { DatabaseRecord } from '@windlass/database-store';
 import { type FieldProblem, WindlassError } from '@windlass/errors';
 import { isUnsafeName, type KubeClient } from '@windlass/kube';
-import { clusterDeadlineMs, orNull } from '../cluster/connection.ts';
+import { clusterDeadlineMs, orNull, orUnserved } from '../cluster/connection.ts';
 
 /** @throws WindlassError if the database's operator isn't known yet */
 export function requireBackupDriver({ engine, operator, name }: DatabaseRecord): BackupDriver {
@@ -26,7 +26,7 @@ export async function readBackups(
   const { kind, backupSelector, readBackup, store } = requireBackupDriver(database);
   const { engine, operator, namespace, resourceName: name, status, spec } = database;
   const options = { namespace, deadlineMs: clusterDeadlineMs };
-  const found = await orNull(
+  const found = await orUnserved(
     kube.listAll(kind, { ...options, labelSelector: backupSelector(name) }),
   );
   const backups = (found?.items ?? [])
@@ -62,7 +62,7 @@ export async function requireBackup(
   const { namespace, resourceName } = database;
   const found = isUnsafeName(name)
     ? null
-    : await orNull(kube.get(backups.kind, { namespace, name, deadlineMs: clusterDeadlineMs }));
+    : await orUnserved(kube.get(backups.kind, { namespace, name, deadlineMs: clusterDeadlineMs }));
   const backup = found === null ? null : backups.readBackup(found);
   if (backup?.resourceName === resourceName && backup.status === 'done') return backup;
   throw new WindlassError('validation-failed', 'There is no such backup.', {

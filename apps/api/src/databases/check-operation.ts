@@ -120,7 +120,8 @@ export function findConflict(
     case OperationType.Resume:
       return spec.halted ? null : 'The database is not halted.';
     case OperationType.Recreate:
-      return health === 'missing' ? null : "The database's resource is not missing.";
+      if (health !== 'missing') return "The database's resource is not missing.";
+      return database.adopted?.isForeign ? adviseRecreate(database) : null;
     case OperationType.Adopt:
       return 'The database is already adopted.';
     case OperationType.Unadopt:

@@ -240,7 +240,7 @@ describe('an operation', () => {
     expect((await remove()).status).toBe(202);
     expect((await remove()).status).toBe(409);
     expect((await remove('?data=delete')).status).toBe(202);
-    expect((await remove()).body.detail).toBe('The database and its data are being deleted.');
+    expect((await remove()).body.detail).toMatch(/being .*deleted with its data/);
     expect((await operate('jan', 'pushed', { type: 'restart' })).status).toBe(409);
   });
 

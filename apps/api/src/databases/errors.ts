@@ -1,5 +1,7 @@
 /** The errors that the use cases of databases throw. */
+
 import { formatIdentifier, shortName, toNameArguments, unreachable } from '@windlass/base';
+import { adviseRecreate } from '@windlass/database-model/diagnosis';
 import {
   type AcceptedPut,
   type DatabaseRecord,
@@ -57,10 +59,6 @@ export function toError(outcome: Rejection, name: string): WindlassError {
   }
 }
 
-export function adviseRecreate(name: string): string {
-  return `\`windlass db recreate ${toNameArguments(name)}\` creates it again, with the remaining data.`;
-}
-
 /** For a deleted database whose data is kept. */
 export function adviseCreateAgain({ name, engine, namespace }: DatabaseRecord): string {
   return `To use its data, run \`windlass db create ${shortName(name)} --engine ${engine} --namespace ${namespace}\`.`;
@@ -74,7 +72,7 @@ function describeNameTaken(name: string, own: DatabaseRecord | null): string {
   if (own.status === DatabaseStatus.Present) {
     const present = `The database ${shortName(own.name)} already exists.`;
     return own.health === 'missing'
-      ? `${present} Its resource is missing in the cluster. ${adviseRecreate(own.name)}`
+      ? `${present} Its resource is missing in the cluster. ${adviseRecreate(own)}`
       : present;
   }
   return `The database ${shortName(own.name)} is deleted, but its data is kept. ${adviseCreateAgain(own)} For a new database, choose another name.`;

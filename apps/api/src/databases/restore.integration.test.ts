@@ -120,7 +120,7 @@ it("never reads an archive of a database that the caller can't see", async () =>
   const restore = async (user: string, source: object, name = 'taken') => {
     const body = { name, engine: 'postgres', version: '17', restore: source };
     const response = await api.call(user, 'POST', path, { body });
-    return [response.body.code, response.body.errors?.[0].field];
+    return [response.body.code, response.body.errors[0]?.field];
   };
   const stored = { store: 'windlass-backups', archive: 'private-x7k2p' };
   const denied = ['policy-violation', 'restore.store'];

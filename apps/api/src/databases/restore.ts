@@ -18,7 +18,7 @@ import {
 } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { clusterDeadlineMs, orNull, requireKube } from '../cluster/connection.ts';
+import { clusterDeadlineMs, orUnserved, requireKube } from '../cluster/connection.ts';
 import { type Caller, toScope } from '../http/caller.ts';
 import { readBackups, requireBackup, requireBackupDriver } from './backups.ts';
 import type { EngineOffer } from './catalogue.ts';
@@ -164,7 +164,7 @@ async function requireStore(
   { store }: Pick<Archive, 'store'>,
 ) {
   const key = { namespace, name: store, deadlineMs: clusterDeadlineMs };
-  if ((await orNull(requireKube(kube).get(cloudNativePgKinds.stores, key))) !== null) return;
+  if ((await orUnserved(requireKube(kube).get(cloudNativePgKinds.stores, key))) !== null) return;
   const message = `must exist: ${namespace} has no ObjectStore ${store}. It needs CloudNativePG and its Barman Cloud plugin`;
   throw toInvalid('restore.store', message);
 }

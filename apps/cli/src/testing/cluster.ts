@@ -1,4 +1,4 @@
-/** Two namespaces of ada's team, and a Deployment of a lost installation. */
+/** Two namespaces of ada's team, and a Deployment and a database of a lost installation. */
 import { randomUUID } from 'node:crypto';
 
 /**
@@ -41,6 +41,14 @@ export async function setUpCluster(
     labels: { 'windlass.dev/team': shop },
     annotations: { 'windlass.dev/users': 'ada' },
   };
+  const labels = { 'app.kubernetes.io/managed-by': 'windlass', 'app.kubernetes.io/name': 'stray' };
+  const storage = { resources: { requests: { storage: '1Gi' } } };
+  const stray = {
+    apiVersion: 'kubedb.com/v1',
+    kind: 'Postgres',
+    metadata: { name: 'stray', namespace: shop, labels },
+    spec: { version: '17.2', replicas: 1, storage },
+  };
   const items = [
     rbac('ClusterRole', {}, { rules }),
     rbac('ClusterRoleBinding', {}, roleRef(shop)),
@@ -48,6 +56,7 @@ export async function setUpCluster(
       { apiVersion: 'v1', kind: 'Namespace', metadata: { name, ...team } },
       rbac('RoleBinding', { namespace: name }, roleRef('cluster-admin')),
     ]),
+    stray,
   ];
   await kubectl(
     `apply -n '' -f - <<'END'\n${JSON.stringify({ apiVersion: 'v1', kind: 'List', items })}\nEND`,

@@ -4,7 +4,7 @@ import { runProgram } from '../program/program.ts';
 
 export const mainFile = new URL('../main.ts', import.meta.url).pathname;
 
-/** @param line the arguments, separated by spaces */
+/** @param line the arguments, separated by spaces; `'a b'` is one argument */
 export async function runWindlass(
   line: string,
   env: Io['env'],
@@ -12,7 +12,10 @@ export async function runWindlass(
   io: Partial<Io> = {},
 ) {
   const result = { code: 0, stdout: '', stderr: '' };
-  result.code = await runProgram(line.split(' '), {
+  const args = line
+    .split(/ (?=(?:[^']*'[^']*')*[^']*$)/)
+    .map((arg) => arg.replace(/^'(.*)'$/, '$1'));
+  result.code = await runProgram(args, {
     version: 'test',
     // Never read the config file of whoever runs the tests.
     env: { XDG_CONFIG_HOME: import.meta.dirname, ...env },

@@ -43,6 +43,7 @@ function listSentenceCommands(): string[] {
 /** One pattern for each suggestion. It matches the command without `windlass`. */
 export function listSuggestions(): RegExp[] {
   return [...listStepCommands(), ...listSentenceCommands()].map(
-    (text) => new RegExp(`^(${text.replaceAll(anyWord, '\\S+(?: -n \\S+)?')})`),
+    (text) =>
+      new RegExp(`^(${text.replaceAll('*', '\\*').replaceAll(anyWord, '\\S+(?: -n \\S+)?')})`),
   );
 }

@@ -8,6 +8,7 @@ import {
   toMarkAnnotations,
   toUnadoptedMetadata,
 } from '@windlass/database-model';
+import { adviseRecreate } from '@windlass/database-model/diagnosis';
 import { fieldManager } from '@windlass/kube';
 import type { Cluster, OperationContext } from './observe.ts';
 
@@ -22,12 +23,10 @@ export function checkAdopted({ database, operation, resource }: OperationContext
       ? null
       : 'The resource was changed after it was checked. Adopt it again.';
   }
-  const again = `run \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`;
-  if (adopted.isForeign && isCreation(operation.type))
-    return `A spec can't hold all settings of an adopted resource. Apply its manifest with kubectl, ${again}`;
+  if (adopted.isForeign && isCreation(operation.type)) return adviseRecreate(database);
   return resource === null || isSame || isManaged(resource.metadata)
     ? null
-    : `The resource was replaced by another one. To manage that one, ${again}`;
+    : `The resource was replaced by another one. To manage that one, run \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`;
 }
 
 /** One patch, which fails with a conflict if the resource has changed since it was read. */

@@ -166,7 +166,9 @@ it('notices a missed change while the API service of another operator is down', 
       if (plural === 'clusters') return true;
       throw new KubeError({ operation: 'list', status: 503, reason: '', message: 'unavailable' });
     },
-    listMetadata: async () => [{ metadata: { name: resourceName, resourceVersion: '7' } }],
+    listMetadata: async () => [
+      { metadata: { name: resourceName, namespace: 'default', resourceVersion: '7' } },
+    ],
     get: async () => {
       checks += 1;
       throw new KubeError({ operation: 'get', ...notFound });

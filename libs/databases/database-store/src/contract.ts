@@ -33,8 +33,6 @@ export type DatabaseStatus = (typeof DatabaseStatus)[keyof typeof DatabaseStatus
 
 export type DatabaseRecord = Database & {
   readonly id: string;
-  /** Null if this record has created the resource. */
-  readonly adopted: Adopted | null;
   readonly driftPolicy: DriftPolicy;
   /** Increases with every change, except when the reconciler records backups. Used in the ETag. */
   readonly version: number;

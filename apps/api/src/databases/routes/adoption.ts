@@ -9,7 +9,7 @@ import { unadoptDatabase } from '../change.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
 import { adoptDatabaseReference } from '../schemas/adoption.ts';
 import { databaseParams, operationWaitQuery } from '../schemas/parameters.ts';
-import { putDatabaseSchema, putParams, putQuery } from '../schemas/put.ts';
+import { adoptedSpecSchema, putParams, putQuery } from '../schemas/put.ts';
 import { databasesPath, sendOperation } from './respond.ts';
 
 export const databaseAdoptionRoutes = [adoptDatabaseRoute, unadoptDatabaseRoute];
@@ -52,7 +52,7 @@ function adoptDatabaseRoute(server: ApiServer, deps: DatabaseDeps): void {
       const result = await adoptDatabase(deps, parseCommand(request, reply), {
         name: request.params.id,
         body: request.body,
-        validateSpec: request.compileValidationSchema(putDatabaseSchema, 'body'),
+        validateSpec: request.compileValidationSchema(adoptedSpecSchema, 'body'),
       });
       return 'database' in result ? sendOperation(reply, result) : reply.send(result);
     },

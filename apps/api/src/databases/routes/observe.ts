@@ -9,6 +9,7 @@ import {
   planDatabase,
   toResourceKey,
 } from '@windlass/database-model';
+import { adviseRecreate } from '@windlass/database-model/diagnosis';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
 import { type KubeClient, secrets, services } from '@windlass/kube';
@@ -28,7 +29,6 @@ import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { readBackups } from '../backups.ts';
 import type { DatabaseDeps } from '../dependencies.ts';
-import { adviseRecreate } from '../errors.ts';
 import { requireRunning, requireSource } from '../find.ts';
 import { databaseParams } from '../schemas/parameters.ts';
 import { databasesPath } from './respond.ts';
@@ -265,7 +265,7 @@ function driftRoute(server: ApiServer, deps: DatabaseDeps): void {
       const key = { namespace, name, deadlineMs: clusterDeadlineMs };
       const resource = await orNull(kube.get(driver.resource, key));
       if (resource === null) {
-        const detail = `The cluster has no resource for this database. ${adviseRecreate(database.name)}`;
+        const detail = `The cluster has no resource for this database. ${adviseRecreate(database)}`;
         throw new WindlassError('conflict', detail);
       }
       const finished = await listFinishedRequests(kube, driver, namespace, name);

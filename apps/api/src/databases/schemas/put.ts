@@ -21,6 +21,9 @@ export const putQuery = Type.Object(
 
 const { name: _name, ...withoutName } = createDatabaseSchema.properties;
 
+/** Without an `$id`, so that a route can compile it. */
+export const adoptedSpecSchema = Type.Object(withoutName);
+
 export const putDatabaseSchema = Type.Object(withoutName, {
   $id: 'PutDatabase',
   additionalProperties: false,

@@ -29,6 +29,7 @@ function toDatabase(fields: Partial<Database>): Database {
     name: 'orders',
     namespace: 'shop',
     resourceName: 'orders-x7k2p',
+    adopted: null,
     userId: 'alice',
     engine: 'postgres',
     operator: 'kubedb',

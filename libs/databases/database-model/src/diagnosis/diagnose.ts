@@ -6,6 +6,7 @@ import {
   formatIdentifier,
   namespaceDeletedReason,
   shortName,
+  toNameArguments,
 } from '@windlass/base';
 import {
   addCause,
@@ -162,6 +163,11 @@ function checkHealth({ database, operations, nowMs }: Context): Finding {
   if (isExpected || !(isDown || isLongUnknown || health === 'degraded')) {
     return { ...finding, severity: 'none' };
   }
+  // CloudNativePG deletes the volumes together with the resource.
+  if (health === 'missing' && database.operator === 'cloudnative-pg' && database.lastBackupAt)
+    finding.causes.push('If its volumes are gone too, restore its backups into a new database');
+  if (health === 'missing' && database.adopted?.isForeign)
+    return { ...finding, severity: 'critical', advice: adviseRecreate(database) };
   // After a failed creation, the finding about that operation has the next steps.
   const [newest] = operations;
   const recreate: NextStep[] =
@@ -174,6 +180,13 @@ function checkHealth({ database, operations, nowMs }: Context): Finding {
     runbook('database-unhealthy'),
   ];
   return { ...finding, severity: isDown ? 'critical' : 'warning', next };
+}
+
+/** What to do if the resource of a database is missing. */
+export function adviseRecreate({ name, adopted }: Pick<Database, 'name' | 'adopted'>): string {
+  return adopted?.isForeign
+    ? `A spec can't hold all settings of an adopted resource. Apply its manifest with kubectl, run \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`
+    : `\`windlass db recreate ${toNameArguments(name)}\` creates it again, with the remaining data.`;
 }
 
 /** A database without an operator has no objects in the cluster, and so no events. */

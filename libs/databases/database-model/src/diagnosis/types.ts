@@ -1,6 +1,7 @@
 /** The fields of databases and operations that a diagnosis needs. The store's records add more. */
 import type { FinalStatus } from '../operations/index.ts';
 import type {
+  Adopted,
   DatabaseHealth,
   DatabaseSpec,
   Engine,
@@ -14,6 +15,8 @@ export type Database = {
   readonly namespace: string;
   /** Name of its resource in the cluster. */
   readonly resourceName: string;
+  /** Null if this record has created the resource. */
+  readonly adopted: Adopted | null;
   readonly userId: string;
   readonly engine: Engine;
   /** Null until an operator has been found in the cluster. */
