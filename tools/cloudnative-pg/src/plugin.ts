@@ -31,7 +31,7 @@ export async function startPlugin(kube: KubeClient): Promise<RunningPlugin> {
     assert(service !== undefined && !('format' in service), `${name} is a service`);
     const handlers = Object.entries(methods).map(([method, respond]) => {
       const handle: handleUnaryCall<Request, object> = ({ request }, callback) =>
-        callbackify(respond)(request, callback);
+        callbackify(respond)(request, (error: Error | null, response) => callback(error, response));
       return [method, handle];
     });
     server.addService(service, Object.fromEntries(handlers));

@@ -4,6 +4,7 @@
  * group build on each other.
  */
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { required } from '@windlass/base';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createBucket, createStore, setReachable } from './bucket.ts';
@@ -12,7 +13,7 @@ import type { Row } from './clients/numbered-rows.ts';
 import { installPlugin } from './cloudnative-pg.ts';
 import { helm, kubectl, podTimeout, stopForwards } from './cluster.ts';
 import { installTables, runDocumented } from './install.ts';
-import { root, settings } from './settings.ts';
+import { images, root, settings } from './settings.ts';
 import {
   connectMember,
   createTeamNamespace,
@@ -42,6 +43,7 @@ let writer: { readonly finish: () => Promise<readonly Row[]> };
 /** The rows up to the end of the failover: those that were acknowledged, and not lost in it. */
 let earlyRows: readonly Row[];
 let killedAtMs: number;
+let rollbackWarning: string;
 
 // Hooks run in reverse order here, so the databases are gone before their plugin.
 afterAll(async () => {
@@ -88,6 +90,17 @@ describe('a database with three instances', { concurrent: true }, () => {
     writer = await startWriter('after', 1_000_000);
   });
 
+  it('is changed by a release, and a rollback prints how to undo that', inOrder, async () => {
+    const env = [{ name: 'URL', database: { name: 'orders', key: 'url' } }];
+    const web = { deployment: 'web', namespace: 'shop-prod', command: ['sleep', '3600'], env };
+    const release = { command: ['psql', '$(URL)', '-c', 'CREATE TABLE migrated ()'] };
+    for (const fields of [{ image: images.busybox }, { image: images.cnpgCatalog, release }]) {
+      expect(await shop.apply({ ...web, ...fields })).toMatchObject({ exitCode: 0 });
+    }
+    rollbackWarning = (await shop.run('rollback', 'web.shop-prod')).stderr;
+    expect(rollbackWarning).toMatch(/windlass db restore .* It will be accepted from/);
+  });
+
   it('rejects a time outside the recovery window, and names the window', inOrder, async () => {
     for (const time of ['1h', '1s']) {
       const { exitCode, stderr } = await shop.run(
@@ -121,17 +134,6 @@ describe('a database with three instances', { concurrent: true }, () => {
       const { exitCode } = await blog.run('db', 'restore', ...args, '--no-wait');
       expect.soft(exitCode, args.join(' ')).not.toBe(0);
     }
-    // The team's own store has no such archive. This restore must fail, and not hang.
-    const own = await blog.run(
-      'db',
-      'restore',
-      'stolen.blog-prod',
-      ...fromStore,
-      `--archive=${archive}`,
-    );
-    expect(own.exitCode).toBe(1);
-    expect(own.stdout + own.stderr).toMatch(/no target backup found/i);
-    await blog.succeed('db', 'delete', 'stolen.blog-prod', '--delete-data', '--yes');
   });
 
   it('restores exactly the earlier rows, before and after the failover', inOrder, async () => {
@@ -150,6 +152,17 @@ describe('a database with three instances', { concurrent: true }, () => {
       }),
     );
   });
+
+  it("restores the moment before the release, with the rollback's command", inOrder, async () => {
+    const [, command = '', acceptedAt = ''] =
+      /`windlass (db restore .*)`.* from (\S+),/.exec(rollbackWarning) ?? [];
+    await sleep(Math.max(0, Date.parse(acceptedAt) - Date.now()));
+    await shop.succeed(...command.split(' '), '--replicas=1');
+    const tables = "SELECT to_regclass('numbers'), to_regclass('migrated')";
+    expect(await query(orders, tables)).toBe('numbers|migrated');
+    expect(await query('orders-restored.shop-prod', tables)).toBe('numbers|');
+    await shop.succeed('db', 'delete', 'orders-restored.shop-prod', '--delete-data', '--yes');
+  });
 });
 
 describe('the database of another team', { concurrent: true }, () => {
@@ -167,6 +180,15 @@ describe('the database of another team', { concurrent: true }, () => {
     expect.soft(Date.now() - failedAtMs).toBeLessThan(warningMsMax);
     await setReachable(blogKey, true);
     await expect.poll(readStatus, slowly).toContain('No issues found');
+  });
+
+  it("fails to restore the first team's archive from its own store", inOrder, async () => {
+    const { archive } = await request(shop, `databases/${orders}/backups`);
+    const version = `--version=${await readMajorVersion(posts)}`;
+    const source = ['--store=windlass-backups', `--archive=${archive}`, version, ...small];
+    const { exitCode, stderr } = await blog.run('db', 'restore', 'stolen.blog-prod', ...source);
+    expect([exitCode, stderr]).toEqual([1, expect.stringMatching(/no target backup found/i)]);
+    await blog.succeed('db', 'delete', 'stolen.blog-prod', '--delete-data', '--yes');
   });
 
   it('passes the drill', inOrder, async () => {
@@ -281,7 +303,8 @@ async function listObjects<Item extends Pick<Backup, 'metadata'>>(
   const [name, namespace = ''] = database.split('.');
   const output = await kubectl('-n', namespace, 'get', ...args, '--output=json');
   const items: readonly Item[] = JSON.parse(output).items;
-  return items.filter(({ metadata }) => metadata.name.startsWith(`${name}-`));
+  const prefix = new RegExp(`^${name}-[a-z0-9]{5}\\b`);
+  return items.filter(({ metadata }) => prefix.test(metadata.name));
 }
 
 /** Runs SQL on the primary, as its superuser. */

@@ -28,6 +28,7 @@ export async function createBucket(keys: readonly BucketKey[]): Promise<void> {
       // Another server writes the files that a read-only one serves.
       ...(isReadOnly ? ['--read-only', '--dir-cache-time=1s'] : []),
     ],
+    ports: [{ name: id, containerPort: firstPort + index }],
     resources: { requests: { cpu: '100m' } },
     volumeMounts: [{ name: 'data', subPath: folder, mountPath: `/data/backups/${folder}` }],
   }));
@@ -39,11 +40,11 @@ export async function createBucket(keys: readonly BucketKey[]): Promise<void> {
       metadata: { namespace, name: 'bucket', labels },
       spec: { containers, volumes: [{ name: 'data', emptyDir: {} }] },
     },
-    ...keys.map(({ id }, index) => ({
+    ...keys.map(({ id }) => ({
       apiVersion: 'v1',
       kind: 'Service',
       metadata: { namespace, name: id },
-      spec: { selector: labels, ports: [{ port: 80, targetPort: firstPort + index }] },
+      spec: { selector: labels, ports: [{ port: 80, targetPort: id }] },
     })),
   );
   await kubectl('-n', namespace, 'wait', 'pod/bucket', '--for=condition=Ready', podTimeout);
@@ -60,7 +61,8 @@ export async function createStore(document: string, target: string, { id }: Buck
   await runDocumented(document, 'kind: ObjectStore', { replace });
 }
 
+/** Connections are refused. Without any response, each upload would take three minutes to fail. */
 export async function setReachable({ id }: BucketKey, isReachable: boolean): Promise<void> {
-  const selector = `app=${isReachable ? 'bucket' : 'none'}`;
-  await kubectl('-n', namespace, 'set', 'selector', `service/${id}`, selector);
+  const spec = { ports: [{ port: 80, targetPort: isReachable ? id : 1 }] };
+  await kubectl('-n', namespace, 'patch', `service/${id}`, `--patch=${JSON.stringify({ spec })}`);
 }

@@ -10,6 +10,7 @@ import {
   OperationType,
   type SpecChange,
 } from '@windlass/database-model';
+import { adviseRecreate } from '@windlass/database-model/diagnosis';
 import {
   type DatabaseRecord,
   DatabaseStatus,
