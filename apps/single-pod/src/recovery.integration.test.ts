@@ -103,7 +103,12 @@ afterAll(async () => {
 async function call(method: string, path: string, body?: object, user = 'alice'): Promise<Json> {
   const response = await fetch(`${await pod.url()}/api/v1/${path}`, {
     method,
-    headers: { 'x-user-id': user, ...(body && { 'content-type': 'application/json' }) },
+    // Otherwise, the overview omits a part that takes half a second.
+    headers: {
+      'x-user-id': user,
+      prefer: 'wait=10',
+      ...(body && { 'content-type': 'application/json' }),
+    },
     ...(body && { body: JSON.stringify(body) }),
   });
   return response.json();

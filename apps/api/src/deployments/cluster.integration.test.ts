@@ -467,7 +467,9 @@ describe('without a cluster', () => {
       expect(response.body).toMatchObject({ health: 'Unknown', healthReason: 'NotRead' });
       return response;
     });
-    const { parts } = (await own.call('alice', 'GET', '/api/v1/overview')).body;
+    const { parts } = (
+      await own.call('alice', 'GET', '/api/v1/overview', { headers: { prefer: 'wait=10' } })
+    ).body;
     expect(parts).toContainEqual(expect.objectContaining({ summary: '1 in total, 1 unknown' }));
     expect(during.headers.get('etag')).not.toBe(before.headers.get('etag'));
     await own.stop();

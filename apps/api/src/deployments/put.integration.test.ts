@@ -395,7 +395,9 @@ it('shows a deployment without pods as stopped, and not as healthy', async () =>
     { health: 'Stopped', healthMessage: expect.stringContaining('not verified') },
   ]);
   expect((await get('why/idle')).items).toMatchObject([{ state: 'stopped' }]);
-  expect(JSON.stringify(await get('overview'))).toContain('1 in total, 1 stopped');
+  await eventually(async () =>
+    expect(JSON.stringify(await get('overview'))).toContain('1 in total, 1 stopped'),
+  );
 });
 
 describe('autoscale', () => {
