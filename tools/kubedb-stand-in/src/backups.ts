@@ -8,6 +8,7 @@ import { findObject, type KubeObject, listAndWatch, type Resource } from '@windl
 import { fieldManager } from './definitions.ts';
 import { kubeDbDrivers } from './drivers.ts';
 import type { StandInOptions } from './options.ts';
+import { toServerName } from './servers.ts';
 
 const { configurations, sessions, restores, snapshots } = kubeStashKinds;
 
@@ -138,7 +139,7 @@ async function backUp(options: StandInOptions, object: StashObject, key: Key): P
     await setStatus(options, sessions, key, { phase: 'Failed', conditions });
     return;
   }
-  const size = await servers.save(database, key.name);
+  const size = await servers.save(toServerName(key.namespace, database), key.name);
   const labels = {
     'kubestash.com/app-ref-name': database,
     'kubestash.com/app-ref-namespace': key.namespace,
@@ -180,7 +181,7 @@ async function restore(
     await setStatus(options, restores, key, { phase: 'Failed', conditions });
     return false;
   }
-  await servers.restore(database, name);
+  await servers.restore(toServerName(key.namespace, database), name);
   await setStatus(options, restores, key, { phase: 'Succeeded' });
   return true;
 }

@@ -38,7 +38,7 @@ import {
 } from './objects.ts';
 import type { StandInOptions } from './options.ts';
 import { nextRequest, type OpsRequest, resourceChange } from './requests.ts';
-import type { Credentials } from './servers.ts';
+import { type Credentials, toServerName } from './servers.ts';
 import { createWorkQueue } from './work-queue.ts';
 
 type StandIn = { readonly stopped: Promise<void> };
@@ -79,9 +79,10 @@ export function startStandIn(options: StandInOptions): StandIn {
     namespace: null,
     labelSelector: managedSelector,
     signal,
-    onEvent: ({ type, name }) => {
+    onEvent: ({ type, namespace, name }) => {
       const database = /^data-(.+)-0$/.exec(name)?.[1];
-      if (type === 'deleted' && database !== undefined) void options.servers.wipe(database);
+      if (type === 'deleted' && database !== undefined)
+        void options.servers.wipe(toServerName(namespace, database));
     },
   });
   const backups = startBackups(options, ({ namespace, name }) => {
@@ -117,7 +118,7 @@ async function reconcile(options: StandInOptions, subject: Subject): Promise<boo
     name,
   });
   if (database === null || database.metadata.deletionTimestamp !== undefined) {
-    await servers.stop(name);
+    await servers.stop(toServerName(namespace, name));
     return false;
   }
   const { status, spec } = database;
@@ -139,7 +140,11 @@ async function reconcile(options: StandInOptions, subject: Subject): Promise<boo
     return true;
   }
   // After a restart of the stand-in, its servers don't run.
-  if (driver.engine === 'postgres' && spec?.halted !== true && servers.needsStart(name)) {
+  if (
+    driver.engine === 'postgres' &&
+    spec?.halted !== true &&
+    servers.needsStart(toServerName(namespace, name))
+  ) {
     await provide(options, subject, database);
   }
   return runNextRequest(options, subject, database);
@@ -170,7 +175,10 @@ async function provide(
   ]);
   await ensure(kube, services, service);
   if (driver.engine !== 'postgres') return;
-  const server = await servers.run(name, await readCredentials(kube, namespace, name));
+  const server = await servers.run(
+    toServerName(namespace, name),
+    await readCredentials(kube, namespace, name),
+  );
   if (server === null) return;
   const ingress = [{ ip: '127.0.0.1', ports: [{ port: server.port, protocol: 'TCP' }] }];
   await kube.jsonPatch(
@@ -185,7 +193,7 @@ async function halt(
   { kube, servers }: StandInOptions,
   { namespace, name }: Subject,
 ): Promise<void> {
-  await servers.stop(name);
+  await servers.stop(toServerName(namespace, name));
   for (const resource of [statefulSets, services] as const) {
     await kube.delete(resource, { namespace, name }).catch(ignoreNotFound);
   }
@@ -239,7 +247,7 @@ async function rotate(
   const value = Buffer.from(newPassword()).toString('base64');
   const key = { namespace, name: `${name}-auth` };
   await patch(kube, secrets, key, [{ op: 'replace', path: '/data/password', value }]);
-  await servers.run(name, await readCredentials(kube, namespace, name));
+  await servers.run(toServerName(namespace, name), await readCredentials(kube, namespace, name));
 }
 
 async function readCredentials(

@@ -33,6 +33,11 @@ export type Servers = {
   readonly close: () => Promise<void>;
 };
 
+/** The server of a resource. Names without a random suffix can exist in several namespaces. */
+export function toServerName(namespace: string, name: string): string {
+  return /-[a-z0-9]{5}$/.test(name) ? name : `${name}.${namespace}`;
+}
+
 /** Maximum number of databases with a real server. Each needs about 50 MB. */
 const serversMax = 20;
 /** For a database that has just started on this machine. */

@@ -42,7 +42,7 @@ export async function setUpCluster(
     annotations: { 'windlass.dev/users': 'ada' },
   };
   const labels = { 'app.kubernetes.io/managed-by': 'windlass', 'app.kubernetes.io/name': 'stray' };
-  const storage = { resources: { requests: { storage: '1Gi' } } };
+  const storage = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   const stray = {
     apiVersion: 'kubedb.com/v1',
     kind: 'Postgres',
