@@ -107,8 +107,10 @@ async function findInArchive(
   const named = name === undefined ? null : await requireBackup(kube, database, name);
   const archive = named?.archive ?? window?.archive ?? null;
   if (window === null || archive === null || (named ? named.id : window.earliest) === null) {
-    const message = `must have a completed backup in its archive. If there was an earlier ${shortName(database.name)}, use its ID`;
-    throw toInvalid('restore.database', message);
+    const message =
+      'must be a database with a completed backup. For an earlier one with this name, use its ID';
+    const detail = `The database ${shortName(database.name)} has no completed backup in its archive.`;
+    throw toInvalid('restore.database', message, detail);
   }
   if (time !== undefined) requireInWindow(time, window);
   await requireStore(deps, database.namespace, archive);

@@ -64,7 +64,7 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
   const list = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(source.id)));
   const newest = list.items.find(({ status }) => status === 'done')?.name;
   if (newest === undefined) {
-    const notes = [`To create one, run \`windlass db backup ${toNameArguments(source.name)}\`.`];
+    const notes = [adviseFirstBackup(source, list)];
     throw new Failure(
       'conflict',
       `Database ${formatIdentifier(source.name)} has no completed backup.`,
@@ -107,4 +107,12 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
     out.note(`warning: Changes since ${latest} may not be archived. See \`windlass status\`.`);
   const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored`;
   out.print({ data: restored.value, names: [`database/${source.name}`], lines: [line] });
+}
+
+function adviseFirstBackup({ name, operator }: Schemas['Database'], list: Schemas['BackupList']) {
+  if (list.items.some(({ status }) => status === 'running'))
+    return 'Wait for the one that is running.';
+  return operator === 'cloudnative-pg' && list.archive === null
+    ? 'Its backups are off. To turn them on, see `windlass db schedule-backups --help`.'
+    : `To create one, run \`windlass db backup ${toNameArguments(name)}\`.`;
 }

@@ -70,11 +70,12 @@ function parsePort(text: string): number {
   throw new InvalidArgumentError('Use a port from 1 to 65535.');
 }
 
-/** An age becomes a time. The API checks any other text. */
+/** An age becomes a time. The API checks the form of a time. */
 function parseTime(text: string): string {
-  return /^[\d.smhd]+[smhd]$/.test(text)
-    ? new Date(Date.now() - parseDuration(text)).toISOString()
-    : text;
+  if (/^\d{4}-/.test(text)) return text;
+  if (/^[\d.smhd]+[smhd]$/.test(text))
+    return new Date(Date.now() - parseDuration(text)).toISOString();
+  throw new InvalidArgumentError('Use an age such as 10m, or a time such as 2026-12-27T09:30:00Z.');
 }
 
 type Options<Body> = Body & WaitOptions & CommonOptions;

@@ -52,7 +52,9 @@ export function checkSchedule({ database, operations }: DatabaseFacts): Finding 
   );
   if (isBeingSet) return null;
   const command = `windlass db schedule-backups ${toNameArguments(name)} --backup-schedule`;
-  const restart = needsStore ? ' This restarts the database.' : '';
+  const restart = needsStore
+    ? ' This needs a backup store in the namespace, and restarts the database.'
+    : '';
   return {
     severity: 'warning',
     state: 'no-backups',

@@ -90,7 +90,7 @@ it('shows the commands that turn backups on, or end the warning', () => {
   const command = 'windlass db schedule-backups orders -n shop --backup-schedule';
   expect(diagnoseDatabase({ database, operations: [] }, nowMs)).toMatchObject({
     state: 'no-backups',
-    advice: `To turn backups on, run \`${command} '0 3 * * *'\`. This restarts the database. If it needs none, run \`${command} none\`.`,
+    advice: `To turn backups on, run \`${command} '0 3 * * *'\`. This needs a backup store in the namespace, and restarts the database. If it needs none, run \`${command} none\`.`,
   });
 });
 

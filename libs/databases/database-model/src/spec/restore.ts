@@ -31,7 +31,7 @@ export function parseRestore(request: RestoreRequest): Result<RestoreRequest, Sp
   if (has('backup')) return reject('time', 'must be left out if you name a backup');
   const time = parseTime(request.time);
   return time === null
-    ? reject('time', 'must be a time with its zone, such as 2026-12-27T09:30:00Z')
+    ? reject('time', 'must be a valid time with its zone, such as 2026-12-27T09:30:00Z')
     : ok({ ...request, time });
 }
 
