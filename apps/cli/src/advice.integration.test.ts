@@ -479,8 +479,8 @@ describe.concurrent('other advice', () => {
 });
 
 it('has run every suggestion', () => {
-  // That needs an archive. The suite `backups` of `make test-cluster` runs it.
-  const patterns = listSuggestions().filter(({ source }) => !source.includes('--time'));
+  // Those need an archive. The suite `backups` of `make test-cluster` restores.
+  const patterns = listSuggestions().filter(({ source }) => !source.includes('db restore'));
   expect(patterns.length).toBeGreaterThan(25);
   expect(patterns.filter((each) => !followed.some((command) => each.test(command)))).toEqual([]);
 });

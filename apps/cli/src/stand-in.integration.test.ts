@@ -222,7 +222,7 @@ it('shows the recovery window below the backups', async () => {
   const window = { archive: 'orders-x7k2p', earliestRestoreAt: '2026-12-27T03:01:00Z' };
   const api = await standIn([[200, { items, ...window, latestRestoreAt: null }]]);
   expect((await api.run('get backups orders')).stdout).toMatch(
-    /archive +orders-x7k2p\nearliest restore +2026-12-27T03:01:00Z\nlatest restore +none yet/,
+    /archive +orders-x7k2p\nearliest restore +2026-12-27T03:01:00Z\nlatest restore +none so far/,
   );
 });
 

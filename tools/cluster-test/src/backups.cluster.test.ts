@@ -192,7 +192,7 @@ describe('the database of another team', { concurrent: true }, () => {
   });
 
   it('passes the drill', inOrder, async () => {
-    await blog.succeed('db', 'verify', posts);
+    expect(await blog.succeed('db', 'verify', posts)).toContain('Its last transaction is from');
     expect(await request(blog, `databases/${posts}`)).toMatchObject({
       lastRestoredAt: expect.any(String),
     });

@@ -2,8 +2,10 @@
 import { isManaged, labelNames, shortName } from '@windlass/base';
 import {
   type ClusterObject,
+  checkChange,
   type DatabaseSpec,
   type Driver,
+  defaultSpec,
   drivers,
   OperationType,
   readAdoption,
@@ -149,7 +151,11 @@ function findSpecProblems(driver: Driver, spec: DatabaseSpec, validateSpec: Spec
   const body = { engine: driver.engine, replicas, storage, config };
   const isValid = validateSpec({ ...body, ...(cpu && { cpu }), ...(memory && { memory }) });
   const schedule = scheduleProblem(backupSchedule);
-  return [...(isValid ? [] : listSchemaProblems(validateSpec)), ...(schedule ? [schedule] : [])];
+  const archiving = checkChange(driver, defaultSpec, { config }).filter(
+    ({ field }) => field === 'config.archive_timeout',
+  );
+  const invalid = isValid ? [] : listSchemaProblems(validateSpec);
+  return [...invalid, ...archiving, ...(schedule ? [schedule] : [])];
 }
 
 /** An admin gives a database back to its former owner, unless the label only has a hash of the ID. */

@@ -39,8 +39,11 @@ export async function readBackups(
       : null;
   // The health has been `missing` since the resource was deleted.
   const stoppedAt = spec.backupSchedule === null ? null : database.healthSince;
+  // Without its database, the operator never finishes a backup.
+  const settle = (backup: Backup): Backup =>
+    resource === null && backup.status === 'running' ? { ...backup, status: 'failed' } : backup;
   return {
-    backups,
+    backups: backups.map(settle),
     window: findRecoveryWindow(backups, resource, resource ? new Date() : stoppedAt),
   };
 }

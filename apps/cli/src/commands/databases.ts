@@ -129,10 +129,22 @@ export async function deleteDatabase(session: Session, id: string, options: Dele
 /** A halt archives the last writes, and a deletion doesn't. */
 async function warnOfUnarchivedWrites({ api, out }: Session, id: string) {
   const { operator, spec } = await bodyOf(api.GET('/api/v1/databases/{id}', withId(id)));
-  if (operator !== 'cloudnative-pg' || spec.backupSchedule === null || spec.halted) return;
-  out.note(
-    `warning: The backups may lack the last five minutes of writes. To keep them, first run \`windlass db halt ${toNameArguments(id)}\`.`,
+  if (operator !== 'cloudnative-pg' || spec.backupSchedule === null) return;
+  // A deletion is also accepted while the cluster is unreachable.
+  const list = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(id))).catch(
+    () => null,
   );
+  if (list?.earliestRestoreAt === null)
+    out.note('warning: It has no completed backup, so nothing can be restored.');
+  else if (list?.isArchiving === false) out.note(`warning: ${describeStaleArchive(list)}`);
+  else if (!spec.halted)
+    out.note(
+      `warning: The backups may lack the last five minutes of writes. To keep them, first run \`windlass db halt ${toNameArguments(id)}\`.`,
+    );
+}
+
+export function describeStaleArchive(list: Schemas['BackupList']): string {
+  return `Its changes are not being uploaded, so the backups may lack all writes since ${list.latestRestoreAt ?? list.earliestRestoreAt}.`;
 }
 
 /** Lists the deployments in the database's namespace whose `env` refers to it. */

@@ -289,7 +289,8 @@ function recoveryWindowLines(list: Schemas['BackupList']): readonly Line[] {
   const lines = aligned([
     ['archive', archive],
     ['earliest restore', from ?? 'none: no backup has completed'],
-    ['latest restore', from && (to ?? 'none yet: only completed backups can be restored')],
+    ['latest restore', from && (to ?? 'none so far: restore without --time')],
+    ['new changes', list.isArchiving ? 'are archived' : 'are NOT archived'],
   ]);
   return ['', ...lines];
 }

@@ -10,7 +10,7 @@ import {
 import { Failure, isProblem } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { addContext } from '../text/next-steps.ts';
-import { create, deleteDatabase, finishOperation } from './databases.ts';
+import { create, deleteDatabase, describeStaleArchive, finishOperation } from './databases.ts';
 import { defined, fetchDatabase, inNamespace, resolveName, withId } from './names.ts';
 import type { WaitOptions } from './wait.ts';
 
@@ -22,9 +22,6 @@ export type RestoreFields = Omit<Schemas['CreateDatabase'], 'name' | 'engine' | 
 
 /** With `-verify`, a name has at most 35 characters. */
 const PREFIX_LENGTH_MAX = 28;
-
-/** A working archive is six minutes behind. A broken one can be restored too, but with old data. */
-const ARCHIVE_AGE_MS_MAX = 600_000;
 
 /** @param names the original, its backup and the new name. Only the last one is always there */
 export async function restore(
@@ -48,8 +45,6 @@ export async function restore(
   const request = defined({ database, backup, time, store, archive });
   const engine = source?.engine ?? 'postgres';
   await create(target, { ...fields, name, engine, restore: request }, options);
-  if (options.wait && backup === undefined && time === undefined)
-    session.out.note('It has all archived data. Changes that were not archived yet are missing.');
 }
 
 export async function verify(session: Session, text: string, { timeout }: WaitOptions) {
@@ -60,7 +55,6 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
   const short = `${shortName(source.name).slice(0, PREFIX_LENGTH_MAX)}-verify`;
   const name = qualifyName(short, source.namespace);
   const command = `\`windlass db delete ${toNameArguments(name)} --delete-data\``;
-  const startedMs = Date.now();
   const list = await bodyOf(api.GET('/api/v1/databases/{id}/backups', withId(source.id)));
   const newest = list.items.find(({ status }) => status === 'done')?.name;
   if (newest === undefined) {
@@ -70,6 +64,10 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
       `Database ${formatIdentifier(source.name)} has no completed backup.`,
       { notes },
     );
+  }
+  if (list.archive && !list.isArchiving) {
+    const detail = `Database ${formatIdentifier(source.name)} can't be verified. ${describeStaleArchive(list)}`;
+    throw new Failure('conflict', detail);
   }
   const backup = list.archive ? undefined : newest;
   const body = {
@@ -102,9 +100,6 @@ export async function verify(session: Session, text: string, { timeout }: WaitOp
     throw reason instanceof Failure ? new Failure(reason.code, reason.message) : reason;
   }
   if (deleted.status === 'rejected') throw deleted.reason;
-  const latest = list.latestRestoreAt;
-  if (latest && startedMs - Date.parse(latest) > ARCHIVE_AGE_MS_MAX)
-    out.note(`warning: Changes since ${latest} may not be archived. See \`windlass status\`.`);
   const line = `database ${formatIdentifier(source.name)} verified: ${backup ?? 'its archive'} can be restored`;
   out.print({ data: restored.value, names: [`database/${source.name}`], lines: [line] });
 }

@@ -151,6 +151,7 @@ export const backups: Schemas['BackupList'] = {
     { name: 'orders-1798074780', status: 'done', size: '4.2 GiB', createdAt: ago(3_000) },
   ],
   archive: null,
+  isArchiving: false,
   earliestRestoreAt: null,
   latestRestoreAt: null,
 };

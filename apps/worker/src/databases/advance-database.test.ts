@@ -219,6 +219,19 @@ describe('backups with CloudNativePG', () => {
     });
   });
 
+  it("report a halt that couldn't upload the last changes", async () => {
+    const conditions = [
+      { type: 'cnpg.io/hibernation', status: 'True', reason: 'Hibernated' },
+      { type: 'ContinuousArchiving', status: 'False', lastTransitionTime: '2026-12-27T10:00:00Z' },
+    ];
+    const resource = driver.toResource(identity, { ...scheduled, halted: true });
+    const objects = { ...served, clusters: [{ ...resource, status: { conditions } }] };
+    expect((await run(scheduled, 'halt', objects, { halted: true })).operation).toMatchObject({
+      status: 'done',
+      reason: expect.stringContaining('only on its volume'),
+    });
+  });
+
   it('outlive the database, whose deletion names their folder', async () => {
     const resource = driver.toResource(identity, scheduled);
     const request = { type: 'backup', change: {}, spec, timeoutSeconds: 1 } as const;
@@ -353,7 +366,7 @@ it('never replaces a lost database with an empty one, unless it was never create
     check(database, buildOperation(database, 'recreate'), objects, { wasCreated });
   expect(await recreate(true)).toMatchObject({
     writes: [],
-    operation: { status: 'failed', reason: expect.stringContaining('data is lost') },
+    operation: { status: 'failed', reason: expect.stringContaining('are gone') },
   });
   expect((await recreate(false)).writes).toEqual(['create postgreses']);
 });
@@ -447,7 +460,7 @@ it("doesn't recreate a database with volumes that Kubernetes is about to delete"
   const owned = { metadata: { ...metadata, ownerReferences: [owner] } };
   expect(await check(database, operation, { persistentvolumeclaims: [owned] })).toMatchObject({
     writes: [],
-    operation: { status: 'failed', reason: expect.stringContaining('data is lost') },
+    operation: { status: 'failed', reason: expect.stringContaining('are gone') },
   });
   const { writes } = await check(database, operation, { persistentvolumeclaims: [{ metadata }] });
   expect(writes).toEqual(['create clusters']);

@@ -29,7 +29,7 @@ import {
   toUserLabel,
 } from '@windlass/kube';
 import { writeHandover } from './adoption.ts';
-import { describeKeptBackups, listIfServed } from './backups.ts';
+import { describeData, describeKeptBackups, listIfServed } from './backups.ts';
 import { checkWrite } from './check-write.ts';
 import { type Cluster, findData, type OperationContext } from './observe.ts';
 
@@ -53,7 +53,8 @@ export async function applyStep(
   context: OperationContext,
   step: Step,
 ): Promise<StepOutcome> {
-  if (step.kind === 'end' && step.status === 'done') return finishBackups(deps, context, step);
+  if (step.kind === 'end' && step.status === 'done')
+    return finishBackups(deps, context, { ...step, reason: describeData(context) });
   if (step.kind === 'end' || step.kind === 'report-deadline') return step;
   if (step.kind === 'wait') return { kind: step.isPending ? 'pending' : 'progressing' };
   if (step.kind === 'wait-to-start')

@@ -1,4 +1,4 @@
-/** The default schedule of a new database, and the archives that a database leaves behind. */
+/** The default schedule of a new database, and what operations report about its backups. */
 import { fail, ok, type Result } from '@windlass/base';
 import {
   chooseSchedule,
@@ -8,6 +8,7 @@ import {
 } from '@windlass/database-model';
 import { findObject, isDenied, KubeError, type KubeObject } from '@windlass/kube';
 import type { Cluster, OperationContext } from './observe.ts';
+import { restoredName } from './restore.ts';
 
 /**
  * Adds the default schedule if the namespace has a store. Never for a resource that runs without
@@ -36,6 +37,16 @@ export async function addDefaultSchedule(
   }
 }
 
+/** What a user must know about the data after a successful operation. Usually empty. */
+export function describeData({ operation, driver, resource }: OperationContext): string {
+  if (resource === null) return '';
+  if (operation.type === OperationType.Create)
+    return resource.metadata.annotations?.[restoredName] ?? '';
+  return operation.type === OperationType.Halt && driver.read(resource).archiving?.failsSince
+    ? 'Its last changes could not be uploaded, so they are only on its volume.'
+    : '';
+}
+
 /**
  * Names the folders that no longer expire, because only a running database applies the retention.
  * Empty if there are none.
@@ -44,10 +55,10 @@ export async function addDefaultSchedule(
  */
 export async function describeKeptBackups(
   { kube, signal }: Cluster,
-  { database: { namespace, resourceName }, driver, spec, resource }: OperationContext,
+  { database: { id, namespace, resourceName }, driver, spec, resource }: OperationContext,
   schedules?: readonly KubeObject[],
 ): Promise<string> {
-  const { store, kind, backupSelector } = driver.backups;
+  const { store, kind, backupSelector, readBackup } = driver.backups;
   if (store === null || (spec.backupSchedule === null && !spec.backupsDeclined)) return '';
   const labelSelector = backupSelector(resourceName);
   const current = resource && store.findArchive(resource);
@@ -62,7 +73,10 @@ export async function describeKeptBackups(
       folders.push(`${found === null ? archive.store : store.readPath(found)}/${name}/`);
     }
     if (folders.length === 0) return '';
-    return `The backups in ${folders.sort().join(' and ')} are kept, and no longer expire. An admin can delete them.`;
+    const kept = `The files in ${folders.sort().join(' and ')} are kept, and no longer expire. An admin can delete them.`;
+    // The name of a deleted database can be used again.
+    const isRestorable = objects.some((each) => readBackup(each).status === 'done');
+    return isRestorable ? `${kept} To restore it, use its ID: ${id}` : kept;
   } catch (error) {
     // The operation itself has succeeded.
     if (isDenied(error) || isUnserved(error)) return '';

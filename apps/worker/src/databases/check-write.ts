@@ -147,7 +147,7 @@ async function checkVolumes(
     (write === 'change-resource' && operation.type === OperationType.Resume) ||
     (operation.type === OperationType.Recreate && resource === null && hadData);
   return needsData && !(await hasVolumes(cluster, context))
-    ? 'The volumes of this database are gone, and its data is lost. Restore a backup under another name, ' +
+    ? 'The volumes of this database are gone. Restore a backup under another name, ' +
         `or run \`windlass db delete ${toNameArguments(context.database.name)} --delete-data\` and create it again.`
     : null;
 }

@@ -176,7 +176,7 @@ describe('a database whose volumes are lost', { timeout: 120_000 }, () => {
         await fixture.kube.delete(persistentVolumeClaims, { namespace, name: metadata.name ?? '' });
       }
     };
-    const lost = { status: 'failed', reason: expect.stringContaining('data is lost') };
+    const lost = { status: 'failed', reason: expect.stringContaining('are gone') };
     const halt = await databases.start('hollowed', 'halt', { halted: true });
     expect(await databases.finished(halt)).toMatchObject({ status: 'done' });
     await loseVolumes();

@@ -2,6 +2,7 @@
 import {
   cloudNativePgKinds,
   type Driver,
+  describeRecovery,
   explainFailedRecovery,
   isRestoring,
   OperationType,
@@ -12,8 +13,11 @@ import {
 import { fieldManager, findObject, type KubeObject, pods } from '@windlass/kube';
 import { type Cluster, type OperationContext, readLog } from './observe.ts';
 
-/** The error is among the last lines, before those of the shutdown. */
-const tailLines = 100;
+/** The result is among the last lines, before those of the shutdown. */
+const tailLines = 200;
+
+/** Keeps the result of a restore until its operation is done. The operator deletes the log before. */
+export const restoredName = 'windlass.dev/restored';
 
 /** Runs in every check, because an older worker may have finished the operation. */
 export async function cleanUpRestore(
@@ -39,7 +43,10 @@ export async function findRestoreFailure(
     const labelSelector = `cnpg.io/cluster=${resourceName}`;
     const { items } = await kube.listAll(pods, { namespace, labelSelector, signal });
     const state = readRecovery(resource, items);
-    if (state.kind === 'recovered') return null;
+    if (state.kind === 'recovered') {
+      if (state.pod !== undefined) await saveResult({ kube, signal }, resource, state.pod);
+      return null;
+    }
     if (state.kind === 'failed') {
       const logs = recoveryContainers.map((container) =>
         readLog({ kube, signal }, state.pod, { container, tailLines }),
@@ -53,4 +60,15 @@ export async function findRestoreFailure(
     signal,
   });
   return store === null ? `The backup store ${source.store} doesn't exist in ${namespace}.` : null;
+}
+
+async function saveResult(cluster: Cluster, { metadata }: KubeObject, pod: KubeObject) {
+  if (metadata.annotations?.[restoredName] !== undefined) return;
+  const [container] = recoveryContainers;
+  const result = describeRecovery(await readLog(cluster, pod, { container, tailLines }));
+  if (result === null) return;
+  const key = { namespace: metadata.namespace ?? null, name: metadata.name ?? '' };
+  const patch = { metadata: { annotations: { [restoredName]: result } } };
+  const options = { fieldManager, signal: cluster.signal };
+  await cluster.kube.mergePatch(cloudNativePgKinds.clusters, key, patch, options);
 }

@@ -240,6 +240,7 @@ function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
           createdAt,
         })),
         archive: window?.archive?.name ?? null,
+        isArchiving: window?.isArchiving ?? false,
         earliestRestoreAt: window?.earliest?.toISOString() ?? null,
         latestRestoreAt: window?.latest?.toISOString() ?? null,
       });

@@ -55,6 +55,9 @@ const backupListSchema = Type.Object(
     archive: nullableText(
       "The database's folder in its backup store, for `restore.archive`. Null with KubeDB.",
     ),
+    isArchiving: Type.Boolean({
+      description: 'True if its changes reach the archive. False with KubeDB.',
+    }),
     earliestRestoreAt: nullableTimestamp(
       'The earliest `restore.time`: the end of the oldest backup. Null: there is no backup.',
     ),

@@ -26,7 +26,8 @@ export function checkBackupStore(database: Database): Finding | null {
 export function checkArchiving(database: Database, nowMs: number): Finding | null {
   const { status, namespace, resourceName, spec, archivingFailsSince: since } = database;
   if (status !== 'present' || since === null) return null;
-  if (nowMs - since.getTime() < archivingGraceMs) return null;
+  // A halted database doesn't retry.
+  if (!spec.halted && nowMs - since.getTime() < archivingGraceMs) return null;
   // The operator's message is only an exit status.
   const logs = `kubectl logs -n ${namespace} -l cnpg.io/cluster=${resourceName} -c plugin-barman-cloud`;
   return {

@@ -167,6 +167,15 @@ it.each([
   ],
   ['a short outage of the bucket', diagnose([], { archivingFailsSince: ago(4) }), healthy],
   [
+    'a halt during that outage',
+    diagnose([], {
+      archivingFailsSince: ago(1),
+      spec: { ...defaultSpec, halted: true },
+      health: 'halted',
+    }),
+    'warning: Changes are not being backed up',
+  ],
+  [
     'a long one',
     diagnose([], { archivingFailsSince: ago(5) }),
     'warning: Changes are not being backed up',

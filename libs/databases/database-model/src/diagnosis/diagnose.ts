@@ -164,8 +164,12 @@ function checkHealth({ database, operations, nowMs }: Context): Finding {
     return { ...finding, severity: 'none' };
   }
   // CloudNativePG deletes the volumes together with the resource.
-  if (health === 'missing' && database.operator === 'cloudnative-pg' && database.lastBackupAt)
-    finding.causes.push('If its volumes are gone too, restore its backups into a new database');
+  const hasArchive =
+    database.operator === 'cloudnative-pg' && database.spec.backupSchedule !== null;
+  if (health === 'missing' && hasArchive && database.healthReason === 'NotFound') {
+    const advice = `To get its data from the backups, run \`windlass db restore ${shortName(name)} NEW-NAME -n ${namespace}\`. If its volumes were kept, \`db recreate\` uses them.`;
+    return { ...finding, severity: 'critical', advice, next: [runbook('database-unhealthy')] };
+  }
   if (health === 'missing' && database.adopted?.isForeign)
     return { ...finding, severity: 'critical', advice: adviseRecreate(database) };
   // After a failed creation, the finding about that operation has the next steps.

@@ -71,6 +71,16 @@ it('ends the window at the last backup if it is unknown when archiving stopped',
   expect(findRecoveryWindow(two, null, null).latest).toEqual(new Date('2026-12-27T08:00:01Z'));
 });
 
+it("isn't archiving if uploads fail, are off, or were delayed with kubectl", () => {
+  const postgresql = { parameters: { archive_timeout: '1h' } };
+  const delayed = { ...running, spec: { ...running.spec, postgresql } };
+  const find = (resource: typeof running) =>
+    findRecoveryWindow(two, resource, new Date(at('12:00')));
+  const resources = [running, cluster('orders', fails), cluster(null, works), delayed];
+  expect(resources.map((each) => find(each).isArchiving)).toEqual([true, false, false, false]);
+  expect(find(delayed).latest).toEqual(new Date('2026-12-27T08:00:01Z'));
+});
+
 it('takes the store from the spec, and only failures from the condition', () => {
   expect(readArchiving(cluster(null, works))).toEqual({ store: null, failsSince: null });
   const failsSince = new Date(at('09:00'));

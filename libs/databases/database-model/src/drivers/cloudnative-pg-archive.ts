@@ -26,6 +26,8 @@ export type RecoveryWindow = {
   readonly earliest: Date | null;
   /** Null while no time can be restored. Invariant: earliest <= latest. */
   readonly latest: Date | null;
+  /** False if new changes don't reach the archive in time, or not at all. */
+  readonly isArchiving: boolean;
 };
 
 /** `ContinuousArchiving=True` proves nothing: Clusters without an archive have it too. */
@@ -58,14 +60,17 @@ export function findRecoveryWindow(
       ? current !== null && majorVersion === major
       : own.store === archive?.store && own.name === archive.name,
   );
+  const timeout = asString(field(resource?.spec, 'postgresql', 'parameters', 'archive_timeout'));
+  const isOn = current !== null && checkArchiveTimeout(timeout || '5min') === null;
+  const isArchiving = isOn && resource !== null && readArchiving(resource).failsSince === null;
   const [oldest, newest] = [usable.at(0), usable.at(-1)];
   if (oldest === undefined || newest === undefined)
-    return { archive, earliest: null, latest: null };
+    return { archive, earliest: null, latest: null, isArchiving };
   // Nothing records when backups were turned off. The archive has at least its last backup.
-  const isOff = now === null || (resource !== null && current === null);
+  const isOff = now === null || (resource !== null && !isOn);
   const latestMs = isOff ? newest.endMs : findArchivedUntilMs(resource, now);
   const latest = latestMs < oldest.endMs ? null : new Date(latestMs);
-  return { archive, earliest: new Date(oldest.endMs), latest };
+  return { archive, earliest: new Date(oldest.endMs), latest, isArchiving };
 }
 
 function findArchivedUntilMs(resource: ClusterObject | null, now: Date): number {

@@ -1,6 +1,10 @@
 import { expect, it } from 'vitest';
 import { cloudNativePgDriver } from './cloudnative-pg.ts';
-import { explainFailedRecovery, toRecoveryFields } from './cloudnative-pg-restore.ts';
+import {
+  describeRecovery,
+  explainFailedRecovery,
+  toRecoveryFields,
+} from './cloudnative-pg-restore.ts';
 
 const source = { store: 'lost', archive: 'orders-x7k2p' };
 const time = '2026-12-27T09:30:00Z';
@@ -38,4 +42,15 @@ it.each([
   [['', 'no JSON'], 'its pods failed twice'],
 ])('finds the cause of a failure in the logs: %#', (logs, cause) => {
   expect(explainFailedRecovery(source, logs)).toContain(`The restore failed: ${cause}. `);
+});
+
+it.each([
+  [
+    'redo done at 0/5\nlast completed transaction was at log time 2026-12-27 10:30:00.25+01',
+    /09:30:00.250Z/,
+  ],
+  ['redo done at 0/5', /no transactions after/],
+  ['', /null/],
+])('says how far a restore got: %#', (log, expected) => {
+  expect(String(describeRecovery(log))).toMatch(expected);
 });

@@ -15,7 +15,7 @@ const failedPodsMax = 2;
 /** SQLSTATE cannot_connect_now: the Job tries to connect until the recovery has finished. */
 const startingUpCode = '57P03';
 
-export const recoveryContainers = [jobRole, 'plugin-barman-cloud'];
+export const recoveryContainers = [jobRole, 'plugin-barman-cloud'] as const;
 
 /** The fields of a new Cluster's spec. */
 export function toRecoveryFields(source: RestoreSource | null) {
@@ -47,12 +47,14 @@ export function planRestoreCleanup(resource: ClusterObject): readonly PatchOpera
 }
 
 type RecoveryState =
-  | { readonly kind: 'running' | 'recovered' }
+  | { readonly kind: 'running' }
+  /** pod: that of the Job, unless the operator has deleted it. */
+  | { readonly kind: 'recovered'; readonly pod: ClusterObject | undefined }
   | { readonly kind: 'failed'; readonly pod: ClusterObject };
 
 const getCreation = ({ metadata }: ClusterObject) => metadata.creationTimestamp ?? '';
-const hasData = ({ metadata, status }: ClusterObject) =>
-  metadata.labels?.['cnpg.io/jobRole'] !== jobRole || field(status, 'phase') === 'Succeeded';
+const isJob = ({ metadata }: ClusterObject) => metadata.labels?.['cnpg.io/jobRole'] === jobRole;
+const hasData = (pod: ClusterObject) => !isJob(pod) || field(pod.status, 'phase') === 'Succeeded';
 
 /** @param pods all pods of the Cluster */
 export function readRecovery(
@@ -61,13 +63,29 @@ export function readRecovery(
 ): RecoveryState {
   // Kubernetes may not have deleted the pods of an earlier attempt yet.
   const own = pods.filter((pod) => getCreation(pod) >= getCreation(resource));
-  if (own.some(hasData)) return { kind: 'recovered' };
+  if (own.some(hasData)) return { kind: 'recovered', pod: own.filter(hasData).find(isJob) };
   const pod = own.filter(({ status }) => field(status, 'phase') === 'Failed')[failedPodsMax - 1];
   return pod === undefined ? { kind: 'running' } : { kind: 'failed', pod };
 }
 
+/**
+ * Says how far a restore got. PostgreSQL stops at the first missing WAL file, without an error. Null
+ * if the log doesn't show it.
+ */
+export function describeRecovery(jobLog: string): string | null {
+  const [, day, clock, zone] =
+    /last completed transaction was at log time (\S+) ([\d:.]+)([+-][\d:]+)/.exec(jobLog) ?? [];
+  if (zone === undefined)
+    return jobLog.includes('redo done at') ? 'It has no transactions after its backup.' : null;
+  const time = new Date(`${day}T${clock}${zone.length === 3 ? `${zone}:00` : zone}`);
+  return `Its last transaction is from ${time.toJSON()}.`;
+}
+
 /** @param logs of a failed pod, one for each of `recoveryContainers` */
-export function explainFailedRecovery({ time }: RestoreSource, logs: readonly string[]): string {
+export function explainFailedRecovery(
+  { store, archive, time }: RestoreSource,
+  logs: readonly string[],
+): string {
   // The Job's own container comes last, so that it wins.
   const entries = logs
     .toReversed()
@@ -86,9 +104,7 @@ export function explainFailedRecovery({ time }: RestoreSource, logs: readonly st
     findLast((entry) => field(entry, 'stderr')) ??
     findLast((entry) => field(entry, 'level') === 'error' && field(entry, 'error')) ??
     'its pods failed twice';
-  const advice =
-    time === undefined
-      ? 'Check that the archive has a completed backup of this major version.'
-      : `The time ${time} must be after the first backup, and before the last archived transaction. To get all archived data, omit the time.`;
-  return `The restore failed: ${cause.replace(/\.$/, '')}. ${advice}`;
+  const advice = `Check that the archive ${archive} in the store ${store} has a completed backup of this major version.`;
+  const aboutTime = ` The time ${time} must be after that backup, and before the last archived transaction. If nothing has changed since then, omit the time.`;
+  return `The restore failed: ${cause.replace(/\.$/, '')}. ${advice}${time === undefined ? '' : aboutTime}`;
 }

@@ -7,6 +7,7 @@ export {
 } from './cloudnative-pg-archive.ts';
 export { cloudNativePgKinds } from './cloudnative-pg-backups.ts';
 export {
+  describeRecovery,
   explainFailedRecovery,
   isRestoring,
   planRestoreCleanup,

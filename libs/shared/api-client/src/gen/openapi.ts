@@ -4744,6 +4744,8 @@ export interface components {
             }[];
             /** @description The database's folder in its backup store, for `restore.archive`. Null with KubeDB. */
             archive: string | null;
+            /** @description True if its changes reach the archive. False with KubeDB. */
+            isArchiving: boolean;
             /**
              * Format: date-time
              * @description The earliest `restore.time`: the end of the oldest backup. Null: there is no backup.
