@@ -2,10 +2,8 @@
 import { isManaged, labelNames, shortName } from '@windlass/base';
 import {
   type ClusterObject,
-  checkChange,
   type DatabaseSpec,
   type Driver,
-  defaultSpec,
   drivers,
   OperationType,
   readAdoption,
@@ -151,11 +149,7 @@ function findSpecProblems(driver: Driver, spec: DatabaseSpec, validateSpec: Spec
   const body = { engine: driver.engine, replicas, storage, config };
   const isValid = validateSpec({ ...body, ...(cpu && { cpu }), ...(memory && { memory }) });
   const schedule = scheduleProblem(backupSchedule);
-  const archiving = checkChange(driver, defaultSpec, { config }).filter(
-    ({ field }) => field === 'config.archive_timeout',
-  );
-  const invalid = isValid ? [] : listSchemaProblems(validateSpec);
-  return [...invalid, ...archiving, ...(schedule ? [schedule] : [])];
+  return [...(isValid ? [] : listSchemaProblems(validateSpec)), ...(schedule ? [schedule] : [])];
 }
 
 /** An admin gives a database back to its former owner, unless the label only has a hash of the ID. */

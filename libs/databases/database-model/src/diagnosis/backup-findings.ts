@@ -62,6 +62,11 @@ export function checkSchedule({ database, operations }: DatabaseFacts): Finding 
     since: null,
     title: isScheduled ? 'Backups were turned off outside Windlass' : 'No backups are scheduled',
     summary: 'If its volumes are lost, so is all data that was not backed up by hand',
+    causes: isScheduled
+      ? [
+          'Its Cluster lacks the plugin. Or it has cnpg.io/skipWalArchiving or an archive_timeout above 5min, which you must remove first.',
+        ]
+      : [],
     advice: `To turn backups on, run \`${command} '0 3 * * *'\`.${restart} If it needs none, run \`${command} none\`.`,
     next: [runbook('backups-missing')],
   };

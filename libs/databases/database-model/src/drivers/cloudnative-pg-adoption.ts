@@ -1,5 +1,6 @@
 /** Reads a Cluster of CloudNativePG for its adoption. */
 import type { ClusterObject } from '../spec/types.ts';
+import { findArchivingProblem } from './cloudnative-pg-archive.ts';
 import { findArchive, findSchedules, pluginName } from './cloudnative-pg-backups.ts';
 import type { AdoptionDriver } from './driver.ts';
 import { asString, field, listField } from './fields.ts';
@@ -48,7 +49,10 @@ export const cloudNativePgAdoption: AdoptionDriver = {
       config: Object.fromEntries(parameters),
       storageClass: asString(storageClass) || null,
       backupSchedule: schedule === undefined ? null : toFiveFields(schedule),
-      problem: findProblem(spec) ?? findBackupProblem(resource, schedules),
+      problem:
+        findProblem(spec) ??
+        findArchivingProblem(resource) ??
+        findBackupProblem(resource, schedules),
     };
   },
 };

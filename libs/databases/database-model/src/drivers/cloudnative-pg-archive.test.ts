@@ -74,10 +74,12 @@ it('ends the window at the last backup if it is unknown when archiving stopped',
 it("isn't archiving if uploads fail, are off, or were delayed with kubectl", () => {
   const postgresql = { parameters: { archive_timeout: '1h' } };
   const delayed = { ...running, spec: { ...running.spec, postgresql } };
+  const annotations = { 'cnpg.io/skipWalArchiving': 'enabled' };
+  const skipping = { ...running, metadata: { ...running.metadata, annotations } };
   const find = (resource: typeof running) =>
     findRecoveryWindow(two, resource, new Date(at('12:00')));
-  const resources = [running, cluster('orders', fails), cluster(null, works), delayed];
-  expect(resources.map((each) => find(each).isArchiving)).toEqual([true, false, false, false]);
+  const resources = [running, cluster('orders', fails), cluster(null, works), delayed, skipping];
+  expect(resources.filter((each) => find(each).isArchiving)).toEqual([running]);
   expect(find(delayed).latest).toEqual(new Date('2026-12-27T08:00:01Z'));
 });
 

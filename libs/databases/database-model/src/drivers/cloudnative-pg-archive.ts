@@ -33,7 +33,17 @@ export type RecoveryWindow = {
 /** `ContinuousArchiving=True` proves nothing: Clusters without an archive have it too. */
 export function readArchiving(resource: ClusterObject): NonNullable<Reading['archiving']> {
   const failsSince = findTransition(resource, 'ContinuousArchiving', 'False');
-  return { store: findArchive(resource)?.store ?? null, failsSince };
+  const store = findArchivingProblem(resource) === null ? findArchive(resource)?.store : null;
+  return { store: store ?? null, failsSince };
+}
+
+/** A setting that keeps changes out of the archive, although no upload fails. Null if there is none. */
+export function findArchivingProblem({ metadata, spec }: ClusterObject): string | null {
+  if (metadata.annotations?.['cnpg.io/skipWalArchiving'] === 'enabled')
+    return 'has the annotation cnpg.io/skipWalArchiving. Remove it first';
+  const timeout = asString(field(spec, 'postgresql', 'parameters', 'archive_timeout'));
+  const problem = checkArchiveTimeout(timeout || '5min');
+  return problem && `has the archive_timeout ${timeout}. It ${problem}`;
 }
 
 /**
@@ -60,9 +70,9 @@ export function findRecoveryWindow(
       ? current !== null && majorVersion === major
       : own.store === archive?.store && own.name === archive.name,
   );
-  const timeout = asString(field(resource?.spec, 'postgresql', 'parameters', 'archive_timeout'));
-  const isOn = current !== null && checkArchiveTimeout(timeout || '5min') === null;
-  const isArchiving = isOn && resource !== null && readArchiving(resource).failsSince === null;
+  const archiving = resource && readArchiving(resource);
+  const isOn = Boolean(archiving?.store);
+  const isArchiving = isOn && archiving?.failsSince === null;
   const [oldest, newest] = [usable.at(0), usable.at(-1)];
   if (oldest === undefined || newest === undefined)
     return { archive, earliest: null, latest: null, isArchiving };

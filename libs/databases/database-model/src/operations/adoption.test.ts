@@ -93,6 +93,7 @@ describe('the adoption of a Cluster', () => {
     ['several ScheduledBackups', { plugins }, [buildSchedule('a'), buildSchedule('b')]],
     ['another one has it', {}, [buildSchedule('orders', { method: 'volumeSnapshot' })]],
     ['suspended', { plugins }, [buildSchedule('a', { suspend: true })]],
+    ['archive_timeout 1h', { postgresql: { parameters: { archive_timeout: '1h' } } }],
     ['no store', {}, [buildSchedule('a')]],
   ])('is rejected: %s', (reason, spec, schedules) => {
     expect(() => adopt(cnpg, buildCluster(spec), schedules)).toThrow(reason);
