@@ -5,10 +5,12 @@ import {
   type JsonPatchOperation,
   type KubeClient,
   type KubeObject,
+  type Pod,
   pods,
   type Resource,
 } from '@windlass/kube';
 import { type Cluster, clusters, fieldManager, isBucketUnreachable, timestamp } from './cluster.ts';
+import { asContainers } from './pod-status.ts';
 
 export const pluginName = 'barman-cloud.cloudnative-pg.io';
 const sidecarName = 'plugin-barman-cloud';
@@ -43,8 +45,12 @@ export async function hasStores(kube: KubeClient, { metadata, spec }: Cluster): 
 }
 
 /** The patch for a pod of this cluster. The operator replaces pods that differ from the result. */
-export function addSidecar({ spec }: Cluster): readonly JsonPatchOperation[] {
-  if (!spec?.plugins?.length) return [];
+export function addSidecar({ spec }: Cluster, pod: Pod): readonly JsonPatchOperation[] {
+  // The operator asks twice: when it plans the pod, and when it creates it.
+  const hasSidecar = asContainers(pod.spec?.['initContainers']).some(
+    ({ name }) => name === sidecarName,
+  );
+  if (!spec?.plugins?.length || hasSidecar) return [];
   const value = { name: sidecarName, image: sidecarName, restartPolicy: 'Always' };
   return [{ op: 'add', path: '/spec/initContainers/-', value }];
 }

@@ -64,8 +64,10 @@ function createServices(kube: KubeClient): Readonly<Record<string, Methods>> {
     },
     'cnpgi.operator_lifecycle.v1.OperatorLifecycle': {
       GetCapabilities: async () => ({ lifecycleCapabilities: [{ kind: 'Pod', operationTypes }] }),
-      LifecycleHook: async ({ clusterDefinition }) => ({
-        jsonPatch: Buffer.from(JSON.stringify(addSidecar(parse(clusterDefinition)))),
+      LifecycleHook: async ({ clusterDefinition, objectDefinition }) => ({
+        jsonPatch: Buffer.from(
+          JSON.stringify(addSidecar(parse(clusterDefinition), parse(objectDefinition))),
+        ),
       }),
     },
     'cnpgi.reconciler.v1.ReconcilerHooks': {

@@ -34,7 +34,7 @@ export function runningPod(pod: Pod, address: string, now: string): JsonPatchOpe
   }));
 }
 
-function asContainers(value: unknown): readonly Container[] {
+export function asContainers(value: unknown): readonly Container[] {
   return Array.isArray(value) ? value : [];
 }
 
