@@ -1,5 +1,12 @@
-/** The operations `adopt` and `unadopt`, and what other operations may do to an adopted resource. */
-import { isManaged, required, toNameArguments } from '@windlass/base';
+/** The operations `adopt` and `unadopt`, and what other operations may do if a resource already runs. */
+import {
+  isManaged,
+  labelNames,
+  managerName,
+  required,
+  shortName,
+  toNameArguments,
+} from '@windlass/base';
 import {
   type DatabaseIdentity,
   isCreation,
@@ -9,6 +16,7 @@ import {
   toUnadoptedMetadata,
 } from '@windlass/database-model';
 import { adviseRecreate } from '@windlass/database-model/diagnosis';
+import type { DatabaseStore } from '@windlass/database-store';
 import { fieldManager } from '@windlass/kube';
 import type { Cluster, OperationContext } from './observe.ts';
 
@@ -27,6 +35,32 @@ export function checkAdopted({ database, operation, resource }: OperationContext
   return resource === null || isSame || isManaged(resource.metadata)
     ? null
     : `The resource was replaced by another one. To manage that one, run \`windlass db unadopt ${toNameArguments(name)}\`, and adopt it again.`;
+}
+
+export type OwnerDeps = Cluster & {
+  readonly store: Pick<DatabaseStore, 'readResourceOwners'>;
+  /** A resource doesn't show which installation it belongs to. */
+  readonly hasOtherInstallations: boolean;
+};
+
+/**
+ * Prevents an empty database beside one whose record was lost. The API checks this too, but a new
+ * installation can accept requests before it has listed the cluster.
+ */
+export async function checkLostRecord(
+  { kube, signal, store, hasOtherInstallations }: OwnerDeps,
+  { database: { name, namespace }, operation, driver, resource }: OperationContext,
+): Promise<string | null> {
+  if (operation.type !== OperationType.Create || resource !== null || hasOtherInstallations)
+    return null;
+  const labelSelector = `${labelNames.managedBy}=${managerName},${labelNames.name}=${shortName(name)}`;
+  const found = await kube.listMetadata(driver.resource, { namespace, labelSelector, signal });
+  const names = found.map(({ metadata }) => metadata.name ?? '');
+  const known = await store.readResourceOwners(namespace, names);
+  const lost = names.find((each) => !known.has(each));
+  return lost === undefined
+    ? null
+    : `It already runs as ${namespace}/${lost}, but Windlass has no record of that. Run \`windlass db delete ${toNameArguments(name)} --delete-data\`, which doesn't touch it, and then adopt it.`;
 }
 
 /** One patch, which fails with a conflict if the resource has changed since it was read. */

@@ -135,6 +135,7 @@ async function check(
       leaseDatabase: async () => ({ kind: 'leased', lease }),
       getOperation: async () => null,
       catchUp: async () => false,
+      readResourceOwners: async () => new Map(),
       renewLease: async () => !isLeaseLost,
       setDeadlineClock: async () => operation,
       recordAndRelease: async (_lease, update) => {
@@ -148,6 +149,7 @@ async function check(
     signal: new AbortController().signal,
     wakeActivity: () => undefined,
     wake: async () => undefined,
+    hasOtherInstallations: false,
     wakeIfReplaced: async () => undefined,
     backupSecret: { namespace: 'default', name: 'backups' },
   };

@@ -26,6 +26,7 @@ import { classifyKubeError, KubeError, type KubeObject } from '@windlass/kube';
 import type { Verdict } from '@windlass/nats';
 import { currentTraceparent, type Log } from '@windlass/telemetry';
 import { isNamespaceDeleted } from '../deleted-namespaces.ts';
+import type { OwnerDeps } from './adoption.ts';
 import { applyStep, deleteResource, type StepOutcome } from './apply.ts';
 import { addDefaultSchedule } from './backups.ts';
 import { chooseOperator } from './choose-operator.ts';
@@ -46,7 +47,7 @@ import {
 } from './record.ts';
 import { cleanUpRestore, findRestoreFailure } from './restore.ts';
 
-export type AdvanceDeps = Cluster & {
+export type AdvanceDeps = OwnerDeps & {
   readonly store: Pick<
     DatabaseStore,
     | 'leaseDatabase'

@@ -28,12 +28,12 @@ import {
   secrets,
   toUserLabel,
 } from '@windlass/kube';
-import { writeHandover } from './adoption.ts';
+import { type OwnerDeps, writeHandover } from './adoption.ts';
 import { describeData, describeKeptBackups, listIfServed } from './backups.ts';
 import { checkWrite } from './check-write.ts';
 import { type Cluster, findData, type OperationContext } from './observe.ts';
 
-type ApplyDeps = Cluster & {
+type ApplyDeps = OwnerDeps & {
   readonly store: Pick<DatabaseStore, 'renewLease'>;
   readonly leaseMs: number;
   readonly backupSecret: SecretReference | null;

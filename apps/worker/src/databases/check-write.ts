@@ -22,10 +22,10 @@ import {
   KubeError,
   persistentVolumeClaims,
 } from '@windlass/kube';
-import { checkAdopted } from './adoption.ts';
+import { checkAdopted, checkLostRecord, type OwnerDeps } from './adoption.ts';
 import { type Cluster, hasVolumes, type OperationContext } from './observe.ts';
 
-type CheckDeps = Cluster & { readonly backupSecret: SecretReference | null };
+type CheckDeps = OwnerDeps & { readonly backupSecret: SecretReference | null };
 
 /** Returns the reason for the user; null if the write may happen. */
 export async function checkWrite(
@@ -38,6 +38,7 @@ export async function checkWrite(
   if (write === 'withdraw-request' || write === 'restore-config') return null;
   return (
     checkAdopted(context) ??
+    (await checkLostRecord(deps, context)) ??
     checkOperator(context, write) ??
     (await checkVersion(deps, context)) ??
     checkStorage(context) ??

@@ -65,6 +65,7 @@ async function setUp(operator: Operator, methods: object, { isCreated = true } =
   ) as unknown as KubeClient;
   const deps = {
     settings: {
+      otherInstallations: [],
       natsSubjectPrefix: prefix,
       operationWorkers: 2,
       statusSyncIntervalSeconds: 1,

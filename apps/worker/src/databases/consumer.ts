@@ -39,6 +39,7 @@ export type ConsumerDeps = {
     | 'operationWorkers'
     | 'statusSyncIntervalSeconds'
     | 'backupEncryptionSecret'
+    | 'otherInstallations'
   >;
   readonly store: DatabaseStore;
   readonly secretUsers: SecretUserStore;
@@ -71,6 +72,7 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
   const { natsSubjectPrefix: prefix, backupEncryptionSecret } = settings;
   const [namespace = '', name = ''] = backupEncryptionSecret?.split('/') ?? [];
   const backupSecret = name === '' ? null : { namespace, name };
+  const hasOtherInstallations = settings.otherInstallations.length > 0;
   const concurrency = settings.operationWorkers;
   const { findNamespace } = store;
   const bulkhead = createBulkhead({ concurrency, findNamespace, clock: systemClock });
@@ -85,7 +87,7 @@ export function startDatabaseConsumer(deps: ConsumerDeps): Consumption {
     handle: typedHandler(DatabaseWakeSchema, ({ resourceName }, message, { signal }) => {
       const wakeIfReplaced = () => wakeAgainIfReplaced(deps, resourceName, message);
       const wake = (keys: readonly string[]) => wakeAll(deps, keys);
-      const check = { ...deps, signal, wake, wakeIfReplaced, backupSecret };
+      const check = { ...deps, signal, wake, wakeIfReplaced, backupSecret, hasOtherInstallations };
       return bulkhead(resourceName, message.deliveries, (attempting) =>
         advanceDatabase(check, resourceName, attempting),
       );

@@ -1,5 +1,5 @@
 /** Databases on a real API server, with a stand-in for KubeDB. */
-import { getDriver, kubeStashKinds } from '@windlass/database-model';
+import { defaultSpec, getDriver, kubeStashKinds } from '@windlass/database-model';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { findObject, persistentVolumeClaims, secrets } from '@windlass/kube';
 import { eventually } from '@windlass/testkit';
@@ -34,6 +34,20 @@ async function annotate(database: DatabaseRecord, fault: string): Promise<void> 
 }
 
 describe('a database', { timeout: 120_000 }, () => {
+  it("isn't created beside one whose record was lost", async () => {
+    const { namespace } = fixture;
+    const lost = {
+      name: 'twin',
+      resourceName: 'twin-x7k2p',
+      namespace,
+      userId: 'a',
+      userLabel: 'a',
+    };
+    const manifest = driver.toResource(lost, { ...defaultSpec, version: '17.2', halted: true });
+    await fixture.kube.create(driver.resource, manifest, { fieldManager: 'test' });
+    await expect(databases.healthy('twin')).rejects.toThrow(/failed .*twin-x7k2p.*adopt it/);
+  });
+
   it('is created with the newest version, changed, halted, resumed and deleted', async () => {
     const database = await databases.healthy('orders');
     expect(await fixture.databases.getDatabase(databases.scope, 'orders')).toMatchObject({

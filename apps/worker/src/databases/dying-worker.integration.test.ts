@@ -45,7 +45,12 @@ async function work({ resourceName }: DatabaseRecord, signal: AbortSignal): Prom
   const deps = { store, kube, log, signal, wakeActivity, wakeIfReplaced, backupSecret: null };
   while (!signal.aborted) {
     await advanceDatabase(
-      { ...deps, wake: wakeIfReplaced, secretUsers: fixture.secretUsers },
+      {
+        ...deps,
+        hasOtherInstallations: false,
+        wake: wakeIfReplaced,
+        secretUsers: fixture.secretUsers,
+      },
       resourceName,
     ).catch(() => undefined);
     await sleep(pauseMs);
