@@ -360,7 +360,7 @@ describe.concurrent('advice about databases', () => {
     const rejection = await run('ada', `db create stray --engine postgres -n ${shop}`);
     await eventually(() => follow('ada', rejection));
     await kubectl('delete postgres stray');
-    await followWhy('stray', /db unadopt/);
+    expect(await followWhy('stray', /db unadopt/)).toEqual([`db unadopt stray -n ${shop}`]);
   });
 
   it("rotates a database's password instead of setting its secret", async () => {

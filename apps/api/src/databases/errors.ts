@@ -1,6 +1,6 @@
 /** The errors that the use cases of databases throw. */
 
-import { formatIdentifier, shortName, toNameArguments, unreachable } from '@windlass/base';
+import { formatIdentifier, shortName, unreachable } from '@windlass/base';
 import { adviseRecreate } from '@windlass/database-model/diagnosis';
 import {
   type AcceptedPut,

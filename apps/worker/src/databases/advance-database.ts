@@ -32,7 +32,6 @@ import { addDefaultSchedule } from './backups.ts';
 import { chooseOperator } from './choose-operator.ts';
 import { catchUpIfNewer, markResource } from './marks.ts';
 import {
-  type Cluster,
   findResource,
   isPastDeadline,
   type OperationContext,

@@ -17,6 +17,7 @@ export const adoptDatabaseSchema = Type.Object(
       Type.String({
         description: 'Only for admins: the user who gets it.',
         pattern: userIdForm,
+        'x-form': 'letters, digits and . _ @ : | + / = -, such as alice',
         maxLength: userIdLengthMax,
       }),
     ),
