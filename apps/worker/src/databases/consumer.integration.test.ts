@@ -195,6 +195,7 @@ it('creates a database after an outage of the cluster that was longer than its d
         throw new KubeError({ operation: 'get', status: 0, reason: '', message: 'ECONNREFUSED' });
       },
       listAll: async () => ({ items: [{ metadata: { name: '17.2' }, spec: { version: '17.2' } }] }),
+      listMetadata: async () => [],
       create: async ({ plural }: { plural: string }) => {
         created.push(plural);
         return { metadata: {} };
