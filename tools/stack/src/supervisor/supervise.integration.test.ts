@@ -145,6 +145,8 @@ describe('supervised processes', { timeout: 150_000 }, () => {
 describe.runIf(process.platform === 'linux')('an orphaned process', () => {
   it('is found by its marker, and stopped', async () => {
     const lost = await program('lost', stayingScript).launch(new AbortController().signal);
+    // Until the kernel has finished loading the program, its environment reads as empty.
+    await eventually(() => findLeftovers(folder, null).length > 0);
     const found = findLeftovers(folder, null);
     expect(found.map(({ pid }) => pid)).toEqual([lost.process?.pid]);
     expect(await stopLeftovers(folder, found)).toEqual([]);
