@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom, systemClock } from '@windlass/base';
-import { isAlive, type ProcessIdentity } from '@windlass/testkit';
+import { eventually, isAlive, type ProcessIdentity } from '@windlass/testkit';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { spawnInstance } from '../components/spawned.ts';
 import { findLeftovers, stopLeftovers } from '../processes/clean-up.ts';
