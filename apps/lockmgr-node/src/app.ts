@@ -12,6 +12,8 @@ import { systemClock } from '@windlass/base';
 import { type ServedService, startGrpcServer, withGoaway } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
+import { openTokens, type Tokens } from './auth/tokens.ts';
+import { createViolationReporter, type ReportViolation } from './auth/violations.ts';
 import { requireCertificateName } from './base/certificate-name.ts';
 import type { LockmgrDeps } from './base/deps.ts';
 import {
@@ -27,6 +29,7 @@ import { inBothGroups } from './regions/both-groups.ts';
 import { openRegions, type Regions } from './regions/regions.ts';
 import { routeToGroups } from './regions/served-groups.ts';
 import { createAccessRules } from './services/access.ts';
+import { createCallers } from './services/callers.ts';
 import { createCatchUp } from './services/catch-up.ts';
 import { createClientAddressResolver } from './services/client-address.ts';
 import {
@@ -64,6 +67,12 @@ export type RunningLockmgr = {
   readonly hasStarted: () => boolean;
 };
 
+/** What both groups share for client authentication. `tokens` is null if it is off. */
+type ServiceDeps = LockmgrDeps & {
+  readonly tokens: Tokens | null;
+  readonly report: ReportViolation;
+};
+
 export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   const { health, log, metrics, scope: lifetime, settings } = deps;
   const regional = await RaftGroup.open(deps, {
@@ -76,7 +85,9 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   const regions = missing === null ? await openRegions(deps) : null;
   const groups = regions === null ? [regional] : [regional, regions.group];
 
-  const served = createServices(deps, regional, regions);
+  const tokens = settings.clientAuthMode === 'off' ? null : await openTokens(deps);
+  const report = createViolationReporter(deps);
+  const served = createServices({ ...deps, tokens, report }, regional, regions);
   const server = await startGrpcServer({
     address: settings.grpcHost,
     port: settings.grpcPort,
@@ -110,6 +121,8 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
   let hasStarted = false;
   const start = async () => {
     await served.awaitStartup();
+    // Without keys, this node would deny all clients. So a rolling update must stop here.
+    if (settings.clientAuthMode === 'enforce') await tokens?.ready;
     hasStarted = true;
   };
   start().catch(lifetime.fail);
@@ -121,7 +134,7 @@ export async function startLockmgr(deps: LockmgrDeps): Promise<RunningLockmgr> {
 }
 
 /** The services of one group, or of both groups on the same port. */
-function createServices(deps: LockmgrDeps, regional: RaftGroup, regions: Regions | null) {
+function createServices(deps: ServiceDeps, regional: RaftGroup, regions: Regions | null) {
   const own = createGroupServices(deps, regional, null);
   if (regions === null) return { ...own, services: own.serve(own.members) };
   const global = createGroupServices(deps, regions.group, regions.description);
@@ -135,7 +148,7 @@ function createServices(deps: LockmgrDeps, regional: RaftGroup, regions: Regions
 }
 
 function createGroupServices(
-  { log, metrics, scope: lifetime }: LockmgrDeps,
+  { log, metrics, report, scope: lifetime, tokens }: ServiceDeps,
   group: RaftGroup,
   describeRegion: Regions['description'] | null,
 ) {
@@ -152,24 +165,51 @@ function createGroupServices(
     missingForGlobal: findMissingRegionSetting(settings),
   });
   const getClientAddress = createClientAddressResolver(network.guard);
+  const identify = createCallers({
+    ...network,
+    access,
+    getClientAddress,
+    report,
+    scope,
+    settings,
+    tokens,
+  });
   const ages = new TokenAges(monotonicMs);
   const history = new EventHistory(0);
   const quota = new SessionQuota(sessionsMax);
-  void group.running.then((runner) => history.follow(runner));
-  void group.running.then((runner) => quota.follow(runner));
+  void group.running.then((runner) => {
+    history.follow(runner);
+    quota.follow(runner);
+    runner.onNotice((notice) => {
+      if (notice.kind === 'tenant-violation')
+        report({ owner: notice.owner, reason: notice.reason });
+    });
+  });
 
   const state = { ages, history, quota };
   const shared = { ...network, ...state, access, calls, checks, getClientAddress, group, log };
   const forwarding = createForwarding(shared);
   const locks = createUnaryLockCalls(shared);
-  const get = forwarding.unary(LockService.method.get, locks.get);
+  const get = forwarding.unary(LockService.method.get, (request, context) =>
+    locks.get(request, context),
+  );
   const catchUp = createCatchUp(calls, get, scope);
   void group.running.then((runner) =>
     sampleTokens({ ages, runner, catchUp, log: groupLog, signal: lifetime.signal }),
   );
-  const node = { region: regionId, buildVersion: metrics.build.version };
+  const enforcesTenants = settings.clientAuthMode === 'enforce';
+  const node = { region: regionId, buildVersion: metrics.build.version, enforcesTenants };
   const cluster = { ...shared, ...node, catchUp, forwarding, peers: parsePeers(settings.peers) };
-  const forClients = lockService({ ...shared, catchUp, forwarding, locks, scope, sessionsMax });
+  const forClients = lockService({
+    ...shared,
+    catchUp,
+    forwarding,
+    identify,
+    locks,
+    report,
+    scope,
+    sessionsMax,
+  });
   return {
     members: createMemberCalls(cluster),
     serve: (members: MemberCalls): readonly ServedService[] => [

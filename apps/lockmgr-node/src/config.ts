@@ -52,6 +52,17 @@ export const settings = defineSettings(
         ['grpcHost', 'peerToken', 'peerNames', 'tlsClientCertificates'],
         checkPeerAuthentication,
       ),
+      rule(
+        [
+          'clientAuthMode',
+          'kubernetesUrl',
+          'oidcIssuer',
+          'peerToken',
+          'peerNames',
+          'tlsClientCertificates',
+        ],
+        checkClientAuth,
+      ),
       rule(['tlsCertFile', 'tlsKeyFile'], (values) =>
         (values.tlsCertFile === null) === (values.tlsKeyFile === null)
           ? []
@@ -102,6 +113,20 @@ function checkPeerAuthentication(
   if (isLoopbackHost(grpcHost) || peerToken !== null || hasNodeCertificates(settings)) return [];
   const message = `must be set, because other machines can connect (GRPC_HOST is ${grpcHost}). With GRPC_TLS_CLIENT_CERTIFICATES, PEER_CERTIFICATE_NAMES is enough`;
   return [{ env: 'PEER_TOKEN', message }];
+}
+
+/** Without peer authentication, a client could pose as a node that forwards another one's call. */
+function checkClientAuth(
+  settings: NodeCertificates &
+    Pick<LockmgrSettings, 'clientAuthMode' | 'kubernetesUrl' | 'oidcIssuer' | 'peerToken'>,
+) {
+  const env = 'CLIENT_AUTH_MODE';
+  if (settings.clientAuthMode === 'off') return [];
+  if (settings.kubernetesUrl === null && settings.oidcIssuer === null) {
+    return [{ env, message: 'needs CLIENT_AUTH_KUBERNETES_URL or CLIENT_AUTH_OIDC_ISSUER' }];
+  }
+  if (settings.peerToken !== null || hasNodeCertificates(settings)) return [];
+  return [{ env, message: 'needs PEER_TOKEN, or mutual TLS with PEER_CERTIFICATE_NAMES' }];
 }
 
 /** Members of the global group are named `<region>/<node>`. */

@@ -5,6 +5,7 @@
 import { type SettingValues, setting } from '@windlass/config';
 import { type ClientTlsFiles, type GrpcClientOptions, loadClientCredentials } from '@windlass/grpc';
 import { createMetrics } from '@windlass/telemetry';
+import { clientAuthSettings } from './client-auth-settings.ts';
 
 /** host:port, as in Kubernetes' headless services. */
 const addressPattern = /^(?:\[[0-9a-fA-F:]+\]|[A-Za-z0-9._-]+):[0-9]{1,5}$/;
@@ -235,6 +236,7 @@ export const lockmgrSettings = {
   ...nodeSettings,
   ...regionSettings,
   ...grpcSettings,
+  ...clientAuthSettings,
   ...raftSettings,
   ...limitSettings,
 };

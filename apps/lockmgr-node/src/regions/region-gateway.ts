@@ -3,7 +3,7 @@
  * node can receive a call, and forwards it to the node named in the metadata.
  *
  * All calls go to the global group; REGIONAL locks can't be reached from here. A region may vouch
- * for its operators, because its nodes could change the group's log anyway.
+ * for its operators and clients, because its nodes could change the group's log anyway.
  */
 
 import type { DescService } from '@bufbuild/protobuf';
@@ -23,12 +23,13 @@ import { type LeaderConnections, waitForConnection } from '../peers/leader-conne
 import type { PeerGuard } from '../peers/peer-guard.ts';
 import { type CallHeaders, groupKey, regionsGroup } from '../peers/routes.ts';
 import { forwardedKey, operatorKey, operatorTokenKey } from '../services/access.ts';
+import { identityKey } from '../services/callers.ts';
 import { clientKey } from '../services/client-address.ts';
 import { type ByteStream, relay } from '../services/relay.ts';
 import { getRegionNodes, memberKey, type RegionSettings } from './region-routes.ts';
 
 /** Metadata that is forwarded with a call. */
-const forwardedKeys = [clientKey, operatorKey, operatorTokenKey, 'traceparent'];
+const forwardedKeys = [clientKey, identityKey, operatorKey, operatorTokenKey, 'traceparent'];
 
 type RegionGatewayDeps = {
   readonly settings: RegionSettings;

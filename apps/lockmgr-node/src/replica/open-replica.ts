@@ -70,6 +70,7 @@ export function toReplicaSettings(
     expiryPace,
     slowDiskMs: settings.slowDiskMs,
     machineVersionMax,
+    hasClientAuth: settings.clientAuthMode !== 'off',
     newSessionId,
   };
 }

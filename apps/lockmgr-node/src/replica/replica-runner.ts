@@ -20,6 +20,7 @@ import { systemClock } from '@windlass/base';
 import type {
   CallRequest,
   CallResponse,
+  FromClient,
   IndexedEvents,
   LockReplica,
   ReplicaNotice,
@@ -38,7 +39,7 @@ import { createSnapshots, type Snapshots } from './snapshots.ts';
 const transferDeadlineMs = 1_000;
 
 /** Receives the replica's output for one Session stream. */
-type StreamSink = {
+type StreamSink = FromClient & {
   readonly frame: (frame: SessionResponseFrame) => void;
   readonly end: (end: StreamEnd) => void;
 };
@@ -109,7 +110,7 @@ export class ReplicaRunner {
   connect(sink: StreamSink): number {
     const id = ++this.#lastId;
     this.#streams.set(id, sink);
-    this.replica.connect(id);
+    this.replica.connect(id, sink.owner);
     return id;
   }
 
@@ -257,6 +258,8 @@ const noticeLevels: Readonly<Record<ReplicaNotice['kind'], 'debug' | 'info' | 'w
   'disk-slow': 'warn',
   paused: 'warn',
   'force-released': 'warn',
+  // auth/violations.ts logs it as a warning, with a rate limit.
+  'tenant-violation': 'debug',
   'session-closed': 'debug',
   'session-expired': 'debug',
   'leadership-acquired': 'info',

@@ -9,6 +9,7 @@ import type { UnaryContext } from '@windlass/grpc';
 import type { LockScope } from '@windlass/lock-wire';
 import { GetRequestSchema, type LockService } from '@windlass/proto/lock/v1';
 import type { LockCalls } from '../group/lock-calls.ts';
+import { operatorCaller } from './callers.ts';
 import type { UnaryHandler } from './forwarding.ts';
 
 /** Less than a heartbeat. */
@@ -26,7 +27,7 @@ export function createCatchUp(
   scope: LockScope,
 ): CatchUp {
   return async (key, context) => {
-    const { index } = await get(create(GetRequestSchema, { key, scope }), context);
+    const { index } = await get(create(GetRequestSchema, { key, scope }), context, operatorCaller);
     const { replica } = calls.runner();
     while (replica.machine.appliedIndex < index && !context.signal.aborted) {
       await pause(pollMs, context.signal);

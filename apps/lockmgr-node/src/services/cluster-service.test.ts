@@ -28,6 +28,7 @@ it('lets the leader decide whether a member is unknown', async () => {
     log: createLog({ app: 'test', level: 'error', format: 'json' }),
     region: 'us-east',
     buildVersion: '0',
+    enforcesTenants: false,
   });
 
   replica.receive(fromLeader({ kind: MessageKind.Heartbeat }));

@@ -69,6 +69,7 @@ type ClusterServiceDeps = {
   readonly log: Log;
   readonly region: string;
   readonly buildVersion: string;
+  readonly enforcesTenants: boolean;
 };
 
 /** Shortens an unchecked name for the log, because it can have several MiB. Valid names fit. */
@@ -149,9 +150,16 @@ async function fetchStatusWithLeader(
   return { ...own, regions: response.regions, ...(withLeader ? { leader: response } : {}) };
 }
 
-function buildStatus({ buildVersion, group, region }: ClusterServiceDeps): StatusResponse {
+function buildStatus(deps: ClusterServiceDeps): StatusResponse {
+  const { buildVersion, enforcesTenants, group, region } = deps;
   const { foundLeader, isSuspended, runner, self } = group;
-  const common = { memberId: BigInt(self.id), name: self.name, region, buildVersion };
+  const common = {
+    memberId: BigInt(self.id),
+    name: self.name,
+    region,
+    buildVersion,
+    enforcesTenants,
+  };
   if (runner === null) {
     return create(StatusResponseSchema, { ...common, role: 'forming', leaderAddress: foundLeader });
   }

@@ -11,6 +11,7 @@ import type { LockCalls } from '../group/lock-calls.ts';
 import { type LeaderConnections, waitForConnection } from '../peers/leader-connections.ts';
 import type { FindRoute } from '../peers/routes.ts';
 import { forwardedKey } from './access.ts';
+import type { Caller } from './callers.ts';
 import { type ClientAddressResolver, clientKey } from './client-address.ts';
 import { type ByteStream, relay } from './relay.ts';
 import type { RequestChecks } from './request-checks.ts';
@@ -36,13 +37,13 @@ export function needsForwarding(scope: LockScope, metadata: Metadata): boolean {
   return scope === LockScope.Global || metadata.get(redirectKey).includes('no');
 }
 
-/** Serves the stream if this node is the leader. Otherwise, forwards it to the leader, once. */
+/** Serves a paused stream if this node is the leader. Otherwise, forwards it to the leader, once. */
 export async function serveOrForwardSession(
   deps: ForwardedSessionDeps,
   stream: ByteStream,
+  caller: Caller,
 ): Promise<void> {
   const { calls, checks, getClientAddress, connections, findRoute, quota } = deps;
-  stream.pause();
   const cancelled = new AbortController();
   stream.once('cancelled', () => cancelled.abort());
   try {
@@ -50,7 +51,7 @@ export async function serveOrForwardSession(
     const client = getClientAddress(stream.metadata, getPeerIdentity(stream));
     if (stream.cancelled || client === null) return;
     if (address === '') {
-      serveSession({ runner: calls.runner(), checks, quota, client }, stream, 'end');
+      serveSession({ runner: calls.runner(), caller, checks, quota, client }, stream, 'end');
       stream.resume();
       return;
     }
@@ -59,7 +60,7 @@ export async function serveOrForwardSession(
     }
     const { headers, target } = findRoute(address);
     const marks = { [redirectKey]: 'no', [forwardedKey]: '1', [clientKey]: client };
-    const metadata = callMetadata({ ...headers, ...marks }, null);
+    const metadata = callMetadata({ ...headers, ...marks, ...caller.headers }, null);
     await connections.use(target, async (channel) => {
       await waitForConnection(channel, target);
       await relay(stream, channel, sessionPath, metadata);

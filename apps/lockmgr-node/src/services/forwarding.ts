@@ -27,6 +27,7 @@ import {
 import type { PeerGuard } from '../peers/peer-guard.ts';
 import { type CallHeaders, type FindRoute } from '../peers/routes.ts';
 import { type AccessRules, forwardedKey, operatorKey, operatorTokenKey } from './access.ts';
+import { type Caller, uncheckedCaller } from './callers.ts';
 import { type ClientAddressResolver, clientKey } from './client-address.ts';
 
 /** How long to retry if the leader can't be reached: several elections. */
@@ -47,11 +48,13 @@ type ForwardingOptions = {
 };
 
 /** `operators`: the response depends on whether the caller is an operator. */
-type Callers = 'anyone' | 'operators';
+export type Callers = 'anyone' | 'operators';
 
+/** @param caller only for LockService */
 export type UnaryHandler<Method extends DescMethodUnary> = (
   request: MessageShape<Method['input']>,
   context: UnaryContext,
+  caller?: Caller,
 ) => Promise<MessageShape<Method['output']>>;
 
 export type Forwarding = ReturnType<typeof createForwarding>;
@@ -65,14 +68,21 @@ export function createForwarding(options: ForwardingOptions) {
     handle: UnaryHandler<Method>,
     callers: Callers = 'anyone',
   ): UnaryHandler<Method> {
-    const forwardToLeader: UnaryHandler<Method> = async (request, context) => {
+    const forwardToLeader: UnaryHandler<Method> = async (
+      request,
+      context,
+      caller = uncheckedCaller,
+    ) => {
       const bytes = toBinary(method.input, request);
       const untilMs = performance.now() + leaderWaitMs;
       for (;;) {
         const address = await calls.leaderAddress(context);
-        if (address === '') return handle(request, context);
+        if (address === '') return handle(request, context, caller);
         const { headers, target } = options.findRoute(address);
-        const metadata = buildMetadata(options, context, callers, headers);
+        const metadata = buildMetadata(options, context, callers, {
+          ...headers,
+          ...caller.headers,
+        });
         try {
           const response = await connections.use(target, async (client) => {
             await waitForConnection(client, target);
@@ -90,14 +100,14 @@ export function createForwarding(options: ForwardingOptions) {
         }
       }
     };
-    return async (request, context) => {
+    return async (request, context, caller) => {
       try {
-        return await handle(request, context);
+        return await handle(request, context, caller);
       } catch (error) {
         if (!(error instanceof LockFailure) || error.code !== LockCode.NotLeader) throw error;
         if (context.metadata.get(forwardedKey).length > 0) throw error;
       }
-      return forwardToLeader(request, context);
+      return forwardToLeader(request, context, caller);
     };
   }
 

@@ -78,10 +78,10 @@ const numbersBytes = 64;
 /** Estimated size in a message. Never too low. */
 function estimateViewBytes({ holders, key, waiters }: LockView): number {
   let bytes = numbersBytes + 3 * key.length;
-  for (const { clientName, metadata } of holders) {
-    bytes += numbersBytes + 3 * clientName.length + metadata.length;
+  for (const { clientName, identity } of [...holders, ...waiters]) {
+    bytes += numbersBytes + 3 * (clientName.length + identity.length);
   }
-  for (const { clientName } of waiters) bytes += numbersBytes + 3 * clientName.length;
+  for (const { metadata } of holders) bytes += metadata.length;
   return bytes;
 }
 

@@ -1,31 +1,35 @@
 /**
  * LockService for the gRPC server: who may call each method, and where the call goes.
  *
- * Read next: session-stream.ts (the client library's stream), unary-calls.ts (single calls),
- * watches.ts (streams of changes).
+ * Read next: callers.ts (identity and rights), session-stream.ts (the client library's stream),
+ * unary-calls.ts (single calls), watches.ts (streams of changes).
  */
-import type { EventEmitter } from 'node:events';
-import type { Metadata, ServerWritableStream } from '@grpc/grpc-js';
+import type { DescMethodUnary, MessageShape } from '@bufbuild/protobuf';
+import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
+import { startTimer } from '@windlass/base';
 import {
   getPeerIdentity,
-  type PeerIdentity,
   type ServedService,
   serve,
   toCallStatus,
+  type UnaryContext,
 } from '@windlass/grpc';
-import type { LockScope } from '@windlass/lock-wire';
+import { LockCode, type LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
-import type { LockCalls } from '../group/lock-calls.ts';
+import type { Access } from '../auth/rights.ts';
+import type { ReportViolation } from '../auth/violations.ts';
+import { LockFailure } from '../base/lock-failure.ts';
 import type { AccessRules } from './access.ts';
-import { AddressQuota } from './address-quota.ts';
+import { type Caller, type IdentifyCaller, requireAccess } from './callers.ts';
 import type { CatchUp } from './catch-up.ts';
+import { ClientQuota } from './client-quota.ts';
 import type { EventHistory } from './event-history.ts';
 import {
   type ForwardedSessionDeps,
   needsForwarding,
   serveOrForwardSession,
 } from './forwarded-session.ts';
-import type { Forwarding } from './forwarding.ts';
+import type { Callers, Forwarding, UnaryHandler } from './forwarding.ts';
 import { createListing } from './listing.ts';
 import { parseScope } from './lock-messages.ts';
 import { serveSession } from './session-stream.ts';
@@ -40,69 +44,93 @@ type LockServiceDeps = ForwardedSessionDeps & {
   readonly catchUp: CatchUp;
   readonly forwarding: Forwarding;
   readonly history: EventHistory;
+  readonly identify: IdentifyCaller;
   readonly locks: UnaryLockCalls;
+  readonly report: ReportViolation;
   /** Scope of the locks. */
   readonly scope: LockScope;
   readonly sessionsMax: number;
 };
 
+type AnyStream = ServerWritableStream<unknown, never> | ServerDuplexStream<unknown, never>;
+
+/** A longer delay would overflow a timer. The client then resumes with the same token. */
+const streamMsMax = 24 * 3_600_000;
+
 export function lockService(deps: LockServiceDeps): ServedService {
-  const { access, calls, catchUp, checks, getClientAddress, forwarding, history, locks } = deps;
-  const { quota, sessionsMax } = deps;
+  const { access, calls, catchUp, checks, getClientAddress, history, locks, quota } = deps;
   const { method } = LockService;
   const watches = new Watches(calls, history);
-  const watchQuota = new AddressQuota('watches', sessionsMax);
+  const watchQuota = new ClientQuota('watches', deps.sessionsMax);
   const listLocks = createListing(calls, deps.ages);
-  const { unary } = forwarding;
+  const { read, use } = createGuards(deps);
   /** Whoever knows the ID of a session can use it, so only operators see those of others. */
-  const showsSessions = (metadata: Metadata, peer: PeerIdentity) =>
-    access.findOperator(metadata, peer) !== null;
-  /**
-   * Counts a watch against the quota until it closes. Returns whether it shows the IDs of sessions.
-   */
-  const admit = (stream: ServerWritableStream<unknown, unknown>) => {
+  const showsSessions = (call: Pick<UnaryContext, 'metadata' | 'peer'>) =>
+    access.findOperator(call.metadata, call.peer()) !== null;
+  /** Counts a watch against the quota until it closes. Returns whether it shows sessions. */
+  const countWatch = (stream: AnyStream, { owner }: Caller) => {
+    const { metadata } = stream;
     const peer = getPeerIdentity(stream);
-    stream.once('cancelled', watchQuota.take(getClientAddress(stream.metadata, peer)));
-    return showsSessions(stream.metadata, peer);
+    stream.once('cancelled', watchQuota.take(getClientAddress(metadata, peer), owner));
+    if (owner !== undefined) {
+      const report = () => deps.report({ reason: 'watches', owner });
+      stream.once('cancelled', watchQuota.takeShare(owner, report));
+    }
+    return showsSessions({ metadata, peer: () => peer });
   };
   return serve(
     LockService,
     {
-      session: (stream) => {
-        if (needsForwarding(deps.scope, stream.metadata)) void serveOrForwardSession(deps, stream);
-        else {
-          const client = getClientAddress(stream.metadata, getPeerIdentity(stream));
-          serveSession({ runner: calls.runner(), checks, client, quota }, stream);
+      session: async (stream) => {
+        stream.pause();
+        const caller = await admitStream(deps, stream, 'use', null);
+        if (caller === null) return;
+        if (needsForwarding(deps.scope, stream.metadata)) {
+          await serveOrForwardSession(deps, stream, caller);
+          return;
         }
-        closeOnShutdown(calls, stream);
+        const client = getClientAddress(stream.metadata, getPeerIdentity(stream));
+        serveSession({ runner: calls.runner(), caller, checks, client, quota }, stream);
+        stream.resume();
       },
-      openSession: unary(method.openSession, locks.openSession),
-      renewSession: unary(method.renewSession, locks.renewSession),
-      closeSession: unary(method.closeSession, locks.closeSession),
-      acquire: unary(method.acquire, locks.acquire),
-      tryAcquire: unary(method.tryAcquire, locks.tryAcquire),
-      release: unary(method.release, locks.release),
-      validate: unary(method.validate, locks.validate),
-      get: unary(
+      openSession: use(method.openSession, () => null, locks.openSession),
+      renewSession: use(method.renewSession, () => null, locks.renewSession),
+      closeSession: use(method.closeSession, () => null, locks.closeSession),
+      acquire: use(method.acquire, ({ acquire }) => acquire?.key ?? null, locks.acquire),
+      tryAcquire: use(method.tryAcquire, ({ acquire }) => acquire?.key ?? null, locks.tryAcquire),
+      release: use(method.release, ({ release }) => release?.key ?? null, locks.release),
+      campaign: use(method.campaign, ({ election }) => election, locks.campaign),
+      proclaim: use(method.proclaim, ({ election }) => election, locks.proclaim),
+      resign: use(method.resign, ({ election }) => election, locks.resign),
+      validate: read(method.validate, ({ key }) => key, locks.validate),
+      get: read(
         method.get,
-        (request, context) =>
-          locks.get(request, context, showsSessions(context.metadata, context.peer())),
+        ({ key }) => key,
+        (request, context) => locks.get(request, context, showsSessions(context)),
         'operators',
       ),
-      list: unary(
+      list: read(
         method.list,
+        ({ prefix }) => prefix,
         (request, context) => {
           checks.requireScope(parseScope(request.scope));
-          return listLocks(request, context, showsSessions(context.metadata, context.peer()));
+          return listLocks(request, context, showsSessions(context));
         },
         'operators',
       ),
-      watch: (stream) => {
+      watch: async (stream) => {
         checks.requireScope(parseScope(stream.request.scope));
-        watches.watch(stream, admit(stream));
-        closeOnShutdown(calls, stream);
+        const caller = await admitStream(deps, stream, 'read', stream.request.prefix);
+        if (caller !== null) watches.watch(stream, countWatch(stream, caller));
       },
-      forceRelease: unary(
+      observe: async (stream) => {
+        const { election: key, scope } = stream.request;
+        checks.requireScope(parseScope(scope));
+        const caller = await admitStream(deps, stream, 'read', key);
+        const caughtUp = () => catchUp(key, createStreamContext(stream));
+        if (caller !== null) await watches.observe(stream, caughtUp, countWatch(stream, caller));
+      },
+      forceRelease: deps.forwarding.unary(
         method.forceRelease,
         (request, context) => {
           const actor = access.requireOperator(context.metadata, context.peer());
@@ -110,24 +138,55 @@ export function lockService(deps: LockServiceDeps): ServedService {
         },
         'operators',
       ),
-      campaign: unary(method.campaign, locks.campaign),
-      proclaim: unary(method.proclaim, locks.proclaim),
-      observe: async (stream) => {
-        const { election: key, scope } = stream.request;
-        checks.requireScope(parseScope(scope));
-        const caughtUp = () => catchUp(key, createStreamContext(stream));
-        const observing = watches.observe(stream, caughtUp, admit(stream));
-        closeOnShutdown(calls, stream);
-        await observing;
-      },
-      resign: unary(method.resign, locks.resign),
     },
     { raw: ['session'] },
   );
 }
 
-/** When this node shuts down, it closes its streams, and the clients reconnect to another node. */
-function closeOnShutdown(calls: LockCalls, stream: EventEmitter): void {
-  const forget = calls.onInterrupt((failure) => stream.emit('error', toCallStatus(failure)));
-  stream.once('cancelled', forget);
+/** Wraps unary handlers: checks the caller's access to the key, then serves or forwards the call. */
+function createGuards({ forwarding, identify }: LockServiceDeps) {
+  const guard =
+    (access: Access) =>
+    <Method extends DescMethodUnary>(
+      method: Method,
+      getKey: (request: MessageShape<Method['input']>) => string | null,
+      handle: UnaryHandler<Method>,
+      callers?: Callers,
+    ): UnaryHandler<Method> => {
+      const serveOrForward = forwarding.unary(method, handle, callers);
+      return async (request, context) => {
+        const caller = await identify(context);
+        requireAccess(caller, access, getKey(request));
+        return serveOrForward(request, context, caller);
+      };
+    };
+  return { read: guard('read'), use: guard('use') };
+}
+
+/**
+ * Checks the caller of a stream. The stream ends when its token expires or this node shuts down, and
+ * the client then resumes it. Returns null if it has already ended.
+ */
+async function admitStream(
+  { calls, identify }: LockServiceDeps,
+  stream: AnyStream,
+  access: Access,
+  key: string | null,
+): Promise<Caller | null> {
+  const caller = await identify({ metadata: stream.metadata, peer: () => getPeerIdentity(stream) });
+  requireAccess(caller, access, key);
+  if (stream.cancelled) return null;
+  let isOpen = true;
+  const end = (failure: LockFailure) => {
+    isOpen = false;
+    stream.emit('error', toCallStatus(failure));
+  };
+  stream.once('cancelled', calls.onInterrupt(end));
+  if (caller.expiresAtMs !== undefined) {
+    const message = 'the token has expired: resume with a new one';
+    const expire = () => end(new LockFailure(LockCode.Unavailable, message));
+    const leftMs = Math.min(caller.expiresAtMs - Date.now(), streamMsMax);
+    stream.once('cancelled', startTimer(leftMs, expire));
+  }
+  return isOpen ? caller : null;
 }

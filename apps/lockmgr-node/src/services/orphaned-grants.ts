@@ -3,19 +3,15 @@
  * retry. If the lock is granted during that time and no retry arrives, the session holds a lock
  * that its client doesn't know about.
  */
-import type { CallResponse } from '@windlass/lock-replica';
-import { cancel, LockCode, type Operation } from '@windlass/lock-wire';
+import type { CallResponse, RequestOfKind } from '@windlass/lock-replica';
+import { cancel, LockCode } from '@windlass/lock-wire';
 import { LockFailure } from '../base/lock-failure.ts';
 import { type CallContext, type LockCalls, uncancellable } from '../group/lock-calls.ts';
 
 /** Queue positions are kept for 5 s. This is a bit more, so that no grant can follow. */
 const retryWithinMs = 5_500;
 
-type AcquireCall = {
-  readonly kind: 'operation';
-  readonly sessionId: number;
-  readonly operation: Operation;
-};
+type AcquireCall = RequestOfKind<'operation'>;
 
 export class OrphanedGrants {
   readonly #calls: LockCalls;

@@ -1,5 +1,6 @@
 import { acquire, LockCode, LockScope, type SessionRequestFrame } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
+import { uncheckedCaller } from './callers.ts';
 import { createRequestChecks } from './request-checks.ts';
 
 const checks = createRequestChecks({
@@ -17,7 +18,7 @@ describe('a frame', () => {
   it('stays unchanged if it is valid', () => {
     const fine = frame({ operations: [acquire({ sequence: 1, key: 'k' })] });
     expect(checks.frame(fine)).toBeNull();
-    expect(checks.split(fine)).toEqual({ frame: fine, rejected: [] });
+    expect(checks.split(fine, uncheckedCaller)).toEqual({ frame: fine, rejected: [] });
   });
 
   it.each([
@@ -40,7 +41,10 @@ describe('a frame', () => {
     const long = acquire({ sequence: 2, key: 'k'.repeat(1_025) });
     const global = acquire({ sequence: 3, key: 'k', scope: LockScope.Global });
     const fine = acquire({ sequence: 1, key: 'k' });
-    const { frame: left, rejected } = checks.split(frame({ operations: [fine, long, global] }));
+    const { frame: left, rejected } = checks.split(
+      frame({ operations: [fine, long, global] }),
+      uncheckedCaller,
+    );
     expect(left.operations).toEqual([fine]);
     expect(rejected.map(({ code, sequence }) => ({ code, sequence }))).toEqual([
       { code: LockCode.Invalid, sequence: 2 },

@@ -16,6 +16,7 @@ import {
 } from '@windlass/lock-wire';
 import { getSessionScope } from '../base/ids.ts';
 import { LockFailure } from '../base/lock-failure.ts';
+import type { Caller } from './callers.ts';
 
 type CheckedBounds = {
   readonly ttlMinMs: number;
@@ -35,8 +36,8 @@ type SplitFrame = {
 export type RequestChecks = {
   /** Returns what is wrong with the frame as a whole, with the field and its limit, or null. */
   readonly frame: (frame: SessionRequestFrame) => string | null;
-  /** Removes operations that are invalid. */
-  readonly split: (frame: SessionRequestFrame) => SplitFrame;
+  /** Removes operations that are invalid, or that the caller may not do. */
+  readonly split: (frame: SessionRequestFrame, caller: Caller) => SplitFrame;
   readonly operation: (operation: Operation) => { code: LockCode; message: string } | null;
   readonly hello: (hello: Pick<Hello, 'ttlMs' | 'clientName'>) => string | null;
   /** Throws a LockFailure if locks of this scope aren't served here. */
@@ -71,17 +72,17 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
     return checked.hello === null || checked.hello.sessionId !== 0 ? null : hello(checked.hello);
   }
 
-  function split(checked: SessionRequestFrame): SplitFrame {
-    let rejected: OperationResult[] | null = null;
+  function split(checked: SessionRequestFrame, caller: Caller): SplitFrame {
+    let rejected: Map<Operation, OperationResult> | null = null;
     for (const item of checked.operations) {
-      const problem = operation(item);
+      const problem = operation(item) ?? findDenial(item, caller);
       if (problem === null) continue;
-      rejected ??= [];
-      rejected.push({ sequence: item.sequence, ...problem, ...noGrant });
+      rejected ??= new Map();
+      rejected.set(item, { sequence: item.sequence, ...problem, ...noGrant });
     }
     if (rejected === null) return { frame: checked, rejected: none };
-    const operations = checked.operations.filter((item) => operation(item) === null);
-    return { frame: { ...checked, operations }, rejected };
+    const operations = checked.operations.filter((item) => !rejected.has(item));
+    return { frame: { ...checked, operations }, rejected: [...rejected.values()] };
   }
 
   function operation(checked: Operation): { code: LockCode; message: string } | null {
@@ -114,6 +115,12 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
   }
 
   return { frame, split, operation, hello, requireScope, requireSession };
+}
+
+/** Of valid operations, only Cancel and Close have no key. */
+function findDenial({ key }: Operation, caller: Caller) {
+  const message = key === '' ? null : caller.findDenial('use', key);
+  return message === null ? null : { code: LockCode.PermissionDenied, message };
 }
 
 /** For the result of an operation that never reaches the log. */

@@ -1,11 +1,12 @@
 /**
- * Limits the sessions of each client address.
+ * Limits the sessions of each client address. The lock machine limits those of tenants.
  *
  * The leader does the counting, because it opens all sessions, and other nodes forward the
  * client addresses. A new leader starts from zero, and counts older sessions on their next use.
  */
 import type { LockReplica, ReplicaNotice } from '@windlass/lock-replica';
-import { AddressQuota } from './address-quota.ts';
+import type { SessionOwner } from '@windlass/lock-wire';
+import { ClientQuota } from './client-quota.ts';
 
 /** The part of a ReplicaRunner that is used here. */
 type FollowedRunner = {
@@ -19,13 +20,13 @@ export type Opened = (sessionId: number | null) => void;
 export class SessionQuota {
   readonly #sessionsMax: number;
   #runner: FollowedRunner | null = null;
-  #slots: AddressQuota;
+  #slots: ClientQuota;
   /** For each session, the function that releases its slot. */
   #sessions = new Map<number, () => void>();
 
   constructor(sessionsMax: number) {
     this.#sessionsMax = sessionsMax;
-    this.#slots = new AddressQuota('sessions', sessionsMax);
+    this.#slots = new ClientQuota('sessions', sessionsMax);
   }
 
   /** Call this when the node has become a member. */
@@ -38,14 +39,14 @@ export class SessionQuota {
         this.#sessions.delete(notice.sessionId);
       }
       if (kind !== 'leadership-lost') return;
-      this.#slots = new AddressQuota('sessions', this.#sessionsMax);
+      this.#slots = new ClientQuota('sessions', this.#sessionsMax);
       this.#sessions = new Map();
     });
   }
 
-  /** Call this before a session is opened. Throws like AddressQuota.take(). */
-  open(address: string | null): Opened {
-    const releaseSlot = this.#slots.take(address);
+  /** Call this before a session is opened. Throws like ClientQuota.take(). */
+  open(address: string | null, owner?: SessionOwner): Opened {
+    const releaseSlot = this.#slots.take(address, owner);
     const sessions = this.#sessions;
     let isOpening = true;
     return (sessionId) => {

@@ -3,6 +3,7 @@ import { status } from '@grpc/grpc-js';
 import { LockCode, LockScope, type OperationResult } from '@windlass/lock-wire';
 import { expect, it } from 'vitest';
 import { newMember } from '../testing/new-member.ts';
+import { uncheckedCaller } from './callers.ts';
 import { createRequestChecks } from './request-checks.ts';
 import { SessionQuota } from './session-quota.ts';
 import { serveSession } from './session-stream.ts';
@@ -30,7 +31,10 @@ it("disconnects a client that doesn't read, before its messages fill the memory"
   const call = new Duplex({ objectMode: true, read: () => undefined, write: () => undefined });
   const errors: unknown[] = [];
   call.on('error', (error) => errors.push(error));
-  serveSession({ runner, checks, client: '10.0.0.9', quota: new SessionQuota(10) }, call);
+  serveSession(
+    { runner, caller: uncheckedCaller, checks, client: '10.0.0.9', quota: new SessionQuota(10) },
+    call,
+  );
   const frame = {
     welcome: null,
     results: [large],

@@ -16,6 +16,7 @@ import {
 } from '@windlass/lock-wire';
 import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
+import type { Caller } from './callers.ts';
 import type { RequestChecks } from './request-checks.ts';
 import type { Opened, SessionQuota } from './session-quota.ts';
 import { type MessageStream, UnreadMessages } from './unread-messages.ts';
@@ -36,6 +37,7 @@ type SessionStreamDeps = {
   readonly quota: SessionQuota;
   /** Address of the client; null if it has disconnected. */
   readonly client: string | null;
+  readonly caller: Caller;
 };
 
 /**
@@ -45,7 +47,7 @@ type SessionStreamDeps = {
  * leader, or only end the stream
  */
 export function serveSession(
-  { checks, client, runner, quota }: SessionStreamDeps,
+  { caller, checks, client, runner, quota }: SessionStreamDeps,
   call: SessionStream,
   afterLoss: 'redirect' | 'end' = 'redirect',
 ): void {
@@ -55,6 +57,7 @@ export function serveSession(
   let opened: Opened | null = null;
 
   const stream = runner.connect({
+    owner: caller.owner,
     frame: (frame) => {
       if (isOpen) write(frame);
     },
@@ -120,12 +123,12 @@ export function serveSession(
       return;
     }
     try {
-      if (decoded.value.hello?.sessionId === 0) opened ??= quota.open(client);
+      if (decoded.value.hello?.sessionId === 0) opened ??= quota.open(client, caller.owner);
     } catch (error) {
       reject(error);
       return;
     }
-    const { frame, rejected } = checks.split(decoded.value);
+    const { frame, rejected } = checks.split(decoded.value, caller);
     if (rejected.length > 0) write({ ...emptyFrame, results: rejected });
     // The results arrive in a later turn, through the sink that was passed to connect().
     runner.frame(stream, frame);

@@ -4,6 +4,7 @@
  */
 import { create } from '@bufbuild/protobuf';
 import type { UnaryContext } from '@windlass/grpc';
+import type { FromClient } from '@windlass/lock-replica';
 import {
   close,
   LockCode,
@@ -47,6 +48,7 @@ import {
   toLockFailure,
   uncancellable,
 } from '../group/lock-calls.ts';
+import type { Caller } from './callers.ts';
 import type { ClientAddressResolver } from './client-address.ts';
 import type { EventHistory } from './event-history.ts';
 import {
@@ -70,6 +72,8 @@ const reasonBytesMax = 1_024;
 /** A call whose client is known. */
 type ClientContext = CallContext & Pick<UnaryContext, 'metadata' | 'peer'>;
 
+type UsedSession = FromClient & { readonly sessionId: number };
+
 type UnaryLockCallsDeps = {
   readonly ages: TokenAges;
   readonly calls: LockCalls;
@@ -85,17 +89,21 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
   const { ages, calls, checks, getClientAddress, history, quota } = deps;
   const orphanedGrants = new OrphanedGrants(calls);
 
-  function useSession(request: { readonly sessionId: bigint }, context: ClientContext): number {
+  function useSession(
+    request: { readonly sessionId: bigint },
+    context: ClientContext,
+    caller?: Caller,
+  ): UsedSession {
     if (request.sessionId === 0n) throw invalidArgument('session_id: is missing');
     const id = toSafeInteger('session_id', request.sessionId);
     checks.requireSession(id);
     quota.use(id, () => getClientAddress(context.metadata, context.peer()));
-    return id;
+    return { sessionId: id, owner: caller?.owner };
   }
 
-  async function operate(sessionId: number, operation: Operation, context: CallContext) {
+  async function operate(session: UsedSession, operation: Operation, context: CallContext) {
     requireValid(operation);
-    const request = { kind: 'operation', sessionId, operation } as const;
+    const request = { kind: 'operation', ...session, operation } as const;
     const isAcquire = operation.kind === OperationKind.Acquire;
     return unwrapResult(await (isAcquire ? orphanedGrants : calls).submit(request, context));
   }
@@ -111,15 +119,19 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
   }
 
   return {
-    openSession: async (request: OpenSessionRequest, context: ClientContext) => {
+    openSession: async (request: OpenSessionRequest, context: ClientContext, caller?: Caller) => {
       const { clientName, scope, ttlMs } = request;
       checks.requireScope(parseScope(scope));
       const problem = checks.hello({ ttlMs, clientName });
       if (problem !== null) throw invalidArgument(problem);
-      const opened = quota.open(getClientAddress(context.metadata, context.peer()));
+      const owner = caller?.owner;
+      const opened = quota.open(getClientAddress(context.metadata, context.peer()), owner);
       let sessionId: number | null = null;
       try {
-        const response = await calls.submit({ kind: 'open', ttlMs, clientName }, uncancellable);
+        const response = await calls.submit(
+          { kind: 'open', ttlMs, clientName, owner },
+          uncancellable,
+        );
         if (response.kind !== 'opened') throw toLockFailure(response);
         sessionId = response.sessionId;
         return create(OpenSessionResponseSchema, {
@@ -132,38 +144,38 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
       }
     },
 
-    renewSession: async (request: RenewSessionRequest, context: ClientContext) => {
-      const sessionId = useSession(request, context);
-      const response = await calls.submit({ kind: 'renew', sessionId }, context);
+    renewSession: async (request: RenewSessionRequest, context: ClientContext, caller?: Caller) => {
+      const session = useSession(request, context, caller);
+      const response = await calls.submit({ kind: 'renew', ...session }, context);
       if (response.kind !== 'renewed') throw toLockFailure(response);
       return create(RenewSessionResponseSchema, { ttlMs: response.ttlMs });
     },
 
-    closeSession: async (request: CloseSessionRequest, context: ClientContext) => {
-      const closed = operate(useSession(request, context), close({ sequence: 0 }), context);
+    closeSession: async (request: CloseSessionRequest, context: ClientContext, caller?: Caller) => {
+      const closed = operate(useSession(request, context, caller), close({ sequence: 0 }), context);
       // If this is a retry after a lost response, the session is already gone.
       await ignoreCode(LockCode.SessionExpired, closed);
       return create(CloseSessionResponseSchema);
     },
 
-    acquire: async (request: AcquireRequest, context: ClientContext) => {
+    acquire: async (request: AcquireRequest, context: ClientContext, caller?: Caller) => {
       const operation = toAcquireOperation(request.sequence, request.acquire);
-      const result = await operate(useSession(request, context), operation, context);
+      const result = await operate(useSession(request, context, caller), operation, context);
       return create(AcquireResponseSchema, { grant: toGrant(operation, result) });
     },
 
-    tryAcquire: async (request: TryAcquireRequest, context: ClientContext) => {
+    tryAcquire: async (request: TryAcquireRequest, context: ClientContext, caller?: Caller) => {
       const operation = toAcquireOperation(request.sequence, request.acquire, 0);
-      const sessionId = useSession(request, context);
-      const result = await ignoreCode(LockCode.Held, operate(sessionId, operation, context));
+      const session = useSession(request, context, caller);
+      const result = await ignoreCode(LockCode.Held, operate(session, operation, context));
       if (result === null) return create(TryAcquireResponseSchema, { acquired: false });
       const grant = toGrant(operation, result);
       return create(TryAcquireResponseSchema, { acquired: true, grant });
     },
 
-    release: async (request: ReleaseRequest, context: ClientContext) => {
+    release: async (request: ReleaseRequest, context: ClientContext, caller?: Caller) => {
       const operation = toReleaseOperation(request.sequence, request.release);
-      const { holdCount } = await operate(useSession(request, context), operation, context);
+      const { holdCount } = await operate(useSession(request, context, caller), operation, context);
       return create(ReleaseResponseSchema, { holdCount });
     },
 
@@ -205,37 +217,37 @@ export function createUnaryLockCalls(deps: UnaryLockCallsDeps) {
       throw new LockFailure(LockCode.NotFound, `the lock isn't held${how}`);
     },
 
-    campaign: async (request: CampaignRequest, context: ClientContext) => {
+    campaign: async (request: CampaignRequest, context: ClientContext, caller?: Caller) => {
       const { election: key, scope, sequence, value: metadata, waitMs } = request;
       const acquire = create(AcquireSchema, { key, waitMs, metadata, scope });
       const operation = toAcquireOperation(sequence, acquire);
-      const sessionId = useSession(request, context);
-      const result = await operate(sessionId, operation, context);
+      const session = useSession(request, context, caller);
+      const result = await operate(session, operation, context);
       const term = BigInt(result.token);
       // The session already leads, so only its value changes, as with Proclaim.
       if (result.holdCount > 1) {
-        await operate(sessionId, toMetadataOperation(0n, key, term, metadata), context);
+        await operate(session, toMetadataOperation(0n, key, term, metadata), context);
       }
       return create(CampaignResponseSchema, { term });
     },
 
-    proclaim: async (request: ProclaimRequest, context: ClientContext) => {
+    proclaim: async (request: ProclaimRequest, context: ClientContext, caller?: Caller) => {
       const { election, sequence, term, value } = request;
       const operation = toMetadataOperation(sequence, election, term, value);
-      await operate(useSession(request, context), operation, context);
+      await operate(useSession(request, context, caller), operation, context);
       return create(ProclaimResponseSchema);
     },
 
-    resign: async (request: ResignRequest, context: ClientContext) => {
+    resign: async (request: ResignRequest, context: ClientContext, caller?: Caller) => {
       const { election, scope, sequence, term } = request;
-      const sessionId = useSession(request, context);
+      const session = useSession(request, context, caller);
       const hold = create(ReleaseSchema, { key: election, token: term, scope });
       const first = toReleaseOperation(sequence, hold);
-      let left: OperationResult | null = await operate(sessionId, first, context);
+      let left: OperationResult | null = await operate(session, first, context);
       // Release once per campaign. On a retry, the first release returns its stored result,
       // although the remaining holds may already be released.
       while (left !== null && left.holdCount > 0) {
-        const released = operate(sessionId, toReleaseOperation(0n, hold), context);
+        const released = operate(session, toReleaseOperation(0n, hold), context);
         left = await ignoreCode(LockCode.NotHeld, released);
       }
       return create(ResignResponseSchema);

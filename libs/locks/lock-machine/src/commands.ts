@@ -6,6 +6,7 @@ import type { Output } from './output.ts';
 import type { Session } from './records.ts';
 import { endSession, endWaits, forceRelease } from './session-end.ts';
 import type { State } from './state.ts';
+import { lacksSessionShare } from './tenants.ts';
 import type { CommandOutcome } from './types.ts';
 
 type CommandOfKind<Kind extends Command['kind']> = Extract<Command, { readonly kind: Kind }>;
@@ -22,7 +23,11 @@ export function applyCommand(state: State, term: number, command: Command, outpu
       break;
     }
     case 'open-session':
-      outcomes.push(openSession(state, command));
+      outcomes.push(openSession(state, command, output));
+      break;
+    case 'set-owner':
+      setOwner(state, command);
+      outcomes.push(done);
       break;
     case 'expire-session':
       expireSession(state, term, command, output);
@@ -59,18 +64,35 @@ export function applyCommand(state: State, term: number, command: Command, outpu
   }
 }
 
-function openSession(state: State, command: CommandOfKind<'open-session'>): CommandOutcome {
+function openSession(
+  state: State,
+  command: CommandOfKind<'open-session'>,
+  output: Output,
+): CommandOutcome {
   const { sessionId, ttlMs, clientName } = command;
+  const owner = state.features.hasTenants ? (command.owner ?? null) : null;
   if (state.sessions.get(sessionId) !== undefined) {
     const message = 'the session ID is already in use; retry';
     return { kind: 'not-opened', sessionId, code: LockCode.Unavailable, message };
   }
+  const code = LockCode.ResourceExhausted;
   if (state.sessions.size >= state.limits.sessionsMax) {
-    const code = LockCode.ResourceExhausted;
     return { kind: 'not-opened', sessionId, code, message: 'sessionsMax' };
   }
-  state.openSession(sessionId, ttlMs, clientName);
+  if (lacksSessionShare(state, owner, output)) {
+    return { kind: 'not-opened', sessionId, code, message: 'tenantSessionsMax' };
+  }
+  state.openSession(sessionId, ttlMs, clientName, owner);
   return { kind: 'opened', sessionId, ttlMs };
+}
+
+/** A session never passes from one tenant to another. It keeps all it has, even above the share. */
+function setOwner(state: State, { owner, sessionId }: CommandOfKind<'set-owner'>): void {
+  const session = state.sessions.get(sessionId);
+  if (session === undefined || !state.features.hasTenants) return;
+  if (owner !== undefined && session.owner !== null && session.owner.tenant !== owner.tenant)
+    return;
+  state.setOwner(session, owner ?? null);
 }
 
 function expireSession(

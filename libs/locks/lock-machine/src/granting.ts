@@ -23,6 +23,7 @@ import {
   plainResult,
   queuedResult,
 } from './stored-results.ts';
+import { lacksUnitShare, lacksWaiterShare } from './tenants.ts';
 import { LockEventKind } from './types.ts';
 
 /** What happens to a request, given the current holders. The queue is not considered. */
@@ -39,11 +40,15 @@ export function acquire(
 ): OperationResult {
   const { key, metadata, mode, sequence } = request;
   const found = state.locks.get(key);
-  const hasRoom = state.hasRoomFor(countUnits(key, metadata));
+  const units = countUnits(key, metadata);
+  const hasRoom = state.hasRoomFor(units);
   if (found === undefined) {
     const isFullOfLocks = !state.features.countsMemory && state.locks.size >= state.limits.locksMax;
     if (!hasRoom || isFullOfLocks) return exhaustedResult(sequence, 'locksMax');
     if (isFull(state, session)) return exhaustedResult(sequence, 'holdsPerSessionMax');
+    if (lacksUnitShare(state, session, units, output)) {
+      return exhaustedResult(sequence, 'tenantLocksMax');
+    }
     return grant(state, state.createLock(key, mode), session, request, output);
   }
   const own = findHold(found, session);
@@ -56,7 +61,13 @@ export function acquire(
   if (!isNext && request.waitMs === 0) return plainResult(sequence, LockCode.Held);
   if (isFull(state, session)) return exhaustedResult(sequence, 'holdsPerSessionMax');
   if (!hasRoom) return exhaustedResult(sequence, 'locksMax');
+  if (lacksUnitShare(state, session, units, output)) {
+    return exhaustedResult(sequence, 'tenantLocksMax');
+  }
   if (isNext) return grant(state, found, session, request, output);
+  if (lacksWaiterShare(state, session, found, output)) {
+    return exhaustedResult(sequence, 'tenantWaitersPerLockMax');
+  }
   return enqueue(state, found, session, request);
 }
 

@@ -5,10 +5,12 @@ export { defaultLimits } from './limits.ts';
 export { LockMachine } from './lock-machine.ts';
 export type { LockScan } from './scan.ts';
 export { exhaustedResult } from './stored-results.ts';
+export { computeShare } from './tenants.ts';
 export * from './types.ts';
 export {
   type Features,
   firstVersion,
+  tenantsVersion,
   UnknownVersionError,
   type VersionTable,
   versionTable,

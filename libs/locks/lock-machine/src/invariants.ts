@@ -1,6 +1,5 @@
 /** Checks the state after an entry. Reads everything, so it's only for tests and the simulation. */
 import { LockMode } from '@windlass/lock-wire';
-import { countUnits } from './limits.ts';
 import {
   countHolders,
   findFirstWaiter,
@@ -8,10 +7,12 @@ import {
   type Hold,
   type Lock,
   type Session,
+  TenantUsage,
   Waiter,
 } from './records.ts';
 import type { State } from './state.ts';
 import { findStoredResult, isRetryable } from './stored-results.ts';
+import { countSession } from './tenants.ts';
 
 /** Returns one sentence for each problem, sorted. */
 export function findViolations(state: State): readonly string[] {
@@ -26,31 +27,36 @@ export function findViolations(state: State): readonly string[] {
   }
   let sessionHolds = 0;
   let sessionWaits = 0;
-  let units = 0;
+  const all = new TenantUsage();
   for (const session of state.sessions.values()) {
     sessionHolds += checkSessionHolds(session, broken);
     sessionWaits += checkSessionWaits(session, broken);
     checkStoredResults(session, broken);
-    units += countSessionUnits(session);
+    countSession(all, session, 1);
     if (state.sessions.get(session.id) !== session) {
       broken.push(`session ${session.id}: is not found by its id`);
     }
   }
   checkEqual(broken, () => 'holds', [state.holdCount, holds, sessionHolds, tokens.size]);
   checkEqual(broken, () => 'waiters', [state.waiterCount, waiters, sessionWaits]);
-  checkEqual(broken, () => 'units', [state.units, units]);
+  checkEqual(broken, () => 'units', [state.units, all.units]);
+  checkTenants(state, broken);
   return broken.sort();
 }
 
-function countSessionUnits({ newestHold, newestWaiter }: Session): number {
-  let units = 0;
-  for (let hold = newestHold; hold !== null; hold = hold.olderInSession) {
-    units += countUnits(hold.lock.key, hold.metadata);
+function checkTenants({ sessions, tenants }: State, broken: string[]): void {
+  for (const [tenant, usage] of tenants) {
+    const counted = new TenantUsage();
+    for (const session of sessions.values()) {
+      if (session.owner?.tenant === tenant) countSession(counted, session, 1);
+    }
+    checkEqual(broken, () => `tenant ${tenant}: sessions`, [usage.sessions, counted.sessions]);
+    checkEqual(broken, () => `tenant ${tenant}: units`, [usage.units, counted.units]);
+    for (const lock of new Set([...usage.waiters.keys(), ...counted.waiters.keys()])) {
+      const counts = [usage, counted].map(({ waiters }) => waiters.get(lock) ?? -1);
+      checkEqual(broken, () => `tenant ${tenant}: waiters of ${lock.key}`, counts);
+    }
   }
-  for (let waiter = newestWaiter; waiter !== null; waiter = waiter.olderInSession) {
-    units += countUnits(waiter.lock.key, waiter.metadata);
-  }
-  return units;
 }
 
 /** Adds the lock's tokens to `tokens`, and returns the number of holders. */

@@ -192,7 +192,7 @@ describe('a scan', () => {
 describe('versions', () => {
   const newer: VersionTable = new Map([
     ...versionTable,
-    [4, { tokenStep: 2, countsMemory: true, waitsForLimit: true }],
+    [5, { tokenStep: 2, countsMemory: true, waitsForLimit: true, hasTenants: true }],
   ]);
 
   it('behave the same until the log enables the new one', () => {
@@ -203,17 +203,17 @@ describe('versions', () => {
       return [driver.take(1, 'a').token, driver.take(1, 'b').token];
     });
     expect(tokens[0]).toEqual(tokens[1]);
-    fresh.apply({ kind: 'set-version', version: 4 });
+    fresh.apply({ kind: 'set-version', version: 5 });
     expect(fresh.take(1, 'c').token).toBe(4);
-    expect(() => old.apply({ kind: 'set-version', version: 4 })).toThrow(
-      'runs version 4 of the lock machine, but this binary only supports versions up to 3. Install',
+    expect(() => old.apply({ kind: 'set-version', version: 5 })).toThrow(
+      'runs version 5 of the lock machine, but this binary only supports versions up to 4. Install',
     );
   });
 
   it('never decrease, and are stored in snapshots', () => {
     const driver = new MachineDriver(new LockMachine({}, newer));
-    driver.apply({ kind: 'set-version', version: 4 }, { kind: 'set-version', version: 1 });
-    expect(driver.machine.counts().version).toBe(4);
+    driver.apply({ kind: 'set-version', version: 5 }, { kind: 'set-version', version: 1 });
+    expect(driver.machine.counts().version).toBe(5);
     const [piece, ...pieces] = snapshotPieces(driver.machine, 1e6);
     const restoreBy = (versions: VersionTable) => {
       const restore = LockMachine.restore({}, versions);
@@ -221,8 +221,8 @@ describe('versions', () => {
       return restore.finish();
     };
     const restoreMachine = restoreBy(newer);
-    expect(restoreMachine.ok && restoreMachine.value.counts().version).toBe(4);
-    expect(restoreBy(versionTable)).toEqual(fail(new UnknownVersionError(4, versionTable)));
+    expect(restoreMachine.ok && restoreMachine.value.counts().version).toBe(5);
+    expect(restoreBy(versionTable)).toEqual(fail(new UnknownVersionError(5, versionTable)));
   });
 });
 

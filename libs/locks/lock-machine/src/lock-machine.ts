@@ -5,7 +5,7 @@
  * commands.ts (commands of leaders and operators), state.ts (the state). README.md has the rules.
  */
 import { assert, fail, ok, type Result } from '@windlass/base';
-import type { Command } from '@windlass/lock-wire';
+import type { Command, SessionOwner } from '@windlass/lock-wire';
 import { applyCommand } from './commands.ts';
 import { findViolations } from './invariants.ts';
 import { findHoldByToken, listSessionWaiters } from './lists.ts';
@@ -77,6 +77,12 @@ export class LockMachine {
   session(sessionId: number): SessionView | null {
     const session = this.#state.sessions.get(sessionId);
     return session === undefined ? null : toSessionView(session);
+  }
+
+  /** Null if the session has none. Undefined if it doesn't exist, or this version has no tenants. */
+  findOwner(sessionId: number): SessionOwner | null | undefined {
+    const { features, sessions } = this.#state;
+    return features.hasTenants ? sessions.get(sessionId)?.owner : undefined;
   }
 
   /** In no defined order. Don't apply entries while you read them. */

@@ -23,6 +23,7 @@ import {
   plainResult,
   queuedResult,
 } from './stored-results.ts';
+import { lacksUnitShare } from './tenants.ts';
 import { LockEventKind } from './types.ts';
 
 export function applyOperation(
@@ -231,6 +232,10 @@ function performSetMetadata(
   const grown = countUnits(key, metadata) - countUnits(key, hold.metadata);
   if (grown > 0 && !state.hasRoomFor(grown)) {
     stored(state, session, exhaustedResult(sequence, 'locksMax'), output);
+    return;
+  }
+  if (grown > 0 && lacksUnitShare(state, session, grown, output)) {
+    stored(state, session, exhaustedResult(sequence, 'tenantLocksMax'), output);
     return;
   }
   state.setMetadata(hold, metadata);

@@ -6,7 +6,7 @@
  * Only state.ts changes them. Invariant: a lock is in the table if and only if it is held,
  * because a free lock is immediately granted to the head of its queue.
  */
-import type { LockMode, OperationResult } from '@windlass/lock-wire';
+import type { LockMode, OperationResult, SessionOwner } from '@windlass/lock-wire';
 
 /** A stored result, or the waiting acquire that has no result yet. */
 export type StoredResult = OperationResult | Waiter;
@@ -14,10 +14,22 @@ export type StoredResult = OperationResult | Waiter;
 /** Shared by all sessions without results, to save memory. Never changed. */
 export const noResults: StoredResult[] = [];
 
+/** What all sessions of a tenant use together. Snapshots don't have it: it follows from them. */
+export class TenantUsage {
+  sessions = 0;
+  /** Of holds and waits; see countUnits(). */
+  units = 0;
+  /** Number of its waiters in each queue that has any. */
+  readonly waiters = new Map<Lock, number>();
+}
+
 export class Session {
   readonly id: number;
   readonly ttlMs: number;
   readonly clientName: string;
+  owner: SessionOwner | null = null;
+  /** Of the owner's tenant. */
+  usage: TenantUsage | null = null;
   /** Remaining TTL according to the log, in milliseconds; -1 if the session isn't silent. */
   remainingMs = -1;
   lastIndex: number;

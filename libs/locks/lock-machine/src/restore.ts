@@ -96,10 +96,9 @@ export class SnapshotReader {
   }
 
   #addSession(session: Session): void {
-    const { sessions } = this.#state;
-    if (sessions.get(session.id) !== undefined)
+    if (this.#state.sessions.get(session.id) !== undefined)
       throw new BytesError('the snapshot has a duplicate session');
-    sessions.add(session.id, session);
+    this.#state.attachSession(session);
   }
 
   #addResults(reader: ByteReader): void {

@@ -90,6 +90,13 @@ export function writeSession(writer: ByteWriter, session: Session): void {
   writer.varint(session.lastIndex);
   writer.varint(session.lastSequence);
   writer.varint(session.acknowledged);
+  // Older binaries can't read an owner, but they don't support the versions that have one.
+  if (session.owner !== null) {
+    writer.string(session.owner.tenant);
+    writer.string(session.owner.identity);
+    writer.varint(session.owner.sharePercent);
+    writer.byte(Number(session.owner.isEnforced));
+  }
   writer.end(start);
 }
 
@@ -102,6 +109,14 @@ export function readSession(reader: ByteReader): Session {
   session.remainingMs = remainingMs;
   session.lastSequence = reader.integer();
   session.acknowledged = reader.integer();
+  if (reader.more()) {
+    session.owner = {
+      tenant: reader.text(),
+      identity: reader.text(),
+      sharePercent: reader.integer(),
+      isEnforced: reader.byte() !== 0,
+    };
+  }
   return session;
 }
 

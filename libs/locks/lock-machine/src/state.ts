@@ -8,6 +8,7 @@ import {
   type LockMode,
   LockMode as Mode,
   type OperationResult,
+  type SessionOwner,
 } from '@windlass/lock-wire';
 import { countUnits, defaultLimits } from './limits.ts';
 import { noMetadata } from './output.ts';
@@ -21,12 +22,14 @@ import {
   linkWaiter,
   type Request,
   Session,
+  TenantUsage,
   unlinkHold,
   unlinkWaiter,
   Waiter,
 } from './records.ts';
 import { discardResults, isRetryable, storeResult } from './stored-results.ts';
 import { hashId, hashText, Table } from './table.ts';
+import { countSession, countWaiter } from './tenants.ts';
 import type { MachineBugs } from './types.ts';
 import { type Features, firstVersion, UnknownVersionError, type VersionTable } from './versions.ts';
 
@@ -42,6 +45,8 @@ export class State {
   readonly versions: VersionTable;
   readonly sessions = new Table<number, Session>(hashId);
   readonly locks = new Table<string, Lock>(hashText);
+  /** The tenants that have sessions. */
+  readonly tenants = new Map<string, TenantUsage>();
   limits: LockLimits = defaultLimits;
   appliedIndex = 0;
   /** The newest fencing token. One counter for all keys; a new cluster seeds it from its clock. */
@@ -74,13 +79,29 @@ export class State {
     this.version = version;
   }
 
-  openSession(id: number, ttlMs: number, clientName: string): void {
-    this.sessions.add(id, new Session(id, ttlMs, clientName, this.appliedIndex, this.epoch));
+  openSession(id: number, ttlMs: number, clientName: string, owner: SessionOwner | null): void {
+    const session = new Session(id, ttlMs, clientName, this.appliedIndex, this.epoch);
+    session.owner = owner;
+    this.attachSession(session);
+  }
+
+  /** Adds a session that is new, or comes from a snapshot. */
+  attachSession(session: Session): void {
+    this.sessions.add(session.id, session);
+    this.#joinTenant(session);
+  }
+
+  setOwner(session: Session, owner: SessionOwner | null): void {
+    this.#beforeSession(session);
+    this.#leaveTenant(session);
+    session.owner = owner;
+    this.#joinTenant(session);
   }
 
   /** Deletes a session from the table. The caller ends its holds and waits. */
   dropSession(session: Session): void {
     this.#beforeSession(session);
+    this.#leaveTenant(session);
     this.sessions.delete(session.id);
   }
 
@@ -135,7 +156,7 @@ export class State {
   attachHold(hold: Hold): void {
     linkHold(hold);
     this.holdCount += 1;
-    this.units += countUnits(hold.lock.key, hold.metadata);
+    this.#addUnits(hold.session, countUnits(hold.lock.key, hold.metadata));
   }
 
   setHoldCount(hold: Hold, holdCount: number): void {
@@ -146,7 +167,7 @@ export class State {
   setMetadata(hold: Hold, metadata: Uint8Array): void {
     this.#beforeHold(hold);
     const { key } = hold.lock;
-    this.units += countUnits(key, metadata) - countUnits(key, hold.metadata);
+    this.#addUnits(hold.session, countUnits(key, metadata) - countUnits(key, hold.metadata));
     hold.metadata = ownBytes(metadata);
   }
 
@@ -155,7 +176,7 @@ export class State {
     this.#beforeHold(hold);
     unlinkHold(hold);
     this.holdCount -= 1;
-    this.units -= countUnits(hold.lock.key, hold.metadata);
+    this.#addUnits(hold.session, -countUnits(hold.lock.key, hold.metadata));
   }
 
   addWaiter(lock: Lock, session: Session, request: Request): Waiter {
@@ -171,7 +192,8 @@ export class State {
   attachWaiter(waiter: Waiter): void {
     linkWaiter(waiter);
     this.waiterCount += 1;
-    this.units += countUnits(waiter.lock.key, waiter.metadata);
+    this.#addUnits(waiter.session, countUnits(waiter.lock.key, waiter.metadata));
+    countWaiter(waiter.session.usage, waiter.lock, 1);
     storeResult(waiter.session, waiter);
   }
 
@@ -179,7 +201,8 @@ export class State {
     if (this.capture !== null && waiter.epoch !== this.epoch) this.capture.waiter(waiter);
     unlinkWaiter(waiter);
     this.waiterCount -= 1;
-    this.units -= countUnits(waiter.lock.key, waiter.metadata);
+    this.#addUnits(waiter.session, -countUnits(waiter.lock.key, waiter.metadata));
+    countWaiter(waiter.session.usage, waiter.lock, -1);
   }
 
   /** Deletes a lock without holders and waiters. */
@@ -192,6 +215,27 @@ export class State {
   lastExclusiveToken(key: string): number {
     const lock = this.locks.get(key);
     return lock === undefined ? 0 : getLastExclusiveToken(lock);
+  }
+
+  #addUnits({ usage }: Session, units: number): void {
+    this.units += units;
+    if (usage !== null) usage.units += units;
+  }
+
+  #joinTenant(session: Session): void {
+    if (session.owner === null) return;
+    const { tenant } = session.owner;
+    session.usage = this.tenants.get(tenant) ?? new TenantUsage();
+    this.tenants.set(tenant, session.usage);
+    countSession(session.usage, session, 1);
+  }
+
+  #leaveTenant(session: Session): void {
+    const { owner, usage } = session;
+    if (owner === null || usage === null) return;
+    countSession(usage, session, -1);
+    if (usage.sessions === 0) this.tenants.delete(owner.tenant);
+    session.usage = null;
   }
 
   #getFeatures(version: number): Features {

@@ -4,7 +4,13 @@
  *
  * Read next: lock-machine.ts.
  */
-import type { LockCode, LockLimits, LockMode, OperationResult } from '@windlass/lock-wire';
+import type {
+  LockCode,
+  LockLimits,
+  LockMode,
+  OperationResult,
+  SessionOwner,
+} from '@windlass/lock-wire';
 
 /** Deliberate bugs, only for tests. The simulation must find them. */
 export type MachineBugs = {
@@ -67,6 +73,8 @@ export type CommandOutcome =
       readonly actor: string;
       readonly reason: string;
     }
+  /** A command exceeds its tenant's share of a limit. It was rejected if the owner is enforced. */
+  | { readonly kind: 'share-exceeded'; readonly owner: SessionOwner; readonly limit: string }
   | { readonly kind: 'done' };
 
 /** The output of one entry. Only a leader uses all of it. */
@@ -101,6 +109,8 @@ export type HolderView = {
   readonly holdCount: number;
   readonly permits: number;
   readonly clientName: string;
+  /** Of the session's owner; '' without one. */
+  readonly identity: string;
   readonly metadata: Uint8Array;
 };
 
@@ -111,6 +121,8 @@ export type WaiterView = {
   readonly permits: number;
   readonly limit: number;
   readonly clientName: string;
+  /** As in HolderView. */
+  readonly identity: string;
 };
 
 export type LockView = {

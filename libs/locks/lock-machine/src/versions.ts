@@ -13,6 +13,8 @@ export type Features = {
   readonly countsMemory: boolean;
   /** True: an acquire can wait until a semaphore's other limit is out of use. False: it fails. */
   readonly waitsForLimit: boolean;
+  /** Whether sessions can have an owner. See tenants.ts. */
+  readonly hasTenants: boolean;
 };
 
 /** By version. The first version is 1. */
@@ -20,10 +22,14 @@ export type VersionTable = ReadonlyMap<number, Features>;
 
 export const firstVersion = 1;
 
+/** Only clusters with client authentication switch to this version. Others can still downgrade. */
+export const tenantsVersion = 4;
+
 export const versionTable: VersionTable = new Map([
-  [firstVersion, { tokenStep: 1, countsMemory: false, waitsForLimit: false }],
-  [2, { tokenStep: 1, countsMemory: true, waitsForLimit: false }],
-  [3, { tokenStep: 1, countsMemory: true, waitsForLimit: true }],
+  [firstVersion, { tokenStep: 1, countsMemory: false, waitsForLimit: false, hasTenants: false }],
+  [2, { tokenStep: 1, countsMemory: true, waitsForLimit: false, hasTenants: false }],
+  [3, { tokenStep: 1, countsMemory: true, waitsForLimit: true, hasTenants: false }],
+  [tenantsVersion, { tokenStep: 1, countsMemory: true, waitsForLimit: true, hasTenants: true }],
 ]);
 
 /** The log or a snapshot needs a version of the lock machine that this binary doesn't support. */

@@ -46,6 +46,7 @@ function toHolderViews(lock: Lock): readonly HolderView[] {
       holdCount,
       permits,
       clientName: session.clientName,
+      identity: session.owner?.identity ?? '',
       metadata,
     }));
 }
@@ -55,8 +56,9 @@ function toWaiterViews(lock: Lock): readonly WaiterView[] {
   let waiter = findFirstWaiter(lock);
   while (waiter !== null && views.length < shownPerLockMax) {
     const { session, sequence, mode, permits, limit } = waiter;
-    const clientName = session.clientName;
-    views.push({ sessionId: session.id, sequence, mode, permits, limit, clientName });
+    const { id: sessionId, clientName } = session;
+    const identity = session.owner?.identity ?? '';
+    views.push({ sessionId, sequence, mode, permits, limit, clientName, identity });
     waiter = waiter.behind;
   }
   return views;

@@ -40,6 +40,8 @@ const numbersBytes = 64;
 const otherCommandBytes = 2_048;
 
 export class Batch {
+  /** The part of `load` that each tenant has caused. Only tenants.ts changes it. */
+  readonly tenantLoads = new Map<string, number>();
   readonly #commands: Command[] = [];
   readonly #reads: PendingRead[] = [];
   /** By session ID. */

@@ -33,7 +33,10 @@ export class Batcher {
   }
 
   /** Takes reads, and the clients that wait for the command that was just added. */
-  get current(): Pick<Batch, 'addForceRelease' | 'addOpenWaiter' | 'addRead' | 'addWait'> {
+  get current(): Pick<
+    Batch,
+    'addForceRelease' | 'addOpenWaiter' | 'addRead' | 'addWait' | 'tenantLoads'
+  > {
     return this.#current;
   }
 

@@ -9,7 +9,12 @@ import {
   type VersionTable,
   versionTable,
 } from '@windlass/lock-machine';
-import { type Operation, type SessionRequestFrame, waitForever } from '@windlass/lock-wire';
+import {
+  type Operation,
+  type SessionOwner,
+  type SessionRequestFrame,
+  waitForever,
+} from '@windlass/lock-wire';
 import type { Configuration, Message } from '@windlass/raft';
 import { LockReplica } from './lock-replica.ts';
 import type {
@@ -72,11 +77,14 @@ export class TestCluster {
     ttlDefaultMs = 1_000,
     versions = versionTable,
     limits = defaultLimits,
+    lacksClientAuth: (id: number) => boolean = () => true,
   ) {
     const members = ids.map((id) => ({ id, name: `node-${id}`, address: `node-${id}:9090` }));
     const configuration: Configuration = { voters: ids, outgoing: [], learners: [], members };
-    const settings = { ttlDefaultMs, limits };
-    for (const id of ids) this.nodes.set(id, startNode(id, configuration, settings, versions));
+    for (const id of ids) {
+      const settings = { ttlDefaultMs, limits, hasClientAuth: !lacksClientAuth(id) };
+      this.nodes.set(id, startNode(id, configuration, settings, versions));
+    }
   }
 
   /** Delivers everything in flight. Time only passes if a replica waits for more commands. */
@@ -119,9 +127,9 @@ export class TestCluster {
     throw new Error('no leader was elected');
   }
 
-  connect(node: TestNode): number {
+  connect(node: TestNode, owner?: SessionOwner): number {
     this.#ids += 1;
-    node.replica.connect(this.#ids);
+    node.replica.connect(this.#ids, owner);
     return this.#ids;
   }
 
@@ -145,8 +153,8 @@ export class TestCluster {
   }
 
   /** Opens a session on a new stream. */
-  open(node: TestNode, ttlMs = 1_000): { readonly stream: number; readonly sessionId: number } {
-    const stream = this.connect(node);
+  open(node: TestNode, ttlMs = 1_000, owner?: SessionOwner) {
+    const stream = this.connect(node, owner);
     node.replica.frame(stream, requestFrame(1, [], { sessionId: 0, ttlMs, clientName: 'test' }));
     this.settle();
     const welcome = node.frames.findLast(({ frame }) => frame.welcome !== null)?.frame.welcome;
@@ -168,7 +176,7 @@ export { waitForever };
 function startNode(
   id: number,
   configuration: Configuration,
-  settings: Pick<ReplicaSettings, 'limits' | 'ttlDefaultMs'>,
+  settings: Pick<ReplicaSettings, 'hasClientAuth' | 'limits' | 'ttlDefaultMs'>,
   versions: VersionTable,
 ): TestNode {
   const machine = new LockMachine({}, versions);

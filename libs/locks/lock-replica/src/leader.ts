@@ -15,12 +15,14 @@ import { Operations } from './operations.ts';
 import { Proposals } from './proposals.ts';
 import type { Stream } from './routes.ts';
 import { Sessions } from './sessions.ts';
+import { foreignSessionMessage, Tenants } from './tenants.ts';
 import type { CallId, CallRequest } from './types.ts';
 import { Waits } from './waits.ts';
 
 export class Leader {
   readonly #deps: LeaderDeps;
   readonly #proposals: Proposals;
+  readonly #tenants: Tenants;
   readonly #sessions: Sessions;
   readonly #waits: Waits;
   readonly #operations: Operations;
@@ -31,20 +33,28 @@ export class Leader {
     const deps = { ...replica, batcher: new Batcher(expiryPace) };
     this.#deps = deps;
     this.#proposals = new Proposals(deps);
+    this.#tenants = new Tenants(deps);
     this.#sessions = new Sessions(deps, nowMs);
     this.#waits = new Waits(deps, this.#sessions, nowMs);
-    this.#operations = new Operations(deps, this.#sessions, this.#waits);
+    this.#operations = new Operations(deps, this.#sessions, this.#waits, this.#tenants);
     this.#membership = new Membership(deps);
     const hasLimits = JSON.stringify(deps.machine.counts().limits) === JSON.stringify(limits);
     if (!hasLimits) deps.batcher.add({ kind: 'set-limits', limits });
   }
 
   frame(stream: Stream, frame: SessionRequestFrame, nowMs: number): void {
-    if (this.#sessions.frame(stream, frame)) this.#operations.frame(stream, frame, nowMs);
+    const sessionId = stream.sessionId || (frame.hello?.sessionId ?? 0);
+    if (!this.#tenants.admit(sessionId, stream.owner)) {
+      this.#deps.outbox.end(stream.id, LockCode.PermissionDenied, foreignSessionMessage);
+    } else if (this.#sessions.frame(stream, frame)) this.#operations.frame(stream, frame, nowMs);
   }
 
   call(call: CallId, request: CallRequest, nowMs: number): void {
-    const { batcher } = this.#deps;
+    const { batcher, outbox } = this.#deps;
+    if ('sessionId' in request && !this.#tenants.admit(request.sessionId, request.owner)) {
+      outbox.reject(call, LockCode.PermissionDenied, foreignSessionMessage);
+      return;
+    }
     switch (request.kind) {
       case 'open':
         this.#sessions.open(request, { kind: 'call', call });
@@ -57,7 +67,7 @@ export class Leader {
         return;
       }
       case 'operation':
-        this.#operations.call(call, request.sessionId, request.operation, nowMs);
+        this.#operations.call(call, request, nowMs);
         return;
       case 'get':
       case 'validate':
@@ -105,6 +115,7 @@ export class Leader {
 
   /** Responds to the clients of an applied entry. */
   applied(batch: Batch | null, output: ApplyOutput, nowMs: number): void {
+    if (batch !== null) this.#tenants.applied(batch);
     this.#operations.applied(batch, output, nowMs);
     for (const outcome of output.outcomes) this.#handleOutcome(outcome, batch, nowMs);
     for (const { sessionId, key, token, code } of output.lost) {
@@ -161,6 +172,9 @@ export class Leader {
         return;
       case 'force-released':
         this.#operations.forceReleased(outcome, batch);
+        return;
+      case 'share-exceeded':
+        this.#tenants.report(outcome.owner, outcome.limit);
         return;
       default:
         outcome.kind satisfies 'silent' | 'done';

@@ -2,11 +2,20 @@
  * Explains to clients which limit is reached. The lock machine only names it: its results are part
  * of the replicated state, so their text must never change.
  */
+
+const shares = '(CLIENT_AUTH_SHARES)';
+
 const texts: ReadonlyMap<string, string> = new Map([
   ['holdCountMax', 'this session has taken the lock too many times'],
   ['holdsPerSessionMax', 'this session has too many locks and waits (LOCK_HOLDS_PER_SESSION_MAX)'],
   ['locksMax', 'the cluster has no room for more locks and waits (LOCK_LOCKS_MAX)'],
   ['sessionsMax', 'the cluster has no room for more sessions (LOCK_SESSIONS_MAX)'],
+  ['tenantLocksMax', `this tenant has used up its share of LOCK_LOCKS_MAX ${shares}`],
+  ['tenantSessionsMax', `this tenant has used up its share of LOCK_SESSIONS_MAX ${shares}`],
+  [
+    'tenantWaitersPerLockMax',
+    `this tenant has used up its share of LOCK_WAITERS_PER_LOCK_MAX ${shares}`,
+  ],
   [
     'unacknowledgedPerSessionMax',
     'this session has too many unacknowledged results (LOCK_UNACKNOWLEDGED_PER_SESSION_MAX)',

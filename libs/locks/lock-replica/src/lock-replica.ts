@@ -16,6 +16,7 @@ import {
   type Command,
   decodeCommands,
   LockCode,
+  type SessionOwner,
   type SessionRequestFrame,
 } from '@windlass/lock-wire';
 import {
@@ -182,8 +183,9 @@ export class LockReplica {
     this.#reports.setAddress(id, address);
   }
 
-  connect(stream: StreamId): void {
-    this.#routes.connect(stream);
+  /** @param owner the verified client; without one, the stream may use any session */
+  connect(stream: StreamId, owner?: SessionOwner): void {
+    this.#routes.connect(stream, owner);
   }
 
   /** Handles a valid frame of a client's stream. The caller has checked its limits. */

@@ -1,4 +1,5 @@
 /** Carries out a leader's membership changes, leadership transfers and version upgrades. */
+import { tenantsVersion } from '@windlass/lock-machine';
 import type { Configuration, ConfigurationChange } from '@windlass/raft';
 import type { LeaderDeps } from './leader-deps.ts';
 import {
@@ -54,10 +55,11 @@ export class Membership {
     const updates = reports.listAddressChanges(status.configuration);
     const changes = updates.length > 0 ? updates : planMembership(status);
     if (changes.length > 0) raft.proposeConfiguration(changes);
-    const version =
+    const supported =
       bugs.switchEarly === true
         ? settings.machineVersionMax
         : reports.getCommonVersion(status.configuration.members);
+    const version = settings.hasClientAuth ? supported : Math.min(supported, tenantsVersion - 1);
     if (version <= this.#machineVersion) return;
     this.#machineVersion = version;
     batcher.add({ kind: 'set-version', version });

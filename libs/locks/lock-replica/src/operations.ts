@@ -8,6 +8,7 @@ import {
   type Operation,
   OperationKind,
   type OperationResult,
+  type SessionOwner,
   type SessionRequestFrame,
   waitForever,
 } from '@windlass/lock-wire';
@@ -17,6 +18,7 @@ import { explainLimit } from './limit-messages.ts';
 import { getAutoAcknowledged, isWorthLogging } from './result-retention.ts';
 import type { Stream } from './routes.ts';
 import { countCloseUnits, type Sessions } from './sessions.ts';
+import type { Tenants } from './tenants.ts';
 import type { CallId, Query, RequestOfKind } from './types.ts';
 import type { Waits } from './waits.ts';
 
@@ -28,28 +30,36 @@ export class Operations {
   readonly #deps: LeaderDeps;
   readonly #sessions: Sessions;
   readonly #waits: Waits;
+  readonly #tenants: Tenants;
   /** Load of the operations that aren't applied yet; see operationLoad(). */
   #inflight = 0;
   #anonymousCount = 0;
 
-  constructor(deps: LeaderDeps, sessions: Sessions, waits: Waits) {
+  constructor(deps: LeaderDeps, sessions: Sessions, waits: Waits, tenants: Tenants) {
     this.#deps = deps;
     this.#sessions = sessions;
     this.#waits = waits;
+    this.#tenants = tenants;
   }
 
   frame(stream: Stream, frame: SessionRequestFrame, nowMs: number): void {
     const { acknowledgedSequence, operations } = frame;
-    if (operations.length === 0) this.#acknowledge(stream.sessionId, acknowledgedSequence);
+    const { owner, sessionId } = stream;
+    if (operations.length === 0) this.#acknowledge(sessionId, acknowledgedSequence);
     for (const operation of operations) {
-      if (this.#isFull()) stream.sendResult(exhaustedResult(operation.sequence, overloadMessage));
-      else this.#add(stream.sessionId, operation, acknowledgedSequence, nowMs);
+      if (this.#isFull(owner)) {
+        stream.sendResult(exhaustedResult(operation.sequence, overloadMessage));
+        continue;
+      }
+      this.#add(sessionId, operation, acknowledgedSequence, nowMs);
+      this.#tenants.addLoad(owner, operation);
     }
   }
 
-  call(call: CallId, sessionId: number, operation: Operation, nowMs: number): void {
+  call(call: CallId, request: RequestOfKind<'operation'>, nowMs: number): void {
     const { machine, outbox, routes } = this.#deps;
-    if (this.#isFull()) {
+    const { operation, owner, sessionId } = request;
+    if (this.#isFull(owner)) {
       outbox.reject(call, LockCode.ResourceExhausted, overloadMessage);
       return;
     }
@@ -63,6 +73,7 @@ export class Operations {
       outbox.reject(previous, LockCode.Unavailable, message);
     }
     this.#add(sessionId, numbered, getAutoAcknowledged(machine, sessionId), nowMs);
+    this.#tenants.addLoad(owner, operation);
   }
 
   /** Acknowledges old results on behalf of a client that uses unary calls. */
@@ -142,8 +153,9 @@ export class Operations {
     this.#deps.batcher.add({ kind: 'operation', sessionId, operation, acknowledgedSequence });
   }
 
-  #isFull(): boolean {
-    return this.#inflight >= this.#deps.settings.inflightOperationsMax;
+  #isFull(owner: SessionOwner | undefined): boolean {
+    const { inflightOperationsMax } = this.#deps.settings;
+    return this.#inflight >= inflightOperationsMax || this.#tenants.isOverloaded(owner);
   }
 
   /** The sequence includes the term, because waits from earlier terms can still be queued. */

@@ -2,6 +2,7 @@
 import type {
   OperationResult,
   Revocation,
+  SessionOwner,
   SessionRequestFrame,
   SessionResponseFrame,
   Welcome,
@@ -19,6 +20,8 @@ type FrameDraft = {
 /** A client's stream. Everything that is sent during a turn goes into one frame. */
 export class Stream {
   readonly id: StreamId;
+  /** As in FromClient. */
+  readonly owner: SessionOwner | undefined;
   /** 0 until its hello has arrived. Set by Routes.attach(). */
   sessionId = 0;
   /** The newest frame that lists the client's holds, until they have been checked. */
@@ -26,8 +29,9 @@ export class Stream {
   readonly #onDirty: (stream: Stream) => void;
   #frame: FrameDraft | null = null;
 
-  constructor(id: StreamId, onDirty: (stream: Stream) => void) {
+  constructor(id: StreamId, owner: SessionOwner | undefined, onDirty: (stream: Stream) => void) {
     this.id = id;
+    this.owner = owner;
     this.#onDirty = onDirty;
   }
 
@@ -78,8 +82,8 @@ export class Routes {
   #dirty: Stream[] = [];
   readonly #markDirty = (stream: Stream) => this.#dirty.push(stream);
 
-  connect(id: StreamId): void {
-    this.#streams.set(id, new Stream(id, this.#markDirty));
+  connect(id: StreamId, owner?: SessionOwner): void {
+    this.#streams.set(id, new Stream(id, owner, this.#markDirty));
   }
 
   stream(id: StreamId): Stream | null {

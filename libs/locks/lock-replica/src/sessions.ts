@@ -6,6 +6,7 @@ import type { LeaderDeps } from './leader-deps.ts';
 import { explainLimit } from './limit-messages.ts';
 import type { Stream } from './routes.ts';
 import { Renewal, SessionClock } from './session-clock.ts';
+import type { FromClient } from './types.ts';
 
 type Outcome<Kind> = Extract<CommandOutcome, { readonly kind: Kind }>;
 
@@ -42,11 +43,12 @@ export class Sessions {
   }
 
   /** Returns the ID of the new session. */
-  open(request: Pick<Hello, 'clientName' | 'ttlMs'>, waiter: OpenWaiter): number {
+  open(request: FromClient & Pick<Hello, 'clientName' | 'ttlMs'>, waiter: OpenWaiter): number {
     const { batcher, settings } = this.#deps;
+    const { clientName, owner } = request;
     const sessionId = settings.newSessionId();
     const ttlMs = request.ttlMs === 0 ? settings.ttlDefaultMs : request.ttlMs;
-    batcher.add({ kind: 'open-session', sessionId, ttlMs, clientName: request.clientName });
+    batcher.add({ kind: 'open-session', sessionId, ttlMs, clientName, ...(owner && { owner }) });
     batcher.current.addOpenWaiter(sessionId, waiter);
     return sessionId;
   }
@@ -154,7 +156,8 @@ export class Sessions {
     }
     const { sessionId } = hello;
     if (sessionId === 0) {
-      routes.attach(stream, this.open(hello, { kind: 'stream', stream: stream.id }));
+      const request = { ...hello, owner: stream.owner };
+      routes.attach(stream, this.open(request, { kind: 'stream', stream: stream.id }));
       return true;
     }
     const previous = routes.attach(stream, sessionId);

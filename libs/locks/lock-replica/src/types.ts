@@ -10,6 +10,7 @@ import type {
   LockLimits,
   Operation,
   OperationResult,
+  SessionOwner,
   SessionResponseFrame,
 } from '@windlass/lock-wire';
 import type {
@@ -62,15 +63,24 @@ export type ReplicaSettings = {
   readonly slowDiskMs: number;
   /** Newest version of the lock machine that this binary supports. */
   readonly machineVersionMax: number;
+  /** True if clients are authenticated. Otherwise, a new leader removes the owners of sessions. */
+  readonly hasClientAuth: boolean;
   /** Returns a new session ID: a random number in [1, 2^53) that can't be guessed. */
   readonly newSessionId: () => number;
 };
 
+/** The verified client of a request. Without one, the request may use any session. */
+export type FromClient = { readonly owner?: SessionOwner | undefined };
+
 /** A unary request. Each one gets exactly one response, unless it is cancelled. */
 export type CallRequest =
-  | { readonly kind: 'open'; readonly ttlMs: number; readonly clientName: string }
-  | { readonly kind: 'renew'; readonly sessionId: number }
-  | { readonly kind: 'operation'; readonly sessionId: number; readonly operation: Operation }
+  | (FromClient & { readonly kind: 'open'; readonly ttlMs: number; readonly clientName: string })
+  | (FromClient & { readonly kind: 'renew'; readonly sessionId: number })
+  | (FromClient & {
+      readonly kind: 'operation';
+      readonly sessionId: number;
+      readonly operation: Operation;
+    })
   | { readonly kind: 'get'; readonly key: string }
   | { readonly kind: 'validate'; readonly key: string; readonly token: number }
   /** Requests a log index. Once it is applied, a read of the machine is linearizable. */
@@ -146,6 +156,11 @@ export type ReplicaNotice =
       readonly actor: string;
       readonly reason: string;
     }
+  /**
+   * A client has used the session of another tenant (`session`), or exceeded its share of the limit
+   * with this name. It was only denied if the owner is enforced.
+   */
+  | { readonly kind: 'tenant-violation'; readonly owner: SessionOwner; readonly reason: string }
   | { readonly kind: 'configuration-changed'; readonly configuration: Configuration }
   /** The state was received from the leader. This node doesn't know the entries in between. */
   | { readonly kind: 'state-received'; readonly index: number }

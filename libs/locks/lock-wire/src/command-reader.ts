@@ -12,7 +12,7 @@ import { newOperationDraft, type OperationDraft, readOperation } from './operati
 import type { Command, Operation } from './types.ts';
 
 const batchFieldMax = 1;
-const commandFieldMax = 12;
+const commandFieldMax = 13;
 
 export function decodeCommands(bytes: Uint8Array): Result<readonly Command[], BytesError> {
   return readBytes(bytes, readBatch);

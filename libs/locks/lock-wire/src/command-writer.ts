@@ -1,7 +1,7 @@
 /** Encodes windlass.lock.internal.v1.CommandBatch: the commands of one log entry. */
 import { ByteWriter, unreachable } from '@windlass/base';
 import { writeOperation } from './operation-codec.ts';
-import type { Command } from './types.ts';
+import type { Command, SessionOwner } from './types.ts';
 
 const writer = new ByteWriter();
 
@@ -37,6 +37,7 @@ const tags: Readonly<Record<Exclude<Command['kind'], 'operation'>, number>> = {
   'raise-tokens': 0x4a,
   'set-version': 0x52,
   'set-limits': 0x5a,
+  'set-owner': 0x6a,
 };
 
 function writeFields(command: Exclude<Command, { readonly kind: 'operation' }>): void {
@@ -44,6 +45,10 @@ function writeFields(command: Exclude<Command, { readonly kind: 'operation' }>):
     case 'open-session':
       writer.uint32(0x08, command.ttlMs);
       writer.text(0x12, command.clientName);
+      writeOwner(0x1a, command.owner);
+      return;
+    case 'set-owner':
+      writeOwner(0x0a, command.owner);
       return;
     case 'expire-session':
       writer.integer(0x08, command.lastIndex);
@@ -82,4 +87,14 @@ function writeFields(command: Exclude<Command, { readonly kind: 'operation' }>):
     default:
       unreachable(command);
   }
+}
+
+function writeOwner(tag: number, owner: SessionOwner | undefined): void {
+  if (owner === undefined) return;
+  const start = writer.begin(tag);
+  writer.text(0x0a, owner.tenant);
+  writer.text(0x12, owner.identity);
+  writer.uint32(0x18, owner.sharePercent);
+  writer.uint32(0x20, Number(owner.isEnforced));
+  writer.end(start);
 }

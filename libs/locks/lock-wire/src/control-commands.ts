@@ -2,7 +2,7 @@
 import { type ByteReader, unreachable } from '@windlass/base';
 import type { Draft } from './draft.ts';
 import { isLockCode } from './known-numbers.ts';
-import { type Command, LockCode, type LockLimits } from './types.ts';
+import { type Command, LockCode, type LockLimits, type SessionOwner } from './types.ts';
 
 type Control = Exclude<Command, { readonly kind: 'operation' | 'set-limits' }>;
 type SetLimitsDraft = { kind: 'set-limits'; limits: Draft<LockLimits> };
@@ -10,7 +10,8 @@ export type ControlDraft = Draft<Control> | SetLimitsDraft;
 type DraftOfKind<Kind extends ControlDraft['kind']> = Extract<ControlDraft, { kind: Kind }>;
 
 const fieldMax: Readonly<Record<ControlDraft['kind'], number>> = {
-  'open-session': 2,
+  'open-session': 3,
+  'set-owner': 1,
   'expire-session': 2,
   'session-silent': 3,
   'session-heard': 0,
@@ -42,6 +43,8 @@ export function newControlDraft(tag: number): ControlDraft | null {
       return { kind: 'set-version', version: 0 };
     case 0x5a:
       return { kind: 'set-limits', limits: { ...noLimits } };
+    case 0x6a:
+      return { kind: 'set-owner', sessionId: 0 };
     default:
       return null;
   }
@@ -69,6 +72,10 @@ function readField(reader: ByteReader, tag: number, draft: ControlDraft): boolea
   switch (draft.kind) {
     case 'open-session':
       return readOpenSession(reader, tag, draft);
+    case 'set-owner':
+      if (tag !== 0x0a) return false;
+      draft.owner = readOwner(reader, draft.owner);
+      return true;
     case 'expire-session':
       return readExpireSession(reader, tag, draft);
     case 'session-silent':
@@ -101,8 +108,26 @@ function readOpenSession(
 ): boolean {
   if (tag === 0x08) draft.ttlMs = reader.uint32();
   else if (tag === 0x12) draft.clientName = reader.text();
+  else if (tag === 0x1a) draft.owner = readOwner(reader, draft.owner);
   else return false;
   return true;
+}
+
+const ownerFieldMax = 4;
+
+function readOwner(reader: ByteReader, before: SessionOwner | undefined): SessionOwner {
+  const owner = { tenant: '', identity: '', sharePercent: 0, isEnforced: false, ...before };
+  const outer = reader.enter();
+  while (reader.more()) {
+    const tag = reader.tag();
+    if (tag === 0x0a) owner.tenant = reader.text();
+    else if (tag === 0x12) owner.identity = reader.text();
+    else if (tag === 0x18) owner.sharePercent = reader.uint32();
+    else if (tag === 0x20) owner.isEnforced = reader.uint32() !== 0;
+    else reader.skip(tag, ownerFieldMax);
+  }
+  reader.leave(outer);
+  return owner;
 }
 
 function readExpireSession(

@@ -142,6 +142,14 @@ export type LockLimits = {
   readonly unacknowledgedPerSessionMax: number;
 };
 
+/** The verified client of a session. Same fields as SessionOwner in log.proto. */
+export type SessionOwner = {
+  readonly tenant: string;
+  readonly identity: string;
+  readonly sharePercent: number;
+  readonly isEnforced: boolean;
+};
+
 /** A change of the lock state. Each log entry has a batch of them. */
 export type Command =
   | {
@@ -155,7 +163,9 @@ export type Command =
       readonly sessionId: number;
       readonly ttlMs: number;
       readonly clientName: string;
+      readonly owner?: SessionOwner;
     }
+  | { readonly kind: 'set-owner'; readonly sessionId: number; readonly owner?: SessionOwner }
   | {
       readonly kind: 'expire-session';
       readonly sessionId: number;

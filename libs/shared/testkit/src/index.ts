@@ -59,4 +59,5 @@ export { isHealthy, logSize, whenReady } from './servers/starting.ts';
 export { signalProcess, stopProcess } from './servers/stop-process.ts';
 export { errorCode } from './servers/system-error.ts';
 export { type IssuedCertificate, testAuthority } from './servers/test-authority.ts';
+export { startTokenIssuer, type TokenIssuer } from './servers/token-issuer.ts';
 export * from './servers/types.ts';

@@ -207,7 +207,9 @@ export class LockNode implements SimulatedNode {
   }
 
   connect(stream: number): void {
-    this.#act((replica) => replica.connect(stream));
+    // The share differs by node, so that each new leader updates the owners of all sessions.
+    const owner = { tenant: 'a', identity: 'b', sharePercent: 90 + this.ordinal, isEnforced: true };
+    this.#act((replica) => replica.connect(stream, owner));
   }
 
   frame(stream: number, frame: SessionRequestFrame): void {
@@ -424,6 +426,7 @@ function drawSettings(
     expiryPace: { unitsMax: 3, unitsPerMs: 1 },
     slowDiskMs: 200,
     machineVersionMax: versionMax,
+    hasClientAuth: true,
     newSessionId: () => random.integer(1, Number.MAX_SAFE_INTEGER - 1),
   };
 }

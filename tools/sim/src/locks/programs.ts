@@ -17,13 +17,16 @@ export const newProgram = 2;
 /** The versions that each binary supports. It exits on any other version. */
 const first: readonly [number, Features] = [
   firstVersion,
-  { tokenStep: 1, countsMemory: false, waitsForLimit: false },
+  { tokenStep: 1, countsMemory: false, waitsForLimit: false, hasTenants: false },
 ];
 const tables: ReadonlyMap<number, VersionTable> = new Map([
   [oldProgram, new Map([first])],
   [
     newProgram,
-    new Map([first, [newProgram, { tokenStep: 3, countsMemory: true, waitsForLimit: true }]]),
+    new Map([
+      first,
+      [newProgram, { tokenStep: 3, countsMemory: true, waitsForLimit: true, hasTenants: true }],
+    ]),
   ],
 ]);
 

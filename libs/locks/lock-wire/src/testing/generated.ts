@@ -114,9 +114,11 @@ function generatedCommandKind(command: Command): KindInit<typeof CommandSchema> 
     case 'operation':
       return { case: 'operation', value: generatedOperation(command.operation) } as const;
     case 'open-session': {
-      const { ttlMs, clientName } = command;
-      return { case: 'openSession', value: { ttlMs, clientName } } as const;
+      const { ttlMs, clientName, owner } = command;
+      return { case: 'openSession', value: { ttlMs, clientName, owner } } as const;
     }
+    case 'set-owner':
+      return { case: 'setOwner', value: { owner: command.owner } } as const;
     case 'expire-session': {
       const [lastIndex, term] = [BigInt(command.lastIndex), BigInt(command.term)];
       return { case: 'expireSession', value: { lastIndex, term } } as const;

@@ -138,9 +138,13 @@ function anyCommand(random: Random): Command {
   };
   const code = random.pick(Object.values(LockCode));
   const milliseconds = anyUint32(random);
+  const isEnforced = random.chance(0.5);
+  const owner = { tenant: actor, identity: reason, sharePercent: milliseconds, isEnforced };
+  const owned = random.chance(0.5) ? { owner } : {};
   return random.pick<Command>([
     { kind: 'operation', sessionId, operation: anyOperation(random), acknowledgedSequence },
-    { kind: 'open-session', sessionId, ttlMs: milliseconds, clientName: key },
+    { kind: 'open-session', sessionId, ttlMs: milliseconds, clientName: key, ...owned },
+    { kind: 'set-owner', sessionId, ...owned },
     { kind: 'expire-session', sessionId, lastIndex, term },
     { kind: 'session-silent', sessionId, remainingMs: milliseconds, lastIndex, term },
     { kind: 'session-heard', sessionId },

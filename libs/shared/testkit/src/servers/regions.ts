@@ -6,6 +6,8 @@ export type RegionsOptions<Region extends string> = {
   /** Number of nodes in each region: 1, 3 or 5. */
   readonly sizes: Readonly<Record<Region, number>>;
   readonly env?: Readonly<Record<string, string>>;
+  /** More settings for one region. They override `env`. */
+  readonly regionEnv?: (region: string) => Readonly<Record<string, string>>;
   /** A module to run instead of the app's main.ts. */
   readonly program?: string;
   /**
@@ -31,6 +33,7 @@ const regionToken = 'a-token-of-the-regions';
 export async function startRegions<Region extends string>({
   env,
   program,
+  regionEnv,
   seenAt = (port) => Promise.resolve(port),
   sizes,
 }: RegionsOptions<Region>): Promise<LockmgrRegions<Region>> {
@@ -48,7 +51,13 @@ export async function startRegions<Region extends string>({
       const cluster = await startLockmgr({
         nodes,
         ...(program === undefined ? {} : { program }),
-        env: { REGION_TOKEN: regionToken, ...env, REGION_ID: region, REGION_PEERS: peers.join() },
+        env: {
+          REGION_TOKEN: regionToken,
+          ...env,
+          ...regionEnv?.(region),
+          REGION_ID: region,
+          REGION_PEERS: peers.join(),
+        },
         // The other regions know the first node, which forwards calls.
         nodeEnv: (name) => ({ REGION_PORT: name === 'lockmgr-0' ? String(ports[at]) : '0' }),
       });

@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file windlass/lock/internal/v1/log.proto.
  */
 export const file_windlass_lock_internal_v1_log: GenFile = /*@__PURE__*/
-  fileDesc("CiN3aW5kbGFzcy9sb2NrL2ludGVybmFsL3YxL2xvZy5wcm90bxIZd2luZGxhc3MubG9jay5pbnRlcm5hbC52MSJECgxDb21tYW5kQmF0Y2gSNAoIY29tbWFuZHMYASADKAsyIi53aW5kbGFzcy5sb2NrLmludGVybmFsLnYxLkNvbW1hbmQitAUKB0NvbW1hbmQSEgoKc2Vzc2lvbl9pZBgBIAEoBBIwCglvcGVyYXRpb24YAiABKAsyGy53aW5kbGFzcy5sb2NrLnYxLk9wZXJhdGlvbkgAEj4KDG9wZW5fc2Vzc2lvbhgDIAEoCzImLndpbmRsYXNzLmxvY2suaW50ZXJuYWwudjEuT3BlblNlc3Npb25IABJCCg5leHBpcmVfc2Vzc2lvbhgEIAEoCzIoLndpbmRsYXNzLmxvY2suaW50ZXJuYWwudjEuRXhwaXJlU2Vzc2lvbkgAEkIKDnNlc3Npb25fc2lsZW50GAUgASgLMigud2luZGxhc3MubG9jay5pbnRlcm5hbC52MS5TZXNzaW9uU2lsZW50SAASQAoNc2Vzc2lvbl9oZWFyZBgGIAEoCzInLndpbmRsYXNzLmxvY2suaW50ZXJuYWwudjEuU2Vzc2lvbkhlYXJkSAASNgoIZW5kX3dhaXQYByABKAsyIi53aW5kbGFzcy5sb2NrLmludGVybmFsLnYxLkVuZFdhaXRIABJACg1mb3JjZV9yZWxlYXNlGAggASgLMicud2luZGxhc3MubG9jay5pbnRlcm5hbC52MS5Gb3JjZVJlbGVhc2VIABI+CgxyYWlzZV90b2tlbnMYCSABKAsyJi53aW5kbGFzcy5sb2NrLmludGVybmFsLnYxLlJhaXNlVG9rZW5zSAASPAoLc2V0X3ZlcnNpb24YCiABKAsyJS53aW5kbGFzcy5sb2NrLmludGVybmFsLnYxLlNldFZlcnNpb25IABI6CgpzZXRfbGltaXRzGAsgASgLMiQud2luZGxhc3MubG9jay5pbnRlcm5hbC52MS5TZXRMaW1pdHNIABIdChVhY2tub3dsZWRnZWRfc2VxdWVuY2UYDCABKARCBgoEa2luZCIyCgtPcGVuU2Vzc2lvbhIOCgZ0dGxfbXMYASABKA0SEwoLY2xpZW50X25hbWUYAiABKAkiMQoNRXhwaXJlU2Vzc2lvbhISCgpsYXN0X2luZGV4GAEgASgEEgwKBHRlcm0YAiABKAQiRwoNU2Vzc2lvblNpbGVudBIUCgxyZW1haW5pbmdfbXMYASABKA0SEgoKbGFzdF9pbmRleBgCIAEoBBIMCgR0ZXJtGAMgASgEIg4KDFNlc3Npb25IZWFyZCJFCgdFbmRXYWl0EhAKCHNlcXVlbmNlGAEgASgEEigKBGNvZGUYAiABKA4yGi53aW5kbGFzcy5sb2NrLnYxLkxvY2tDb2RlIkkKDEZvcmNlUmVsZWFzZRILCgNrZXkYASABKAkSDQoFdG9rZW4YAiABKAQSDQoFYWN0b3IYAyABKAkSDgoGcmVhc29uGAQgASgJIhwKC1JhaXNlVG9rZW5zEg0KBWZsb29yGAEgASgEIh0KClNldFZlcnNpb24SDwoHdmVyc2lvbhgBIAEoDSKZAQoJU2V0TGltaXRzEhQKDHNlc3Npb25zX21heBgBIAEoDRIRCglsb2Nrc19tYXgYAiABKA0SHAoUd2FpdGVyc19wZXJfbG9ja19tYXgYAyABKA0SHQoVaG9sZHNfcGVyX3Nlc3Npb25fbWF4GAQgASgNEiYKHnVuYWNrbm93bGVkZ2VkX3Blcl9zZXNzaW9uX21heBgFIAEoDWIGcHJvdG8z", [file_windlass_lock_v1_lock]);
+  fileDesc("CiN3aW5kbGFzcy9sb2NrL2ludGVybmFsL3YxL2xvZy5wcm90bxIZd2luZGxhc3MubG9jay5pbnRlcm5hbC52MSJECgxDb21tYW5kQmF0Y2gSNAoIY29tbWFuZHMYASADKAsyIi53aW5kbGFzcy5sb2NrLmludGVybmFsLnYxLkNvbW1hbmQi7gUKB0NvbW1hbmQSEgoKc2Vzc2lvbl9pZBgBIAEoBBIwCglvcGVyYXRpb24YAiABKAsyGy53aW5kbGFzcy5sb2NrLnYxLk9wZXJhdGlvbkgAEj4KDG9wZW5fc2Vzc2lvbhgDIAEoCzImLndpbmRsYXNzLmxvY2suaW50ZXJuYWwudjEuT3BlblNlc3Npb25IABJCCg5leHBpcmVfc2Vzc2lvbhgEIAEoCzIoLndpbmRsYXNzLmxvY2suaW50ZXJuYWwudjEuRXhwaXJlU2Vzc2lvbkgAEkIKDnNlc3Npb25fc2lsZW50GAUgASgLMigud2luZGxhc3MubG9jay5pbnRlcm5hbC52MS5TZXNzaW9uU2lsZW50SAASQAoNc2Vzc2lvbl9oZWFyZBgGIAEoCzInLndpbmRsYXNzLmxvY2suaW50ZXJuYWwudjEuU2Vzc2lvbkhlYXJkSAASNgoIZW5kX3dhaXQYByABKAsyIi53aW5kbGFzcy5sb2NrLmludGVybmFsLnYxLkVuZFdhaXRIABJACg1mb3JjZV9yZWxlYXNlGAggASgLMicud2luZGxhc3MubG9jay5pbnRlcm5hbC52MS5Gb3JjZVJlbGVhc2VIABI+CgxyYWlzZV90b2tlbnMYCSABKAsyJi53aW5kbGFzcy5sb2NrLmludGVybmFsLnYxLlJhaXNlVG9rZW5zSAASPAoLc2V0X3ZlcnNpb24YCiABKAsyJS53aW5kbGFzcy5sb2NrLmludGVybmFsLnYxLlNldFZlcnNpb25IABI6CgpzZXRfbGltaXRzGAsgASgLMiQud2luZGxhc3MubG9jay5pbnRlcm5hbC52MS5TZXRMaW1pdHNIABI4CglzZXRfb3duZXIYDSABKAsyIy53aW5kbGFzcy5sb2NrLmludGVybmFsLnYxLlNldE93bmVySAASHQoVYWNrbm93bGVkZ2VkX3NlcXVlbmNlGAwgASgEQgYKBGtpbmQiagoLT3BlblNlc3Npb24SDgoGdHRsX21zGAEgASgNEhMKC2NsaWVudF9uYW1lGAIgASgJEjYKBW93bmVyGAMgASgLMicud2luZGxhc3MubG9jay5pbnRlcm5hbC52MS5TZXNzaW9uT3duZXIiXAoMU2Vzc2lvbk93bmVyEg4KBnRlbmFudBgBIAEoCRIQCghpZGVudGl0eRgCIAEoCRIVCg1zaGFyZV9wZXJjZW50GAMgASgNEhMKC2lzX2VuZm9yY2VkGAQgASgIIkIKCFNldE93bmVyEjYKBW93bmVyGAEgASgLMicud2luZGxhc3MubG9jay5pbnRlcm5hbC52MS5TZXNzaW9uT3duZXIiMQoNRXhwaXJlU2Vzc2lvbhISCgpsYXN0X2luZGV4GAEgASgEEgwKBHRlcm0YAiABKAQiRwoNU2Vzc2lvblNpbGVudBIUCgxyZW1haW5pbmdfbXMYASABKA0SEgoKbGFzdF9pbmRleBgCIAEoBBIMCgR0ZXJtGAMgASgEIg4KDFNlc3Npb25IZWFyZCJFCgdFbmRXYWl0EhAKCHNlcXVlbmNlGAEgASgEEigKBGNvZGUYAiABKA4yGi53aW5kbGFzcy5sb2NrLnYxLkxvY2tDb2RlIkkKDEZvcmNlUmVsZWFzZRILCgNrZXkYASABKAkSDQoFdG9rZW4YAiABKAQSDQoFYWN0b3IYAyABKAkSDgoGcmVhc29uGAQgASgJIhwKC1JhaXNlVG9rZW5zEg0KBWZsb29yGAEgASgEIh0KClNldFZlcnNpb24SDwoHdmVyc2lvbhgBIAEoDSKZAQoJU2V0TGltaXRzEhQKDHNlc3Npb25zX21heBgBIAEoDRIRCglsb2Nrc19tYXgYAiABKA0SHAoUd2FpdGVyc19wZXJfbG9ja19tYXgYAyABKA0SHQoVaG9sZHNfcGVyX3Nlc3Npb25fbWF4GAQgASgNEiYKHnVuYWNrbm93bGVkZ2VkX3Blcl9zZXNzaW9uX21heBgFIAEoDWIGcHJvdG8z", [file_windlass_lock_v1_lock]);
 
 /**
  * CommandBatch is the content of one log entry: all commands from one turn of the leader.
@@ -136,6 +136,14 @@ export type Command = Message<"windlass.lock.internal.v1.Command"> & {
      */
     value: SetLimits;
     case: "setLimits";
+  } | {
+    /**
+     * The session's owner changes. Only from version 4 of the lock machine.
+     *
+     * @generated from field: windlass.lock.internal.v1.SetOwner set_owner = 13;
+     */
+    value: SetOwner;
+    case: "setOwner";
   } | { case: undefined; value?: undefined };
 
   /**
@@ -172,6 +180,13 @@ export type OpenSession = Message<"windlass.lock.internal.v1.OpenSession"> & {
    * @generated from field: string client_name = 2;
    */
   clientName: string;
+
+  /**
+   * Absent without client authentication. Ignored before version 4 of the lock machine.
+   *
+   * @generated from field: windlass.lock.internal.v1.SessionOwner owner = 3;
+   */
+  owner?: SessionOwner | undefined;
 };
 
 /**
@@ -180,6 +195,69 @@ export type OpenSession = Message<"windlass.lock.internal.v1.OpenSession"> & {
  */
 export const OpenSessionSchema: GenMessage<OpenSession> = /*@__PURE__*/
   messageDesc(file_windlass_lock_internal_v1_log, 2);
+
+/**
+ * SessionOwner is the verified client of a session.
+ *
+ * @generated from message windlass.lock.internal.v1.SessionOwner
+ */
+export type SessionOwner = Message<"windlass.lock.internal.v1.SessionOwner"> & {
+  /**
+   * Only this tenant may use the session.
+   *
+   * @generated from field: string tenant = 1;
+   */
+  tenant: string;
+
+  /**
+   * The subject of the client's token.
+   *
+   * @generated from field: string identity = 2;
+   */
+  identity: string;
+
+  /**
+   * The tenant's share of the cluster's limits, from 1 to 100.
+   *
+   * @generated from field: uint32 share_percent = 3;
+   */
+  sharePercent: number;
+
+  /**
+   * False: what exceeds the share is only reported.
+   *
+   * @generated from field: bool is_enforced = 4;
+   */
+  isEnforced: boolean;
+};
+
+/**
+ * Describes the message windlass.lock.internal.v1.SessionOwner.
+ * Use `create(SessionOwnerSchema)` to create a new message.
+ */
+export const SessionOwnerSchema: GenMessage<SessionOwner> = /*@__PURE__*/
+  messageDesc(file_windlass_lock_internal_v1_log, 3);
+
+/**
+ * SetOwner gives a session an owner, or updates it. Ignored if another tenant owns the session.
+ *
+ * @generated from message windlass.lock.internal.v1.SetOwner
+ */
+export type SetOwner = Message<"windlass.lock.internal.v1.SetOwner"> & {
+  /**
+   * Absent: the session no longer has an owner.
+   *
+   * @generated from field: windlass.lock.internal.v1.SessionOwner owner = 1;
+   */
+  owner?: SessionOwner | undefined;
+};
+
+/**
+ * Describes the message windlass.lock.internal.v1.SetOwner.
+ * Use `create(SetOwnerSchema)` to create a new message.
+ */
+export const SetOwnerSchema: GenMessage<SetOwner> = /*@__PURE__*/
+  messageDesc(file_windlass_lock_internal_v1_log, 4);
 
 /**
  * ExpireSession ends a session, unless it was active since, or the leader has changed.
@@ -207,7 +285,7 @@ export type ExpireSession = Message<"windlass.lock.internal.v1.ExpireSession"> &
  * Use `create(ExpireSessionSchema)` to create a new message.
  */
 export const ExpireSessionSchema: GenMessage<ExpireSession> = /*@__PURE__*/
-  messageDesc(file_windlass_lock_internal_v1_log, 3);
+  messageDesc(file_windlass_lock_internal_v1_log, 5);
 
 /**
  * SessionSilent stores the remaining TTL of an idle session, for the next leader.
@@ -242,7 +320,7 @@ export type SessionSilent = Message<"windlass.lock.internal.v1.SessionSilent"> &
  * Use `create(SessionSilentSchema)` to create a new message.
  */
 export const SessionSilentSchema: GenMessage<SessionSilent> = /*@__PURE__*/
-  messageDesc(file_windlass_lock_internal_v1_log, 4);
+  messageDesc(file_windlass_lock_internal_v1_log, 6);
 
 /**
  * SessionHeard deletes what SessionSilent has stored.
@@ -257,7 +335,7 @@ export type SessionHeard = Message<"windlass.lock.internal.v1.SessionHeard"> & {
  * Use `create(SessionHeardSchema)` to create a new message.
  */
 export const SessionHeardSchema: GenMessage<SessionHeard> = /*@__PURE__*/
-  messageDesc(file_windlass_lock_internal_v1_log, 5);
+  messageDesc(file_windlass_lock_internal_v1_log, 7);
 
 /**
  * EndWait removes a waiting acquire from its queue.
@@ -285,7 +363,7 @@ export type EndWait = Message<"windlass.lock.internal.v1.EndWait"> & {
  * Use `create(EndWaitSchema)` to create a new message.
  */
 export const EndWaitSchema: GenMessage<EndWait> = /*@__PURE__*/
-  messageDesc(file_windlass_lock_internal_v1_log, 6);
+  messageDesc(file_windlass_lock_internal_v1_log, 8);
 
 /**
  * ForceRelease revokes holds of a lock.
@@ -327,7 +405,7 @@ export type ForceRelease = Message<"windlass.lock.internal.v1.ForceRelease"> & {
  * Use `create(ForceReleaseSchema)` to create a new message.
  */
 export const ForceReleaseSchema: GenMessage<ForceRelease> = /*@__PURE__*/
-  messageDesc(file_windlass_lock_internal_v1_log, 7);
+  messageDesc(file_windlass_lock_internal_v1_log, 9);
 
 /**
  * RaiseTokens makes every later token greater than the floor.
@@ -348,7 +426,7 @@ export type RaiseTokens = Message<"windlass.lock.internal.v1.RaiseTokens"> & {
  * Use `create(RaiseTokensSchema)` to create a new message.
  */
 export const RaiseTokensSchema: GenMessage<RaiseTokens> = /*@__PURE__*/
-  messageDesc(file_windlass_lock_internal_v1_log, 8);
+  messageDesc(file_windlass_lock_internal_v1_log, 10);
 
 /**
  * SetVersion sets the version of the lock machine.
@@ -369,7 +447,7 @@ export type SetVersion = Message<"windlass.lock.internal.v1.SetVersion"> & {
  * Use `create(SetVersionSchema)` to create a new message.
  */
 export const SetVersionSchema: GenMessage<SetVersion> = /*@__PURE__*/
-  messageDesc(file_windlass_lock_internal_v1_log, 9);
+  messageDesc(file_windlass_lock_internal_v1_log, 11);
 
 /**
  * SetLimits sets the limits of the lock machine.
@@ -418,5 +496,5 @@ export type SetLimits = Message<"windlass.lock.internal.v1.SetLimits"> & {
  * Use `create(SetLimitsSchema)` to create a new message.
  */
 export const SetLimitsSchema: GenMessage<SetLimits> = /*@__PURE__*/
-  messageDesc(file_windlass_lock_internal_v1_log, 10);
+  messageDesc(file_windlass_lock_internal_v1_log, 12);
 

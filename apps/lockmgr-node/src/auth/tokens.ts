@@ -1,0 +1,111 @@
+/**
+ * Verifies the tokens of clients: those of Kubernetes' service accounts, and those of one other
+ * OpenID Connect issuer. Each token is verified once, and then cached until it expires.
+ *
+ * Read next: issuer.ts (the keys), rights.ts (what a client may do), ../services/callers.ts.
+ */
+import { status } from '@grpc/grpc-js';
+import { isObject } from '@windlass/base';
+import { GrpcError } from '@windlass/grpc';
+import { decodeJwt, errors, type JWTPayload } from 'jose';
+import { tenantPattern } from '../base/client-auth-settings.ts';
+import type { LockmgrDeps } from '../base/deps.ts';
+import { Issuer } from './issuer.ts';
+import type { Identity } from './rights.ts';
+
+/** About 15 MB. Further tokens replace the oldest ones, which are then verified again. */
+const cachedTokensMax = 10_000;
+
+/** Identities are stored with each session, and shown in lists. */
+const nameLengthMax = 255;
+
+/** The audience of the projected tokens. Tokens for the API server itself aren't accepted. */
+const kubernetesAudience = 'lockmgr';
+
+export type VerifiedToken = Identity & { readonly expiresAtMs: number };
+
+export type Tokens = {
+  /** The cached result for this value of `authorization`, unless the token has expired. */
+  readonly find: (authorization: string) => VerifiedToken | undefined;
+  /** @throws UNAUTHENTICATED for an invalid token, UNAVAILABLE if the keys are missing */
+  readonly verify: (authorization: string, token: string) => Promise<VerifiedToken>;
+  /** Resolves when this node has the keys of an issuer. */
+  readonly ready: Promise<void>;
+};
+
+/** The data folder must exist. */
+export async function openTokens({ log, scope, settings }: LockmgrDeps): Promise<Tokens> {
+  const { dataFolder, kubernetesUrl, oidcIssuer, oidcTenantClaim, readers, regionId } = settings;
+  const cache = new Map<string, VerifiedToken>();
+  const ready = Promise.withResolvers<void>();
+  const onKeys = () => {
+    cache.clear();
+    ready.resolve();
+  };
+  const start = async (source: ConstructorParameters<typeof Issuer>[0]) => {
+    const issuer = new Issuer(source, { dataFolder, log, onKeys });
+    await issuer.load();
+    issuer.watch(scope.signal).catch(scope.fail);
+    return issuer;
+  };
+  const kubernetes =
+    kubernetesUrl === null
+      ? null
+      : await start({
+          name: 'kubernetes',
+          url: kubernetesUrl,
+          // Its `jwks_uri` is often an address outside the cluster.
+          keysUrl: `${kubernetesUrl.replace(/\/$/, '')}/openid/v1/jwks`,
+          audience: kubernetesAudience,
+          caFile: settings.kubernetesCaFile,
+          getToken: () => settings.kubernetesToken,
+        });
+  const oidc =
+    oidcIssuer === null
+      ? null
+      : await start({ name: 'oidc', url: oidcIssuer, audience: settings.oidcAudience });
+
+  async function verify(token: string): Promise<VerifiedToken> {
+    const isOidc = decodeJwt(token).iss === oidcIssuer;
+    const issuer = isOidc ? oidc : kubernetes;
+    if (issuer === null) throw invalidToken('unexpected "iss" claim value');
+    const payload = await issuer.verify(token);
+    const expiresAtMs = (payload.exp ?? 0) * 1000;
+    if (expiresAtMs <= Date.now()) throw invalidToken('it has expired');
+    const tenant = isOidc ? payload[oidcTenantClaim] : getNamespace(payload);
+    if (typeof tenant !== 'string' || !tenantPattern.test(tenant)) {
+      const claim = isOidc ? oidcTenantClaim : 'kubernetes.io';
+      throw invalidToken(`its claim "${claim}" isn't the name of a tenant`);
+    }
+    // With the prefix, the other issuer can't imitate the name of a service account.
+    const name = `${isOidc ? 'oidc:' : ''}${payload.sub}`.slice(0, nameLengthMax).toWellFormed();
+    return { region: regionId, tenant, name, isReader: readers.includes(tenant), expiresAtMs };
+  }
+
+  return {
+    ready: ready.promise,
+    find: (authorization) => {
+      const verified = cache.get(authorization);
+      return verified !== undefined && Date.now() < verified.expiresAtMs ? verified : undefined;
+    },
+    verify: async (authorization, token) => {
+      const verified = await verify(token).catch((error: unknown) => {
+        if (error instanceof errors.JWTExpired) throw invalidToken('it has expired');
+        // jose's messages name the failed check, but contain nothing of the token.
+        throw error instanceof errors.JOSEError ? invalidToken(error.message) : error;
+      });
+      if (cache.size >= cachedTokensMax) cache.delete(cache.keys().next().value ?? '');
+      cache.set(authorization, verified);
+      return verified;
+    },
+  };
+}
+
+function getNamespace(payload: JWTPayload): unknown {
+  const claim = payload['kubernetes.io'];
+  return isObject(claim) ? claim.namespace : undefined;
+}
+
+function invalidToken(reason: string): GrpcError {
+  return new GrpcError(status.UNAUTHENTICATED, `the token isn't valid: ${reason}`);
+}
