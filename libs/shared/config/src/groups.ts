@@ -62,6 +62,26 @@ export const postgresSettings = {
   }),
 };
 
+/** For the API and the reconciler, which are clients of the lock manager. */
+export const lockTlsSettings = {
+  locksCaFile: setting.string({
+    env: 'LOCKS_CA_FILE',
+    optional: true,
+    description:
+      "PEM file of the authority that signs the lock manager's certificates. Enables TLS.",
+  }),
+  locksCertFile: setting.string({
+    env: 'LOCKS_CERT_FILE',
+    optional: true,
+    description: 'PEM file of the client certificate for the lock manager (mutual TLS).',
+  }),
+  locksKeyFile: setting.string({
+    env: 'LOCKS_KEY_FILE',
+    optional: true,
+    description: 'PEM file of the private key of this certificate.',
+  }),
+};
+
 export const natsSettings = {
   natsUrl: setting.url({
     env: 'NATS_URL',

@@ -11,6 +11,7 @@ export {
   ingressSettings,
   kubeSettings,
   lifecycleSettings,
+  lockTlsSettings,
   natsSettings,
   postgresSettings,
   telemetrySettings,
