@@ -51,3 +51,16 @@ it.each([
   if (!settings.ok) throw new Error(JSON.stringify(settings.error));
   expect(String(findMissingRegionSetting(settings.value))).toContain(String(missing));
 });
+
+const issuer = { CLIENT_AUTH_OIDC_ISSUER: 'https://id.example.com' };
+
+it.each([
+  [{ CLIENT_AUTH_MODE: 'audit', PEER_TOKEN: 'a-token-of-the-nodes' }, 'CLIENT_AUTH_OIDC_ISSUER'],
+  [{ CLIENT_AUTH_MODE: 'enforce', ...issuer }, 'needs PEER_TOKEN'],
+  [{ CLIENT_AUTH_SHARES: 'shop=0' }, 'from 1 to 100'],
+  [{ CLIENT_AUTH_SHARED_PREFIXES: '=shop' }, 'such as invoices/=shop billing'],
+  [{ CLIENT_AUTH_GLOBAL_TENANTS: 'shop' }, 'such as us-west/shop'],
+])('rejects the client authentication %j', (env, text) => {
+  const error = [{ message: expect.stringContaining(text) }];
+  expect(parseSettings(definition, env)).toMatchObject({ ok: false, error });
+});

@@ -52,6 +52,7 @@ function checkTenants({ sessions, tenants }: State, broken: string[]): void {
     }
     checkEqual(broken, () => `tenant ${tenant}: sessions`, [usage.sessions, counted.sessions]);
     checkEqual(broken, () => `tenant ${tenant}: units`, [usage.units, counted.units]);
+    checkEqual(broken, () => `tenant ${tenant}: results`, [usage.results, counted.results]);
     for (const lock of new Set([...usage.waiters.keys(), ...counted.waiters.keys()])) {
       const counts = [usage, counted].map(({ waiters }) => waiters.get(lock) ?? -1);
       checkEqual(broken, () => `tenant ${tenant}: waiters of ${lock.key}`, counts);

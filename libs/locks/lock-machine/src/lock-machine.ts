@@ -10,12 +10,12 @@ import { applyCommand } from './commands.ts';
 import { findViolations } from './invariants.ts';
 import { findHoldByToken, listSessionWaiters } from './lists.ts';
 import { Output } from './output.ts';
-import { noResults } from './records.ts';
 import { type RestoreError, SnapshotReader } from './restore.ts';
 import { LockScan } from './scan.ts';
 import { SnapshotWriter } from './snapshot.ts';
 import { State } from './state.ts';
 import { findWaiter } from './stored-results.ts';
+import { limitRetention } from './tenants.ts';
 import type {
   ApplyOutput,
   EntryPosition,
@@ -128,8 +128,10 @@ export class LockMachine {
 
   /** Results up to this sequence can be deleted, keeping the newest `retainedCount`; 0: none. */
   getDiscardableSequence(sessionId: number, retainedCount: number): number {
-    const results = this.#state.sessions.get(sessionId)?.results ?? noResults;
-    return results[results.length - retainedCount - 1]?.sequence ?? 0;
+    const session = this.#state.sessions.get(sessionId);
+    if (session === undefined) return 0;
+    const retained = limitRetention(this.#state, session, retainedCount);
+    return session.results[session.results.length - retained - 1]?.sequence ?? 0;
   }
 
   /**

@@ -23,7 +23,7 @@ import {
   plainResult,
   queuedResult,
 } from './stored-results.ts';
-import { lacksUnitShare } from './tenants.ts';
+import { lacksResultShare, lacksUnitShare } from './tenants.ts';
 import { LockEventKind } from './types.ts';
 
 export function applyOperation(
@@ -40,7 +40,7 @@ export function applyOperation(
     return;
   }
   state.touchSession(session, acknowledgedSequence);
-  const repeated = findRetryResult(state, session, operation);
+  const repeated = findRetryResult(state, session, operation, output);
   if (repeated !== null) output.addResult(sessionId, repeated);
   else perform(state, session, operation, output);
 }
@@ -50,6 +50,7 @@ function findRetryResult(
   state: State,
   session: Session,
   operation: Operation,
+  output: Output,
 ): OperationResult | null {
   const { sequence } = operation;
   if (!isRetryable(sequence)) return null;
@@ -62,8 +63,9 @@ function findRetryResult(
       : reusedSequenceResult(sequence);
   }
   if (stored !== null) return replayResult(session, operation, stored);
+  if (operation.kind === OperationKind.Close) return null;
   const isFull = session.results.length >= state.limits.unacknowledgedPerSessionMax;
-  if (!isFull || operation.kind === OperationKind.Close) return null;
+  if (!isFull && !lacksResultShare(state, session, output)) return null;
   return exhaustedResult(sequence, 'unacknowledgedPerSessionMax');
 }
 

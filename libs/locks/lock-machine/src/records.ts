@@ -19,6 +19,8 @@ export class TenantUsage {
   sessions = 0;
   /** Of holds and waits; see countUnits(). */
   units = 0;
+  /** Stored for retries. */
+  results = 0;
   /** Number of its waiters in each queue that has any. */
   readonly waiters = new Map<Lock, number>();
 }

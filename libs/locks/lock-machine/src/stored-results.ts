@@ -26,8 +26,10 @@ export function storeResult(session: Session, stored: StoredResult): void {
   if (!isRetryable(sequence) || sequence <= session.acknowledged) return;
   const { results } = session;
   const index = findResultIndex(results, sequence);
+  const isNew = results[index]?.sequence !== sequence;
+  if (isNew && session.usage !== null) session.usage.results += 1;
   if (results.length === 0) session.results = [stored];
-  else if (results[index]?.sequence === sequence) results[index] = stored;
+  else if (!isNew) results[index] = stored;
   else if (index === results.length) results.push(stored);
   else results.splice(index, 0, stored);
   if (sequence > session.lastSequence) session.lastSequence = sequence;
@@ -40,6 +42,7 @@ export function discardResults(session: Session, acknowledged: number): void {
   const { results } = session;
   if (results.length === 0) return;
   const kept = findResultIndex(results, acknowledged + 1);
+  if (session.usage !== null) session.usage.results -= kept;
   if (kept === results.length) session.results = noResults;
   else if (kept > 0) results.splice(0, kept);
 }

@@ -9,6 +9,7 @@ package main
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"sync"
 	"time"
@@ -22,6 +23,17 @@ import (
 
 // An election takes 150 to 300 ms.
 const leaderPollInterval = 50 * time.Millisecond
+
+var token = flag.String("token", "", "bearer token, for nodes with client authentication")
+
+// Sends the token with each call.
+type bearer map[string]string
+
+func (headers bearer) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+	return headers, nil
+}
+
+func (bearer) RequireTransportSecurity() bool { return false }
 
 func main() {
 	lockload.Main(open)
@@ -56,7 +68,11 @@ func open(settings lockload.Settings) (*lockload.Opened, error) {
 }
 
 func connect(address string) (*grpc.ClientConn, error) {
-	return grpc.NewClient(address, grpc.WithTransportCredentials(insecure.NewCredentials()))
+	options := []grpc.DialOption{grpc.WithTransportCredentials(insecure.NewCredentials())}
+	if *token != "" {
+		options = append(options, grpc.WithPerRPCCredentials(bearer{"authorization": "Bearer " + *token}))
+	}
+	return grpc.NewClient(address, options...)
 }
 
 // Each node knows the leader, except during an election. Clients connect to the leader, so that no

@@ -14,7 +14,12 @@ import {
 } from '../parts/lock-loads.ts';
 import type { LockFigures, LockSide } from '../parts/lock-side.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
-import { startLibraryLocks, startUnaryLocks } from '../parts/windlass-locks.ts';
+import {
+  buildUnaryProgram,
+  libraryProgram,
+  startAuthenticatedLocks,
+  startLocks,
+} from '../parts/windlass-locks.ts';
 
 type Measured = ReadonlyMap<LockLoad, LockFigures>;
 
@@ -22,14 +27,18 @@ type Measured = ReadonlyMap<LockLoad, LockFigures>;
 const resultNames = {
   bare: 'locks.bare',
   streams: 'locks',
+  'streams-auth': 'locks.auth',
   unary: 'locks.unary',
+  'unary-auth': 'locks.unary.auth',
 } as const;
 
 const startSide: Readonly<Record<LockSideName, () => Promise<LockSide>>> = {
   etcd: startEtcdLocks,
   bare: startBareLocks,
-  streams: startLibraryLocks,
-  unary: startUnaryLocks,
+  streams: () => startLocks(libraryProgram),
+  'streams-auth': () => startAuthenticatedLocks(libraryProgram),
+  unary: async () => startLocks(await buildUnaryProgram()),
+  'unary-auth': async () => startAuthenticatedLocks(await buildUnaryProgram()),
 };
 
 /** @param argv see selectLocks() */

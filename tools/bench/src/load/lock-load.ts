@@ -23,6 +23,7 @@ const { values } = parseArgs({
     'warm-up-ms': { type: 'string', default: '1000' },
     'duration-ms': { type: 'string', default: '5000' },
     prefix: { type: 'string', default: 'bench' },
+    token: { type: 'string' },
   },
 });
 const durationMs = Number(values['duration-ms']);
@@ -34,6 +35,7 @@ const opened = await (values.bare ? openBareClients : openStreamClients)({
   connections: Number(values.connections),
   sessions: Number(values.sessions),
   prefix: values.prefix,
+  token: values.token,
   scope: values.global ? 'global' : 'regional',
 });
 

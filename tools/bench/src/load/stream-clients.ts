@@ -12,6 +12,7 @@ export type LoadSettings = {
   /** Each session has its own stream. If there are more clients than sessions, they share them. */
   readonly sessions: number;
   readonly prefix: string;
+  readonly token?: string | undefined;
   readonly scope: NonNullable<LockClientOptions['scope']>;
 };
 
@@ -28,7 +29,7 @@ export type OpenedClients = {
 };
 
 export async function openStreamClients(settings: LoadSettings): Promise<OpenedClients> {
-  const { addresses, connections, prefix, scope, shared } = settings;
+  const { addresses, connections, prefix, scope, shared, token } = settings;
   const ownConnections = connections === settings.sessions;
   if (!ownConnections && connections !== 1) {
     throw new Error('--connections must be 1, or the number of sessions');
@@ -40,6 +41,7 @@ export async function openStreamClients(settings: LoadSettings): Promise<OpenedC
       ttlMs: 60_000,
       ownConnections,
       scope,
+      ...(token === undefined ? {} : { token }),
     }),
   );
   // A session opens with its first call. This happens before the measurement starts.

@@ -58,6 +58,8 @@ describe('selectLocks', () => {
     expect(selected()).toEqual({
       etcd: lockLoads.map(formatLoadName),
       bare: ownSessions,
+      'streams-auth': ['own-64-on-64'],
+      'unary-auth': ['own-64-on-64'],
       streams: lockLoads.map(formatLoadName),
       unary: ['own-16-on-16', 'own-64-on-64', 'own-256-on-256'],
     });

@@ -16,8 +16,18 @@ export type LockLoad = {
   readonly librarySessions: number;
 };
 
-/** The peer, the same without locks, and two ways to use our lock manager (see README.md). */
-export const lockSides = ['etcd', 'bare', 'streams', 'unary'] as const;
+/**
+ * The peer, the same without locks, and two ways to use our lock manager, each also with client
+ * authentication (see README.md).
+ */
+export const lockSides = [
+  'etcd',
+  'bare',
+  'streams',
+  'streams-auth',
+  'unary',
+  'unary-auth',
+] as const;
 export type LockSideName = (typeof lockSides)[number];
 
 export type LockSelection = readonly {
@@ -44,7 +54,7 @@ export function formatLoadName({ clients, connections, mode }: LockLoad): string
 }
 
 export function countSessions(side: LockSideName, load: LockLoad): number {
-  return side === 'streams' ? load.librarySessions : load.clients;
+  return side.startsWith('streams') ? load.librarySessions : load.clients;
 }
 
 export function supportsLoad(side: LockSideName, load: LockLoad): boolean {
@@ -57,6 +67,9 @@ export function supportsLoad(side: LockSideName, load: LockLoad): boolean {
       return mode === 'own' && librarySessions === clients;
     case 'unary':
       return mode === 'own' && connections === clients && clients >= 16;
+    case 'streams-auth':
+    case 'unary-auth':
+      return formatLoadName(load) === 'own-64-on-64';
     default:
       return unreachable(side);
   }

@@ -110,7 +110,7 @@ export function createLockSide(servers: LockServers, program: LockProgram): Lock
       `--connections=${load.connections}`,
       `--warm-up-ms=${warmUpMs}`,
       `--duration-ms=${durationMs}`,
-      `--prefix=run-${runs}`,
+      `--prefix=bench/run-${runs}`,
     ]);
     if (exitStatus === unavailableStatus) return null;
     if (exitStatus !== 0) {

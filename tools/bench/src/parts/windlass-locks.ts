@@ -2,7 +2,7 @@
  * Our sides of `locks`: three nodes as processes. The library (load/lock-load.ts) or the Go program
  * windlasslock generates the load.
  */
-import { type LockmgrCluster, startLockmgr } from '@windlass/testkit';
+import { type LockmgrCluster, startLockmgr, startTokenIssuer } from '@windlass/testkit';
 import {
   createLockSide,
   type LockProgram,
@@ -21,16 +21,23 @@ export const libraryProgram: LockProgram = {
   args: ({ librarySessions }) => [loadProgram, `--sessions=${librarySessions}`],
 };
 
-/** With the TypeScript library. */
-export async function startLibraryLocks(): Promise<LockSide> {
-  return createLockSide(toLockServers(await startLockmgr({ nodes: 3 })), libraryProgram);
+/** Generated Go code, with one call per operation. */
+export async function buildUnaryProgram(): Promise<LockProgram> {
+  return { command: await buildPeer('windlasslock'), args: () => [] };
 }
 
-/** With generated Go code: one call per operation. */
-export async function startUnaryLocks(): Promise<LockSide> {
-  const command = await buildPeer('windlasslock');
-  const program: LockProgram = { command, args: () => [] };
+export async function startLocks(program: LockProgram): Promise<LockSide> {
   return createLockSide(toLockServers(await startLockmgr({ nodes: 3 })), program);
+}
+
+export async function startAuthenticatedLocks(program: LockProgram): Promise<LockSide> {
+  const issuer = await startTokenIssuer();
+  const servers = toLockServers(await startLockmgr({ nodes: 3, env: issuer.env }));
+  // As long as the token of a pod, about 1,150 bytes, because each unary call carries it.
+  const token = await issuer.issue('bench', { padding: 'x'.repeat(440) });
+  const stop = () => servers.stop().then(issuer.stop);
+  const args: LockProgram['args'] = (load) => [...program.args(load), `--token=${token}`];
+  return createLockSide({ ...servers, stop }, { ...program, args });
 }
 
 export function toLockServers({ addresses, nodes, stop }: LockmgrCluster): LockServers {

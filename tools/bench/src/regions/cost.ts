@@ -8,7 +8,7 @@ import { createLockSide } from '../parts/lock-side.ts';
 import { processMemory } from '../parts/process-usage.ts';
 import { printResult, printTable, type Row } from '../parts/report.ts';
 import { average } from '../parts/statistics.ts';
-import { libraryProgram, startLibraryLocks, toLockServers } from '../parts/windlass-locks.ts';
+import { libraryProgram, startLocks, toLockServers } from '../parts/windlass-locks.ts';
 
 const load = { mode: 'own', clients: 64, connections: 64, librarySessions: 64 } as const;
 /** The two setups alternate, because the speed of the machine changes from minute to minute. */
@@ -36,7 +36,7 @@ export async function benchCost(): Promise<void> {
 }
 
 async function measureRateAlone(): Promise<number> {
-  const side = await startLibraryLocks();
+  const side = await startLocks(libraryProgram);
   try {
     return (await side.run(load))?.pairsPerSecond ?? Number.NaN;
   } finally {

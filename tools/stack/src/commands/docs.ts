@@ -22,6 +22,7 @@ const documentPaths = [
   ['docs/databases.md', 'databases for teams'],
   ['docs/single-pod.md', 'everything but locks and streams in one process'],
   ['docs/locks.md', 'the lock manager, and what a client must do'],
+  ['docs/lock-tenants.md', 'one lock manager for many teams'],
   ['docs/regions.md', 'locks across regions'],
   ['docs/streams', 'the lease consumers of a Kinesis stream'],
   ['docs/benchmarks.md', 'performance, compared to other systems'],
