@@ -2,8 +2,8 @@
 import { type ComponentType, lazy, Suspense } from 'react';
 import { Route, Router, Switch, useLocation } from 'wouter';
 import { ErrorBoundary } from './components/error-boundary.tsx';
-import { Header } from './components/header.tsx';
-import { Note, Page } from './components/page.tsx';
+import { Loading, Note, Page } from './components/page.tsx';
+import { Shell } from './components/shell.tsx';
 import { consolePath } from './data/api-url.ts';
 import { DialogHost } from './dialogs/host.tsx';
 import { OverviewPage } from './pages/overview.tsx';
@@ -23,14 +23,11 @@ const pages: Readonly<Record<string, ComponentType>> = {
 export function App() {
   return (
     <Router base={consolePath}>
-      <div className="frame">
-        <Header />
-        <main>
-          <DialogHost>
-            <Routes />
-          </DialogHost>
-        </main>
-      </div>
+      <DialogHost>
+        <Shell>
+          <Routes />
+        </Shell>
+      </DialogHost>
     </Router>
   );
 }
@@ -39,7 +36,7 @@ function Routes() {
   const [path] = useLocation();
   return (
     <ErrorBoundary key={path}>
-      <Suspense fallback={<Note>Loading…</Note>}>
+      <Suspense fallback={<Loading />}>
         {/* Names never contain a percent sign, so this is an invalid encoding. */}
         <Switch location={path.includes('%') ? '/invalid' : path}>
           {Object.entries(pages).map(([pattern, Content]) => (

@@ -6,6 +6,12 @@ import { bodyOf } from '@windlass/api-client';
 import { findChromium, freePorts, isMissing } from '@windlass/testkit';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { changes } from './testing/areas/changes.ts';
+import { databases } from './testing/areas/databases.ts';
+import { deployments } from './testing/areas/deployments.ts';
+import { locksAndStreams } from './testing/areas/locks-and-streams.ts';
+import { logs } from './testing/areas/logs.ts';
+import { overview } from './testing/areas/overview.ts';
 import {
   byKeyboard,
   byPointer,
@@ -17,6 +23,17 @@ import {
   sees,
   seesSoon,
 } from './testing/browser.ts';
+import {
+  browser,
+  button,
+  link,
+  loaded,
+  open,
+  pollOptions,
+  problem,
+  stack,
+  start,
+} from './testing/context.ts';
 import {
   crash,
   deadLetters,
@@ -30,60 +47,23 @@ import { startProvider } from './testing/provider.ts';
 import { startProxy } from './testing/proxy.ts';
 import { type Stack, startStack, waitOptions } from './testing/stack.ts';
 
-const executablePath = findChromium() ?? '';
-const pollOptions = { timeout: waitOptions.deadlineMs, interval: 200 };
-const inputs = [
-  { input: 'pointer', press: byPointer, viewport: phone },
-  { input: 'keyboard', press: byKeyboard, viewport: desktop },
-];
 const lists = ['', 'deployments', 'databases', 'dead-letters', 'locks', 'streams', 'audit'];
 
-let browser: Browser;
-let stack: Stack;
-let failures: Promise<unknown>;
-
-async function open(url: string, user: string | null = 'admin', viewport = desktop): Promise<Page> {
-  const { page, errors } = await newPage(browser, user, viewport);
-  onTestFinished(async () => {
-    await page.context().close();
-    expect(errors).toEqual([]);
-  });
-  await page.goto(url.startsWith('http') ? url : `${stack.api.url}/console/${url}`);
-  return page;
-}
-
-async function loaded(page: Page): Promise<void> {
-  await page.locator('.frame h1').waitFor();
-  await sees(page, /^(?!.*Loading…)/s);
-}
-
-const link = (where: Page | Locator, name: string) =>
-  where.getByRole('link', { name, exact: true }).first();
-const button = (where: Page | Locator, name: string | RegExp) =>
-  where.getByRole('button', { name }).first();
-const problem = (page: Page, name: string) =>
-  page.getByRole('listitem').filter({ has: link(page, name) });
+const areas = { overview, deployments, changes, logs, databases, locksAndStreams };
 
 const isSkipped = isMissing('chromium-headless-shell');
 
 describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 }, () => {
+  const prepared: Record<string, Promise<unknown> | undefined> = {};
   beforeAll(async () => {
-    // Emulating a GPU takes more CPU time than drawing without one.
-    const launching = chromium.launch({ executablePath, args: ['--disable-gpu'] });
-    [stack, browser] = await Promise.all([startStack(), launching]);
-    failures = Promise.all([
-      ...inputs.map(({ input }) => crash(stack, `checkout-${input}`)),
-      ...inputs.map(({ input }) => failOperation(stack, `orders-${input}`)),
-      deadLetters(
-        stack,
-        'cart',
-        inputs.map(({ input }) => `cart-${input}`),
-      ),
-    ]);
-    // The tests that await `failures` report the error.
-    failures.catch(() => {});
+    const stop = await start();
+    for (const [name, { prepare }] of Object.entries(areas)) {
+      prepared[name] = prepare?.();
+      // The tests that await it report the error.
+      prepared[name]?.catch(() => {});
+    }
+    return stop;
   }, 300_000);
-  afterAll(() => Promise.all([browser?.close(), stack?.stop()]));
 
   describe('while the failures develop', () => {
     firstVisit();
@@ -92,14 +72,14 @@ describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 },
     signInWithProvider();
   });
   describe('with failures', () => {
-    beforeAll(() => failures, 300_000);
+    beforeAll(() => Promise.all(Object.values(prepared)), 300_000);
     accessibility();
-    describe.each(inputs)('by $input', (each) => {
-      journeys(each);
-    });
-    conflicts();
-    outages();
   });
+  describe.each(Object.entries(areas))('area %s', (name, { tests }) => {
+    beforeAll(() => prepared[name], 300_000);
+    tests();
+  });
+  describe('during outages', outages);
 });
 
 function firstVisit(): void {
@@ -249,94 +229,6 @@ function accessibility(): void {
     await button(page, 'Roll back…').click();
     await sees(page.getByRole('dialog'), /would accept/);
     expect([...defects, ...(await findDefects(page))]).toEqual([]);
-  });
-}
-
-function journeys({ input, press, viewport }: (typeof inputs)[number]): void {
-  const confirm = (page: Page, verb: string) => press(button(page.getByRole('dialog'), verb));
-
-  it('leads from a crash to its log and to a healthy rollback in four steps', async () => {
-    const page = await open('', 'admin', viewport);
-    const row = problem(page, `checkout-${input}`);
-    await sees(row, /New pods crash on startup \(exit code \d+\).*Degraded.*1\.9\.2 -> 1\.9\.3/s);
-    await press(link(row, 'View logs before the crash'));
-    // The simulated cluster returns a fixed line.
-    await sees(page.getByRole('region', { name: 'Log' }), /KWOK/);
-    await seesSoon(page, /rev 2: 0 of 1 ready.*rev 1: 1 ready, serving/s);
-    await press(button(page, 'Roll back to revision 1'));
-    await sees(page.getByRole('dialog'), /1\.9\.3 -> \S+1\.9\.2.*would accept/s);
-    await confirm(page, 'Roll back');
-    await seesSoon(page.getByRole('main'), /^checkout-\w+\s+healthy for/i);
-    expect(await fetchState(stack, `checkout-${input}`)).toBe('healthy');
-    // Closing the log once broke the page.
-    await page.getByRole('tab', { name: 'Pods' }).click();
-    await sees(page.getByRole('table', { name: 'Pods' }), /ready/);
-  });
-
-  it('retries a failed operation', async () => {
-    const page = await open('', 'admin', viewport);
-    const row = problem(page, `orders-${input}`);
-    await sees(row, /restart.*failed/s);
-    await press(button(row, 'Retry restart'));
-    await confirm(page, 'Retry');
-    await sees(page, /History.*failed.*restart accepted/s);
-    expect(await button(page, 'Retry…').count()).toBe(0);
-    await expect.poll(() => fetchState(stack, `orders-${input}`), pollOptions).toBe('healthy');
-  });
-
-  it('replays a dead letter', async () => {
-    const page = await open('', 'admin', viewport);
-    await press(link(problem(page, 'dead letters'), 'View dead letters'));
-    await press(button(page, `Replay… cart-${input}`));
-    await sees(page.getByRole('dialog'), /failed after 4 attempts.*webhook/s);
-    await confirm(page, 'Replay');
-    await expect.poll(() => fetchState(stack, `cart-${input}`), pollOptions).toBe('healthy');
-  });
-
-  it('force-releases a lock, so that the next waiter gets it', async () => {
-    const lock = await stuckLock(stack, `invoice-${input}`);
-    onTestFinished(async () => void (await lock.close()));
-    const page = await open('', 'admin', viewport);
-    await press(link(page, 'Locks'));
-    await sees(page, new RegExp(`invoice-${input}.*billing-7.*<-\\sbilling-2`, 's'));
-    await press(button(page, `Force-release… invoice-${input}`));
-    await sees(page.getByRole('dialog'), /does not stop the holder/);
-    await press(page.getByLabel('Reason'));
-    await page.keyboard.type('it hangs');
-    await confirm(page, 'Force-release');
-    expect(await lock.granted).toBe(true);
-  });
-
-  it('leads from a lagging shard to its worker and its runbook', async () => {
-    const shard = await laggingShard(stack);
-    onTestFinished(shard.close);
-    const page = await open('', 'admin', viewport);
-    await seesSoon(
-      problem(page, 'kds-consumer'),
-      /Shard 17 is 41 min behind, and its lag is growing/,
-    );
-    await press(link(problem(page, 'kds-consumer'), 'kds-consumer'));
-    await sees(page, /Behind\s+kds-consumer-1\s+Shard 17/);
-    const runbook = await page.getByRole('link', { name: 'runbook' }).first().getAttribute('href');
-    expect((await fetch(runbook ?? '')).status).toBe(200);
-    await page.goBack();
-    await sees(page.locator('a:focus'), /^kds-consumer$/);
-  });
-}
-
-function conflicts(): void {
-  it('does not undo a change that was made while the dialog was open', async () => {
-    await stack.client.putDeployment('shared', { image: 'shop/shared:1' });
-    await untilState(stack, 'shared', 'healthy');
-    const page = await open('deployments/shared');
-    await button(page, 'Pause…').click();
-    await sees(page.getByRole('dialog'), /would accept/);
-    await stack.client.putDeployment('shared', { image: 'shop/shared:2' });
-    await button(page.getByRole('dialog'), 'Pause').click();
-    await sees(page.getByRole('dialog'), /changed in the meantime/);
-    const params = { path: { id: 'shared' } };
-    const history = await bodyOf(stack.client.GET('/api/v1/deployments/{id}/history', { params }));
-    expect(history.items).toHaveLength(2);
   });
 }
 

@@ -1,4 +1,4 @@
-/** How the console looks: calm, dense, and with a contrast of at least 4.5 to 1. */
+/** How the console looks. Colour means state, and all text has a contrast of at least 4.5 to 1. */
 import './styles.css';
 import inter from '@fontsource-variable/inter/files/inter-latin-wght-normal.woff2';
 import { type CSSVariablesResolver, createTheme } from '@mantine/core';
@@ -15,20 +15,27 @@ export const theme = createTheme({
   headings: {
     fontWeight: '600',
     sizes: {
-      h1: { fontSize: '1.25rem', lineHeight: '2rem' },
-      h2: { fontSize: '0.875rem', lineHeight: '2rem' },
-      h3: { fontSize: '0.875rem', lineHeight: '2rem' },
+      h1: { fontSize: '1.5rem', lineHeight: '2.25rem' },
+      h2: { fontSize: '1rem', lineHeight: '1.5rem' },
+      h3: { fontSize: '0.9375rem', lineHeight: '1.25rem' },
     },
   },
-  primaryShade: { light: 9, dark: 8 },
-  defaultRadius: 4,
-  // Dialogs have this shadow by default.
-  shadows: { xl: 'none' },
+  colors: {
+    // biome-ignore format: a palette
+    blue: ['#e8efff', '#d0defc', '#a3bff7', '#8fb4ff', '#8fb4ff', '#4a83e8', '#2f6fe0', '#1d5fd6', '#184fb4', '#133f90'],
+    // biome-ignore format: a palette
+    dark: ['#e3e5e8', '#c3c7cd', '#a0a6af', '#a0a6af', '#3a3e46', '#2a2d33', '#202329', '#181a1f', '#101114', '#0b0c0e'],
+  },
+  black: '#1a1d23',
+  primaryShade: 7,
+  defaultRadius: 6,
+  radius: { lg: '0.625rem' },
   activeClassName: '',
   components: {
-    Button: { defaultProps: { variant: 'outline', h: 32, fw: 500 } },
-    Menu: { defaultProps: { transitionProps: { duration: 0 } } },
-    Progress: { defaultProps: { color: 'var(--bar)', transitionDuration: 0, radius: 0 } },
+    Button: { defaultProps: { variant: 'default', fw: 500, px: 12 } },
+    Card: { defaultProps: { withBorder: true, radius: 'lg', bg: 'var(--mantine-color-body)' } },
+    Menu: { defaultProps: { transitionProps: { duration: 0 }, shadow: 'md' } },
+    Progress: { defaultProps: { transitionDuration: 0 } },
   },
 });
 
@@ -36,23 +43,15 @@ export const theme = createTheme({
 export const cssVariables: CSSVariablesResolver = () => ({
   variables: {},
   light: {
-    '--mantine-color-dimmed': '#5c636a',
-    '--mantine-color-placeholder': '#5c636a',
-    '--mantine-color-error': '#b42318',
-    '--warning': '#935600',
-    '--line': '#e3e6e9',
-    '--edge': '#adb3b9',
-    '--bar': '#868e96',
+    '--mantine-color-dimmed': '#596273',
+    '--mantine-color-placeholder': '#596273',
+    '--mantine-color-error': '#b42328',
+    '--page': '#f5f6f8',
+    '--line': '#e3e6ea',
   },
   dark: {
-    '--mantine-color-body': '#141517',
-    '--mantine-color-text': '#dcdee1',
-    '--mantine-color-dimmed': '#a0a5ab',
-    '--mantine-color-placeholder': '#a0a5ab',
-    '--mantine-color-error': '#ff8a80',
-    '--warning': '#f2b84b',
-    '--line': '#303236',
-    '--edge': '#55595f',
-    '--bar': '#7c8188',
+    '--mantine-color-error': '#ff9592',
+    '--page': '#101114',
+    '--line': '#2e3238',
   },
 });

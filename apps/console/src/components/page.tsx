@@ -1,6 +1,6 @@
 /** The building blocks of all pages. */
-import { Group, Title } from '@mantine/core';
-import { type ReactNode, useEffect } from 'react';
+import { Card, Group, Skeleton, Stack, Text, Title, VisuallyHidden } from '@mantine/core';
+import { Fragment, type ReactNode, useEffect } from 'react';
 import { describeError, hasStatus, isRejection } from '../data/errors.ts';
 import type { QueryResult } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
@@ -15,12 +15,14 @@ export function Page(props: {
   readonly title: string;
   /** Default: the title. */
   readonly heading?: string | undefined;
+  /** Shown above the heading. */
+  readonly breadcrumb?: ReactNode;
   /** Shown after the heading. */
   readonly state?: ReactNode;
   readonly actions?: ReactNode;
   readonly children: ReactNode;
 }) {
-  const { title, heading = title, state, actions, children } = props;
+  const { title, heading = title, breadcrumb, state, actions, children } = props;
   const { region } = useSession();
   useEffect(() => {
     document.title = [title, region, 'Windlass'].filter(Boolean).join(' · ');
@@ -32,8 +34,13 @@ export function Page(props: {
   }, []);
   return (
     <>
-      <Group justify="space-between" gap="sm" mb="sm">
-        <Group align="baseline" gap="0 1rem" miw={0}>
+      {breadcrumb && (
+        <Text c="dimmed" fz={13}>
+          {breadcrumb}
+        </Text>
+      )}
+      <Group justify="space-between" gap="sm" mb="md">
+        <Group gap="0 0.75rem" miw={0}>
           <Title tabIndex={-1}>{heading}</Title>
           {state}
         </Group>
@@ -48,12 +55,73 @@ export function Page(props: {
   );
 }
 
-export function Section(props: Children & { readonly title: string; readonly order?: 2 | 3 }) {
+/** A card. Without a title, the page's own title names its content. */
+export function Section(
+  props: Children & {
+    readonly title?: string;
+    readonly actions?: ReactNode;
+    readonly order?: 2 | 3;
+  },
+) {
+  const { title, actions, order = 2, children } = props;
   return (
-    <section className="section">
-      <Title order={props.order ?? 2}>{props.title}</Title>
-      <div>{props.children}</div>
-    </section>
+    <Card component="section">
+      {title && (
+        <Group justify="space-between" gap="sm" mb="sm">
+          <Title order={order}>{title}</Title>
+          {actions}
+        </Group>
+      )}
+      {children}
+    </Card>
+  );
+}
+
+/** Cards in a wide and a narrow column. On a phone, they are below each other. */
+export function Columns({ aside, children }: Children & { readonly aside: ReactNode }) {
+  return (
+    <div className="columns">
+      <Stack>{children}</Stack>
+      <Stack>{aside}</Stack>
+    </div>
+  );
+}
+
+/** Labels with their values. Empty values are left out. */
+export function Facts({ of }: { readonly of: Readonly<Record<string, ReactNode>> }) {
+  const facts = Object.entries(of).filter(([, value]) => value || value === 0);
+  return (
+    <dl className="facts">
+      {facts.map(([label, value]) => (
+        <Fragment key={label}>
+          <dt>{label}</dt>
+          <dd>{value}</dd>
+        </Fragment>
+      ))}
+    </dl>
+  );
+}
+
+/** What a page or card shows when there is nothing yet: what is missing, and the next step. */
+export function Empty({ title, children }: Partial<Children> & { readonly title: string }) {
+  return (
+    <Stack align="center" ta="center" gap="sm" py="xl" mx="auto" maw="32rem">
+      <Text fz={16} fw={600}>
+        {title}
+      </Text>
+      {children}
+    </Stack>
+  );
+}
+
+export function Loading() {
+  return (
+    <Stack gap={12} py="sm">
+      <VisuallyHidden>Loading…</VisuallyHidden>
+      {['60%', '100%', '80%'].map((width) => (
+        <Skeleton key={width} h={16} w={width} animate={false} />
+      ))}
+    </Stack>
   );
 }
 
@@ -82,7 +150,7 @@ export function Loaded<Data>(props: {
 }) {
   const { data, error } = props.result;
   if (data !== undefined) return props.children(data);
-  if (error === null) return <Note>Loading…</Note>;
+  if (error === null) return <Loading />;
   return (
     <Failure>
       {describeError(error)}

@@ -1,13 +1,15 @@
 /** The page that lists deployments or databases, with the filters that both have. */
 
+import type { ReactNode } from 'react';
 import { capitalize } from '../data/format.ts';
 import type { ListPage, Position } from '../data/list-range.ts';
 import { useOverview } from '../data/overview.ts';
 import { usePagedList } from '../data/poll.ts';
+import { useScope } from '../data/scope.ts';
 import { useFilters } from '../data/url-params.ts';
 import { type Column, PagedTable } from './data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from './filters.tsx';
-import { Page } from './page.tsx';
+import { Page, Section } from './page.tsx';
 import { PageLink, Quiet } from './text.tsx';
 
 type Kind = 'deployment' | 'database';
@@ -38,9 +40,11 @@ export function ResourceList<Item, Health extends string>(props: {
   readonly columns: readonly Column<Item>[];
   readonly getKey: (item: Item) => string;
   readonly createCommand: string;
+  readonly actions?: ReactNode;
 }) {
   const { kind, healths, read, columns, getKey, createCommand } = props;
-  const filters = useFilters('search', 'health', 'namespace', 'team', 'user');
+  const [scope] = useScope();
+  const filters = { ...scope, ...useFilters('search', 'health', 'user') };
   const health = healths.filter((each) => filters.health?.split(',').includes(each.toLowerCase()));
   const list = usePagedList([`${kind}s`, filters], (position, signal) =>
     read({ ...filters, health, ...position }, signal),
@@ -50,27 +54,25 @@ export function ResourceList<Item, Health extends string>(props: {
   const options = Object.fromEntries(choices.map((each) => [each, each.replace(',', ', ')]));
   const title = capitalize(`${kind}s`);
   return (
-    <Page title={title} state={<Summary kind={kind} />}>
-      <Filters>
-        <SelectFilter name="health" label="Health" options={{ '': 'any', ...options }} />
-        <TextFilter name="search" label="Name" />
-        <div className="owner-filters">
-          <TextFilter name="namespace" label="Namespace" />
-          <TextFilter name="team" label="Team" />
+    <Page title={title} state={<Summary kind={kind} />} actions={props.actions}>
+      <Section>
+        <Filters>
+          <SelectFilter name="health" label="Health" options={{ '': 'any', ...options }} />
+          <TextFilter name="search" label="Name" />
           <TextFilter name="user" label="Owner" />
-        </div>
-      </Filters>
-      <PagedTable
-        label={title}
-        list={list}
-        columns={columns}
-        getKey={getKey}
-        empty={
-          Object.keys(filters).length > 0
-            ? `No ${kind}s match these filters.`
-            : `No ${kind}s yet. Create one with “${createCommand}”.`
-        }
-      />
+        </Filters>
+        <PagedTable
+          label={title}
+          list={list}
+          columns={columns}
+          getKey={getKey}
+          empty={
+            Object.keys(filters).length > 0
+              ? `No ${kind}s match these filters.`
+              : `No ${kind}s yet. Create one with “${createCommand}”.`
+          }
+        />
+      </Section>
     </Page>
   );
 }

@@ -1,14 +1,18 @@
 /** Formats values with the same wording as the CLI. */
 import type { Schemas } from '@windlass/api-client';
 
-export type Tone = 'critical' | 'warning' | 'quiet';
+export type Tone = 'healthy' | 'progress' | 'warning' | 'critical' | 'quiet';
 
-const critical = ['critical', 'degraded', 'unhealthy', 'missing', 'failed', 'deadline', 'lost'];
-const warning = ['warning', 'unknown', 'behind', 'silent', 'unable'];
+const states: readonly (readonly [Tone, readonly string[]])[] = [
+  ['critical', ['critical', 'degraded', 'unhealthy', 'missing', 'failed', 'deadline', 'lost']],
+  ['warning', ['warning', 'unknown', 'behind', 'silent', 'unable']],
+  ['progress', ['progressing', 'provisioning', 'pending', 'running', 'deleting']],
+  ['healthy', ['healthy', 'ready', 'succeeded', 'done', 'ok']],
+];
 
-export function getTone(state: string): Tone | undefined {
-  if (critical.includes(state.toLowerCase())) return 'critical';
-  return warning.includes(state.toLowerCase()) ? 'warning' : undefined;
+/** Idle and unlisted states are quiet. */
+export function getTone(state: string): Tone {
+  return states.find(([, names]) => names.includes(state.toLowerCase()))?.[0] ?? 'quiet';
 }
 
 export function formatValue(value: unknown): string {

@@ -1,11 +1,28 @@
+/** The server's time. A browser's clock can be minutes off, and all timestamps are the server's. */
 import { useSyncExternalStore } from 'react';
 
 const listeners = new Set<() => void>();
+let offsetMs = 0;
 let nowMs = Date.now();
+
+/** The `Date` header has whole seconds, and a response takes time. Smaller offsets are noise. */
+const TOLERANCE_MS = 2_000;
+
+export function getNowMs(): number {
+  return Date.now() + offsetMs;
+}
+
+/** Call this with each response of the API. */
+export function syncClock({ headers }: Response): void {
+  const errorMs = Date.parse(headers.get('date') ?? '') - getNowMs();
+  if (!(Math.abs(errorMs) > TOLERANCE_MS)) return;
+  offsetMs += errorMs;
+  nowMs = getNowMs();
+}
 
 // One timer for all ages on the page.
 setInterval(() => {
-  nowMs = Date.now();
+  nowMs = getNowMs();
   for (const listener of listeners) listener();
 }, 1_000);
 

@@ -1,11 +1,13 @@
 /** The confirmation dialog for all changes: a question, the consequences, and two buttons. */
-import { Button, Group, Modal, Stack } from '@mantine/core';
+import { Button, Group, Modal, Stack, TextInput } from '@mantine/core';
 import { useMutation } from '@tanstack/react-query';
 import { ApiUnreachable } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
 import { type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
+import { Command } from '../components/copy.tsx';
 import { DataTable } from '../components/data-table.tsx';
 import { Failure } from '../components/page.tsx';
+import { ValueChange } from '../components/state.tsx';
 import { Quiet } from '../components/text.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
 import { capitalize } from '../data/format.ts';
@@ -30,7 +32,7 @@ export function Frame(props: {
       transitionProps={{ duration: 0 }}
     >
       <Modal.Overlay />
-      <Modal.Content bd="1px solid var(--edge)">
+      <Modal.Content radius="lg">
         <Modal.Title p="md" pb="sm" fz="1.25rem" lh="1.75rem" fw={600}>
           {props.title}
         </Modal.Title>
@@ -47,13 +49,19 @@ export function Confirm(props: {
   /** Such as `restart checkout?`. It follows the name of the region. */
   readonly question: string;
   readonly verb: string;
+  /** The arguments of the `windlass` command that does the same. */
+  readonly command?: readonly string[];
+  /** For a change that deletes data: the user must type this name. */
+  readonly nameToType?: string;
   /** Makes the change, and returns a success message. Null until the preview is shown. */
   readonly change: ((requestId: string) => Promise<string>) | null;
   /** Reloads the preview after a concurrent change. */
   readonly onOutdated?: () => void;
   readonly children: ReactNode;
 }) {
-  const { question, verb, change, onOutdated, children } = props;
+  const { question, verb, command, nameToType, onOutdated, children } = props;
+  const [typed, setTyped] = useState('');
+  const change = nameToType === undefined || typed === nameToType ? props.change : null;
   const { region } = useSession();
   const { cancel, finish } = useDialogs();
   // Shared by all attempts, so that a retry after a lost response is idempotent.
@@ -83,13 +91,28 @@ export function Confirm(props: {
       <form onSubmit={submit}>
         <Stack gap="sm">
           {children}
+          {nameToType && (
+            <TextInput
+              label={`Type ${nameToType} to confirm`}
+              value={typed}
+              autoCapitalize="none"
+              autoComplete="off"
+              onChange={({ target }) => setTyped(target.value)}
+            />
+          )}
+          {command && <Command args={command} />}
           {error && <Failure>{failureText(error)}</Failure>}
           <Group justify="end" gap="sm" mt="sm">
             {isPending && <Quiet>Sending…</Quiet>}
             <Button onClick={close} {...off(isPending)}>
               {verb.startsWith('Cancel') ? 'Go back' : 'Cancel'}
             </Button>
-            <Button type="submit" variant="filled" {...off(change === null || isPending)}>
+            <Button
+              type="submit"
+              variant="filled"
+              color={nameToType ? 'var(--critical-fill)' : 'blue'}
+              {...off(change === null || isPending)}
+            >
               {verb}
             </Button>
           </Group>
@@ -117,8 +140,6 @@ export type FieldChange = {
 };
 
 export function Changes(props: { readonly of: readonly FieldChange[]; readonly empty?: string }) {
-  const widest = Math.max(0, ...props.of.map(({ before }) => (before ?? '(none)').length));
-  const style: Record<string, string> = { '--before-width': `${widest}ch` };
   return (
     <DataTable
       headless
@@ -130,16 +151,7 @@ export function Changes(props: { readonly of: readonly FieldChange[]; readonly e
         { title: 'Field', widthRem: 10, phone: 'name', cell: (it) => it.field },
         {
           title: 'Change',
-          cell: (it) => (
-            <>
-              <code className="before" style={style}>
-                {it.before ?? '(none)'}
-              </code>{' '}
-              <span className="after">
-                {'->'} <code>{it.after ?? '(none)'}</code>
-              </span>
-            </>
-          ),
+          cell: (it) => <ValueChange {...it} />,
         },
       ]}
     />

@@ -1,4 +1,4 @@
-import { Anchor, Button } from '@mantine/core';
+import { Anchor, Button, type ButtonProps } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { type Dialog, useDialogs } from './dialog.ts';
 
@@ -11,9 +11,10 @@ type OpenerProps = {
   readonly children: ReactNode;
 };
 
-export function DialogButton({ dialog, children }: OpenerProps) {
+export function DialogButton(props: OpenerProps & Pick<ButtonProps, 'size' | 'variant'>) {
+  const { dialog, label, ...button } = props;
   const { open } = useDialogs();
-  return <Button onClick={() => open(dialog)}>{children}</Button>;
+  return <Button aria-label={label} onClick={() => open(dialog)} {...button} />;
 }
 
 /** A button that is as small as a link, for rows and sentences. */

@@ -4,6 +4,7 @@ import { type Column, PagedTable } from '../components/data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
 import { Page } from '../components/page.tsx';
 import { Quiet, State, Time } from '../components/text.tsx';
+import { getNowMs } from '../data/now.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useFilters } from '../data/url-params.ts';
 import { useSession } from '../session/session.ts';
@@ -35,7 +36,7 @@ export default function AuditPage() {
   const filters = useFilters('user', 'target', 'last');
   const { last = '', ...rest } = filters;
   // A cursor only works with the filters of its first page, so `since` must stay fixed.
-  const since = useMemo(() => new Date(Date.now() - Number.parseInt(last, 10) * HOUR_MS), [last]);
+  const since = useMemo(() => new Date(getNowMs() - Number.parseInt(last, 10) * HOUR_MS), [last]);
   const list = usePagedList(['audit', filters, since], (position, signal) => {
     const period = Number.isNaN(since.getTime()) ? {} : { since: since.toISOString() };
     const query = { ...rest, ...period, ...position };

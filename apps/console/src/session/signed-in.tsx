@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import { type ApiClientOptions, ApiProblem, createApiClient } from '@windlass/api-client';
 import { type ReactNode, useMemo, useState } from 'react';
 import { apiUrl } from '../data/api-url.ts';
+import { syncClock } from '../data/now.ts';
 import { Notice } from './notice.tsx';
 import { SessionContext } from './session.ts';
 import type { ConsoleSettings } from './settings.ts';
@@ -52,7 +53,7 @@ export function SignedIn({ credentials, regions, signOut, children }: SignedInPr
     <SessionContext value={session}>
       {isExpired && (
         <Group role="alert" className="frame" py="sm" gap="0.5rem 1rem">
-          <Text fw={600} c="var(--warning)">
+          <Text fw={600} c="var(--warning-text)">
             Your session has expired, so this page is no longer updated.
           </Text>
           <Button onClick={() => location.reload()}>Sign in again</Button>
@@ -69,6 +70,7 @@ async function fetchInSession(
   setExpired: (isExpired: boolean) => void,
 ): Promise<Response> {
   const response = await fetch(request);
+  syncClock(response);
   const isJson = response.headers.get('content-type')?.includes('json') === true;
   if (response.ok) setExpired(false);
   if (response.status === 401) setExpired(true);
