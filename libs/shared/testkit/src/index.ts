@@ -54,6 +54,7 @@ export {
 } from './servers/process-identity.ts';
 export { processTree } from './servers/process-tree.ts';
 export { type LockmgrRegions, startRegions } from './servers/regions.ts';
+export { type SecureLockmgr, startSecureLockmgr } from './servers/secure-lockmgr.ts';
 export { downloadSources } from './servers/sources.ts';
 export { isHealthy, logSize, whenReady } from './servers/starting.ts';
 export { signalProcess, stopProcess } from './servers/stop-process.ts';
