@@ -1,5 +1,11 @@
 /** The examples in four languages do what their README says. */
-import { eventually, type LockmgrCluster, startLockmgr } from '@windlass/testkit';
+import {
+  eventually,
+  type LockmgrCluster,
+  type SecureLockmgr,
+  startLockmgr,
+  startSecureLockmgr,
+} from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, type TestContext, vi } from 'vitest';
 import { createLockClient } from './index.ts';
 import {
@@ -20,12 +26,13 @@ const firstBuildMs = 1_200_000;
 
 describe('the examples', () => {
   let cluster: LockmgrCluster;
+  let secure: SecureLockmgr;
 
   beforeAll(async () => {
-    cluster = await startLockmgr({ nodes: 3 });
+    [cluster, secure] = await Promise.all([startLockmgr({ nodes: 3 }), startSecureLockmgr('tls')]);
   });
 
-  afterAll(() => cluster.stop());
+  afterAll(() => Promise.all([cluster.stop(), secure.stop()]));
 
   /** Skips the test, with the reason, if the machine lacks the language. */
   async function orSkip(
@@ -80,12 +87,14 @@ describe('the examples', () => {
     { language: 'Go', build: goExample, key: 'example/from-go' },
     { language: 'Python', build: pythonExample, key: 'example/from-python' },
   ])(
-    '$language: the unary calls, also while the leader dies',
+    '$language: the unary calls, while the leader dies, and as a tenant',
     { timeout: firstBuildMs },
     async ({ build, key }, context) => {
       const program = await orSkip(context, build);
       const output = await runOverFailover(program, key);
       expect(output).toMatch(/^token [1-9]\d*\nvalid true\nreleased\n$/);
+      const env = { ...program.env, ...secure.env, LOCKS_TENANT: 'shop' };
+      expect(await run({ ...program, env }, secure.address)).toContain('valid true\nreleased');
     },
   );
 });

@@ -3,24 +3,29 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"log"
 	"os"
+	"strings"
 	"time"
 
 	"example.com/windlass/locks/gen/lockv1"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/status"
 )
 
+// A tenant may only use keys that start with its name.
+var key = cmp.Or(os.Getenv("LOCKS_TENANT"), "example") + "/from-go"
+
 const (
-	key  = "example/from-go"
 	wait = 5 * time.Second
 	// Retry a call if the node doesn't respond within this time.
 	callTimeout = 2 * time.Second
@@ -94,8 +99,16 @@ func run(address string) error {
 // connect opens a connection that quickly reconnects to a new leader. By default, gRPC waits for up to
 // 2 minutes, and doesn't detect a connection that is silently lost.
 func connect(address string) (*grpc.ClientConn, error) {
+	transport := insecure.NewCredentials()
+	if caFile := os.Getenv("LOCKS_CA_FILE"); caFile != "" {
+		var err error
+		if transport, err = credentials.NewClientTLSFromFile(caFile, ""); err != nil {
+			return nil, fmt.Errorf("LOCKS_CA_FILE: %w", err)
+		}
+	}
 	return grpc.NewClient(address,
-		grpc.WithTransportCredentials(insecure.NewCredentials()),
+		grpc.WithTransportCredentials(transport),
+		grpc.WithPerRPCCredentials(tokenFile(os.Getenv("LOCKS_TOKEN_FILE"))),
 		grpc.WithConnectParams(grpc.ConnectParams{
 			Backoff: backoff.Config{
 				BaseDelay:  50 * time.Millisecond,
@@ -110,6 +123,23 @@ func connect(address string) (*grpc.ClientConn, error) {
 			Timeout: 3 * time.Second,
 		}))
 }
+
+// tokenFile is the path of the client's token, or empty. It is read for each call, because tokens are renewed.
+type tokenFile string
+
+func (path tokenFile) GetRequestMetadata(context.Context, ...string) (map[string]string, error) {
+	if path == "" {
+		return nil, nil
+	}
+	token, err := os.ReadFile(string(path))
+	if err != nil {
+		return nil, fmt.Errorf("LOCKS_TOKEN_FILE: %w", err)
+	}
+	return map[string]string{"authorization": "Bearer " + strings.TrimSpace(string(token))}, nil
+}
+
+// RequireTransportSecurity is false, because a service mesh may encrypt the connection instead.
+func (tokenFile) RequireTransportSecurity() bool { return false }
 
 // retry repeats a call until it gets a response. If a response was lost, the operation may have been applied.
 // A call with the same sequence then returns the original result.

@@ -3,14 +3,17 @@
 README.md explains how to generate windlass.lock.v1.
 """
 
+import os
 import sys
 import threading
 import time
+from pathlib import Path
 
 import grpc
 from windlass.lock.v1 import lock_pb2, lock_pb2_grpc
 
-KEY = "example/from-python"
+# A tenant may only use keys that start with its name.
+KEY = (os.environ.get("LOCKS_TENANT") or "example") + "/from-python"
 WAIT_SECONDS = 5
 # Retry a call if the node doesn't respond within this time.
 CALL_TIMEOUT_SECONDS = 2
@@ -35,6 +38,20 @@ RETRYABLE_CODES = (
 )
 
 
+def connect(address):
+    ca_file = os.environ.get("LOCKS_CA_FILE")
+    if not ca_file:
+        return grpc.insecure_channel(address, CHANNEL_OPTIONS)
+    credentials = grpc.ssl_channel_credentials(Path(ca_file).read_bytes())
+    return grpc.secure_channel(address, credentials, CHANNEL_OPTIONS)
+
+
+def read_metadata():
+    """Reads the client's token for each call, because tokens are renewed."""
+    path = os.environ.get("LOCKS_TOKEN_FILE")
+    return [("authorization", "Bearer " + Path(path).read_text().strip())] if path else []
+
+
 def retry(call, request, timeout=CALL_TIMEOUT_SECONDS):
     """Retries a call until it gets a response.
 
@@ -44,7 +61,7 @@ def retry(call, request, timeout=CALL_TIMEOUT_SECONDS):
     give_up_at = time.monotonic() + GIVE_UP_SECONDS
     while True:
         try:
-            return call(request, timeout=timeout)
+            return call(request, timeout=timeout, metadata=read_metadata())
         except grpc.RpcError as error:
             if error.code() not in RETRYABLE_CODES or time.monotonic() > give_up_at:
                 raise
@@ -85,7 +102,9 @@ class Session:
             sent_at = time.monotonic()
             try:
                 request = lock_pb2.RenewSessionRequest(session_id=self.id)
-                self.locks.RenewSession(request, timeout=CALL_TIMEOUT_SECONDS)
+                self.locks.RenewSession(
+                    request, timeout=CALL_TIMEOUT_SECONDS, metadata=read_metadata()
+                )
                 # Counted from the time when the renewal was sent, not acknowledged.
                 self.deadline = sent_at + self.safe_seconds
                 pause_seconds = interval_seconds
@@ -97,7 +116,7 @@ class Session:
 
 
 def main(address):
-    with grpc.insecure_channel(address, CHANNEL_OPTIONS) as channel:
+    with connect(address) as channel:
         locks = lock_pb2_grpc.LockServiceStub(channel)
         session = Session(locks)
         try:

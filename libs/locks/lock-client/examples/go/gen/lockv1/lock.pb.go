@@ -13,6 +13,10 @@
 //
 // Errors are gRPC status codes, with a LockError in their details. In a Session stream, an error is
 // the code of a result. docs/locks.md has a table of both.
+//
+// If the lock manager authenticates its clients, send a token with each call, in the metadata
+// `authorization: Bearer <token>`. Streams end with UNAVAILABLE when their token expires: resume
+// them with a new one. See docs/lock-tenants.md.
 
 package lockv1
 
@@ -2325,7 +2329,9 @@ type Holder struct {
 	HeldMinMs uint64 `protobuf:"varint,7,opt,name=held_min_ms,json=heldMinMs,proto3" json:"held_min_ms,omitempty"`
 	// It has held the lock for at most this long: usually a minute more than held_min_ms. 0 if the
 	// node doesn't know, because the grant was before its start, or more than 30 days ago.
-	HeldMaxMs     uint64 `protobuf:"varint,8,opt,name=held_max_ms,json=heldMaxMs,proto3" json:"held_max_ms,omitempty"`
+	HeldMaxMs uint64 `protobuf:"varint,8,opt,name=held_max_ms,json=heldMaxMs,proto3" json:"held_max_ms,omitempty"`
+	// The client's verified identity, such as `system:serviceaccount:shop:web`; empty without one.
+	Identity      string `protobuf:"bytes,9,opt,name=identity,proto3" json:"identity,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2416,6 +2422,13 @@ func (x *Holder) GetHeldMaxMs() uint64 {
 	return 0
 }
 
+func (x *Holder) GetIdentity() string {
+	if x != nil {
+		return x.Identity
+	}
+	return ""
+}
+
 // Waiter is a waiting acquire.
 type Waiter struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2430,7 +2443,9 @@ type Waiter struct {
 	// Name of the client.
 	ClientName string `protobuf:"bytes,5,opt,name=client_name,json=clientName,proto3" json:"client_name,omitempty"`
 	// Total permits of the semaphore that it requests. It waits while others use another limit.
-	Limit         uint32 `protobuf:"varint,6,opt,name=limit,proto3" json:"limit,omitempty"`
+	Limit uint32 `protobuf:"varint,6,opt,name=limit,proto3" json:"limit,omitempty"`
+	// As in Holder.
+	Identity      string `protobuf:"bytes,7,opt,name=identity,proto3" json:"identity,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2505,6 +2520,13 @@ func (x *Waiter) GetLimit() uint32 {
 		return x.Limit
 	}
 	return 0
+}
+
+func (x *Waiter) GetIdentity() string {
+	if x != nil {
+		return x.Identity
+	}
+	return ""
 }
 
 // Lock is the state of one lock.
@@ -3840,7 +3862,7 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\x05scope\x18\x03 \x01(\x0e2\x1b.windlass.lock.v1.LockScopeR\x05scope\"Z\n" +
 	"\x10ValidateResponse\x12\x14\n" +
 	"\x05valid\x18\x01 \x01(\bR\x05valid\x120\n" +
-	"\x14last_exclusive_token\x18\x02 \x01(\x04R\x12lastExclusiveToken\"\xf3\x01\n" +
+	"\x14last_exclusive_token\x18\x02 \x01(\x04R\x12lastExclusiveToken\"\x8f\x02\n" +
 	"\x06Holder\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x14\n" +
@@ -3852,7 +3874,8 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"clientName\x12\x1a\n" +
 	"\bmetadata\x18\x06 \x01(\fR\bmetadata\x12\x1e\n" +
 	"\vheld_min_ms\x18\a \x01(\x04R\theldMinMs\x12\x1e\n" +
-	"\vheld_max_ms\x18\b \x01(\x04R\theldMaxMs\"\xc4\x01\n" +
+	"\vheld_max_ms\x18\b \x01(\x04R\theldMaxMs\x12\x1a\n" +
+	"\bidentity\x18\t \x01(\tR\bidentity\"\xe0\x01\n" +
 	"\x06Waiter\x12\x1d\n" +
 	"\n" +
 	"session_id\x18\x01 \x01(\x04R\tsessionId\x12\x1a\n" +
@@ -3861,7 +3884,8 @@ const file_windlass_lock_v1_lock_proto_rawDesc = "" +
 	"\apermits\x18\x04 \x01(\rR\apermits\x12\x1f\n" +
 	"\vclient_name\x18\x05 \x01(\tR\n" +
 	"clientName\x12\x14\n" +
-	"\x05limit\x18\x06 \x01(\rR\x05limit\"\x8c\x02\n" +
+	"\x05limit\x18\x06 \x01(\rR\x05limit\x12\x1a\n" +
+	"\bidentity\x18\a \x01(\tR\bidentity\"\x8c\x02\n" +
 	"\x04Lock\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12.\n" +
 	"\x04mode\x18\x02 \x01(\x0e2\x1a.windlass.lock.v1.LockModeR\x04mode\x12\x14\n" +

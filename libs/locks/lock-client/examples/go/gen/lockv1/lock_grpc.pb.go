@@ -13,6 +13,10 @@
 //
 // Errors are gRPC status codes, with a LockError in their details. In a Session stream, an error is
 // the code of a result. docs/locks.md has a table of both.
+//
+// If the lock manager authenticates its clients, send a token with each call, in the metadata
+// `authorization: Bearer <token>`. Streams end with UNAVAILABLE when their token expires: resume
+// them with a new one. See docs/lock-tenants.md.
 
 package lockv1
 
