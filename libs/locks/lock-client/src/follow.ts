@@ -2,6 +2,7 @@
  * Streams of changes (Watch and Observe) that survive broken connections. After a disconnect, they
  * resume on the next node.
  */
+import { status } from '@grpc/grpc-js';
 import { backoffDelayMs, pause } from '@windlass/base';
 import {
   failureToLockError,
@@ -38,6 +39,8 @@ export async function* follow(
   /** Consecutive failures. Reset by the next message. */
   let failures = 0;
   let servedMs = runtime.nowMs();
+  /** A node has accepted the client's token before. */
+  let wasAdmitted = false;
   while (!over.aborted) {
     attempt += 1;
     const stream = transport.stream(pickAddress(calls, attempt), path, request());
@@ -48,6 +51,7 @@ export async function* follow(
       for await (const message of stream.messages) {
         idleTimer.stop();
         failures = 0;
+        wasAdmitted = true;
         yield message;
         idleTimer.start();
       }
@@ -65,7 +69,9 @@ export async function* follow(
     failures += 1;
     if (over.aborted) break;
     const isPermanent = !isTransient(failure) && !mayBeTrustedElsewhere(calls, failure, failures);
-    const isRejected = failure.code !== null && isPermanent;
+    wasAdmitted ||= failure.code === 'Unavailable';
+    const isRenewalLate = wasAdmitted && failure.status === status.UNAUTHENTICATED;
+    const isRejected = failure.code !== null && isPermanent && !isRenewalLate;
     if (isRejected && failure.code !== 'ResourceExhausted') throw failureToLockError(failure);
     if (runtime.nowMs() - servedMs > watchGiveUpMs) throw failureToLockError(failure);
     const delayMs = backoffDelayMs(failures, failureBackoff, runtime.random);

@@ -20,7 +20,8 @@ export class LockError extends Error {
    *   error as its `cause`
    * - `SessionExpired`, `ForceReleased`, `NotHeld`: the lock is lost
    * - `LimitMismatch`: others use the semaphore with another limit, and the request doesn't wait
-   * - `ModeConflict`, `Invalid`, `NotFound`, `PermissionDenied`, `Unimplemented`: the request is wrong
+   * - `ModeConflict`, `Invalid`, `NotFound`, `Unimplemented`: the request is wrong
+   * - `PermissionDenied`: the token is missing or invalid, or doesn't allow the key
    * - `ResourceExhausted`: the limit in the message is reached
    * - `Unavailable`, `NotLeader`: the request timed out. After an acquire, no lock is held
    * - `SequenceForgotten`: a bug

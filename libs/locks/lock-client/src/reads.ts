@@ -112,7 +112,7 @@ export async function* watchLocks(
   const { prefix = '', signal } = options;
   const { scope } = calls;
   // A fixed start index: no event is lost if the connection breaks before the first message.
-  let index = options.afterIndex ?? (await currentIndex(calls));
+  let index = options.afterIndex ?? (await currentIndex(calls, prefix));
   const messages = follow(calls, {
     path: getMethodPath(watch),
     request: () => encodeMessage(watch.input, { prefix, afterIndex: BigInt(index), scope }),
@@ -199,9 +199,9 @@ export async function forceReleaseLock(
   return released;
 }
 
-/** Reads any lock. Listing the locks would be much more work for the leader. */
-async function currentIndex(calls: NodeCalls): Promise<number> {
-  return (await readLock(calls, '-')).index;
+/** Reads a key that the watcher may see. A list would be much more work for the leader. */
+async function currentIndex(calls: NodeCalls, prefix: string): Promise<number> {
+  return (await readLock(calls, prefix || '-')).index;
 }
 
 function isKnown(last: ObserveResponse, now: ObserveResponse): boolean {

@@ -25,6 +25,7 @@ import { type LockErrorCode, toErrorCode } from './lock-error.ts';
 import type { SessionStream, SessionTransport, StreamListener } from './runtime.ts';
 import { cachedConnectionsMax } from './session/limits.ts';
 import type { StreamEnd } from './session/stream-end.ts';
+import { followToken, type TokenOptions } from './token.ts';
 
 export type TlsOptions = {
   /** Trusted certificate authorities, as PEM. Default: those of Node. */
@@ -34,11 +35,9 @@ export type TlsOptions = {
   readonly key?: string | Buffer;
 };
 
-export type TransportOptions = {
+export type TransportOptions = TokenOptions & {
   /** Without it, connections aren't encrypted. */
   readonly tls?: TlsOptions;
-  /** Sent as `authorization: Bearer …`. */
-  readonly token?: string;
   /**
    * true: don't share connections. By default, clients in the same process share one connection per
    * address if they don't use TLS. This costs less on both sides.
@@ -113,7 +112,8 @@ function getTunnelOptions({ username, password }: URL, address: string) {
 }
 
 export function createTransport(options: TransportOptions): Transport {
-  const { ownConnections = false, tls, token } = options;
+  const { ownConnections = false, tls } = options;
+  const getToken = followToken(options);
   const credentials = createCredentials(tls);
   const proxy = options.proxy === undefined ? null : new URL(options.proxy);
   const clients = new Map<string, Client>();
@@ -155,6 +155,7 @@ export function createTransport(options: TransportOptions): Transport {
 
   function metadata(): Metadata {
     const headers = new Metadata();
+    const token = getToken();
     if (token !== undefined) headers.set('authorization', `Bearer ${token}`);
     return headers;
   }
@@ -288,9 +289,7 @@ export function toCallFailure(error: unknown): CallFailure {
   };
 }
 
-/**
- * Statuses from a component in front of the lock manager, such as a proxy. There are no details.
- */
+/** Statuses without details: for a bad token, or from a proxy in front of the lock manager. */
 const plainCodes: ReadonlyMap<number, LockErrorCode> = new Map([
   [status.PERMISSION_DENIED, 'PermissionDenied'],
   [status.UNAUTHENTICATED, 'PermissionDenied'],

@@ -18,6 +18,8 @@ export type HolderView = {
   /** For semaphores. Otherwise 0. */
   readonly permits: number;
   readonly clientName: string;
+  /** Verified by the lock manager, unlike the name. '' without client authentication. */
+  readonly identity: string;
   readonly metadata: Uint8Array;
 };
 
@@ -29,6 +31,8 @@ export type WaiterView = {
   /** For semaphores. Otherwise 0. It can differ from the limit that is in use. */
   readonly limit: number;
   readonly clientName: string;
+  /** As in HolderView. */
+  readonly identity: string;
 };
 
 export type LockView = {
@@ -77,15 +81,15 @@ export function toLockEvent(event: LockEventMessage): LockEvent {
 }
 
 function toHolderView(holder: Holder): HolderView {
-  const { clientName, holdCount, metadata, permits } = holder;
+  const { clientName, holdCount, identity, metadata, permits } = holder;
   const [sessionId, token] = [Number(holder.sessionId), Number(holder.token)];
-  return { sessionId, token, holdCount, permits, clientName, metadata };
+  return { sessionId, token, holdCount, permits, clientName, identity, metadata };
 }
 
 function toWaiterView(waiter: Waiter): WaiterView {
-  const { clientName, limit, mode, permits } = waiter;
+  const { clientName, identity, limit, mode, permits } = waiter;
   const [sessionId, sequence] = [Number(waiter.sessionId), Number(waiter.sequence)];
-  return { sessionId, sequence, mode: toModeName(mode), permits, limit, clientName };
+  return { sessionId, sequence, mode: toModeName(mode), permits, limit, clientName, identity };
 }
 
 function toModeName(mode: LockMode): LockModeName {

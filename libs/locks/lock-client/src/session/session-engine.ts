@@ -184,7 +184,7 @@ export class SessionEngine {
         this.#giveUp(streamEndToLockError(end));
         return;
       case StreamVerdict.Blocked:
-        // The locks are kept until the deadline: certificates or a proxy may be changing right now.
+        // The locks are kept until the deadline: a token or certificate may be renewed soon.
         if (this.#plan.blocked() && this.#sessionId === 0) this.#giveUp(streamEndToLockError(end));
         else this.#pause(this.#plan.failed(streamEndToLockError(end), nowMs), nowMs);
         return;

@@ -21,8 +21,8 @@ export const StreamVerdict = {
   /** A retry would fail in the same way. */
   Rejected: 'rejected',
   /**
-   * TLS failed, or a proxy responded instead of the node. Another node may accept the client. If
-   * none does, retries are useless.
+   * TLS failed, the token was rejected, or a proxy responded instead of the node. Another node may
+   * accept the client. If none does, only an existing session is worth further retries.
    */
   Blocked: 'blocked',
   /** Retry on another node. */
