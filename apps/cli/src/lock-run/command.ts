@@ -1,7 +1,7 @@
 /** `windlass lock run KEY -- COMMAND`. It must load fast for `--help`. Read next: run.ts. */
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import { formats, type Io } from '../io.ts';
-import { parseDuration, scopeOption } from '../program/define.ts';
+import { parseDuration, parseTimeout, scopeOption } from '../program/define.ts';
 import type { LockRunOptions } from './config.ts';
 import { terminatingSignals } from './signals.ts';
 
@@ -17,6 +17,11 @@ session expires, and SIGKILL 1 s before. If the lock is lost, the group is
 killed immediately. If windlass itself is killed with SIGKILL, the command keeps
 running, and only the fencing token protects the resource.
 
+With --at-least, windlass stays and keeps the lock until that time has passed
+since it got the lock, even if the command fails. A signal ends this early. It
+implies --no-wait unless you set --wait: a host that waits would run the same
+job again afterwards.
+
 In a terminal, the command can read stdin and receives Ctrl+C. It can't open
 /dev/tty, so ssh, sudo and git can't prompt for a password. Ctrl+Z is ignored.
 
@@ -27,17 +32,21 @@ If the command isn't started, -o json or yaml prints the error on stdout, such
 as lock-held. Once it has started, stdout belongs to the command.
 
 Environment:
-  LOCKS_ADDRESS  comma-separated host:port addresses of the lock manager
-                 (default in a checkout: the local stack)
-  LOCKS_CA_FILE  CA certificate of the lock manager; enables TLS
-  HTTPS_PROXY    an http:// proxy for the addresses that aren't in NO_PROXY
+  LOCKS_ADDRESS     comma-separated host:port addresses of the lock manager
+                    (default in a checkout: the local stack)
+  LOCKS_TOKEN_FILE  token for client authentication; read again when it changes
+  LOCKS_CA_FILE     CA certificate of the lock manager; enables TLS
+  LOCKS_CERT_FILE   client certificate for mutual TLS
+  LOCKS_KEY_FILE    private key of this certificate
+  HTTPS_PROXY       an http:// proxy for the addresses that aren't in NO_PROXY
 
 Exit code: that of the command, or 128 + N if it was killed by signal N.
 Otherwise 2 for invalid input, 3 if the lock is held or was force-released, and
 4 if the lock manager is unavailable.
 
-Example:
-  windlass lock run nightly-report --wait 5m -- ./report.sh --all`;
+Examples:
+  windlass lock run nightly-report --wait 5m -- ./report.sh --all
+  windlass lock run shop/cleanup --at-least 5m -- ./cleanup.sh`;
 
 /** As in flock, a plain number is in seconds, and 0 doesn't wait. */
 function parseWait(text: string): number {
@@ -67,6 +76,7 @@ export function addLockRun(lock: Command, stdout: Io['stdout']): void {
       parseWait,
     )
     .option('-n, --no-wait', 'fail immediately if the lock is held')
+    .option('--at-least <duration>', 'keep the lock at least this long, such as 5m', parseTimeout)
     .addOption(ttl.argParser(parseDuration).default(parseDuration(ttlDefault), ttlDefault))
     .option('--ignore-signals <names>', 'ignore these signals, such as HUP,INT', parseSignals)
     .addOption(scopeOption())

@@ -1,6 +1,8 @@
 /** The settings of `lock run`, from its options and the environment. */
 import { readFileSync } from 'node:fs';
+import { createSecureContext } from 'node:tls';
 import { decodeText, fail, getErrorMessage, ok, type Result } from '@windlass/base';
+import type { TlsOptions } from '@windlass/lock-client';
 import type { CommonOptions } from '../io.ts';
 import { readLocalStack } from '../local-stack.ts';
 import { findProxy } from '../proxy.ts';
@@ -10,6 +12,7 @@ export type LockRunOptions = CommonOptions & {
   readonly ttl: number;
   /** false: `--no-wait`. */
   readonly wait?: number | boolean;
+  readonly atLeast?: number;
   readonly scope?: 'REGIONAL' | 'GLOBAL';
   readonly ignoreSignals?: readonly string[];
 };
@@ -20,8 +23,9 @@ export type LockRunConfig = {
   readonly addresses: readonly string[];
   /** True if the addresses belong to the local stack. */
   readonly isLocal: boolean;
-  /** PEM. Null: no TLS. */
-  readonly ca: string | null;
+  /** Null: no TLS. */
+  readonly tls: TlsOptions | null;
+  readonly tokenFile: string | null;
   readonly proxy: URL | null;
   readonly scope: 'regional' | 'global';
   readonly ttlMs: number;
@@ -40,7 +44,7 @@ export function readConfig(
   env: Environment = process.env,
 ): Result<LockRunConfig, readonly string[]> {
   const problems: string[] = [];
-  const { context, ttl: ttlMs, wait = true } = options;
+  const { context, ttl: ttlMs, wait = options.atLeast === undefined } = options;
   const scope = options.scope === 'GLOBAL' ? 'global' : 'regional';
   const waitMs = typeof wait === 'number' ? wait : wait ? Infinity : 0;
   if (ttlMs < ttlMsMin) problems.push(`--ttl: must be at least 10s, got ${ttlMs / 1_000}s`);
@@ -58,15 +62,36 @@ export function readConfig(
     const orStack = env['WINDLASS_CHECKOUT'] ? ', or start the local stack with `make run`' : '';
     problems.push(`LOCKS_ADDRESS: set it to the host:port of the lock manager${orStack}`);
   }
-  // The local stack has no TLS.
-  const caFile = given.length > 0 ? env['LOCKS_CA_FILE'] : undefined;
-  const ca = caFile ? readText(caFile) : ok(null);
-  if (!ca.ok) problems.push(`LOCKS_CA_FILE: ${ca.error}`);
-
-  if (!ca.ok || problems.length > 0) return fail(problems);
   const isLocal = given.length === 0;
+  // The local stack has neither TLS nor client authentication.
+  const tls = isLocal ? ok(null) : readTls(env);
+  const tokenFile = isLocal ? null : env['LOCKS_TOKEN_FILE'] || null;
+  if (!tls.ok) problems.push(tls.error);
+
+  if (!tls.ok || problems.length > 0) return fail(problems);
   const proxy = findLockProxy(given, env);
-  return ok({ addresses, isLocal, ca: ca.value, proxy, scope, ttlMs, waitMs, env });
+  return ok({ addresses, isLocal, tls: tls.value, tokenFile, proxy, scope, ttlMs, waitMs, env });
+}
+
+function readTls(env: Environment): Result<TlsOptions | null, string> {
+  const variables = { ca: 'LOCKS_CA_FILE', certificate: 'LOCKS_CERT_FILE', key: 'LOCKS_KEY_FILE' };
+  const pair = 'LOCKS_CERT_FILE and LOCKS_KEY_FILE';
+  if (!env[variables.certificate] !== !env[variables.key]) return fail(`${pair}: set both`);
+  const tls: Record<string, string> = {};
+  for (const [name, variable] of Object.entries(variables)) {
+    const path = env[variable];
+    if (!path) continue;
+    const text = readText(path);
+    if (!text.ok) return fail(`${variable}: ${text.error}`);
+    tls[name] = text.value;
+  }
+  if (Object.keys(tls).length === 0) return ok(null);
+  try {
+    createSecureContext({ cert: tls['certificate'], key: tls['key'] });
+    return ok(tls);
+  } catch (error) {
+    return fail(`${pair}: must be a PEM certificate and its key: ${getErrorMessage(error)}`);
+  }
 }
 
 /** As in other gRPC programs, HTTPS_PROXY also applies without TLS. grpc-js only supports http://. */

@@ -14,6 +14,7 @@ import {
   type LockmgrCluster,
   plainEnv,
   startLockmgr,
+  startSecureLockmgr,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 
@@ -148,7 +149,55 @@ describe.concurrent('like flock', () => {
   });
 });
 
+describe.concurrent('--at-least', () => {
+  it('keeps the lock silently after the command has failed, also after SIGUSR1', async () => {
+    const script = 'trap "exit 7" USR1; date +%s%3N; kill -USR1 $PPID; sleep 100 & wait';
+    const run = await startScript(['short', '--at-least', '4s'], script);
+    await rival.acquire('short');
+    // The command starts a moment after the grant.
+    expect(Date.now() - Number(run.output.stdout)).toBeGreaterThan(2_500);
+    expect(await run.exited).toMatchObject({ code: 7, stderr: '' });
+  });
+
+  it.each(['signal', 'loss'])("ends after a %s, with the command's exit code", async (key) => {
+    // `script` provides a terminal.
+    const line = `${windlass} lock run ${key} --at-least 1h -- sh -c 'echo $PPID; exit 7'`;
+    const { exited, output } = startProgram('script', ['-qec', line, '/dev/null']);
+    await eventually(() => expect(output.stdout).toContain(`windlass: keeping ${key} for`));
+    expect((await start([key, '--at-least', '1h', '--', 'true']).exited).code).toBe(3);
+    if (key === 'loss') await rival.forceRelease(key, { reason: 'a test' });
+    else process.kill(Number.parseInt(output.stdout, 10), 'SIGTERM');
+    expect((await exited).code).toBe(7);
+    expect(await rival.tryAcquire(key)).not.toBeNull();
+  });
+});
+
 describe.concurrent('lock run', () => {
+  it('sends a token and a certificate, and names the variables that are missing', async () => {
+    const { address, env, stop } = await startSecureLockmgr('mutual-tls');
+    const run = async (changes: object, key = 'shop/a') => {
+      const variables = Object.entries({ ...env, ...changes }).map((each) => each.join('='));
+      // The inner command finds the lock held by the outer one.
+      const lockRun = [windlass, 'lock', 'run', '-n', key, '--'];
+      const args = [...variables, ...lockRun, ...lockRun, 'true'];
+      return (await startProgram('env', args, [address]).exited).stderr;
+    };
+    const messages = await Promise.all([
+      run({}),
+      run({}, 'blog/a'),
+      run({ LOCKS_TOKEN_FILE: '' }),
+      run({ LOCKS_TOKEN_FILE: 'missing' }),
+      run({ LOCKS_CERT_FILE: '', LOCKS_KEY_FILE: '' }),
+    ]).finally(stop);
+    expect(messages).toEqual([
+      expect.stringMatching(/shop\/a is held by .* as oidc:shop-app with token/),
+      expect.stringContaining('may only use keys that start with shop/'),
+      expect.stringMatching(/a token is required.*Set LOCKS_TOKEN_FILE/),
+      expect.stringContaining('LOCKS_TOKEN_FILE: cannot read missing'),
+      expect.stringContaining('LOCKS_CERT_FILE and LOCKS_KEY_FILE'),
+    ]);
+  });
+
   it('reaches the lock manager through HTTPS_PROXY', async () => {
     const proxy = createServer().on('connect', ({ url, headers }, socket) => {
       const login = `Basic ${btoa('ada:p@ss')}`;

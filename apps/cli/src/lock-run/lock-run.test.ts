@@ -23,6 +23,8 @@ it.each([
 it.each([
   [{}, { waitMs: Infinity, ttlMs: 30_000, scope: 'regional', addresses: ['a:1', 'b:2'] }],
   [{ wait: false }, { waitMs: 0 }],
+  [{ atLeast: 5_000 }, { waitMs: 0 }],
+  [{ atLeast: 5_000, wait: 2_000 }, { waitMs: 2_000 }],
   [{ wait: 2_000 }, { waitMs: 2_000 }],
 ] as const)('reads the options %j', (options, value) => {
   const config = readConfig({ ttl: 30_000, ...options }, { LOCKS_ADDRESS: 'a:1, b:2' });
@@ -38,6 +40,15 @@ it('reports all problems at once', () => {
       'LOCKS_ADDRESS: set it to the host:port of the lock manager',
     ],
   });
+});
+
+it.each([
+  [{ LOCKS_CERT_FILE: 'a' }, 'LOCKS_CERT_FILE and LOCKS_KEY_FILE: set both'],
+  [{ LOCKS_CERT_FILE: import.meta.filename, LOCKS_KEY_FILE: 'missing' }, 'LOCKS_KEY_FILE: ENOENT'],
+  [{ LOCKS_CERT_FILE: import.meta.filename, LOCKS_KEY_FILE: import.meta.filename }, 'be a PEM'],
+])('rejects an unusable client certificate: %#', (env, problem) => {
+  const config = readConfig({ ttl: 30_000 }, { LOCKS_ADDRESS: 'a:1', ...env });
+  expect(config).toEqual({ ok: false, error: [expect.stringContaining(problem)] });
 });
 
 it('rejects --context local together with LOCKS_ADDRESS', () => {

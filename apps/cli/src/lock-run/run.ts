@@ -1,7 +1,8 @@
 /** Acquires the lock, runs the command, and releases the lock. Read next: supervise.ts. */
 import { hostname } from 'node:os';
 import { basename } from 'node:path';
-import { formatDuration } from '@windlass/base';
+import { isatty } from 'node:tty';
+import { formatDuration, isObject, pause, systemClock } from '@windlass/base';
 import {
   createLockClient,
   type Lock,
@@ -23,6 +24,9 @@ const callDeadlineMs = 5_000;
 
 /** With the host's name, it must fit in the 255 bytes of a client's name. */
 const programNameLengthMax = 40;
+
+/** The gRPC status for a missing or invalid token. */
+const unauthenticatedStatus = 16;
 
 /** All other codes mean that a retry may succeed. */
 const failureCodes: Partial<Record<LockErrorCode, string>> = {
@@ -67,13 +71,15 @@ async function runWithLock(
   // If a signal killed this process while it waits, its session could still get the lock.
   const interrupt = new AbortController();
   let interruptCode: number | null = null;
+  let isRunning = false;
   const ignored = [
     ...(options.ignoreSignals ?? []),
     ...(isUnderNohup(config.env) ? ['SIGHUP'] : []),
   ];
   for (const signal of terminatingSignals) {
     process.on(signal, () => {
-      if (ignored.includes(signal)) return;
+      // SIGUSR1 and SIGUSR2 don't ask a command to stop, so they don't cancel --at-least.
+      if (ignored.includes(signal) || (isRunning && signal.startsWith('SIGUSR'))) return;
       if (signal === 'SIGINT') exitWithSigint();
       interruptCode ??= toSignalExitCode(signal);
       interrupt.abort();
@@ -84,24 +90,59 @@ async function runWithLock(
     // Closing the client releases the lock.
     await using client = connect(config, command);
     const lock = await acquire(client, key, config.waitMs, interrupt.signal);
-    return interruptCode ?? (await supervise(lock, command, inherited));
+    if (interruptCode !== null) return interruptCode;
+    const keepUntilMs = systemClock.monotonicMs() + (options.atLeast ?? 0);
+    isRunning = true;
+    const exitCode = await supervise(lock, command, inherited);
+    isRunning = false;
+    await keepLock(lock, keepUntilMs - systemClock.monotonicMs(), interrupt.signal);
+    return exitCode;
   } catch (error) {
     if (!(error instanceof LockError)) throw error;
     if (interruptCode !== null) return interruptCode;
-    const proxy = config.proxy ? `, and the proxy ${config.proxy.host} or NO_PROXY` : '';
-    const hint = error.code === 'Unavailable' ? `. Check LOCKS_ADDRESS${proxy}` : '';
-    throw new Failure(failureCodes[error.code] ?? 'unavailable', `${error.message}${hint}`);
+    throw toFailure(error, config);
   }
 }
 
+/** For --at-least. The command has finished, so it is no failure if the lock is lost now. */
+async function keepLock(lock: Lock, durationMs: number, interrupt: AbortSignal): Promise<void> {
+  const signal = AbortSignal.any([interrupt, lock.signal]);
+  if (durationMs <= 0 || signal.aborted) return;
+  // cron mails any output.
+  if (isatty(2)) {
+    printNotice(`keeping ${lock.key} for ${formatDuration(durationMs)}. Ctrl+C releases it`);
+  }
+  await pause(durationMs, signal);
+}
+
+/** Adds the variables that may fix the error. */
+function toFailure({ cause, code, message }: LockError, config: LockRunConfig): Failure {
+  if (isObject(cause) && cause['code'] === unauthenticatedStatus) {
+    const verb = config.tokenFile === null ? 'Set' : 'Check';
+    return new Failure('unauthenticated', `${message}. ${verb} LOCKS_TOKEN_FILE`);
+  }
+  const proxy = config.proxy ? `, and the proxy ${config.proxy.host} or NO_PROXY` : '';
+  const tls = config.tls === null ? '. If the lock manager uses TLS, set LOCKS_CA_FILE' : '';
+  const hints: Partial<Record<LockErrorCode, string>> = {
+    Unavailable: `. Check LOCKS_ADDRESS${proxy}${tls}`,
+    Untrusted: '. Check LOCKS_CA_FILE, and for mutual TLS, LOCKS_CERT_FILE and LOCKS_KEY_FILE',
+  };
+  const text = message.replace(/^tokenFile:/, 'LOCKS_TOKEN_FILE:');
+  return new Failure(failureCodes[code] ?? 'unavailable', `${text}${hints[code] ?? ''}`);
+}
+
 function connect(
-  { addresses, ca, proxy, scope, ttlMs }: LockRunConfig,
+  { addresses, proxy, scope, tls, tokenFile, ttlMs }: LockRunConfig,
   [program = '']: readonly string[],
 ) {
   // All clients can read the name, and arguments can contain secrets.
   const name = basename(program).slice(0, programNameLengthMax);
   const clientName = `${name} on ${hostname()} (windlass, pid ${process.pid})`;
-  const route = { ...(ca !== null && { tls: { ca } }), ...(proxy && { proxy: proxy.href }) };
+  const route = {
+    ...(tls && { tls }),
+    ...(tokenFile && { tokenFile }),
+    ...(proxy && { proxy: proxy.href }),
+  };
   return createLockClient({ addresses, scope, ttlMs, clientName, callDeadlineMs, ...route });
 }
 
@@ -135,6 +176,7 @@ async function describeHolder(client: LockClient, key: string): Promise<string> 
   // The lock was released a moment ago.
   if (first === undefined) return 'another client';
   const name = first.clientName || 'an unnamed client';
+  const identity = first.identity === '' ? '' : ` as ${first.identity}`;
   const others = holderCount > 1 ? `, and by ${holderCount - 1} more` : '';
-  return `${name} with token ${first.token}${others}`;
+  return `${name}${identity} with token ${first.token}${others}`;
 }

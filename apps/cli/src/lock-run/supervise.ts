@@ -81,7 +81,10 @@ export async function supervise(
     throw new Failure('usage', `cannot run ${program}: ${describeSpawnError(error)}`);
   }
   group = new ProcessGroup(child.pid);
-  return watch(lock, child, group);
+  const exitCode = await watch(lock, child, group);
+  // With --at-least, this process stays, and another group may get the same ID.
+  group = null;
+  return exitCode;
 }
 
 /** Events only trigger a check. Each decision is based on the clock, so a late check is safe. */
