@@ -13,16 +13,14 @@ import type { KubeClient } from '@windlass/kube';
 import { type Scope, superviseLoop } from '@windlass/lifecycle';
 import type { Log, Metrics } from '@windlass/telemetry';
 import type { ReconcilerSettings } from './config.ts';
-import { winElection } from './election.ts';
+import { type ElectionSettings, winElection } from './election.ts';
 import { createClusterReader } from './read-cluster.ts';
 import { reconcileAll } from './reconcile-all.ts';
 import { recordBackups } from './record-backups.ts';
 
 export type ReconcilerDeps = {
-  readonly settings: Pick<
-    ReconcilerSettings,
-    'reconcileIntervalSeconds' | 'operationDeadlineMs' | 'instanceId' | 'lockmgrAddress'
-  >;
+  readonly settings: ElectionSettings &
+    Pick<ReconcilerSettings, 'reconcileIntervalSeconds' | 'operationDeadlineMs'>;
   readonly store: ReconcilerStore;
   readonly kube: KubeClient;
   readonly log: Log;

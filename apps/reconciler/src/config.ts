@@ -4,6 +4,7 @@ import {
   type InferSettings,
   kubeSettings,
   lifecycleSettings,
+  lockTlsSettings,
   postgresSettings,
   setting,
   telemetrySettings,
@@ -48,6 +49,13 @@ export const settings = defineSettings(
       description:
         'Lock managers for the leader election. Unset: the leader is elected in PostgreSQL.',
     }),
+    lockmgrTokenFile: setting.string({
+      env: 'LOCKMGR_TOKEN_FILE',
+      optional: true,
+      description:
+        "File with the token for the lock manager. The election's key then starts with the token's tenant.",
+    }),
+    ...lockTlsSettings,
   },
 );
 

@@ -6,21 +6,28 @@ import { createLog, createMetrics } from '@windlass/telemetry';
 import {
   eventually,
   type LockmgrCluster,
+  type SecureLockmgr,
   startLockmgr,
+  startSecureLockmgr,
   type TestPostgres,
   testPostgres,
 } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { winElection } from './election.ts';
+import { toElectionKey, winElection } from './election.ts';
 
 const log = createLog({ app: 'test', level: 'error', format: 'text' });
 let database: TestPostgres;
 let locks: LockmgrCluster;
+let secure: SecureLockmgr;
 let store: ReconcilerStore;
 let close: () => Promise<void>;
 
 beforeAll(async () => {
-  [database, locks] = await Promise.all([testPostgres(), startLockmgr({ nodes: 1 })]);
+  [database, locks, secure] = await Promise.all([
+    testPostgres(),
+    startLockmgr({ nodes: 1 }),
+    startSecureLockmgr('mutual-tls'),
+  ]);
   const metrics = createMetrics('test');
   const options = { url: database.url, poolMax: 4, tls: null, log, metrics };
   const postgres = await connectPostgres(options);
@@ -30,7 +37,40 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await close();
-  await Promise.all([locks.stop(), database.drop()]);
+  await Promise.all([locks.stop(), secure.stop(), database.drop()]);
+});
+
+const noFiles = {
+  lockmgrTokenFile: null,
+  locksCaFile: null,
+  locksCertFile: null,
+  locksKeyFile: null,
+};
+
+it('wins as a tenant with mutual TLS, and ends the term of a leader with the old key', async () => {
+  const { signal } = new AbortController();
+  const before = { ...noFiles, instanceId: 'old', lockmgrAddress: locks.addresses };
+  const old = await winElection({ settings: before, store, log }, signal);
+  const settings = {
+    instanceId: 'new',
+    lockmgrAddress: [secure.address],
+    lockmgrTokenFile: secure.env.LOCKS_TOKEN_FILE,
+    locksCaFile: secure.env.LOCKS_CA_FILE,
+    locksCertFile: secure.env.LOCKS_CERT_FILE,
+    locksKeyFile: secure.env.LOCKS_KEY_FILE,
+  };
+  const term = await winElection({ settings, store, log }, signal);
+  await eventually(() => expect(old?.signal.aborted).toBe(true));
+  await old?.resign();
+  expect(await store.leader()).toMatchObject({ instanceId: 'new', term: term?.id });
+  await term?.resign();
+});
+
+it("takes the key's prefix from a service account's namespace", () => {
+  const claims = JSON.stringify({ 'kubernetes.io': { namespace: 'ops' }, tenant: 'other' });
+  const token = `a.${Buffer.from(claims).toString('base64url')}.b`;
+  expect(toElectionKey(token)).toBe('ops/windlass-reconciler');
+  expect(toElectionKey('an-admin-token')).toBe('windlass-reconciler');
 });
 
 it.each(['PostgreSQL', 'the lock manager'])(
@@ -38,7 +78,10 @@ it.each(['PostgreSQL', 'the lock manager'])(
   async (elector) => {
     const lockmgrAddress = elector === 'PostgreSQL' ? [] : locks.addresses;
     const campaign = (instanceId: string, signal: AbortSignal, own = store) =>
-      winElection({ settings: { instanceId, lockmgrAddress }, store: own, log }, signal);
+      winElection(
+        { settings: { ...noFiles, instanceId, lockmgrAddress }, store: own, log },
+        signal,
+      );
     const { signal } = new AbortController();
 
     // Retried, because a pause of the machine for longer than the lease legitimately ends the term.

@@ -3,9 +3,10 @@
  * term with a lease in PostgreSQL before it reads anything, and every write contains this term. Two
  * processes that both act as leader for a moment therefore do no harm.
  */
+import { readFileSync } from 'node:fs';
 import { pause } from '@windlass/base';
 import type { ReconcilerStore } from '@windlass/database-store';
-import { createLockClient } from '@windlass/lock-client';
+import { createLockClient, type LockClient } from '@windlass/lock-client';
 import type { Log } from '@windlass/telemetry';
 import type { ReconcilerSettings } from './config.ts';
 
@@ -25,8 +26,18 @@ const renewMs = 700;
 const standbyMs = 250;
 const electionName = 'windlass-reconciler';
 
+export type ElectionSettings = Pick<
+  ReconcilerSettings,
+  | 'instanceId'
+  | 'lockmgrAddress'
+  | 'lockmgrTokenFile'
+  | 'locksCaFile'
+  | 'locksCertFile'
+  | 'locksKeyFile'
+>;
+
 type ElectionDeps = {
-  readonly settings: Pick<ReconcilerSettings, 'instanceId' | 'lockmgrAddress'>;
+  readonly settings: ElectionSettings;
   readonly store: ReconcilerStore;
   readonly log: Log;
 };
@@ -47,10 +58,11 @@ async function winInPostgres(deps: ElectionDeps, signal: AbortSignal): Promise<T
 }
 
 async function winInLockManager(deps: ElectionDeps, signal: AbortSignal): Promise<Term | null> {
-  const { instanceId, lockmgrAddress: addresses } = deps.settings;
-  const locks = createLockClient({ addresses, clientName: instanceId, ttlMs: leaseMs });
+  const { instanceId, lockmgrTokenFile: tokenFile } = deps.settings;
+  const locks = connect(deps.settings);
   try {
-    const leadership = await locks.elect(electionName, { value: instanceId, signal });
+    const key = tokenFile === null ? electionName : toElectionKey(readFileSync(tokenFile, 'utf8'));
+    const leadership = await locks.elect(key, { value: instanceId, signal });
     const sentMs = performance.now();
     const id = await deps.store.begin(instanceId, leaseMs);
     const term = startTerm(deps, id, sentMs, AbortSignal.any([signal, leadership.signal]));
@@ -67,6 +79,35 @@ async function winInLockManager(deps: ElectionDeps, signal: AbortSignal): Promis
     await locks.close();
     if (signal.aborted) return null;
     throw error;
+  }
+}
+
+/** Each campaign reads the certificates again, so renewed ones need no restart. */
+function connect(settings: ElectionSettings): LockClient {
+  const { locksCaFile, locksCertFile, locksKeyFile, lockmgrTokenFile: tokenFile } = settings;
+  const tls = {
+    ...(locksCaFile !== null && { ca: readFileSync(locksCaFile) }),
+    ...(locksCertFile !== null && { certificate: readFileSync(locksCertFile) }),
+    ...(locksKeyFile !== null && { key: readFileSync(locksKeyFile) }),
+  };
+  return createLockClient({
+    addresses: settings.lockmgrAddress,
+    clientName: settings.instanceId,
+    ttlMs: leaseMs,
+    ...(tokenFile !== null && { tokenFile }),
+    ...(Object.keys(tls).length > 0 && { tls }),
+  });
+}
+
+/** A tenant may only use keys that start with its name. The lock manager verifies the token. */
+export function toElectionKey(token: string): string {
+  try {
+    const claims = JSON.parse(Buffer.from(token.split('.')[1] ?? '', 'base64url').toString());
+    const tenant: unknown = claims['kubernetes.io']?.namespace ?? claims.tenant;
+    return typeof tenant === 'string' ? `${tenant}/${electionName}` : electionName;
+  } catch {
+    // An operator's token is no JWT, and may use any key.
+    return electionName;
   }
 }
 
