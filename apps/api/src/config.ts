@@ -24,7 +24,7 @@ import {
   consoleSettings,
   consoleSignInProblems,
 } from './console/settings.ts';
-import { lockSettings } from './locks/settings.ts';
+import { lockSettings, lockTlsProblems } from './locks/settings.ts';
 
 /** Shorter secrets are too easy to guess. */
 const sharedSecretLengthMin = 16;
@@ -365,6 +365,7 @@ export const settings = defineSettings(
       rule(['authMode', 'jwtIssuer', 'jwtAudience', 'jwtJwksUrl'], jwtModeProblems),
       rule(['authMode', 'jwtIssuer', 'consoleClientId'], consoleSignInProblems),
       rule(['consoleRegions'], consoleRegionProblems),
+      rule(['locksCaFile', 'locksCertFile', 'locksKeyFile'], lockTlsProblems),
     ],
   },
 );

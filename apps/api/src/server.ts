@@ -120,7 +120,12 @@ function addRoutes(server: ApiServer, options: ApiServerOptions): void {
   secretRoutes(server, options.secrets);
   for (const addRoute of lockRoutes) addRoute(server, options.locks);
   getStreamsRoute(server, options.streams);
-  meRoute(server, options.namespaces, options.overview.connectedJobs);
+  meRoute(
+    server,
+    options.namespaces,
+    options.overview.connectedJobs,
+    options.locks.enforcesTenants,
+  );
   overviewRoutes(server, options.overview);
 }
 

@@ -32,9 +32,9 @@ export function isOpenToViewers({ method, routeOptions }: FastifyRequest): boole
 }
 
 /**
- * For resources without an owner, such as locks and streams.
+ * For resources without an owner, such as streams.
  *
- * @param what completes the message "Only admins can …", such as `release locks`
+ * @param what completes the message "Only admins can …", such as `read streams`
  * @throws WindlassError `forbidden`
  */
 export function requireRole({ role }: Caller, needed: 'viewer' | 'admin', what: string): void {

@@ -24,6 +24,8 @@ const confirmMs = 1_000;
 export type ClusterWatch = {
   readonly read: (scope: ScopeName) => Promise<LockCluster>;
   readonly report: () => Promise<PartReport>;
+  /** As of the last successful read. */
+  readonly enforcesTenants: () => boolean;
   /** Clears the cache, so that the next read queries the nodes. */
   readonly clear: () => void;
 };
@@ -36,11 +38,13 @@ export function watchCluster(
   const histories = new Map<ScopeName, History>();
   /** The last completed read, even if it failed. */
   const lastReads = new Map<ScopeName, Promise<LockCluster>>();
+  let enforcesTenants = false;
 
   async function fetchCluster(scope: ScopeName): Promise<LockCluster> {
     const view = toClusterView(scope, await nodes.statuses(scope));
     const history = updateHistory(histories.get(scope) ?? null, view, systemClock.nowMs());
     histories.set(scope, history);
+    if (scope === 'REGIONAL') enforcesTenants = view.enforcesTenants;
     const readAt = new Date(history.readAtMs).toISOString();
     return { ...view, problems: diagnoseCluster(view, history), readAt };
   }
@@ -75,6 +79,7 @@ export function watchCluster(
 
   return {
     read,
+    enforcesTenants: () => enforcesTenants,
     report: async () => {
       const report = await readReport();
       const isNew = report.problems.some(

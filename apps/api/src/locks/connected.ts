@@ -1,6 +1,6 @@
 /**
- * The calls to the lock manager. Only a force-release sends LOCKS_TOKEN. So the API reads like any
- * client, and never gets the ID of a session.
+ * The calls to the lock manager. With the admin token, its responses contain session IDs. These are
+ * secrets, so only return what `presentLock` has copied.
  *
  * Read next: nodes.ts (which node is called), and @windlass/lock-status (what users see).
  */
@@ -20,6 +20,7 @@ import {
 import type { Actor } from '@windlass/postgres';
 import { type Lock, LockMode, LockScope } from '@windlass/proto/lock/v1';
 import { invalidCursor } from '../http/page.ts';
+import { findNamespace } from './access.ts';
 import { type ClusterWatch, watchCluster } from './cluster-watch.ts';
 import {
   forceReleaseAction,
@@ -31,8 +32,8 @@ import { isTransient, LockNodes } from './nodes.ts';
 import { type ForceRelease, keyBytesMax, type LockList } from './schemas.ts';
 import { createSharedCalls } from './shared-calls.ts';
 
-/** A node waits for up to 3 s for an election. */
-const callDeadlineMs = 4_000;
+/** For each prefix, the leader reads all its keys. Further prefixes are on the next page. */
+const prefixesPerPageMax = 20;
 /** How many pages of contended locks the overview searches per scope, and the page size. */
 const contendedPagesMax = 10;
 const contendedPageSize = 1_000;
@@ -40,18 +41,26 @@ const contendedPageSize = 1_000;
 const contendedWaitMs = 400;
 const contendedAgeMsMax = 10_000;
 const scopes = ['REGIONAL', 'GLOBAL'] as const;
+const readingAdvice =
+  "Set the API's LOCKS_TOKEN to the lock manager's ADMIN_TOKEN, or to a client's token whose namespace is in clientAuth.readers.";
 
 type Connection = LockConnectionDeps & {
   readonly nodes: LockNodes;
   readonly cluster: ClusterWatch;
 };
 
-/** @throws Error if LOCKS_CA_FILE can't be read */
+/** @throws Error if a file for TLS can't be read */
 export function connectLocks(deps: LockConnectionDeps): LockDeps {
   const { settings, scope, log, metrics } = deps;
-  const { locksCaFile: caFile } = settings;
-  const { credentials, stop } = watchClientCredentials(caFile === null ? null : { caFile }, log);
-  const nodes = new LockNodes(settings.locksAddress, { credentials, metrics });
+  const {
+    locksCaFile: caFile,
+    locksCertFile: certificateFile,
+    locksKeyFile: privateKeyFile,
+  } = settings;
+  const own = certificateFile && privateKeyFile && { certificateFile, privateKeyFile };
+  const { credentials, stop } = watchClientCredentials(caFile ? { caFile, ...own } : null, log);
+  const getToken = () => settings.locksToken;
+  const nodes = new LockNodes(settings.locksAddress, { credentials, metrics }, getToken);
   scope.onStop('locks', () => {
     stop();
     nodes.close();
@@ -59,28 +68,41 @@ export function connectLocks(deps: LockConnectionDeps): LockDeps {
   const cluster = watchCluster(nodes, scope.signal);
   const connection = { ...deps, nodes, cluster };
   const pages = createSharedCalls<LockList>(systemClock.monotonicMs);
+  // Members have their own limit, so that they can't lock out those who are on call.
+  const memberPages = createSharedCalls<LockList>(systemClock.monotonicMs);
   return {
     isConnected: true,
+    enforcesTenants: cluster.enforcesTenants,
     report: createReporter(connection),
-    diagnose: (key) => diagnose(connection, key),
+    diagnose: (key, isMember) => diagnose(connection, key, isMember),
     cluster: cluster.read,
-    list: (query) => pages.get(JSON.stringify(query), () => readPage(connection, query)),
-    forceRelease: (request, actor) =>
-      forceRelease(connection, request, actor).finally(() => {
+    list: (query) =>
+      (query.isMember ? memberPages : pages).get(JSON.stringify(query), () =>
+        readPage(connection, query),
+      ),
+    forceRelease: (...args) =>
+      forceRelease(connection, ...args).finally(() => {
         pages.clear();
+        memberPages.clear();
         cluster.clear();
       }),
   };
 }
 
-/** Adds the longest contended lock to the overview's summary line. */
+/** Adds the longest contended lock to the overview's summary line, or why it can't be read. */
 function createReporter(connection: Connection): () => Promise<PartReport> {
   const searches = createSharedCalls<void>(systemClock.monotonicMs);
   let last: { readonly text: string | null; readonly atMs: number } | null = null;
   const search = async () => {
     // The cluster's report already covers an outage.
     const lists = scopes.map((scope) => listContended(connection, scope).catch(ignoreOutage));
-    const text = describeLongestContended((await Promise.all(lists)).flat());
+    const text = await Promise.all(lists).then(
+      (found) => describeLongestContended(found.flat()),
+      (error: unknown) => {
+        if (isDenial(error)) return `the API may not read locks. ${readingAdvice}`;
+        throw error;
+      },
+    );
     last = { text, atMs: systemClock.nowMs() };
   };
   return async () => {
@@ -97,14 +119,15 @@ function createReporter(connection: Connection): () => Promise<PartReport> {
 }
 
 function ignoreOutage(error: unknown): readonly never[] {
-  if (error instanceof WindlassError || error instanceof GrpcError) return [];
+  if (error instanceof WindlassError || (error instanceof GrpcError && !isDenial(error))) return [];
   throw error;
 }
 
 async function listContended({ nodes, cluster }: Connection, scope: ScopeName) {
-  const { state, waiterCount } = await cluster.read(scope);
+  const { state, waiterCount, enforcesTenants } = await cluster.read(scope);
   const found: ScopedLock[] = [];
-  if (state !== 'working' || waiterCount === 0) return found;
+  // With tenants, the call also shows whether the API may read.
+  if (state !== 'working' || (waiterCount === 0 && !enforcesTenants)) return found;
   let pageToken = '';
   for (let count = 0; count < contendedPagesMax; count += 1) {
     const request = {
@@ -113,7 +136,7 @@ async function listContended({ nodes, cluster }: Connection, scope: ScopeName) {
       pageSize: contendedPageSize,
       pageToken,
     };
-    const page = await nodes.call((calls) => calls.list(request, { deadlineMs: callDeadlineMs }));
+    const page = await nodes.call((calls, options) => calls.list(request, options));
     found.push(...page.locks.map((lock) => ({ scope, lock: toLockState(lock) })));
     pageToken = page.nextPageToken;
     if (pageToken === '') break;
@@ -122,16 +145,19 @@ async function listContended({ nodes, cluster }: Connection, scope: ScopeName) {
 }
 
 /** Rejects if the lock isn't found, and a scope couldn't be searched. */
-async function diagnose({ nodes, cluster }: Connection, key: string): Promise<Diagnosis[]> {
+async function diagnose(
+  { nodes, cluster }: Connection,
+  key: string,
+  isMember: boolean,
+): Promise<Diagnosis[]> {
   if (Buffer.byteLength(key) > keyBytesMax) return [];
   const results = await Promise.allSettled(
     scopes.map(async (scope) => {
-      if ((await cluster.read(scope)).state === 'off') return [];
+      const { state, enforcesTenants } = await cluster.read(scope);
+      if (state === 'off' || (isMember && !enforcesTenants)) return [];
       await requireWorking(cluster, scope);
       const request = { scope: LockScope[scope], key };
-      const { lock } = await nodes.call((calls) =>
-        calls.get(request, { deadlineMs: callDeadlineMs }),
-      );
+      const { lock } = await nodes.call((calls, options) => calls.get(request, options));
       if (!lock?.holderCount) return [];
       return [diagnoseLock({ scope, lock: toLockState(lock) }, systemClock.nowMs())];
     }),
@@ -142,22 +168,42 @@ async function diagnose({ nodes, cluster }: Connection, key: string): Promise<Di
   return found;
 }
 
+/** The cursor is the last key, so it is valid for all prefixes. It never widens a prefix. */
 async function readPage({ nodes, cluster }: Connection, query: LocksQuery): Promise<LockList> {
-  const { scope, prefix, waited: waitedOnly, limit: pageSize, cursor: pageToken } = query;
+  const { scope, prefixes, waited: waitedOnly, limit, cursor: pageToken } = query;
   await requireWorking(cluster, scope);
-  const request = { scope: LockScope[scope], prefix, waitedOnly, pageSize, pageToken };
-  const page = await nodes
-    .call((calls) => calls.list(request, { deadlineMs: callDeadlineMs }))
-    .catch((error: unknown) => {
-      throw toListError(error);
-    });
+  const afterKey = Buffer.from(pageToken, 'base64url').toString();
+  const first = Math.max(
+    0,
+    prefixes.findLastIndex((prefix) => prefix <= afterKey),
+  );
+  const locks: Lock[] = [];
+  let nextCursor: string | null = null;
+  for (const [index, prefix] of prefixes.slice(first).entries()) {
+    if (index === prefixesPerPageMax) {
+      // `shop.` sorts before `shop/`, and after the keys of all earlier namespaces.
+      nextCursor = Buffer.from(prefix.replace('/', '.')).toString('base64url');
+      break;
+    }
+    const pageSize = limit - locks.length;
+    const request = { scope: LockScope[scope], prefix, waitedOnly, pageSize, pageToken };
+    const page = await nodes
+      .call((calls, options) => calls.list(request, options))
+      .catch((error: unknown) => {
+        throw toListError(error);
+      });
+    locks.push(...page.locks);
+    // A full page always has a token.
+    nextCursor = page.nextPageToken || null;
+    if (nextCursor !== null) break;
+  }
   const readAtMs = systemClock.nowMs();
   return {
     // Nodes of older versions don't filter.
-    items: page.locks
+    items: locks
       .filter(({ waiterCount }) => !waitedOnly || waiterCount > 0)
       .map((lock) => presentLock(toLockState(lock), readAtMs)),
-    nextCursor: page.nextPageToken === '' ? null : page.nextPageToken,
+    nextCursor,
     readAt: new Date(readAtMs).toISOString(),
   };
 }
@@ -173,16 +219,22 @@ function toMode(mode: LockMode): Mode {
 }
 
 /** Writes the audit entry first, so that no lock is ever released without one. */
-async function forceRelease(connection: Connection, request: ForceRelease, actor: Actor) {
+async function forceRelease(
+  connection: Connection,
+  request: ForceRelease,
+  actor: Actor,
+  namespaces: readonly string[],
+) {
   const { nodes, cluster, journal, log, settings } = connection;
   const { scope, key, token, reason } = request;
   await requireWorking(cluster, scope);
-  await requireHeld(nodes, request);
+  const { enforcesTenants } = await cluster.read(scope);
+  await requireHeld(connection, request);
   const entry = {
     ...actor,
     action: forceReleaseAction,
     target: key,
-    namespace: null,
+    namespace: enforcesTenants ? findNamespace(key, namespaces) : null,
     revision: null,
     detail: `${scope} #${token}: ${reason}`,
   };
@@ -191,14 +243,10 @@ async function forceRelease(connection: Connection, request: ForceRelease, actor
   // The lock manager only knows that the caller has the admin token.
   const why = `${actor.userId}: ${reason}`;
   const message = { scope: LockScope[scope], key, token: BigInt(token), reason: why };
-  const { locksToken } = settings;
-  const metadata = locksToken === null ? {} : { authorization: `Bearer ${locksToken}` };
   try {
-    await nodes.call((calls) =>
-      calls.forceRelease(message, { deadlineMs: callDeadlineMs, metadata }),
-    );
+    await nodes.call((calls, options) => calls.forceRelease(message, options));
   } catch (error) {
-    const failure = toReleaseError(error, request, locksToken !== null);
+    const failure = toReleaseError(error, request, settings.locksToken !== null);
     const outcome = getErrorCode(failure);
     // ../audit/rejections.ts records conflicts, as for all endpoints.
     if (outcome !== 'conflict') {
@@ -211,13 +259,14 @@ async function forceRelease(connection: Connection, request: ForceRelease, actor
 }
 
 /** Without this check, the audit trail would record the release of a lock that was already free. */
-async function requireHeld(nodes: LockNodes, request: ForceRelease): Promise<void> {
+async function requireHeld({ nodes, settings }: Connection, request: ForceRelease): Promise<void> {
   const { scope, key, token } = request;
   const message = { scope: LockScope[scope], key, token: BigInt(token) };
   const { valid } = await nodes
-    .call((calls) => calls.validate(message, { deadlineMs: callDeadlineMs }))
+    .call((calls, options) => calls.validate(message, options))
     .catch((cause: unknown) => {
       if (!(cause instanceof GrpcError)) throw cause;
+      if (isDenial(cause)) throw toReleaseError(cause, request, settings.locksToken !== null);
       throw new WindlassError('unavailable', `Nothing was released: ${cause.message}`, { cause });
     });
   if (!valid) throw toNotHeldError(request);
@@ -237,8 +286,17 @@ async function requireWorking(cluster: ClusterWatch, scope: ScopeName): Promise<
   }
 }
 
+function isDenial(error: unknown): boolean {
+  const codes = ['PERMISSION_DENIED', 'UNAUTHENTICATED'];
+  return error instanceof GrpcError && codes.includes(error.codeName);
+}
+
 function toListError(cause: unknown): unknown {
   if (!(cause instanceof GrpcError)) return cause;
+  if (isDenial(cause)) {
+    const detail = `The lock manager does not let the API read locks. ${readingAdvice}`;
+    return new WindlassError('forbidden', detail, { cause });
+  }
   if (cause.message.startsWith('page_token:')) return invalidCursor();
   const detail = `The lock manager could not list its locks: ${cause.message}`;
   return new WindlassError('unavailable', detail, { cause });
@@ -254,9 +312,8 @@ function toReleaseError(cause: unknown, request: ForceRelease, hasToken: boolean
   }
   if (codeName === 'NOT_FOUND') return toNotHeldError(request);
   const problem = hasToken ? 'the lock manager rejected LOCKS_TOKEN' : 'LOCKS_TOKEN is not set';
-  const why =
-    codeName === 'PERMISSION_DENIED' || codeName === 'UNAUTHENTICATED'
-      ? `${problem}. In the API's settings, set it to the lock manager's ADMIN_TOKEN.`
-      : message;
+  const why = isDenial(cause)
+    ? `${problem}. In the API's settings, set it to the lock manager's ADMIN_TOKEN.`
+    : message;
   return new WindlassError('unavailable', `Nothing was released: ${why}`, { cause });
 }

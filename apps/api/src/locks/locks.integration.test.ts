@@ -96,6 +96,21 @@ it('lets viewers and admins read, and only admins force-release', async () => {
   );
 });
 
+it('gives members no access, because any client could use their keys', async () => {
+  await api.setTeams([{ namespace: 'shop', team: 'shop', users: ['ada'] }]);
+  const key = 'shop/a';
+  const token = await (await acquire('web', key)).granted;
+  const body = { scope: 'REGIONAL', key, token, reason: 'it hangs' };
+  const denial = { status: 403, detail: expect.stringContaining('clientAuth') };
+  expect((await api.call('ada', 'GET', '/api/v1/locks')).body).toMatchObject(denial);
+  expect((await api.call('ada', 'POST', forceRelease, { body })).body).toMatchObject(denial);
+  expect((await api.call('ada', 'GET', '/api/v1/why/shop%2Fa')).status).toBe(404);
+  expect((await api.call('ada', 'GET', '/api/v1/me')).body.canListLocks).toBe(false);
+  expect((await release(body)).status).toBe(200);
+  const { items } = (await api.call('ada', 'GET', '/api/v1/audit')).body;
+  expect(items).not.toContainEqual(expect.objectContaining({ userId: 'root' }));
+});
+
 it('shows holder and queue, and a force-release grants the lock to the next waiter', async () => {
   const key = 'invoice-42';
   const holder = await acquire('billing-7', key);

@@ -5,13 +5,15 @@
  */
 import { systemClock } from '@windlass/base';
 import { WindlassError } from '@windlass/errors';
-import { type GrpcClientOptions, GrpcError, grpcClient } from '@windlass/grpc';
+import { type CallOptions, type GrpcClientOptions, GrpcError, grpcClient } from '@windlass/grpc';
 import { isConclusive, type NodeStatus, type ScopeName } from '@windlass/lock-status';
 import { LockService } from '@windlass/proto/lock/v1';
 import { ClusterService, MemberRole, type StatusResponse } from '@windlass/proto/lock/v1/cluster';
 
 /** A node waits for up to 1 s for its leader's status. */
 const statusDeadlineMs = 2_000;
+/** A node waits for up to 3 s for an election. */
+const callDeadlineMs = 4_000;
 /** If the second node fails too, the cause is the cluster. */
 const attemptsMax = 2;
 
@@ -22,14 +24,21 @@ type Node = ReturnType<typeof connect>;
 export class LockNodes {
   readonly #configured: readonly string[];
   readonly #options: GrpcClientOptions;
+  readonly #getToken: () => string | null;
   readonly #nodes = new Map<string, Node>();
   /** Addresses of the members, from the newest status that had any. */
   #members: readonly string[] = [];
   #isClosed = false;
 
-  constructor(configured: readonly string[], options: GrpcClientOptions) {
+  /** @param getToken called for each call, because the token's file can change */
+  constructor(
+    configured: readonly string[],
+    options: GrpcClientOptions,
+    getToken: () => string | null,
+  ) {
     this.#configured = configured;
     this.#options = options;
+    this.#getToken = getToken;
   }
 
   /**
@@ -70,14 +79,16 @@ export class LockNodes {
    * Calls the node that responded last, which forwards the call to the leader. Call `statuses`
    * first. The call must be safe to repeat.
    */
-  async call<Value>(work: (calls: Node['locks']['calls']) => Promise<Value>): Promise<Value> {
+  async call<Value>(
+    work: (calls: Node['locks']['calls'], options: CallOptions) => Promise<Value>,
+  ): Promise<Value> {
     const nodes = [...this.#nodes.values()]
       .toSorted((left, right) => right.respondedMs - left.respondedMs)
       .slice(0, attemptsMax);
     let failure: unknown = toUnreachableError(this.#configured, null);
     for (const node of nodes) {
       try {
-        return await work(node.locks.calls);
+        return await work(node.locks.calls, this.#toCallOptions(callDeadlineMs));
       } catch (error) {
         if (!isTransient(error)) throw error;
         failure = error;
@@ -92,6 +103,14 @@ export class LockNodes {
     this.#nodes.clear();
   }
 
+  #toCallOptions(deadlineMs: number, metadata: CallOptions['metadata'] = {}): CallOptions {
+    const token = this.#getToken();
+    return {
+      deadlineMs,
+      metadata: { ...metadata, ...(token && { authorization: `Bearer ${token}` }) },
+    };
+  }
+
   #addresses(): readonly string[] {
     return [...this.#configured, ...this.#members];
   }
@@ -100,7 +119,7 @@ export class LockNodes {
     if (this.#isClosed) throw new WindlassError('unavailable', 'The server is shutting down.');
     const node = this.#nodes.get(address) ?? connect(address, this.#options);
     this.#nodes.set(address, node);
-    const options = { deadlineMs: statusDeadlineMs, metadata: metadataByScope[scope] };
+    const options = this.#toCallOptions(statusDeadlineMs, metadataByScope[scope]);
     const status = await node.cluster.calls.status({ withLeader: true }, options);
     node.respondedMs = systemClock.monotonicMs();
     const { members } = status.leader ?? status;
@@ -148,7 +167,9 @@ function connect(address: string, options: GrpcClientOptions) {
 function toUnreachableError(addresses: readonly string[], cause: unknown): WindlassError {
   // grpc-js only passes on the text of a failed handshake.
   const isTls = cause instanceof GrpcError && /certificate|TLS|SSL routines/.test(cause.message);
-  const hint = isTls ? ' The TLS handshake failed. Check LOCKS_CA_FILE.' : '';
+  const hint = isTls
+    ? ' The TLS handshake failed. Check LOCKS_CA_FILE, and for mutual TLS, LOCKS_CERT_FILE and LOCKS_KEY_FILE.'
+    : '';
   const detail = `The lock manager is unreachable at ${addresses.join(', ')}.${hint}`;
   return new WindlassError('unavailable', detail, { cause });
 }

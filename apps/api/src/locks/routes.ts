@@ -1,4 +1,4 @@
-/** The endpoints for locks. Locks have no owner, so only the role determines access. */
+/** The endpoints for locks. Read next: access.ts. */
 import { WindlassError } from '@windlass/errors';
 import { requireRole } from '../auth/roles.ts';
 import type { ApiServer } from '../http/api-server.ts';
@@ -7,6 +7,7 @@ import { pageLimitDefault } from '../http/page.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { reference } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
+import { findNamespace, narrowPrefix, requireTenant, toForeignKeyError } from './access.ts';
 import { forceReleaseAction, type LockDeps } from './dependencies.ts';
 import {
   clusterQuery,
@@ -26,7 +27,8 @@ function listLocksRoute(server: ApiServer, locks: LockDeps): void {
     schema: {
       operationId: 'listLocks',
       summary: 'List held locks',
-      description: 'Returns the holders and the queue of each lock. For viewers and admins.',
+      description:
+        'Returns the holders and the queue of each lock. For viewers and admins. If the lock manager enforces tenants, members get the locks whose key starts with `<namespace>/`, for the namespaces of their teams.',
       tags: ['locks'],
       querystring: locksQuery,
       response: {
@@ -34,10 +36,14 @@ function listLocksRoute(server: ApiServer, locks: LockDeps): void {
         ...problemResponses('forbidden', 'invalid-cursor', 'conflict'),
       },
     },
-    handler: ({ caller, query }) => {
-      requireRole(caller, 'viewer', 'read locks');
+    handler: async ({ caller, query }) => {
       const { scope = 'REGIONAL', prefix = '', waited = false, cursor = '' } = query;
-      return locks.list({ scope, prefix, waited, cursor, limit: query.limit ?? pageLimitDefault });
+      const isMember = caller.role === 'user';
+      if (isMember)
+        await requireTenant(locks, caller, scope, 'Only viewers and admins can read locks');
+      const prefixes = isMember ? narrowPrefix(caller, prefix) : [prefix];
+      const limit = query.limit ?? pageLimitDefault;
+      return locks.list({ scope, prefixes, isMember, waited, cursor, limit });
     },
   });
 }
@@ -60,7 +66,7 @@ function lockClusterRoute(server: ApiServer, locks: LockDeps): void {
       },
     },
     handler: ({ caller, query }) => {
-      requireRole(caller, 'viewer', 'read locks');
+      requireRole(caller, 'viewer', 'see the nodes of the lock manager');
       return locks.cluster(query.scope ?? 'REGIONAL');
     },
   });
@@ -75,7 +81,7 @@ function forceReleaseRoute(server: ApiServer, locks: LockDeps): void {
       operationId: 'forceReleaseLock',
       summary: 'Force-release a lock',
       description:
-        'Releases the lock only if it is held with this token, so it is safe to retry. The holder may keep working: only fencing protects your data. For admins.',
+        'Releases the lock only if it is held with this token, so it is safe to retry. The holder may keep working: only fencing protects your data. For admins. If the lock manager enforces tenants, also for the members of the namespace that the key starts with.',
       tags: ['locks'],
       querystring: noQuery,
       body: reference<ForceRelease>('ForceRelease'),
@@ -85,10 +91,14 @@ function forceReleaseRoute(server: ApiServer, locks: LockDeps): void {
       },
     },
     handler: async ({ caller, body }) => {
-      requireRole(caller, 'admin', 'force-release locks');
+      const { own, all } = caller.teams;
+      if (caller.role !== 'admin') {
+        await requireTenant(locks, caller, body.scope, 'Only admins can force-release locks');
+        if (findNamespace(body.key, own) === null) throw toForeignKeyError(own);
+      }
       requireBytes('key', body.key, keyBytesMax);
       requireBytes('reason', body.reason, reasonBytesMax);
-      await locks.forceRelease(body, toActor(caller));
+      await locks.forceRelease(body, toActor(caller), all);
       return { summary: `Released ${body.key} #${body.token}.` };
     },
   });

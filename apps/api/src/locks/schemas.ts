@@ -39,6 +39,9 @@ const scopeParameter = Type.Optional(
 );
 const modes = ['exclusive', 'shared', 'semaphore'] as const;
 const clientName = Type.String({ description: 'Chosen by the client. Can be empty.' });
+const identity = nullableText(
+  'Verified by the lock manager, such as `system:serviceaccount:shop:web`. Null: not authenticated.',
+);
 const readAt = timestamp('When the lock manager responded. Responses are cached for 2 s.');
 
 const { limit, cursor } = listQuery({}).properties;
@@ -59,6 +62,7 @@ export const clusterQuery = Type.Object({ scope: scopeParameter }, { additionalP
 const holderSchema = Type.Object(
   {
     clientName,
+    identity,
     token: Type.Integer({ description: 'The fencing token of this hold. Below 2^53.' }),
     permits: nullableInteger('For a semaphore: the permits that it holds.'),
     since: nullableTimestamp('It has held the lock since then, or longer. Null: unknown.'),
@@ -86,6 +90,7 @@ const lockSchema = schemaFor<Lock>()(
       waiters: Type.Array(
         Type.Object({
           clientName,
+          identity,
           mode: oneOf('The requested mode.', modes),
           permits: nullableInteger('For a semaphore: the requested permits.'),
         }),
@@ -149,6 +154,9 @@ const clusterSchema = schemaFor<LockCluster>()(
       ),
       summary: Type.String({
         description: 'Such as `3 of 3 nodes are up. The cluster can tolerate 1 failure.`',
+      }),
+      enforcesTenants: Type.Boolean({
+        description: 'True if clients need a token, and keys belong to namespaces.',
       }),
       leader: nullableText('The name of the leader.'),
       mayFail: Type.Integer({

@@ -1,5 +1,10 @@
 /** The settings for the lock manager, as a part of ../config.ts. */
-import { setting } from '@windlass/config';
+import {
+  lockTlsSettings,
+  type SettingProblem,
+  type SettingValues,
+  setting,
+} from '@windlass/config';
 
 export const lockSettings = {
   locksAddress: setting.list({
@@ -13,12 +18,16 @@ export const lockSettings = {
   locksToken: setting.secret({
     env: 'LOCKS_TOKEN',
     optional: true,
-    description: "The lock manager's ADMIN_TOKEN. Only needed to force-release locks.",
-  }),
-  locksCaFile: setting.string({
-    env: 'LOCKS_CA_FILE',
-    optional: true,
     description:
-      "PEM file of the authority that signs the lock manager's certificates. Enables TLS.",
+      "Sent with each call to the lock manager: its ADMIN_TOKEN, or a client's token, which can't force-release locks.",
   }),
+  ...lockTlsSettings,
 };
+
+export function lockTlsProblems(given: SettingValues<typeof lockTlsSettings>): SettingProblem[] {
+  if ((given.locksCertFile === null) !== (given.locksKeyFile === null)) {
+    return [{ env: 'LOCKS_KEY_FILE', message: 'must be set together with LOCKS_CERT_FILE' }];
+  }
+  if (given.locksCertFile === null || given.locksCaFile !== null) return [];
+  return [{ env: 'LOCKS_CA_FILE', message: 'must be set if LOCKS_CERT_FILE is set' }];
+}

@@ -13,6 +13,7 @@ export async function startLocks(deps: LockConnectionDeps): Promise<LockDeps> {
   const rejectUnavailable = () => Promise.reject(new WindlassError('unavailable', detail));
   return {
     isConnected: false,
+    enforcesTenants: () => false,
     report: rejectUnavailable,
     diagnose: async () => [],
     list: rejectUnavailable,

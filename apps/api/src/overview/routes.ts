@@ -56,7 +56,7 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       headers: waitHeaders,
       response: {
         200: jsonResponse('All resources with this name.', 'DiagnosisList'),
-        ...problemResponses('not-found'),
+        ...problemResponses('not-found', 'forbidden'),
       },
     },
     handler: async ({ caller, params, headers }) => {

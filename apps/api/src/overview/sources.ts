@@ -17,11 +17,12 @@ import {
   restoreShownMs,
   sortBySeverity,
 } from '@windlass/diagnosis';
-import { WindlassError } from '@windlass/errors';
+import { getErrorCode, WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Replication } from '@windlass/nats';
 import type { Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
+import { findNamespace } from '../locks/access.ts';
 import type { LockDeps } from '../locks/dependencies.ts';
 import type { StreamDeps } from '../streams/monitor.ts';
 import { createTimedReader, waitMsDefault } from './timed-reader.ts';
@@ -56,7 +57,8 @@ export type OverviewSources = {
 export type OverviewReader = {
   /** @param waitMs how long each part may take */
   readonly overview: (scope: Scope, waitMs: number) => Promise<Overview>;
-  /** @throws WindlassError `not-found`; `unavailable` if a part that may have the name is down */
+  /** @throws WindlassError `not-found`; `unavailable` if a part that may have the name is down,
+   *   `forbidden` if the API may not read locks */
   readonly why: (
     scope: Scope,
     name: string,
@@ -167,7 +169,9 @@ async function why(
   const named = [...(stored ?? []).flat(), ...(seesAll ? streams.diagnose(name) : [])];
   // An outage of the lock manager must not delay the diagnosis of another resource.
   const lockWaitMs = named.length > 0 ? waitMsDefault : Math.max(waitMs, diagnoseDeadlineMs);
-  const held = seesAll ? await readWithin(locks.diagnose(name), lockWaitMs) : [];
+  const seesLock = seesAll || findNamespace(name, scope.teams?.own ?? []) !== null;
+  const reading = seesLock ? locks.diagnose(name, !seesAll) : Promise.resolve([]);
+  const held = await readWithin(reading, lockWaitMs);
   const found = [...named, ...(held ?? [])];
   const isNamed = (each: Diagnosis) => toSlug(each.name) === toSlug(name);
   const items = found.length > 0 ? found : (await overview(scope, waitMs)).problems.filter(isNamed);
@@ -176,11 +180,15 @@ async function why(
     return { items: sortBySeverity(items), note: stored === null ? outage : null };
   if (stored === null) throw new WindlassError('unavailable', outage);
   if (held === null) {
+    // A denial is no outage, and its message says what to set. Don't wait for a slow read.
+    await Promise.race([reading, Promise.resolve()]).catch((error: unknown) => {
+      if (getErrorCode(error) === 'forbidden') throw error;
+    });
     const detail =
       'No deployment, database or stream application has this name. Locks could not be checked, because the lock manager is unavailable.';
     throw new WindlassError('unavailable', detail);
   }
-  const kinds = seesAll
+  const kinds = seesLock
     ? 'deployment, database, stream application or held lock'
     : 'deployment or database';
   throw new WindlassError('not-found', `There is no ${kinds} with this name.`);

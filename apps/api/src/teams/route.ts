@@ -34,6 +34,9 @@ export const meSchema = Type.Object(
       description:
         'The features that are available through this API. `streams` appears once a consumer has reported its status.',
     }),
+    canListLocks: Type.Boolean({
+      description: 'True if your role or a team gives you access to `GET /locks`.',
+    }),
     defaultNamespace: Type.String({ description: 'Used if a request names no namespace.' }),
   },
   { $id: 'Me', description: 'The caller, as the API sees it.' },
@@ -44,6 +47,7 @@ export function meRoute(
   server: ApiServer,
   settings: NamespaceSettings,
   connectedJobs: () => Me['jobs'],
+  enforcesLockTenants: () => boolean,
 ): void {
   server.route({
     method: 'GET',
@@ -57,12 +61,15 @@ export function meRoute(
       querystring: noQuery,
       response: { 200: jsonResponse('The caller.', 'Me'), ...problemResponses() },
     },
-    handler: (request, reply) =>
-      reply.send({ ...presentMe(request.caller, settings), jobs: connectedJobs() }),
+    handler: ({ caller }, reply) => {
+      const canListLocks =
+        caller.role !== 'user' || (caller.teams.own.length > 0 && enforcesLockTenants());
+      return reply.send({ ...presentMe(caller, settings), jobs: connectedJobs(), canListLocks });
+    },
   });
 }
 
-function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs'> {
+function presentMe(caller: Caller, settings: NamespaceSettings): Omit<Me, 'jobs' | 'canListLocks'> {
   const { own, all, find, findTeam } = caller.teams;
   const ofTeams = (caller.role === 'admin' ? all : own)
     .map((name) => ({ name, team: findTeam(name), hosts: [...(find(name)?.hosts ?? [])] }))

@@ -30,6 +30,7 @@ it('shows callers their groups, teams and namespaces', async () => {
     jobs: ['deployments', 'databases'],
     groups: ['developers', 'sales'],
     groupsOmitted: false,
+    canListLocks: false,
     teams: ['shop'],
     namespaces: [
       { name: 'shop', team: 'shop', hosts },

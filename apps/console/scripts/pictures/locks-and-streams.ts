@@ -10,6 +10,7 @@ function lock(
 ): Schemas['Lock'] {
   const holder = {
     clientName: 'billing-7',
+    identity: null,
     token: 179_824_113_008_841,
     permits: null,
     since: ago(252),
@@ -25,7 +26,12 @@ function lock(
     holderCount: 1,
     holders: [holder],
     waiterCount,
-    waiters: waiters.map((clientName) => ({ clientName, mode: 'exclusive', permits: null })),
+    waiters: waiters.map((clientName) => ({
+      clientName,
+      identity: null,
+      mode: 'exclusive',
+      permits: null,
+    })),
   };
 }
 
@@ -79,6 +85,7 @@ export const cluster: Schemas['LockCluster'] = {
   summary: allNodesUp,
   leader: 'lockmgr-1',
   mayFail: 1,
+  enforcesTenants: false,
   commitIndex,
   lockCount: 3,
   waiterCount: 35,

@@ -46,6 +46,7 @@ const me: Schemas['Me'] = {
   role: 'admin',
   groups: [],
   groupsOmitted: false,
+  canListLocks: true,
   teams: [],
   namespaces: [],
   jobs: ['deployments', 'databases', 'locks', 'streams'],

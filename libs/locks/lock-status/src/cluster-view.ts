@@ -15,6 +15,7 @@ export type NodeStatus = Readonly<
     Record<'lockCount' | 'waiterCount', bigint>
 > & {
   readonly suspended: boolean;
+  readonly enforcesTenants: boolean;
   readonly members: readonly Member[];
   readonly regions: readonly { readonly id: string; readonly available: boolean }[];
   readonly leader?: NodeStatus | undefined;
@@ -49,6 +50,7 @@ export type ClusterView = {
   readonly region: string;
   readonly state: 'working' | 'no-leader' | 'stopped' | 'off';
   readonly summary: string;
+  readonly enforcesTenants: boolean;
   readonly leader: string | null;
   readonly mayFail: number;
   readonly commitIndex: number;
@@ -72,6 +74,10 @@ export function isConclusive(scope: ScopeName, status: NodeStatus): boolean {
 /** @param statuses at least one */
 export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[]): ClusterView {
   const { region } = required(statuses[0], 'a status');
+  // During a rollout, the nodes can disagree. Older versions send false.
+  const enforcesTenants = statuses.every(
+    (each) => each.enforcesTenants && (each.leader ?? each).enforcesTenants,
+  );
   const all = statuses
     .filter((status) => !isOff(scope, status))
     .flatMap((status) => (status.leader === undefined ? [status] : [status, status.leader]));
@@ -79,7 +85,16 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
   if (best === undefined) {
     const summary = 'GLOBAL locks are disabled, because the lock manager has no other regions.';
     const nothing = { leader: null, mayFail: 0, commitIndex: 0, lockCount: 0, waiterCount: 0 };
-    return { scope, region, state: 'off', summary, ...nothing, nodes: [], regions: [] };
+    return {
+      scope,
+      region,
+      enforcesTenants,
+      state: 'off',
+      summary,
+      ...nothing,
+      nodes: [],
+      regions: [],
+    };
   }
   const isStopped = all.some(({ suspended }) => suspended);
   // A learner never starts an election, so it doesn't notice that its leader is gone.
@@ -93,6 +108,7 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
   return {
     scope,
     region,
+    enforcesTenants,
     state,
     leader: best.members.find(isLeader)?.name ?? null,
     commitIndex: Number(best.commitIndex),

@@ -2,7 +2,7 @@
 import { formatCount } from '@windlass/base';
 import { type Diagnosis, runbook, toDiagnosis } from '@windlass/diagnosis';
 import type { ScopeName } from './cluster-view.ts';
-import { type LockState, presentLock } from './lock-view.ts';
+import { formatClient, type LockState, presentLock } from './lock-view.ts';
 
 export type ScopedLock = { readonly scope: ScopeName; readonly lock: LockState };
 
@@ -33,10 +33,8 @@ export function describeLongestContended(locks: readonly ScopedLock[]): string |
 
 /** Never a problem: only the holder knows how long its work should take. */
 export function diagnoseLock({ scope, lock }: ScopedLock, readAtMs: number): Diagnosis {
-  const { key, mode, summary, holders, waiters, waiterCount } = presentLock(lock, readAtMs);
-  const names = waiters
-    .slice(0, waitersNamedMax)
-    .map((each) => each.clientName || 'unnamed client');
+  const { key, mode, summary, holders, waiterCount } = presentLock(lock, readAtMs);
+  const names = lock.waiters.slice(0, waitersNamedMax).map(formatClient);
   const since = holders[0]?.since;
   return toDiagnosis(
     { kind: 'locks', scope, name: key },

@@ -11,11 +11,14 @@ export type LockState = {
   readonly holderCount: number;
   readonly holders: readonly Holder[];
   readonly waiterCount: number;
-  readonly waiters: readonly (Pick<Holder, 'clientName' | 'permits'> & { readonly mode: Mode })[];
+  readonly waiters: readonly (Pick<Holder, 'clientName' | 'identity' | 'permits'> & {
+    readonly mode: Mode;
+  })[];
 };
 
 type Holder = Readonly<Record<'token' | 'heldMinMs' | 'heldMaxMs', bigint>> & {
   readonly clientName: string;
+  readonly identity: string;
   readonly permits: number;
   readonly metadata: Uint8Array;
 };
@@ -45,10 +48,16 @@ export function presentLock(lock: LockState, readAtMs: number) {
     waiterCount,
     waiters: lock.waiters.slice(0, waitersShownMax).map((waiter) => ({
       clientName: waiter.clientName,
+      identity: waiter.identity || null,
       mode: waiter.mode,
       permits: waiter.mode === 'semaphore' ? waiter.permits : null,
     })),
   };
+}
+
+/** Such as `web-7 (system:serviceaccount:shop:web)`. Only the identity is verified. */
+export function formatClient({ clientName, identity }: Pick<Holder, 'clientName' | 'identity'>) {
+  return `${clientName || 'unnamed client'}${identity ? ` (${identity})` : ''}`;
 }
 
 function presentHolder(holder: Holder, mode: Mode, readAtMs: number) {
@@ -56,9 +65,10 @@ function presentHolder(holder: Holder, mode: Mode, readAtMs: number) {
   const [minMs, maxMs] = [Number(holder.heldMinMs), Number(holder.heldMaxMs)];
   const sinceIsExact = maxMs > 0 && maxMs - minMs <= exactWithinMs;
   const heldFor = sinceIsExact ? formatExactAge(minMs, maxMs) : formatMinimumAge(minMs);
-  const name = `${clientName === '' ? 'unnamed client' : clientName} #${token}`;
+  const name = `${formatClient(holder)} #${token}`;
   return {
     clientName,
+    identity: holder.identity || null,
     token: Number(token),
     permits: mode === 'semaphore' ? permits : null,
     since: heldFor === null ? null : new Date(readAtMs - minMs).toISOString(),

@@ -19,7 +19,13 @@ function status(
     const [match = 0, active] = progress[index] ?? [];
     return { id: BigInt(index + 1), name, isVoter: true, matchIndex: BigInt(match), active };
   });
-  const node = { memberId: BigInt(own + 1), name: names[own] ?? '', region: 'east', role: '' };
+  const node = {
+    memberId: BigInt(own + 1),
+    name: names[own] ?? '',
+    region: 'east',
+    role: '',
+    enforcesTenants: true,
+  };
   const raft = { leaderId: 0n, term: 2n, commitIndex: 9_000n, lastIndex: 9_000n, suspended: false };
   return { ...node, ...raft, lockCount: 0n, waiterCount: 0n, regions: [], members, ...fields };
 }
@@ -45,6 +51,16 @@ function render(view: ClusterView) {
 }
 
 describe('the cluster', () => {
+  it.each([
+    [true, true, true],
+    [true, false, false],
+    [false, true, false],
+  ])('with a follower that enforces tenants (%s), and a leader (%s): %s', (own, its, expected) => {
+    const leader = status(nodes, 1, { ...asLeader, enforcesTenants: its });
+    const follower = status(nodes, 0, { ...asFollower, enforcesTenants: own, leader });
+    expect(toClusterView('REGIONAL', [follower]).enforcesTenants).toBe(expected);
+  });
+
   it('is unavailable while its leader cannot reach a quorum', () => {
     const partitioned = status(nodes, 1, asLeader, [[0, false], current, [0, false]]);
     expect(toClusterView('REGIONAL', [partitioned]).state).toBe('no-leader');
@@ -138,6 +154,7 @@ describe('the cluster', () => {
 describe('a lock', () => {
   const holder = (minMinutes: number, maxMinutes = 0) => ({
     clientName: 'billing-7',
+    identity: '',
     token: 8841n,
     permits: 1,
     metadata: new Uint8Array(),

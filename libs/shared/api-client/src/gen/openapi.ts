@@ -927,7 +927,7 @@ export interface paths {
         };
         /**
          * List held locks
-         * @description Returns the holders and the queue of each lock. For viewers and admins.
+         * @description Returns the holders and the queue of each lock. For viewers and admins. If the lock manager enforces tenants, members get the locks whose key starts with `<namespace>/`, for the namespaces of their teams.
          */
         get: operations["listLocks"];
         put?: never;
@@ -969,7 +969,7 @@ export interface paths {
         put?: never;
         /**
          * Force-release a lock
-         * @description Releases the lock only if it is held with this token, so it is safe to retry. The holder may keep working: only fencing protects your data. For admins.
+         * @description Releases the lock only if it is held with this token, so it is safe to retry. The holder may keep working: only fencing protects your data. For admins. If the lock manager enforces tenants, also for the members of the namespace that the key starts with.
          */
         post: operations["forceReleaseLock"];
         delete?: never;
@@ -4834,6 +4834,8 @@ export interface components {
         LockHolder: {
             /** @description Chosen by the client. Can be empty. */
             clientName: string;
+            /** @description Verified by the lock manager, such as `system:serviceaccount:shop:web`. Null: not authenticated. */
+            identity: string | null;
             /** @description The fencing token of this hold. Below 2^53. */
             token: number;
             /** @description For a semaphore: the permits that it holds. */
@@ -4870,6 +4872,8 @@ export interface components {
             waiters: {
                 /** @description Chosen by the client. Can be empty. */
                 clientName: string;
+                /** @description Verified by the lock manager, such as `system:serviceaccount:shop:web`. Null: not authenticated. */
+                identity: string | null;
                 /**
                  * @description The requested mode.
                  * @enum {string}
@@ -4935,6 +4939,8 @@ export interface components {
             state: "working" | "no-leader" | "stopped" | "off";
             /** @description Such as `3 of 3 nodes are up. The cluster can tolerate 1 failure.` */
             summary: string;
+            /** @description True if clients need a token, and keys belong to namespaces. */
+            enforcesTenants: boolean;
             /** @description The name of the leader. */
             leader: string | null;
             /** @description How many more node failures it can tolerate. For GLOBAL: region failures. */
@@ -5186,6 +5192,8 @@ export interface components {
             }[];
             /** @description The features that are available through this API. `streams` appears once a consumer has reported its status. */
             jobs: ("deployments" | "databases" | "locks" | "streams")[];
+            /** @description True if your role or a team gives you access to `GET /locks`. */
+            canListLocks: boolean;
             /** @description Used if a request names no namespace. */
             defaultNamespace: string;
         };
@@ -12279,7 +12287,15 @@ export interface operations {
                     "application/problem+json": components["schemas"]["Problem"];
                 };
             };
-            403: components["responses"]["forbidden"];
+            /** @description forbidden: Permission denied. */
+            403: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/problem+json": components["schemas"]["Problem"];
+                };
+            };
             /** @description not-found: Not found. */
             404: {
                 headers: {
