@@ -245,7 +245,7 @@ const readers: Readonly<Record<KindName, Reader>> = {
   locks: async (session, { name, scope = 'REGIONAL', prefix, waited, limit }) => {
     if (name !== '') {
       const lock = await findLock(session, scope, name);
-      const holders = lock.holderCount > 1 ? lock.holders.map(({ summary }) => summary) : [];
+      const holders = lock.mode === 'exclusive' ? [] : lock.holders.map(({ summary }) => summary);
       return one(tables.locks, lock, holders);
     }
     const query = defined({ ...PAGE, scope, prefix, waited });

@@ -56,7 +56,10 @@ export async function why(session: Session, text: string): Promise<void> {
     if (toFailure(error, session.advice).exitCode !== ExitCode.TryAgain) throw error;
     return [...new Set([toNewIdentifier(session, name), name])];
   });
-  const results = await Promise.all(keys.map((key) => orNull(read(kind, key))));
+  const reads = keys.map((key) => orNull(read(kind, key)));
+  // A key that matches nothing fails if locks can't be read. That must not hide what another found.
+  const found = await Promise.all(reads.map((each) => each.catch(() => null)));
+  const results = found.some((each) => each?.items.length) ? found : await Promise.all(reads);
   let all = {
     items: results.flatMap((each) => each?.items ?? []),
     note: results.find((each) => each?.note)?.note ?? null,

@@ -69,7 +69,7 @@ function addLocks(program: Command, run: Run, stdout: Io['stdout']): void {
   define(
     lock,
     'release <key>',
-    'Force-release a lock\nThe holder may still be running: only its fencing token protects the resource. Without --token, the lock is released from its current holder. Requires the admin role.',
+    'Force-release a lock\nThe holder may still be running: only its fencing token protects the resource. Without --token, the lock is released from its current holder. Requires the admin role, or membership in the team that owns the key.',
     "lock release invoice-42 --token 8841 --reason 'billing-7 hangs'",
   )
     .requiredOption('--reason <text>', 'reason to record in the audit trail')

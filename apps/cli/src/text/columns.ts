@@ -229,7 +229,9 @@ export const locks: Table<Schemas['Lock']> = {
     MODE: (it) => it.mode,
     HOLDER: (it) => it.summary,
     WAITING: ({ waiters, waiterCount }) => {
-      const names = waiters.slice(0, WAITERS_SHOWN_MAX).map(({ clientName }) => clientName);
+      const names = waiters
+        .slice(0, WAITERS_SHOWN_MAX)
+        .map(({ clientName, identity }) => (identity ? `${clientName} (${identity})` : clientName));
       const more = waiterCount - names.length;
       return [...names, ...(more > 0 ? [`${more} more`] : [])].join(' <- ');
     },
