@@ -12,6 +12,7 @@ import { systemClock } from '@windlass/base';
 import { type ServedService, startGrpcServer, withGoaway } from '@windlass/grpc';
 import { LockScope } from '@windlass/lock-wire';
 import { LockService } from '@windlass/proto/lock/v1';
+import { listTenants } from './auth/rights.ts';
 import { openTokens, type Tokens } from './auth/tokens.ts';
 import { createViolationReporter, type ReportViolation } from './auth/violations.ts';
 import { requireCertificateName } from './base/certificate-name.ts';
@@ -197,8 +198,9 @@ function createGroupServices(
   void group.running.then((runner) =>
     sampleTokens({ ages, runner, catchUp, log: groupLog, signal: lifetime.signal }),
   );
+  const tenants = [...listTenants(settings, scope, regionId)];
   const enforcesTenants = settings.clientAuthMode === 'enforce';
-  const node = { region: regionId, buildVersion: metrics.build.version, enforcesTenants };
+  const node = { region: regionId, buildVersion: metrics.build.version, enforcesTenants, tenants };
   const cluster = { ...shared, ...node, catchUp, forwarding, peers: parsePeers(settings.peers) };
   const forClients = lockService({
     ...shared,

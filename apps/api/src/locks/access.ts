@@ -3,7 +3,7 @@
  * enforces tenants. Otherwise, any client could use it, and only the role gives access.
  */
 import { WindlassError } from '@windlass/errors';
-import type { ScopeName } from '@windlass/lock-status';
+import type { LockCluster, ScopeName } from '@windlass/lock-status';
 import type { Caller } from '../http/caller.ts';
 import type { LockDeps } from './dependencies.ts';
 
@@ -12,12 +12,17 @@ export function findNamespace(key: string, namespaces: readonly string[]): strin
   return namespaces.find((namespace) => key.startsWith(`${namespace}/`)) ?? null;
 }
 
+/** True if the lock manager gives the keys of this namespace to the team in this region. */
+export function isTenant({ tenants }: LockCluster, namespace: string): boolean {
+  return tenants.includes('*') || tenants.includes(namespace);
+}
+
 /**
  * Returns the sorted prefixes of the member's keys that start with `prefix`.
  *
  * @throws WindlassError `forbidden` if there are none
  */
-export function narrowPrefix({ teams: { own } }: Caller, prefix: string): string[] {
+export function narrowPrefix(own: readonly string[], prefix: string): string[] {
   if (findNamespace(prefix, own) !== null) return [prefix];
   // The slash changes the order: `shop-staging/` comes before `shop/`.
   const prefixes = own.map((name) => `${name}/`).filter((each) => each.startsWith(prefix));
@@ -31,7 +36,7 @@ export function toForeignKeyError(own: readonly string[]): WindlassError {
 }
 
 /**
- * For callers whose role gives them no access.
+ * For callers whose role gives them no access. Returns the namespaces whose locks are theirs.
  *
  * @param rule such as `Only admins can force-release locks`
  * @throws WindlassError `forbidden`; `unavailable` if no node responds
@@ -41,11 +46,16 @@ export async function requireTenant(
   { teams }: Caller,
   scope: ScopeName,
   rule: string,
-): Promise<void> {
+): Promise<readonly string[]> {
   if (teams.own.length === 0) {
     throw new WindlassError('forbidden', `${rule} without being in a team.`);
   }
-  if (locks.isConnected && (await locks.cluster(scope)).enforcesTenants) return;
-  const detail = `${rule}. Teams only have access if the lock manager enforces client authentication (clientAuth).`;
+  const cluster = locks.isConnected ? await locks.cluster(scope) : null;
+  const own = teams.own.filter((namespace) => cluster !== null && isTenant(cluster, namespace));
+  if (own.length > 0) return own;
+  const condition = cluster?.enforcesTenants
+    ? 'lists their namespace in clientAuth.globalTenants'
+    : 'enforces client authentication (clientAuth)';
+  const detail = `${rule}. Teams only have access if the lock manager ${condition}.`;
   throw new WindlassError('forbidden', detail);
 }

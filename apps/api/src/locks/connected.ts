@@ -20,7 +20,7 @@ import {
 import type { Actor } from '@windlass/postgres';
 import { type Lock, LockMode, LockScope } from '@windlass/proto/lock/v1';
 import { invalidCursor } from '../http/page.ts';
-import { findNamespace } from './access.ts';
+import { findNamespace, isTenant } from './access.ts';
 import { type ClusterWatch, watchCluster } from './cluster-watch.ts';
 import {
   forceReleaseAction,
@@ -67,23 +67,24 @@ export function connectLocks(deps: LockConnectionDeps): LockDeps {
   });
   const cluster = watchCluster(nodes, scope.signal);
   const connection = { ...deps, nodes, cluster };
-  const pages = createSharedCalls<LockList>(systemClock.monotonicMs);
-  // Members have their own limit, so that they can't lock out those who are on call.
-  const memberPages = createSharedCalls<LockList>(systemClock.monotonicMs);
+  // Each team's namespace has its own limit, so that no team can lock out others, or those on call.
+  const pages = new Map<string, ReturnType<typeof createSharedCalls<LockList>>>();
+  const getPages = ({ isMember, prefixes: [prefix = ''] }: LocksQuery) => {
+    const namespace = isMember ? prefix.slice(0, prefix.indexOf('/')) : '';
+    const own = pages.get(namespace) ?? createSharedCalls<LockList>(systemClock.monotonicMs);
+    pages.set(namespace, own);
+    return own;
+  };
   return {
     isConnected: true,
     enforcesTenants: cluster.enforcesTenants,
     report: createReporter(connection),
     diagnose: (key, isMember) => diagnose(connection, key, isMember),
     cluster: cluster.read,
-    list: (query) =>
-      (query.isMember ? memberPages : pages).get(JSON.stringify(query), () =>
-        readPage(connection, query),
-      ),
+    list: (query) => getPages(query).get(JSON.stringify(query), () => readPage(connection, query)),
     forceRelease: (...args) =>
       forceRelease(connection, ...args).finally(() => {
         pages.clear();
-        memberPages.clear();
         cluster.clear();
       }),
   };
@@ -153,8 +154,8 @@ async function diagnose(
   if (Buffer.byteLength(key) > keyBytesMax) return [];
   const results = await Promise.allSettled(
     scopes.map(async (scope) => {
-      const { state, enforcesTenants } = await cluster.read(scope);
-      if (state === 'off' || (isMember && !enforcesTenants)) return [];
+      const view = await cluster.read(scope);
+      if (view.state === 'off' || (isMember && !isTenant(view, key.split('/')[0] ?? ''))) return [];
       await requireWorking(cluster, scope);
       const request = { scope: LockScope[scope], key };
       const { lock } = await nodes.call((calls, options) => calls.get(request, options));
@@ -228,13 +229,16 @@ async function forceRelease(
   const { nodes, cluster, journal, log, settings } = connection;
   const { scope, key, token, reason } = request;
   await requireWorking(cluster, scope);
-  const { enforcesTenants } = await cluster.read(scope);
+  const view = await cluster.read(scope);
   await requireHeld(connection, request);
   const entry = {
     ...actor,
     action: forceReleaseAction,
     target: key,
-    namespace: enforcesTenants ? findNamespace(key, namespaces) : null,
+    namespace: findNamespace(
+      key,
+      namespaces.filter((each) => isTenant(view, each)),
+    ),
     revision: null,
     detail: `${scope} #${token}: ${reason}`,
   };

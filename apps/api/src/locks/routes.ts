@@ -39,9 +39,10 @@ function listLocksRoute(server: ApiServer, locks: LockDeps): void {
     handler: async ({ caller, query }) => {
       const { scope = 'REGIONAL', prefix = '', waited = false, cursor = '' } = query;
       const isMember = caller.role === 'user';
-      if (isMember)
-        await requireTenant(locks, caller, scope, 'Only viewers and admins can read locks');
-      const prefixes = isMember ? narrowPrefix(caller, prefix) : [prefix];
+      const rule = 'Only viewers and admins can read locks';
+      const prefixes = isMember
+        ? narrowPrefix(await requireTenant(locks, caller, scope, rule), prefix)
+        : [prefix];
       const limit = query.limit ?? pageLimitDefault;
       return locks.list({ scope, prefixes, isMember, waited, cursor, limit });
     },
@@ -91,14 +92,14 @@ function forceReleaseRoute(server: ApiServer, locks: LockDeps): void {
       },
     },
     handler: async ({ caller, body }) => {
-      const { own, all } = caller.teams;
       if (caller.role !== 'admin') {
-        await requireTenant(locks, caller, body.scope, 'Only admins can force-release locks');
+        const rule = 'Only admins can force-release locks';
+        const own = await requireTenant(locks, caller, body.scope, rule);
         if (findNamespace(body.key, own) === null) throw toForeignKeyError(own);
       }
       requireBytes('key', body.key, keyBytesMax);
       requireBytes('reason', body.reason, reasonBytesMax);
-      await locks.forceRelease(body, toActor(caller), all);
+      await locks.forceRelease(body, toActor(caller), caller.teams.all);
       return { summary: `Released ${body.key} #${body.token}.` };
     },
   });

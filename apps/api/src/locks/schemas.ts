@@ -155,6 +155,9 @@ const clusterSchema = schemaFor<LockCluster>()(
       summary: Type.String({
         description: 'Such as `3 of 3 nodes are up. The cluster can tolerate 1 failure.`',
       }),
+      tenants: Type.Array(Type.String(), {
+        description: 'The namespaces of this region whose teams have these locks. `*` means all.',
+      }),
       enforcesTenants: Type.Boolean({
         description: 'True if clients need a token, and keys belong to namespaces.',
       }),

@@ -36,7 +36,7 @@ beforeAll(async () => {
     ...issuer.env,
     ADMIN_TOKEN: adminToken,
     CLIENT_AUTH_READERS: 'windlass',
-    CLIENT_AUTH_GLOBAL_TENANTS: '*/*',
+    CLIENT_AUTH_GLOBAL_TENANTS: 'east/shop,*/blog,west/shop-staging',
   };
   regions = await startRegions({ sizes: { east: 1, west: 1 }, env });
   address = regions.clusters.east.addresses[0] ?? '';
@@ -55,6 +55,9 @@ beforeAll(async () => {
   ]);
   for (const key of [...shopKeys, 'blog/a', 'default/a', 'shopping/a']) await acquire(key);
   for (const key of ['shop/g', 'blog/g']) await acquire(key, LockScope.GLOBAL);
+  // In west, this namespace belongs to another team.
+  const west = nodeClients(regions.clusters.west.addresses[0] ?? '');
+  await acquire('shop-staging/g', LockScope.GLOBAL, west).finally(west.close);
   for (const key of ['shop/a', 'blog/a']) acquire(key).catch(() => undefined);
   await eventually(async () => (await listKeys('root', 'waited=true')).length === 2, patiently);
 });
@@ -65,14 +68,14 @@ afterAll(async () => {
   await issuer.stop();
 });
 
-async function acquire(key: string, scope: LockScope = LockScope.REGIONAL) {
+async function acquire(key: string, scope: LockScope = LockScope.REGIONAL, { locks } = clients) {
   const metadata = { authorization: `Bearer ${await issuer.issue(key.split('/')[0] ?? '')}` };
   const session = { clientName: 'web', ttlMs: 300_000, scope };
-  const open = () => clients.locks.openSession(session, { deadlineMs: 5_000, metadata });
+  const open = () => locks.openSession(session, { deadlineMs: 5_000, metadata });
   const { sessionId } = await eventually(open, patiently);
   sessionIds.push(sessionId);
   const request = { sessionId, sequence: 1n, acquire: { key, scope, waitMs: 200_000 } };
-  const { grant } = await clients.locks.acquire(request, { deadlineMs: 200_000, metadata });
+  const { grant } = await locks.acquire(request, { deadlineMs: 200_000, metadata });
   tokens.set(key, Number(grant?.token));
 }
 
@@ -144,7 +147,7 @@ it('shows identities, but no session IDs, and nothing of other teams', async () 
     },
   ]);
   expect(JSON.stringify([page, why])).not.toMatch(new RegExp(sessionIds.join('|')));
-  for (const key of ['blog%2Fa', 'blog%2Fg', 'shopping%2Fa']) {
+  for (const key of ['blog%2Fa', 'blog%2Fg', 'shopping%2Fa', 'shop-staging%2Fg']) {
     expect(await call('ada', `/why/${key}`)).toMatchObject({ status: 404 });
   }
   expect(JSON.stringify(await call('root', '/overview'))).toContain('longest contended: shop/a');
@@ -188,6 +191,7 @@ it("lets members release their own locks, and shows the team's releases in its a
     ['shop/', 'shop/g', 'shop/b'].map((target) => ({ target, namespace: 'shop' })),
   );
   expect((await call('linus', '/audit')).items).toEqual([]);
+  expect(await release('ada', 'shop-staging/g', 'GLOBAL')).toMatchObject(denial);
 });
 
 it('connects with a client certificate, and names its settings if it is missing', async () => {

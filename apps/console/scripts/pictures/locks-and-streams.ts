@@ -86,6 +86,7 @@ export const cluster: Schemas['LockCluster'] = {
   leader: 'lockmgr-1',
   mayFail: 1,
   enforcesTenants: false,
+  tenants: [],
   commitIndex,
   lockCount: 3,
   waiterCount: 35,

@@ -45,9 +45,9 @@ export function getRights(policy: Policy, scope: LockScope, identity: Identity):
     .map(splitItem)
     .filter(([, tenants]) => tenants === '*' || tenants.split(' ').includes(tenant));
   const prefixes = [`${tenant}/`, ...shared.map(([prefix]) => prefix)];
-  const patterns = [`${region}/${tenant}`, `${region}/*`, `*/${tenant}`, '*/*'];
-  const isTrusted =
-    scope !== LockScope.Global || patterns.some((each) => policy.globalTenants.includes(each));
+  const isTrusted = listTenants(policy, scope, region).some(
+    (each) => each === tenant || each === '*',
+  );
   const denial = isTrusted
     ? `the tenant ${tenant} may only use keys that start with ${prefixes.join(' or ')}`
     : `the tenant ${tenant} of ${region} may not use GLOBAL locks, because CLIENT_AUTH_GLOBAL_TENANTS (clientAuth.globalTenants) doesn't list it`;
@@ -59,6 +59,15 @@ export function getRights(policy: Policy, scope: LockScope, identity: Identity):
       return isTrusted && isOwn ? null : denial;
     },
   };
+}
+
+/** The tenants of a region that may use the locks of this scope. `*` means all. */
+export function listTenants(policy: Policy, scope: LockScope, region: string): readonly string[] {
+  if (scope !== LockScope.Global) return ['*'];
+  return policy.globalTenants
+    .map((item) => item.split('/'))
+    .filter(([from]) => from === region || from === '*')
+    .map(([, tenant = '']) => tenant);
 }
 
 /** Splits at the last `=`, because a prefix can contain one. */

@@ -29,6 +29,7 @@ it('lets the leader decide whether a member is unknown', async () => {
     region: 'us-east',
     buildVersion: '0',
     enforcesTenants: false,
+    tenants: [],
   });
 
   replica.receive(fromLeader({ kind: MessageKind.Heartbeat }));

@@ -70,6 +70,7 @@ type ClusterServiceDeps = {
   readonly region: string;
   readonly buildVersion: string;
   readonly enforcesTenants: boolean;
+  readonly tenants: string[];
 };
 
 /** Shortens an unchecked name for the log, because it can have several MiB. Valid names fit. */
@@ -151,7 +152,7 @@ async function fetchStatusWithLeader(
 }
 
 function buildStatus(deps: ClusterServiceDeps): StatusResponse {
-  const { buildVersion, enforcesTenants, group, region } = deps;
+  const { buildVersion, enforcesTenants, group, region, tenants } = deps;
   const { foundLeader, isSuspended, runner, self } = group;
   const common = {
     memberId: BigInt(self.id),
@@ -159,6 +160,7 @@ function buildStatus(deps: ClusterServiceDeps): StatusResponse {
     region,
     buildVersion,
     enforcesTenants,
+    tenants,
   };
   if (runner === null) {
     return create(StatusResponseSchema, { ...common, role: 'forming', leaderAddress: foundLeader });

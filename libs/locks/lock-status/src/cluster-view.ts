@@ -16,6 +16,7 @@ export type NodeStatus = Readonly<
 > & {
   readonly suspended: boolean;
   readonly enforcesTenants: boolean;
+  readonly tenants: readonly string[];
   readonly members: readonly Member[];
   readonly regions: readonly { readonly id: string; readonly available: boolean }[];
   readonly leader?: NodeStatus | undefined;
@@ -51,6 +52,7 @@ export type ClusterView = {
   readonly state: 'working' | 'no-leader' | 'stopped' | 'off';
   readonly summary: string;
   readonly enforcesTenants: boolean;
+  readonly tenants: readonly string[];
   readonly leader: string | null;
   readonly mayFail: number;
   readonly commitIndex: number;
@@ -73,11 +75,12 @@ export function isConclusive(scope: ScopeName, status: NodeStatus): boolean {
 
 /** @param statuses at least one */
 export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[]): ClusterView {
-  const { region } = required(statuses[0], 'a status');
+  const { region, tenants: listed } = required(statuses[0], 'a status');
   // During a rollout, the nodes can disagree. Older versions send false.
   const enforcesTenants = statuses.every(
     (each) => each.enforcesTenants && (each.leader ?? each).enforcesTenants,
   );
+  const common = { scope, region, enforcesTenants, tenants: enforcesTenants ? listed : [] };
   const all = statuses
     .filter((status) => !isOff(scope, status))
     .flatMap((status) => (status.leader === undefined ? [status] : [status, status.leader]));
@@ -86,9 +89,7 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
     const summary = 'GLOBAL locks are disabled, because the lock manager has no other regions.';
     const nothing = { leader: null, mayFail: 0, commitIndex: 0, lockCount: 0, waiterCount: 0 };
     return {
-      scope,
-      region,
-      enforcesTenants,
+      ...common,
       state: 'off',
       summary,
       ...nothing,
@@ -106,9 +107,7 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
     .toSorted((left, right) => isLeader(right) - isLeader(left) || compare(left.name, right.name))
     .map((member) => toLockNode(member, { scope, region, all, best, leaderId }));
   return {
-    scope,
-    region,
-    enforcesTenants,
+    ...common,
     state,
     leader: best.members.find(isLeader)?.name ?? null,
     commitIndex: Number(best.commitIndex),

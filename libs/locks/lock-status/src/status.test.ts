@@ -25,6 +25,7 @@ function status(
     region: 'east',
     role: '',
     enforcesTenants: true,
+    tenants: [],
   };
   const raft = { leaderId: 0n, term: 2n, commitIndex: 9_000n, lastIndex: 9_000n, suspended: false };
   return { ...node, ...raft, lockCount: 0n, waiterCount: 0n, regions: [], members, ...fields };

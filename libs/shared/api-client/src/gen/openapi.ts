@@ -4939,6 +4939,8 @@ export interface components {
             state: "working" | "no-leader" | "stopped" | "off";
             /** @description Such as `3 of 3 nodes are up. The cluster can tolerate 1 failure.` */
             summary: string;
+            /** @description The namespaces of this region whose teams have these locks. `*` means all. */
+            tenants: string[];
             /** @description True if clients need a token, and keys belong to namespaces. */
             enforcesTenants: boolean;
             /** @description The name of the leader. */
