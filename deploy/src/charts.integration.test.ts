@@ -184,6 +184,21 @@ it('the API and the single pod know their own namespace', async () => {
 });
 
 describe('a pod', () => {
+  const both = 'settings.LOCKS_ADDRESS=locks:9090,settings.LOCKMGR_ADDRESS=locks:9090';
+  it.each([
+    [both, ['LOCKMGR_TOKEN', 'LOCKS_TOKEN']],
+    [`${both},secrets.LOCKS_TOKEN.secret=admin,secrets.LOCKS_TOKEN.key=token`, ['LOCKMGR_TOKEN']],
+    [`${both},extraEnv[0].name=LOCKMGR_TOKEN_FILE,extraEnv[0].value=/mine`, ['LOCKS_TOKEN']],
+    ['replicas=1', []],
+  ])('with %s gets these lock tokens from the kubelet: %j', async (value, tokens) => {
+    const deployment = only(await render('single-pod', { set: [value] }), 'Deployment');
+    const volumes = JSON.stringify(getPodSpec(deployment).volumes);
+    expect(volumes.match(/(?<="audience":"lockmgr","path":")\w+/g) ?? []).toEqual(tokens);
+    expect(getEnvironment(getContainer(deployment))).toMatchObject(
+      Object.fromEntries(tokens.map((name) => [`${name}_FILE`, `${filesDir}/${name}`])),
+    );
+  });
+
   it.each(appCharts)('of %s has a longer grace period than its app', async (chart) => {
     const set = ['shutdown.graceSeconds=90', 'shutdown.preStopSeconds=7'];
     for (const options of [{}, { set }]) {

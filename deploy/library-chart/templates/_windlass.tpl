@@ -126,6 +126,20 @@ labels:
 /etc/windlass
 {{- end -}}
 
+{{/*
+The names of the lock manager's tokens that the pod gets from the kubelet, separated by spaces: those that an app needs,
+unless the user has set them. So nothing has to change here when the lock manager's `clientAuth` is enabled.
+*/}}
+{{- define "windlass.lockTokens" -}}
+{{- $given := merge (dict) .Values.settings .Values.secrets .Values.files -}}
+{{- range .Values.extraEnv -}}
+{{- $_ := set $given .name true -}}
+{{- end -}}
+{{- range $address, $token := dict "LOCKS_ADDRESS" "LOCKS_TOKEN" "LOCKMGR_ADDRESS" "LOCKMGR_TOKEN" -}}
+{{- if and (get $given $address) (not (or (get $given $token) (get $given (print $token "_FILE")))) }} {{ $token }}{{ end -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "windlass.env" -}}
 {{- range $name, $value := .Values.settings }}
 {{- if not (kindIs "invalid" $value) }}
@@ -145,6 +159,10 @@ labels:
   value: {{ printf "%s/%s" (include "windlass.filesDir" $) $name }}
 {{- end }}
 {{- end }}
+{{- range include "windlass.lockTokens" . | splitList " " | compact }}
+- name: {{ . }}_FILE
+  value: {{ printf "%s/%s" (include "windlass.filesDir" $) . }}
+{{- end }}
 {{- with .Values.extraEnv }}
 {{ toYaml . }}
 {{- end }}
@@ -162,6 +180,9 @@ labels:
         path: {{ $name }}
 {{- end }}
 {{- end }}
+{{- end }}
+{{- range include "windlass.lockTokens" . | splitList " " | compact }}
+- serviceAccountToken: {audience: lockmgr, path: {{ . }}}
 {{- end }}
 {{- end -}}
 
