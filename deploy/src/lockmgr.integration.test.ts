@@ -136,6 +136,42 @@ describe('the chart', () => {
     ).toEqual([false, '/etc/windlass/PEER_TOKEN']);
   });
 
+  it('turns clientAuth into settings, a token for the API server, and egress to the issuers', async () => {
+    const clientAuth = {
+      enabled: true,
+      // Absent after `helm upgrade --reuse-values` from an earlier chart.
+      mode: null,
+      readers: null,
+      sharedPrefixes: { 'invoices/': ['shop', 'billing'], 'all/': ['*'] },
+      shares: { shop: 30, '*': 5 },
+      globalTenants: ['us-west/shop', '*/billing'],
+      oidc: { issuer: 'https://login.example.com:8443/realm', tenantClaim: 'team' },
+    };
+    const manifests = await render('lockmgr', {
+      set: ['networkPolicy.enabled=true'],
+      setJson: [`clientAuth=${JSON.stringify(clientAuth)}`],
+    });
+    const set = only(manifests, 'StatefulSet');
+    expect(getEnvironment(getContainer(set))).toMatchObject({
+      CLIENT_AUTH_MODE: 'enforce',
+      CLIENT_AUTH_READERS: 'windlass',
+      CLIENT_AUTH_SHARED_PREFIXES: 'all/=*,invoices/=shop billing',
+      CLIENT_AUTH_SHARES: '*=5,shop=30',
+      CLIENT_AUTH_GLOBAL_TENANTS: 'us-west/shop,*/billing',
+      CLIENT_AUTH_OIDC_ISSUER: clientAuth.oidc.issuer,
+      CLIENT_AUTH_OIDC_TENANT_CLAIM: 'team',
+    });
+    expect(JSON.stringify(getPodSpec(set).volumes)).toContain('serviceAccountToken');
+    const egress = JSON.stringify(only(manifests, 'NetworkPolicy').spec?.egress);
+    expect(egress.match(/\d*443/g)).toEqual(['443', '6443', '8443']);
+  });
+
+  it('has no trace of clientAuth by default, or with the values of an earlier chart', async () => {
+    const earlier = await render('lockmgr', { set: ['clientAuth=null'] });
+    expect(await render('lockmgr')).toEqual(earlier);
+    expect(JSON.stringify(earlier)).not.toMatch(/CLIENT_AUTH|lockmgr-kubernetes|kube-root-ca/);
+  });
+
   it('names the port after its protocol, for service meshes', async () => {
     const tls = ['GRPC_TLS_CERT_FILE', 'GRPC_TLS_KEY_FILE'].flatMap((file) => [
       `files.${file}.secret=tls`,
@@ -191,6 +227,10 @@ describe('the chart', () => {
     ['region.peers[0].regionId=west', '/region/peers/0'],
     ['settings.RAFT_ELECTION_TIMEOUT_MS=1', "'RAFT_ELECTION_TIMEOUT_MS'"],
     ['persistence.size=lots', '/persistence/size'],
+    ['settings.CLIENT_AUTH_MODE=audit', "'CLIENT_AUTH_MODE'"],
+    ['clientAuth.shares.shop=101', '/clientAuth/shares/shop'],
+    // The comma would split the prefix, and grant `b/`.
+    [String.raw`clientAuth.sharedPrefixes.a\,b/={shop}`, "'a,b/'"],
     ['peerToken.create=maybe', '/peerToken/create'],
     ['peerToken.create=false', 'secrets.PEER_TOKEN'],
     ['peerToken.create=false,settings.PEER_CERTIFICATE_NAMES=lockmgr', 'secrets.PEER_TOKEN'],

@@ -89,6 +89,23 @@ secrets: {}
 peerToken:
   create: true
 
+# Clients identify themselves with a service account token, and can only use the keys that start with `<namespace>/`.
+# The namespace is their tenant. See docs/lock-tenants.md.
+clientAuth:
+  enabled: false
+  # audit only logs what enforce would deny. Start with it if there are clients already.
+  mode: enforce
+  # Further prefixes, each with its tenants, or ["*"] for all: {invoices/: [shop, billing]}
+  sharedPrefixes: {}
+  # Tenants that can read all locks. Include the namespace of Windlass's API.
+  readers: [windlass]
+  # Percentage of the limits that a tenant can use, 10 by default. "*" means all other tenants: {shop: 30, "*": 5}
+  shares: {}
+  # Who can use GLOBAL locks, each as region/tenant. Either can be *.
+  globalTenants: []
+  # Another issuer of tokens, for clients outside Kubernetes: {issuer: URL, audience: lockmgr, tenantClaim: tenant}
+  oidc: {}
+
 # Settings that name a file. Each one is a key of a Secret or ConfigMap that you create:
 #   GRPC_TLS_CERT_FILE: {secret: lockmgr-tls, key: tls.crt}
 #   GRPC_TLS_KEY_FILE: {secret: lockmgr-tls, key: tls.key}
@@ -131,6 +148,7 @@ networkPolicy:
   # include the nodes.
   actuatorFrom: []
   # TCP ports that the pods can connect to, in addition to DNS and the other pods: an OpenTelemetry collector.
+  # clientAuth adds 443 and 6443 for the API server, and the port of its OIDC issuer.
   egressPorts: [4318]
 
 # Requires the Prometheus operator.

@@ -66,6 +66,14 @@ const inFile: OwnValue = (setting) => ({
   fallback: describeDefault(setting),
 });
 
+const inClientAuth =
+  (path: string, form?: string, fallback?: string): OwnValue =>
+  (setting) => ({
+    path: `clientAuth.${path}`,
+    form: form ?? setting.type,
+    fallback: fallback ?? describeDefault(setting),
+  });
+
 /** The lock manager's chart sets the names and the data folder of its nodes itself. */
 const lockmgrValues: typeof ownValues = {
   CONFIG_FILE: () => null,
@@ -90,6 +98,17 @@ const lockmgrValues: typeof ownValues = {
     form: 'whole number of seconds',
     fallback: '`10`',
   }),
+  CLIENT_AUTH_MODE: inClientAuth('mode', '`audit`, `enforce`', '`enforce`'),
+  CLIENT_AUTH_KUBERNETES_URL: () => null,
+  CLIENT_AUTH_KUBERNETES_CA_FILE: () => null,
+  CLIENT_AUTH_KUBERNETES_TOKEN: () => null,
+  CLIENT_AUTH_OIDC_ISSUER: inClientAuth('oidc.issuer'),
+  CLIENT_AUTH_OIDC_AUDIENCE: inClientAuth('oidc.audience'),
+  CLIENT_AUTH_OIDC_TENANT_CLAIM: inClientAuth('oidc.tenantClaim'),
+  CLIENT_AUTH_SHARED_PREFIXES: inClientAuth('sharedPrefixes', '`{prefix: [tenant, …]}`'),
+  CLIENT_AUTH_READERS: inClientAuth('readers', 'list of tenants', '`[windlass]`'),
+  CLIENT_AUTH_SHARES: inClientAuth('shares', '`{tenant: percentage}`'),
+  CLIENT_AUTH_GLOBAL_TENANTS: inClientAuth('globalTenants'),
 };
 
 const inConsumer =

@@ -68,6 +68,39 @@ true
 {{- and .Values.peerToken.create (not .Values.secrets.PEER_TOKEN) -}}
 {{- end -}}
 
+{{/*
+The variables of `clientAuth`. It repeats the defaults, because `helm upgrade --reuse-values` from an earlier chart
+doesn't have them.
+*/}}
+{{- define "lockmgr.clientAuthEnv" -}}
+{{- $prefixes := list -}}
+{{- range $prefix, $tenants := .sharedPrefixes -}}
+{{- $prefixes = append $prefixes (printf "%s=%s" $prefix (join " " $tenants)) -}}
+{{- end -}}
+{{- $shares := list -}}
+{{- range $tenant, $percent := .shares -}}
+{{- $shares = append $shares (printf "%s=%d" $tenant (int $percent)) -}}
+{{- end -}}
+{{- range $name, $value := dict
+  "MODE" (default "enforce" .mode)
+  "KUBERNETES_URL" "https://kubernetes.default.svc"
+  "KUBERNETES_CA_FILE" "/etc/lockmgr-kubernetes/ca.crt"
+  "KUBERNETES_TOKEN_FILE" "/etc/lockmgr-kubernetes/token"
+  "OIDC_ISSUER" (.oidc).issuer
+  "OIDC_AUDIENCE" (.oidc).audience
+  "OIDC_TENANT_CLAIM" (.oidc).tenantClaim
+  "SHARED_PREFIXES" $prefixes
+  "READERS" (dig "readers" (list "windlass") .)
+  "SHARES" $shares
+  "GLOBAL_TENANTS" .globalTenants
+}}
+{{- with $value }}
+- name: CLIENT_AUTH_{{ $name }}
+  value: {{ include "windlass.text" . | quote }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
 {{/* The content of CONFIG_FILE. */}}
 {{- define "lockmgr.config" -}}
 region:

@@ -48,6 +48,14 @@ spec:
         {{- range .Values.networkPolicy.egressPorts }}
         - {port: {{ . }}, protocol: TCP}
         {{- end }}
+        {{- if (.Values.clientAuth).enabled }}
+        - {port: 443, protocol: TCP}
+        - {port: 6443, protocol: TCP}
+        {{- with (.Values.clientAuth.oidc).issuer }}
+        {{- $port := regexFind ":[0-9]+$" (urlParse .).host | trimPrefix ":" }}
+        - {port: {{ default (hasPrefix "https:" . | ternary 443 80) $port }}, protocol: TCP}
+        {{- end }}
+        {{- end }}
         {{- range .Values.region.peers }}
         - {port: {{ .port }}, protocol: TCP}
         {{- end }}

@@ -106,6 +106,9 @@ spec:
               valueFrom:
                 secretKeyRef: {name: {{ include "lockmgr.regionSecret" . }}, key: token, optional: true}
             {{- end }}
+            {{- if (.Values.clientAuth).enabled }}
+            {{- include "lockmgr.clientAuthEnv" .Values.clientAuth | trim | nindent 12 }}
+            {{- end }}
             {{- with include "windlass.env" . | trim }}
             {{- . | nindent 12 }}
             {{- end }}
@@ -153,6 +156,11 @@ spec:
               mountPath: /etc/lockmgr-peers
               readOnly: true
             {{- end }}
+            {{- if (.Values.clientAuth).enabled }}
+            - name: kubernetes
+              mountPath: /etc/lockmgr-kubernetes
+              readOnly: true
+            {{- end }}
             {{- with include "windlass.volumeMounts" . | trim }}
             {{- . | nindent 12 }}
             {{- end }}
@@ -169,6 +177,15 @@ spec:
             secretName: {{ include "lockmgr.peerSecret" . }}
             defaultMode: 288
             items: [{key: token, path: token}]
+        {{- end }}
+        {{- if (.Values.clientAuth).enabled }}
+        {{- /* To read the API server's public keys. By default, all service accounts may do that. */}}
+        - name: kubernetes
+          projected:
+            defaultMode: 288
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt, items: [{key: ca.crt, path: ca.crt}]}
         {{- end }}
         {{- with include "windlass.volumes" . | trim }}
         {{- . | nindent 8 }}
