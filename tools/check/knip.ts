@@ -47,7 +47,10 @@ export default {
       project,
       entry: [main, 'src/load/{backlog-server,bare-node,count-records,lock-*,plain-loop}.ts!'],
     },
-    'tools/cluster-test': { project, entry: [main, 'src/clients/{*-load,numbered-rows}.ts!'] },
+    'tools/cluster-test': {
+      project,
+      entry: [main, 'src/clients/{*-load,lock-probe,numbered-rows}.ts!'],
+    },
     'tools/streams': {
       project,
       entry: [main, 'commands/{metadata,monitor,reshard-*,test-*,tour}.ts!'],

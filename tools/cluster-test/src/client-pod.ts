@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { bundleProgram, eventually, succeed, temporaryFolder } from '@windlass/testkit';
 import { apply, createNamespace, kubectl, podTimeout } from './cluster.ts';
 import { images } from './settings.ts';
@@ -24,11 +24,17 @@ type Client<Result> = {
   readonly finish: () => Promise<Result>;
 };
 
-const namespace = 'windlass-clients';
+/** The token for the lock manager, in each pod. */
+export const lockTokenFile = '/var/run/lockmgr/token';
+/** The shortest lifetime that Kubernetes allows. */
+const tokenSeconds = 600;
 /** The limit of a suite. It also stops the programs of a run that was killed. */
 const podSecondsMax = 1_200;
 
-export async function createClientPod(name: string): Promise<ClientPod> {
+export async function createClientPod(
+  name: string,
+  namespace = 'windlass-clients',
+): Promise<ClientPod> {
   await createNamespace(namespace);
   const container = {
     name,
@@ -36,12 +42,24 @@ export async function createClientPod(name: string): Promise<ClientPod> {
     command: ['sleep', String(podSecondsMax)],
     // So that a busy node doesn't distort what the client measures.
     resources: { requests: { cpu: '100m' } },
+    volumeMounts: [{ name: 'token', mountPath: dirname(lockTokenFile) }],
   };
+  const serviceAccountToken = {
+    audience: 'lockmgr',
+    path: 'token',
+    expirationSeconds: tokenSeconds,
+  };
+  const volumes = [{ name: 'token', projected: { sources: [{ serviceAccountToken }] } }];
   await apply({
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name, namespace },
-    spec: { restartPolicy: 'Never', terminationGracePeriodSeconds: 0, containers: [container] },
+    spec: {
+      restartPolicy: 'Never',
+      terminationGracePeriodSeconds: 0,
+      containers: [container],
+      volumes,
+    },
   });
   await kubectl('-n', namespace, 'wait', `pod/${name}`, '--for=condition=Ready', podTimeout);
   const ip = await kubectl(
@@ -52,10 +70,11 @@ export async function createClientPod(name: string): Promise<ClientPod> {
     name,
     '--output=jsonpath={.status.podIP}',
   );
-  return { ip, start: (program, ...args) => start(name, program, args) };
+  return { ip, start: (program, ...args) => start(namespace, name, program, args) };
 }
 
 async function start<Result>(
+  namespace: string,
   pod: string,
   program: string,
   args: readonly string[],

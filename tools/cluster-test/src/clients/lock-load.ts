@@ -1,6 +1,7 @@
 /**
  * Clients of REGIONAL and of GLOBAL locks, each with its own connection. Each one holds a lock all
- * the time, and takes another one in a loop. Arguments: the address, and clients per scope.
+ * the time, and takes another one in a loop. Arguments: the address, clients per scope, and
+ * optionally LockLoadOptions as JSON.
  */
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,26 +14,40 @@ export type LockLoad = {
   readonly failures: string[];
 };
 
-const pauseMs = 50;
+export type LockLoadOptions = {
+  readonly scopes?: readonly ('regional' | 'global')[];
+  /** Of all keys. */
+  readonly prefix?: string;
+  readonly tokenFile?: string;
+  readonly pauseMs?: number;
+};
+
 /** A client on a node that can't serve it fails after this time. */
 const waitMs = 20_000;
 
-const [address = '', count] = process.argv.slice(2);
+const [address = '', count, json = '{}'] = process.argv.slice(2);
+const options: LockLoadOptions = JSON.parse(json);
+const { scopes = ['regional', 'global'], prefix = '', pauseMs = 50, ...credentials } = options;
 const load: LockLoad = { gapMs: { regional: 0, global: 0 }, failures: [] };
 
 process.stdin.resume();
-const scopes = Array.from({ length: Number(count) }, () => ['regional', 'global'] as const).flat();
-const clients = await Promise.all(scopes.map(connect));
+const clientScopes = Array.from({ length: Number(count) }, () => scopes).flat();
+const clients = await Promise.all(clientScopes.map(connect));
 console.log('started');
 await Promise.all(clients.map((run) => run()));
 console.log(JSON.stringify(load));
 
 /** Takes the first lock, and returns the loop. */
 async function connect(scope: 'regional' | 'global'): Promise<() => Promise<void>> {
-  const locks = createLockClient({ addresses: [address], scope, ownConnections: true });
-  const key = randomUUID();
+  const locks = createLockClient({
+    addresses: [address],
+    scope,
+    ownConnections: true,
+    ...credentials,
+  });
+  const key = prefix + randomUUID();
   const fail = (what: unknown) => void load.failures.push(`${scope}: ${String(what)}`);
-  const held = await locks.acquire(`held-${key}`, { waitMs }).catch(fail);
+  const held = await locks.acquire(`${key}-held`, { waitMs }).catch(fail);
   return async () => {
     let [lastMs, lastToken] = [performance.now(), 0];
     // At least once after the end of the input, to measure a gap that is still open.
@@ -46,6 +61,8 @@ async function connect(scope: 'regional' | 'global'): Promise<() => Promise<void
       await lock.release().catch(fail);
     }
     if (held?.signal.aborted === true) fail(`lost a lock: ${String(held.signal.reason)}`);
+    const validity = await locks.validate(`${key}-held`, held?.token ?? 0).catch(fail);
+    if (validity?.valid === false) fail(`token ${held?.token} is no longer valid`);
     await locks.close();
   };
 }
