@@ -192,7 +192,10 @@ describe('the database of another team', { concurrent: true }, () => {
   });
 
   it('passes the drill', inOrder, async () => {
-    expect(await blog.succeed('db', 'verify', posts)).toContain('Its last transaction is from');
+    expect(await blog.run('db', 'verify', posts)).toMatchObject({
+      exitCode: 0,
+      stderr: expect.stringContaining('Its last transaction is from'),
+    });
     expect(await request(blog, `databases/${posts}`)).toMatchObject({
       lastRestoredAt: expect.any(String),
     });
