@@ -33,6 +33,8 @@ beforeAll(async () => {
     installTables(),
   ]);
   await installSinglePod(
+    // So the forwarded port reaches the reconciler's leader.
+    '--set=replicas=1',
     `--set=settings.LOCKS_ADDRESS=${address},settings.LOCKMGR_ADDRESS=${address}`,
   );
   oldClients = await Promise.all([shop, blog].map(startClient));
@@ -68,7 +70,7 @@ it('denies both in enforce mode, and allows a team its own keys', async () => {
 it('elects a reconciler, and shows each user the right locks, without further setup', async () => {
   // New sessions, because those from before client authentication may have no identity.
   const clients = await Promise.all([shop, blog].map(startClient));
-  await kubectl('-n', 'windlass', 'rollout', 'restart', 'deployment/windlass');
+  await kubectl('-n', 'windlass', 'delete', 'pods', '--selector=app.kubernetes.io/name=windlass');
   await kubectl('-n', 'windlass', 'rollout', 'status', 'deployment/windlass', podTimeout);
   const admin = await connectWindlass();
   await eventually(async () => {
