@@ -8,6 +8,10 @@ export default function AnyDialog({ dialog }: { readonly dialog: Dialog }) {
   switch (dialog.kind) {
     case 'deployment':
       return <DeploymentDialog {...dialog} />;
+    case 'create-deployment':
+    case 'edit-deployment':
+    case 'run':
+      return null;
     case 'compare':
       return <CompareDialog {...dialog} />;
     case 'database':

@@ -12,7 +12,7 @@ import { Quiet } from '../components/text.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
 import { capitalize } from '../data/format.ts';
 import { useSession } from '../session/session.ts';
-import { useDialogs } from './dialog.ts';
+import { type Accepted, useDialogs } from './dialog.ts';
 
 export function Frame(props: {
   readonly title: string;
@@ -54,7 +54,7 @@ export function Confirm(props: {
   /** For a change that deletes data: the user must type this name. */
   readonly nameToType?: string;
   /** Makes the change, and returns a success message. Null until the preview is shown. */
-  readonly change: ((requestId: string) => Promise<string>) | null;
+  readonly change: ((requestId: string) => Promise<string | Accepted>) | null;
   /** Reloads the preview after a concurrent change. */
   readonly onOutdated?: () => void;
   readonly children: ReactNode;

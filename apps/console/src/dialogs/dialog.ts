@@ -10,6 +10,13 @@ export type Dialog =
       readonly action: 'rollback' | 'restart' | 'scale' | 'pause' | 'resume';
       readonly revision?: number | undefined;
     }
+  | { readonly kind: 'create-deployment' }
+  | {
+      readonly kind: 'edit-deployment';
+      readonly name: string;
+      readonly action: 'image' | 'env' | 'yaml' | 'delete';
+    }
+  | { readonly kind: 'run'; readonly name: string; readonly job?: string | undefined }
   | { readonly kind: 'compare'; readonly name: string; readonly revision: number }
   | {
       readonly kind: 'database';
@@ -33,11 +40,28 @@ export type Dialog =
 
 export type DialogProps<Kind extends Dialog['kind']> = Extract<Dialog, { readonly kind: Kind }>;
 
+/** A deployment request or database operation, which a notification follows to its end. */
+export type Follow = {
+  readonly kind: 'request' | 'operation';
+  readonly id: string;
+  /** Of a request. Without it, the notification may report the result of a later change. */
+  readonly revision?: number;
+};
+
+/** What a dialog reports after its change was accepted. */
+export type Accepted = {
+  /** Names the change, and stays true whatever the result is: `Restart checkout`. */
+  readonly text: string;
+  readonly follow?: Follow;
+  /** The page to open. Default: that of the dialog's deployment or database. */
+  readonly path?: string;
+};
+
 export type Dialogs = {
   readonly open: (dialog: Dialog) => void;
   readonly cancel: () => void;
   /** After a change: shows the affected page and a success message. */
-  readonly finish: (notice: string) => Promise<void>;
+  readonly finish: (result: string | Accepted) => Promise<void>;
 };
 
 export const DialogsContext = createContext<Dialogs | null>(null);

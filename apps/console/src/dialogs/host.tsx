@@ -43,14 +43,15 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
       setDialog(next);
     },
     cancel: () => setDialog(null),
-    finish: async (text) => {
+    finish: async (accepted) => {
+      const { text, path: next } = typeof accepted === 'string' ? { text: accepted } : accepted;
       // While the dialog covers the lists, their rows may move.
       const refreshed = queryClient.invalidateQueries({ queryKey: ['poll'] });
       await raceDeadline(refreshed, REFRESH_WAIT_MS, () => null);
       opener.current = null;
       setDialog(null);
       setNotice(text);
-      const result = dialog && getResultPath(dialog);
+      const result = next ?? (dialog && getResultPath(dialog));
       if (result === path) scrollTo(0, 0);
       else if (result) navigate(result);
     },

@@ -1,0 +1,39 @@
+import { NativeSelect } from '@mantine/core';
+import type { Schemas } from '@windlass/api-client';
+import { type ReactNode, useState } from 'react';
+import { useScope } from '../data/scope.ts';
+import { useSession } from '../session/session.ts';
+
+/** The namespace of a new resource. It starts with the best match for the header's filter. */
+export function useNamespace(): [string, (namespace: string) => void] {
+  const { namespaces, defaultNamespace } = useSession().me;
+  const [scope] = useScope();
+  const find = (test: (each: Schemas['Me']['namespaces'][number]) => boolean) =>
+    namespaces.find(test)?.name;
+  return useState(
+    find(({ name }) => name === scope.namespace) ??
+      find(({ team }) => team === scope.team) ??
+      find(({ name }) => name === defaultNamespace) ??
+      namespaces[0]?.name ??
+      defaultNamespace,
+  );
+}
+
+/** Offers the namespaces in which the user may create resources. */
+export function NamespaceSelect(props: {
+  readonly value: string;
+  readonly onChange: (namespace: string) => void;
+  readonly error?: ReactNode;
+}) {
+  const { value, onChange, error } = props;
+  const names = useSession().me.namespaces.map(({ name }) => name);
+  return (
+    <NativeSelect
+      label="Namespace"
+      data={names.includes(value) ? names : [value, ...names]}
+      value={value}
+      error={error}
+      onChange={({ target }) => onChange(target.value)}
+    />
+  );
+}
