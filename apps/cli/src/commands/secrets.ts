@@ -4,6 +4,7 @@ import { bodyOf, type Schemas } from '@windlass/api-client';
 import {
   formatIdentifier,
   formatNames,
+  parseEnvFile,
   secretBytesMax,
   secretKeyForm,
   secretKeyPattern,
@@ -11,7 +12,6 @@ import {
 import { Failure } from '../failure.ts';
 import type { Session } from '../session.ts';
 import { secrets } from '../text/columns.ts';
-import { parseEnvFile } from '../text/env-file.ts';
 import { toListView } from './get.ts';
 import { formatFile, readBytes, readText } from './input.ts';
 import { withId } from './names.ts';
@@ -39,7 +39,10 @@ export async function set(
   const path = { namespace: requireNamespace(session), name };
   const entries: Entry[] = [];
   for (const file of options.fromEnvFile ?? []) {
-    entries.push(...parseEnvFile(await readText(session, file), formatFile(file)));
+    const parsed = parseEnvFile(await readText(session, file));
+    const toPlace = ({ line }: { readonly line: number }) => `${formatFile(file)}:${line}`;
+    if (!parsed.ok) throw new Failure('usage', parsed.error.message).at(toPlace(parsed.error));
+    entries.push(...parsed.value.map((each) => ({ ...each, place: toPlace(each) })));
   }
   for (const text of options.fromFile ?? []) {
     const [, named, file = text] = /^([^=]*)=(.*)$/s.exec(text) ?? [];

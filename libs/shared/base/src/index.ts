@@ -7,6 +7,7 @@ export { canonicalJson } from './canonical-json.ts';
 export { type Clock, systemClock } from './clock.ts';
 export { describeSchedule, isTimeZone, nextRun } from './cron.ts';
 export { decodeText } from './decode-text.ts';
+export { parseEnvFile } from './env-file.ts';
 export {
   formatIdentifier,
   qualifyName,

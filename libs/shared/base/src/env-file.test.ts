@@ -12,9 +12,12 @@ it.each([
   ['A="b\\n\\"c\\\\n\\d" # comment', 'b\n"c\\n\\d'],
   ['A="b\r\nC=d"', 'b\nC=d'],
 ])('parses %j', (text, value) => {
-  expect(parseEnvFile(text, '.env')).toMatchObject([{ key: 'A', value }]);
+  expect(parseEnvFile(text)).toMatchObject({ value: [{ key: 'A', value }] });
 });
 
 it.each(['hunter2', 'B="hunter2', "B='hunter'2", '=hunter2'])('rejects %j by its line', (line) => {
-  expect(() => parseEnvFile(`A="1\n2"\n${line}\n`, '.env')).toThrow(/^\.env:3: (?!.*hunter)/);
+  expect(parseEnvFile(`A="1\n2"\n${line}\n`)).toEqual({
+    ok: false,
+    error: { line: 3, message: expect.not.stringContaining('hunter') },
+  });
 });
