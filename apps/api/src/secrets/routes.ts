@@ -22,13 +22,18 @@ import {
   secretNameLengthMax,
 } from './secrets.ts';
 
+const secretProperties = {
+  name: Type.String(),
+  namespace: Type.String(),
+  keys: Type.Array(Type.String()),
+  changedAt: timestamp('When a value was last changed through Windlass.'),
+  changedBy: nullableText('Who changed it.'),
+};
+
 const secretSchema = Type.Object(
   {
-    name: Type.String(),
-    namespace: Type.String(),
-    keys: Type.Array(Type.String()),
-    changedAt: timestamp('When a value was last changed through Windlass.'),
-    changedBy: nullableText('Who changed it.'),
+    ...secretProperties,
+    usedBy: Type.Array(Type.String(), { description: 'The deployments that a change restarts.' }),
   },
   { $id: 'Secret', description: 'A secret, without its values.' },
 );
@@ -42,7 +47,7 @@ const restartSchema = Type.Object({
 
 const changedSchema = Type.Object(
   {
-    ...secretSchema.properties,
+    ...secretProperties,
     changedKeys: Type.Array(Type.String(), { description: 'The keys that were set or removed.' }),
     deployments: Type.Array(restartSchema, {
       description: 'Those that use it. Empty with `restart=false`.',

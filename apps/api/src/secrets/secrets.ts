@@ -53,18 +53,20 @@ export async function listSecrets(
   caller: Caller,
   namespace: string,
   { after, limit }: PageInput,
-): Promise<Page<ReturnType<typeof presentSecret>>> {
+): Promise<Page<ReturnType<typeof presentSecret> & { usedBy: string[] }>> {
   const kube = connect(deps, caller, namespace);
   const options = { namespace, labelSelector: `${secretLabel}=true`, deadlineMs };
   const names = (await fromCluster(kube.listMetadata(secrets, options)))
     .map(({ metadata }) => metadata.name ?? '')
     .filter((name) => name > (after?.after ?? '') && name.length <= secretNameLengthMax)
     .sort();
+  const users = await deps.secretUsers.list(namespace, names.slice(0, limit));
   const items = [];
   // One at a time, so that the values of a whole page are never in memory.
   for (const name of names.slice(0, limit)) {
     const secret = await orNull(kube.get(secrets, { namespace, name, deadlineMs }));
-    if (secret !== null) items.push(presentSecret(secret));
+    if (secret !== null)
+      items.push({ ...presentSecret(secret), usedBy: [...(users.get(name) ?? [])] });
   }
   return { items, next: names.length > limit ? { after: names[limit - 1] ?? '', id: '0' } : null };
 }

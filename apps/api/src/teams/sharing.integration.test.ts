@@ -199,6 +199,9 @@ describe('secrets', () => {
     await use('all', { envFrom: [{ secretRef: { name: 'used' } }] });
     await use('one', { env: [{ name: 'A', secretKeyRef: { name: 'used', key: 'A' } }] });
     await use('text', { env: [{ name: 'A', value: 'used' }] });
+    expect(await fetchItems('erin', getPath(), 'name', 'usedBy')).toContain(
+      `used all.${api.namespace},one.${api.namespace}`,
+    );
     expect(await listOutcomes('used', { A: '1' })).toEqual(['all up-to-date', 'one up-to-date']);
     expect(await listOutcomes('used', { A: '2' })).toEqual(['all restarted', 'one restarted']);
     // Like a crash after the write.

@@ -38,6 +38,7 @@ import { getRequest, listRequests, listRevisions } from './requests/read-request
 import type { RequestStore } from './requests/requests.ts';
 import {
   findSecretUsers,
+  listSecretUsers,
   readTime,
   restartSecretUsers,
   type SecretUserStore,
@@ -88,6 +89,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
     secretUsers: {
       readTime: bound(readTime),
       find: bound(findSecretUsers),
+      list: bound(listSecretUsers),
       restart: bound(restartSecretUsers),
     },
     revisions: {

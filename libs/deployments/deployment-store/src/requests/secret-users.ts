@@ -6,6 +6,7 @@ import {
   nextRequestState,
   Operation,
   operationChange,
+  type RequestState,
   RevisionStatus,
   secretNames,
 } from '@windlass/deployment-model';
@@ -20,6 +21,11 @@ export type SecretUserStore = {
   /** PostgreSQL's clock, which also dates the revisions. */
   readonly readTime: () => Promise<Date>;
   readonly find: (namespace: string, secret: string) => Promise<readonly SecretUser[]>;
+  /** The identifiers of the users of each secret. For display: it takes one query, and no lock. */
+  readonly list: (
+    namespace: string,
+    secrets: readonly string[],
+  ) => Promise<ReadonlyMap<string, readonly string[]>>;
   /** One transaction per deployment. After a crash, the same call restarts the remaining ones. */
   readonly restart: (input: RestartInput) => Promise<readonly Restart[]>;
 };
@@ -62,6 +68,20 @@ export function findSecretUsers(postgres: Postgres, namespace: string, secret: s
     identifier: current.identifier,
     requiredKeys: [current.spec, current.running].flatMap((each) => listRequiredKeys(each, secret)),
   }));
+}
+
+export async function listSecretUsers(
+  postgres: Postgres,
+  namespace: string,
+  secrets: readonly string[],
+) {
+  const users = new Map(secrets.map((name): [string, string[]] => [name, []]));
+  const rows = await readCandidates(postgres, namespace, secrets);
+  for (const { identifier, spec, running } of rows.filter((row) => !isDeleted(row))) {
+    const used = [spec, running].flatMap((each) => secretNames(each ?? {}));
+    for (const name of new Set(used)) users.get(name)?.push(identifier);
+  }
+  return users;
 }
 
 export function restartSecretUsers(postgres: Postgres, input: RestartInput) {
@@ -110,17 +130,15 @@ function findRestart(tx: Queryable, { identifier, id }: LockedRequest['record'],
 
 /** Locks each deployment whose spec or pods name one of the Secrets. Omits null results. */
 async function visitUsers<Result>(
-  { prisma }: Postgres,
+  postgres: Postgres,
   namespace: string,
   secrets: readonly string[],
   visit: (tx: Queryable, locked: LockedRequest) => Promise<Result | null>,
 ): Promise<readonly Result[]> {
-  const patterns = secrets.map((name) => `%"${name}"%`);
-  const rows = await prisma.$queryRawUnsafe<{ id: string }[]>(candidates, namespace, patterns);
   const results: Result[] = [];
-  for (const { id } of rows) {
+  for (const { id } of await readCandidates(postgres, namespace, secrets)) {
     const result = await retryRaces(() =>
-      prisma.$transaction(async (tx) => {
+      postgres.prisma.$transaction(async (tx) => {
         const locked = await lockRequest(tx, { userId: null }, { request: id });
         if (locked === null || isDeleted(locked.state)) return null;
         const used = [locked.current.spec, locked.current.running].flatMap(secretNames);
@@ -132,16 +150,29 @@ async function visitUsers<Result>(
   return results;
 }
 
+function readCandidates({ prisma }: Postgres, namespace: string, secrets: readonly string[]) {
+  type Row = Pick<RequestState, 'type' | 'status'> & {
+    id: string;
+    identifier: string;
+    spec: object | null;
+    running: object | null;
+  };
+  const patterns = secrets.map((name) => `%"${name}"%`);
+  return prisma.$queryRawUnsafe<Row[]>(candidates, namespace, patterns);
+}
+
 /** Only searches the text. `secretNames` decides whether a match is a reference to a Secret. */
 const candidates = `
-SELECT q.id
+SELECT q.id, q.identifier, q.type::text, q.status::text, newest.spec,
+       jsonb_strip_nulls(d.running) AS running
   FROM deployment_requests q
   JOIN identifiers x ON x.identifier = q.identifier AND x.request_id = q.id
   LEFT JOIN deployments d ON d.identifier = q.identifier
+  LEFT JOIN LATERAL (SELECT r.spec FROM revisions r
+                      WHERE r.identifier = q.identifier AND r.request_id = q.id
+                        AND r.status <> 'FAILURE'
+                      ORDER BY r.revision DESC
+                      LIMIT 1) newest ON true
  WHERE q.namespace = $1 AND x.released_at IS NULL
-   AND (d.running::text LIKE ANY($2::text[])
-        OR (SELECT r.spec::text FROM revisions r
-             WHERE r.identifier = q.identifier AND r.request_id = q.id AND r.status <> 'FAILURE'
-             ORDER BY r.revision DESC
-             LIMIT 1) LIKE ANY($2::text[]))
+   AND (d.running::text LIKE ANY($2::text[]) OR newest.spec::text LIKE ANY($2::text[]))
  ORDER BY q.identifier`;

@@ -4796,6 +4796,8 @@ export interface components {
             changedAt: string;
             /** @description Who changed it. */
             changedBy: string | null;
+            /** @description The deployments that a change restarts. */
+            usedBy: string[];
         };
         SecretList: {
             items: components["schemas"]["Secret"][];
