@@ -1,5 +1,6 @@
 /** The scenes to capture: each page, tab and dialog. */
 
+import { changeScenes } from './changes.ts';
 import { deployments, rollback } from './deployments.ts';
 import { globalCluster, sharedLock } from './locks-and-streams.ts';
 import {
@@ -139,6 +140,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   'streams-not-connected': { path: '/streams', responses: empty },
   audit: { path: '/audit' },
   regions: { path: '/', steps: ['us-east'], shows: 'us-west' },
+  ...changeScenes,
   'not-found': { path: '/nowhere' },
   'sign-in': { path: '/', signIn: 'name', steps: ['Sign in'], shows: 'Use 1 to 254' },
   'sign-in-rejected': { path: '/', responses: { '/me': noUser }, shows: 'Access denied' },

@@ -1,17 +1,28 @@
+import { lazy } from 'react';
 import { DatabaseDialog, OperationDialog } from './database.tsx';
 import { DeadLetterDialog, DeadLettersDialog } from './dead-letters.tsx';
 import { CompareDialog, DeploymentDialog } from './deployment.tsx';
 import type { Dialog } from './dialog.ts';
 import { LockDialog } from './lock.tsx';
+import { RunDialog } from './run.tsx';
+
+// These need the YAML parser or the editor of variables.
+const CreateDeploymentDialog = lazy(() => import('./create-deployment.tsx'));
+const EditDeploymentDialog = lazy(() => import('./edit-deployment.tsx'));
+const SecretDialog = lazy(() => import('./secret.tsx'));
 
 export default function AnyDialog({ dialog }: { readonly dialog: Dialog }) {
   switch (dialog.kind) {
     case 'deployment':
       return <DeploymentDialog {...dialog} />;
     case 'create-deployment':
+      return <CreateDeploymentDialog />;
     case 'edit-deployment':
+      return <EditDeploymentDialog {...dialog} />;
     case 'run':
-      return null;
+      return <RunDialog {...dialog} />;
+    case 'secret':
+      return <SecretDialog {...dialog} />;
     case 'compare':
       return <CompareDialog {...dialog} />;
     case 'database':

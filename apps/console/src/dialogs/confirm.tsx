@@ -1,5 +1,6 @@
 /** The confirmation dialog for all changes: a question, the consequences, and two buttons. */
-import { Button, Group, Modal, Stack, TextInput } from '@mantine/core';
+import { Button, Group, Modal, Stack, Text, TextInput } from '@mantine/core';
+import { useMediaQuery } from '@mantine/hooks';
 import { useMutation } from '@tanstack/react-query';
 import { ApiUnreachable } from '@windlass/api-client';
 import { newUuid } from '@windlass/base';
@@ -13,30 +14,33 @@ import { describeError, hasStatus } from '../data/errors.ts';
 import { capitalize } from '../data/format.ts';
 import { useSession } from '../session/session.ts';
 import { type Accepted, useDialogs } from './dialog.ts';
+import './confirm.css';
 
 export function Frame(props: {
   readonly title: string;
   readonly onClose: () => void;
   readonly children: ReactNode;
 }) {
+  const isPhone = useMediaQuery('(width < 36em)', false, { getInitialValueInEffect: false });
   return (
     // The second click of a double click lands outside the dialog. host.tsx restores the focus.
     <Modal.Root
       opened
-      size="40rem"
-      xOffset={8}
-      padding="md"
+      className="dialog"
+      size="44rem"
+      fullScreen={isPhone}
+      padding={isPhone ? 'md' : 'lg'}
       onClose={props.onClose}
       closeOnClickOutside={false}
       returnFocus={false}
       transitionProps={{ duration: 0 }}
     >
-      <Modal.Overlay />
-      <Modal.Content radius="lg">
-        <Modal.Title p="md" pb="sm" fz="1.25rem" lh="1.75rem" fw={600}>
-          {props.title}
-        </Modal.Title>
+      <Modal.Overlay backgroundOpacity={0.45} />
+      <Modal.Content radius={isPhone ? 0 : 'lg'}>
+        <Modal.Title>{props.title}</Modal.Title>
         <Modal.Body>{props.children}</Modal.Body>
+        {/* Last, so that the first field gets the focus. */}
+        <Modal.CloseButton aria-label="Close dialog" />
       </Modal.Content>
     </Modal.Root>
   );
@@ -50,7 +54,9 @@ export function Confirm(props: {
   readonly question: string;
   readonly verb: string;
   /** The arguments of the `windlass` command that does the same. */
-  readonly command?: readonly string[];
+  readonly command?: readonly string[] | undefined;
+  /** What the command needs, such as a file. */
+  readonly commandHint?: string | undefined;
   /** For a change that deletes data: the user must type this name. */
   readonly nameToType?: string;
   /** Makes the change, and returns a success message. Null until the preview is shown. */
@@ -70,6 +76,8 @@ export function Confirm(props: {
   const isSent = useRef(false);
   const { mutate, isPending, error } = useMutation({
     mutationFn: (send: NonNullable<typeof change>) => send(requestId),
+    // The change may hold the values of a secret.
+    gcTime: 0,
     onSuccess: finish,
     onError: (failure) => {
       isSent.current = false;
@@ -89,7 +97,7 @@ export function Confirm(props: {
   return (
     <Frame title={region ? `${region}: ${question}` : capitalize(question)} onClose={close}>
       <form onSubmit={submit}>
-        <Stack gap="sm">
+        <Stack gap={12}>
           {children}
           {nameToType && (
             <TextInput
@@ -100,9 +108,18 @@ export function Confirm(props: {
               onChange={({ target }) => setTyped(target.value)}
             />
           )}
-          {command && <Command args={command} />}
+          {command && (
+            <div>
+              <Text c="dimmed" fz="xs" mb="xs">
+                {props.commandHint ?? 'The same with the CLI:'}
+              </Text>
+              <Command args={command} />
+            </div>
+          )}
+        </Stack>
+        <div className="dialog-footer">
           {error && <Failure>{failureText(error)}</Failure>}
-          <Group justify="end" gap="sm" mt="sm">
+          <Group justify="end" gap="sm">
             {isPending && <Quiet>Sending…</Quiet>}
             <Button onClick={close} {...off(isPending)}>
               {verb.startsWith('Cancel') ? 'Go back' : 'Cancel'}
@@ -116,7 +133,7 @@ export function Confirm(props: {
               {verb}
             </Button>
           </Group>
-        </Stack>
+        </div>
       </form>
     </Frame>
   );

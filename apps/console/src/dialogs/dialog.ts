@@ -17,6 +17,13 @@ export type Dialog =
       readonly action: 'image' | 'env' | 'yaml' | 'delete';
     }
   | { readonly kind: 'run'; readonly name: string; readonly job?: string | undefined }
+  | {
+      readonly kind: 'secret';
+      readonly action: 'set' | 'delete';
+      readonly namespace: string;
+      /** Null: a new one. */
+      readonly secret: string | null;
+    }
   | { readonly kind: 'compare'; readonly name: string; readonly revision: number }
   | {
       readonly kind: 'database';
@@ -52,7 +59,7 @@ export type Follow = {
 export type Accepted = {
   /** Names the change, and stays true whatever the result is: `Restart checkout`. */
   readonly text: string;
-  readonly follow?: Follow;
+  readonly follow?: Follow | readonly Follow[];
   /** The page to open. Default: that of the dialog's deployment or database. */
   readonly path?: string;
 };

@@ -9,12 +9,11 @@ import { Time } from '../components/text.tsx';
 import { describeError } from '../data/errors.ts';
 import { useOutage } from '../data/outage.ts';
 import { getPagePath } from '../data/steps.ts';
-import { type Dialog, type Dialogs, DialogsContext } from './dialog.ts';
+import { type Accepted, type Dialog, type Dialogs, DialogsContext } from './dialog.ts';
 
 const AnyDialog = lazy(() => import('./any-dialog.tsx'));
+const Notifier = lazy(() => import('./notifier.tsx'));
 
-/** Long enough to check the page first, and then read the notice. */
-const NOTICE_MS = 15_000;
 /** One slow response must not keep the dialog of a finished change open. */
 const REFRESH_WAIT_MS = 1_500;
 
@@ -22,7 +21,7 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
   const queryClient = useQueryClient();
   const [path, navigate] = useLocation();
   const [dialog, setDialog] = useState<Dialog | null>(null);
-  const [notice, setNotice] = useState<string | null>(null);
+  const [accepted, setAccepted] = useState<Accepted | null>(null);
   const opener = useRef<Element | null>(null);
 
   useEffect(() => setDialog(null), [path]);
@@ -31,27 +30,22 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
     if (opener.current instanceof HTMLElement && opener.current.isConnected) opener.current.focus();
     else focusHeading();
   }, [dialog]);
-  useEffect(() => {
-    const timer = setTimeout(() => setNotice(null), NOTICE_MS);
-    return () => clearTimeout(timer);
-  }, [notice]);
 
   const dialogs: Dialogs = {
     open: (next) => {
       opener.current = document.activeElement;
-      setNotice(null);
       setDialog(next);
     },
     cancel: () => setDialog(null),
-    finish: async (accepted) => {
-      const { text, path: next } = typeof accepted === 'string' ? { text: accepted } : accepted;
+    finish: async (given) => {
+      const next: Accepted = typeof given === 'string' ? { text: given } : given;
       // While the dialog covers the lists, their rows may move.
       const refreshed = queryClient.invalidateQueries({ queryKey: ['poll'] });
       await raceDeadline(refreshed, REFRESH_WAIT_MS, () => null);
       opener.current = null;
       setDialog(null);
-      setNotice(text);
-      const result = next ?? (dialog && getResultPath(dialog));
+      setAccepted(next);
+      const result = next.path ?? (dialog && getResultPath(dialog));
       if (result === path) scrollTo(0, 0);
       else if (result) navigate(result);
     },
@@ -66,8 +60,10 @@ export function DialogHost({ children }: { readonly children: ReactNode }) {
         </ErrorBoundary>
       )}
       {children}
-      <div className="notices" role="status">
-        {notice && <p>{notice}</p>}
+      <div className="notices" role="status" aria-atomic={false}>
+        <ErrorBoundary>
+          <Suspense>{accepted && <Notifier newest={accepted} />}</Suspense>
+        </ErrorBoundary>
         <OutageNotice />
       </div>
     </DialogsContext>
@@ -87,7 +83,7 @@ function OutageNotice() {
   const outage = useOutage();
   if (outage === null) return null;
   return (
-    <p data-tone="warning">
+    <p className="outage" data-tone="warning">
       {describeError(outage.error)} Showing data from{' '}
       <Time at={new Date(outage.updatedAtMs).toISOString()} seconds />. Retrying…
     </p>

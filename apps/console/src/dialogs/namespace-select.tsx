@@ -1,20 +1,23 @@
-import { NativeSelect } from '@mantine/core';
+import { Autocomplete, NativeSelect } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
 import { type ReactNode, useState } from 'react';
 import { useScope } from '../data/scope.ts';
 import { useSession } from '../session/session.ts';
+
+/** Shared namespaces can be a pattern, such as `preview-*`. */
+const isPattern = (name: string) => name.includes('*');
 
 /** The namespace of a new resource. It starts with the best match for the header's filter. */
 export function useNamespace(): [string, (namespace: string) => void] {
   const { namespaces, defaultNamespace } = useSession().me;
   const [scope] = useScope();
   const find = (test: (each: Schemas['Me']['namespaces'][number]) => boolean) =>
-    namespaces.find(test)?.name;
+    namespaces.find((each) => !isPattern(each.name) && test(each))?.name;
   return useState(
     find(({ name }) => name === scope.namespace) ??
       find(({ team }) => team === scope.team) ??
       find(({ name }) => name === defaultNamespace) ??
-      namespaces[0]?.name ??
+      find(() => true) ??
       defaultNamespace,
   );
 }
@@ -27,6 +30,7 @@ export function NamespaceSelect(props: {
 }) {
   const { value, onChange, error } = props;
   const names = useSession().me.namespaces.map(({ name }) => name);
+  if (names.some(isPattern)) return <Autocomplete label="Namespace" data={names} {...props} />;
   return (
     <NativeSelect
       label="Namespace"

@@ -1,0 +1,185 @@
+/** The secrets of one namespace at a time: the API reads each of them from the cluster. */
+import { Group, NativeSelect, Text } from '@mantine/core';
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { shortName } from '@windlass/base';
+import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
+import { Empty, Page, Section } from '../components/page.tsx';
+import { Chip } from '../components/state.tsx';
+import { Ago, PageLink, Quiet } from '../components/text.tsx';
+import { describeError, hasStatus } from '../data/errors.ts';
+import { usePagedList } from '../data/poll.ts';
+import { useScope } from '../data/scope.ts';
+import { useParameter } from '../data/url-params.ts';
+import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
+import { useSession } from '../session/session.ts';
+
+type Secret = Schemas['Secret'];
+
+/** A whole .env file would make its row as high as the page. The dialog lists all keys. */
+const KEYS_SHOWN_MAX = 6;
+
+const columns: readonly Column<Secret>[] = [
+  { title: 'Name', widthRem: 12, phone: 'name', cell: ({ name }) => <Text fw={600}>{name}</Text> },
+  {
+    title: 'Keys',
+    phone: 'line',
+    cell: ({ keys }) => (
+      <Group gap="xs">
+        {keys.slice(0, KEYS_SHOWN_MAX).map((key) => (
+          <Chip key={key}>{key}</Chip>
+        ))}
+        {keys.length > KEYS_SHOWN_MAX && <Quiet>and {keys.length - KEYS_SHOWN_MAX} more</Quiet>}
+      </Group>
+    ),
+  },
+  {
+    title: 'Used by',
+    widthRem: 14,
+    phone: 'line',
+    cell: ({ usedBy }) => (
+      <Group gap="0 0.75rem">
+        {usedBy.length === 0 && <Quiet>Not in use</Quiet>}
+        {usedBy.map((each) => (
+          <PageLink key={each} to={`/deployments/${each}`}>
+            {shortName(each)}
+          </PageLink>
+        ))}
+      </Group>
+    ),
+  },
+  {
+    title: 'Changed',
+    widthRem: 12,
+    cell: ({ changedAt, changedBy }) => (
+      <Quiet>
+        {changedBy && `${changedBy} · `}
+        <Ago at={changedAt} />
+      </Quiet>
+    ),
+  },
+];
+
+const actions: Column<Secret> = {
+  title: ACTIONS,
+  widthRem: 7,
+  phone: 'state',
+  cell: ({ namespace, name: secret }) => (
+    <Group justify="end" wrap="nowrap">
+      <DialogLink
+        label={`Edit ${secret}`}
+        dialog={{ kind: 'secret', action: 'set', namespace, secret }}
+      >
+        Edit
+      </DialogLink>
+      <DialogLink
+        label={`Delete ${secret}`}
+        dialog={{ kind: 'secret', action: 'delete', namespace, secret }}
+      >
+        Delete
+      </DialogLink>
+    </Group>
+  ),
+};
+
+export default function SecretsPage() {
+  const { me } = useSession();
+  const [scope] = useScope();
+  const [linked, setLinked] = useParameter('namespace');
+  const own = me.namespaces.filter(({ team }) => team !== null);
+  const inScope = scope.namespace
+    ? [scope.namespace]
+    : own.filter(({ team }) => team === (scope.team ?? team)).map(({ name }) => name);
+  const namespace = linked || inScope[0];
+  const mayChange = own.some(({ name }) => name === namespace);
+  // Viewers can also read the keys of other teams.
+  const mayRead = mayChange || me.role === 'viewer';
+  return (
+    <Page
+      title="Secrets"
+      state={
+        namespace && (
+          <NativeSelect
+            aria-label="Namespace of the secrets"
+            data={[...new Set([...inScope, namespace])]}
+            value={namespace}
+            onChange={({ target }) => setLinked(target.value)}
+          />
+        )
+      }
+      actions={
+        namespace &&
+        mayChange && (
+          <DialogButton
+            variant="filled"
+            dialog={{ kind: 'secret', action: 'set', namespace, secret: null }}
+          >
+            Create secret
+          </DialogButton>
+        )
+      }
+    >
+      <Section>
+        {namespace && mayRead ? (
+          <Secrets key={namespace} namespace={namespace} mayChange={mayChange} />
+        ) : (
+          <Empty title="Secrets are kept in the namespaces of teams">
+            <Text c="dimmed">
+              {own.length > 0 || me.role === 'viewer' ? (
+                "Choose a team's namespace in the filter at the top."
+              ) : (
+                <>
+                  You don't have one yet. A cluster admin can give a namespace the label{' '}
+                  <Chip>windlass.dev/team</Chip>, and add you to its annotation{' '}
+                  <Chip>windlass.dev/users</Chip>.
+                </>
+              )}
+            </Text>
+          </Empty>
+        )}
+      </Section>
+    </Page>
+  );
+}
+
+function Secrets({
+  namespace,
+  mayChange,
+}: {
+  readonly namespace: string;
+  readonly mayChange: boolean;
+}) {
+  const { api } = useSession();
+  const list = usePagedList(['secrets', namespace], (query, signal) =>
+    bodyOf(
+      api.GET('/api/v1/secrets/{namespace}', { params: { path: { namespace }, query }, signal }),
+    ),
+  );
+  if (hasStatus(list.error, 409)) {
+    return (
+      <Empty title={`Windlass can't read the secrets in ${namespace}`}>
+        <Text>
+          Ask an admin to set <Chip>rbac.secrets: true</Chip> in the charts.
+        </Text>
+        <Text c="dimmed">{describeError(list.error)}</Text>
+      </Empty>
+    );
+  }
+  if (list.data?.length === 0 && !list.showEarlier && !list.showMore) {
+    return (
+      <Empty title={`No secrets in ${namespace} yet`}>
+        <Text c="dimmed">
+          Keep API keys and passwords in a secret, and refer to it in a deployment's variables. Its
+          values are never shown again.
+        </Text>
+      </Empty>
+    );
+  }
+  return (
+    <PagedTable
+      label="Secrets"
+      list={list}
+      columns={mayChange ? [...columns, actions] : columns}
+      getKey={({ name }) => name}
+    />
+  );
+}
