@@ -73,8 +73,7 @@ export function Image({ name }: { readonly name: string }) {
 export function PageLink(props: { readonly to: string | null; readonly children: ReactNode }) {
   if (props.to === null) return props.children;
   return (
-    // With a state, details.tsx also notices a link to the URL that is already open.
-    <Link asChild href={props.to} state={{}}>
+    <Link asChild href={props.to}>
       <Anchor fw="inherit">{props.children}</Anchor>
     </Link>
   );
