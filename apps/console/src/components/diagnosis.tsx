@@ -1,95 +1,144 @@
 /** What is wrong, why, and what to do. The API provides the wording, and this file the layout. */
+import './diagnosis.css';
+import { Button, Card, Group, Text, Title } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
+import { splitIdentifier } from '@windlass/base';
+import { Link } from 'wouter';
+import { apiUrl } from '../data/api-url.ts';
 import { mayChange } from '../data/permissions.ts';
 import { useReturnToRow } from '../data/scroll-restoration.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
-import { getPagePath, getStepTarget } from '../data/steps.ts';
-import { DialogLink } from '../dialogs/openers.tsx';
+import { getPagePath, getStepTarget, type Target } from '../data/steps.ts';
+import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
-import { PageLink, Quiet, RunbookLink, State } from './text.tsx';
+import { Chip, StateBadge } from './state.tsx';
+import { Age, PageLink, RunbookLink } from './text.tsx';
 
 type Diagnosis = Schemas['Diagnosis'];
+type Step = Schemas['NextStep'] & { readonly target: Target };
 
-type ExplanationProps = {
+type IssueProps = {
   readonly diagnosis: Diagnosis;
   /** The action that leads to the page that is already open. */
   readonly here?: Schemas['NextStep']['action'] | undefined;
-  /** Labels a warning, because the heading above it may show "healthy". */
-  readonly warns?: boolean;
 };
 
-/** Older APIs send no title. */
-function getTitle({ title, summary }: { title?: string; summary: string }): string {
-  return title ?? summary;
-}
+const kinds: Readonly<Record<Diagnosis['kind'], string>> = {
+  deployment: 'Deployment',
+  database: 'Database',
+  locks: 'Locks',
+  stream: 'Stream',
+  'dead-letters': 'Control plane',
+  windlass: 'Control plane',
+};
 
-export function Explanation({ diagnosis, here, warns }: ExplanationProps) {
-  const { me } = useSession();
-  const { summary, causes, stillWorks, next } = diagnosis;
-  const title = getTitle(diagnosis);
-  const details = [summary, ...causes, stillWorks].filter(
-    (line) => line !== null && line !== title,
-  );
-  const steps = next.map((step) => {
-    const { label, action } = step;
-    const target = getStepTarget(diagnosis, step);
-    if (target === null || action === here) return null;
-    if (target.kind === 'page')
-      return (
-        <PageLink key={label} to={target.path}>
-          {label}
-        </PageLink>
-      );
-    if (target.kind === 'runbook') {
-      return (
-        <RunbookLink key={label} path={target.path}>
-          {label}
-        </RunbookLink>
-      );
-    }
-    if (action !== 'compare' && !mayChange(me, diagnosis)) return null;
-    return (
-      <DialogLink key={label} dialog={target.dialog}>
-        {label}
-      </DialogLink>
-    );
-  });
+/** Leads the page of a resource that has a problem. */
+export function IssueBanner({ diagnosis, here }: IssueProps) {
+  const { severity, title } = diagnosis;
+  if (severity === 'none') return null;
   return (
-    <div className="prose">
-      <div>
-        {warns && diagnosis.severity === 'warning' && <b data-tone="warning">Warning: </b>}
-        {title}
-      </div>
-      {details.map((line) => (
-        <div key={line} data-tone="quiet">
-          {line}
-        </div>
-      ))}
-      <div className="steps">{steps}</div>
-    </div>
+    <Card component="section" aria-label="Issue" bd={`1px solid var(--${severity}-fill)`}>
+      <Group gap="sm" mb="xs">
+        <StateBadge of={severity} />
+        <Title order={2}>{title}</Title>
+      </Group>
+      <Explanation diagnosis={diagnosis} here={here} />
+    </Card>
   );
 }
 
-export function Problems(props: Pick<ExplanationProps, 'here'> & { readonly of: Diagnosis[] }) {
+/** A list for a card, below its title. */
+export function Problems(props: Pick<IssueProps, 'here'> & { readonly of: Diagnosis[] }) {
   const { rows, listProps } = useSteadyRows(props.of, ({ kind, name }) => `${kind}/${name}`);
   const returnProps = useReturnToRow<HTMLUListElement>('Problems', rows);
   if (rows.length === 0) return null;
   return (
-    <ul className="problems" aria-label="Problems" {...listProps} {...returnProps}>
+    <ul className="issues" aria-label="Problems" {...listProps} {...returnProps}>
       {rows.map(({ key, item, isGone }) => (
-        <li key={key} className="problem" data-gone={isGone || undefined}>
-          <b>
-            <State of={item.severity} />
-          </b>
-          <div>
-            <b>
-              <PageLink to={props.here ? null : getPagePath(item)}>{item.name}</PageLink>
-            </b>{' '}
-            {['deployment', 'database', 'stream'].includes(item.kind) && <Quiet>{item.kind}</Quiet>}
-          </div>
+        <li key={key} data-gone={isGone || undefined}>
+          <Group gap="0 0.5rem">
+            <StateBadge of={item.severity} />
+            <b className="subject">
+              <PageLink to={props.here ? null : getPagePath(item)}>
+                {item.namespace ? splitIdentifier(item.name).name : item.name}
+              </PageLink>
+            </b>
+            <Text c="dimmed">
+              {kinds[item.kind]}
+              {item.namespace && ` in ${item.namespace}`}
+            </Text>
+            <Text c="dimmed" fz={13} ml="auto">
+              {item.since && <Age at={item.since} />}
+            </Text>
+          </Group>
+          <Text fz={15} fw={600} mt="sm" mb="xs">
+            {item.title}
+          </Text>
           <Explanation diagnosis={item} here={props.here} />
         </li>
       ))}
     </ul>
   );
+}
+
+export function Explanation({ diagnosis, here }: IssueProps) {
+  const { title, summary, causes, stillWorks } = diagnosis;
+  const details = [summary, ...causes, stillWorks].filter((line) => line !== title);
+  return (
+    <div className="explanation">
+      <div>
+        {details.map(
+          (line) =>
+            line && (
+              <Text key={line} c="dimmed">
+                <Sentence text={line} />
+              </Text>
+            ),
+        )}
+      </div>
+      <Steps diagnosis={diagnosis} here={here} />
+    </div>
+  );
+}
+
+/** The API puts commands in backticks. */
+function Sentence({ text }: { readonly text: string }) {
+  return text.split(/(`[^`]+`)/).map((part) => {
+    return /^`.+`$/.test(part) ? <Chip key={part}>{part.slice(1, -1)}</Chip> : part;
+  });
+}
+
+/** One button, and links for the rest. */
+function Steps({ diagnosis, here }: IssueProps) {
+  const { me } = useSession();
+  const [first, ...others] = diagnosis.next.flatMap((step): Step[] => {
+    const target = getStepTarget(diagnosis, step);
+    const changes = target?.kind === 'dialog' && step.action !== 'compare';
+    if (target === null || step.action === here) return [];
+    return changes && !mayChange(me, diagnosis) ? [] : [{ ...step, target }];
+  });
+  if (first === undefined) return null;
+  return (
+    <Group gap="0.5rem 1rem">
+      <StepButton {...first} variant={diagnosis.severity === 'critical' ? 'filled' : 'default'} />
+      {others.map((step) => (
+        <StepLink key={step.label} {...step} />
+      ))}
+    </Group>
+  );
+}
+
+function StepButton({ target, label, variant }: Step & { readonly variant: string }) {
+  const props = { variant, children: label };
+  if (target.kind === 'dialog') return <DialogButton dialog={target.dialog} {...props} />;
+  if (target.kind === 'page') {
+    return <Button component={Link} href={target.path} state={{}} {...props} />;
+  }
+  return <Button component="a" href={apiUrl + target.path} target="_blank" {...props} />;
+}
+
+function StepLink({ target, label }: Step) {
+  if (target.kind === 'dialog') return <DialogLink dialog={target.dialog}>{label}</DialogLink>;
+  if (target.kind === 'page') return <PageLink to={target.path}>{label}</PageLink>;
+  return <RunbookLink path={target.path}>{label}</RunbookLink>;
 }

@@ -43,7 +43,7 @@ export default function DatabasePage() {
             {diagnosis && (
               <Section title="Status">
                 <div className="line">
-                  <Explanation diagnosis={diagnosis} warns />
+                  <Explanation diagnosis={diagnosis} />
                 </div>
               </Section>
             )}

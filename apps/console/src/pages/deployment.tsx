@@ -78,7 +78,7 @@ export default function DeploymentPage() {
               {diagnosis && (
                 <Section title="Status">
                   <div className="line">
-                    <Explanation diagnosis={diagnosis} warns />
+                    <Explanation diagnosis={diagnosis} />
                   </div>
                 </Section>
               )}
