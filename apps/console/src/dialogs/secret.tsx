@@ -24,9 +24,12 @@ export default function SecretDialog(props: DialogProps<'secret'>) {
 
 function useSecrets(namespace: string) {
   const { api } = useSession();
-  return useOnce(['secrets', namespace], (signal) =>
-    Array.fromAsync(api.list('/api/v1/secrets/{namespace}', { path: { namespace }, signal })),
-  );
+  return useOnce(['secrets', namespace], async (signal) => {
+    const all = [];
+    const items = api.list('/api/v1/secrets/{namespace}', { path: { namespace }, signal });
+    for await (const each of items) all.push(each);
+    return all;
+  });
 }
 
 function findRowError(row: Row, rows: readonly Row[]): string | undefined {
