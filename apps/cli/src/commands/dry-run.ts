@@ -1,5 +1,5 @@
 /** The dry runs of `apply`. The API checks one document at a time, against the current state. */
-import { bodyOf, type Schemas } from '@windlass/api-client';
+import { bodyOf, mapDatabaseVariables, type Schemas } from '@windlass/api-client';
 import { shortName, splitIdentifier } from '@windlass/base';
 import { ExitCode } from '@windlass/errors';
 import { Failure, toFailure } from '../failure.ts';
@@ -11,7 +11,6 @@ import {
   deploymentBody,
   formatDocument,
   listAddresses,
-  mapDatabaseVariables,
 } from '../text/documents.ts';
 import { formatFields } from '../text/lines.ts';
 import { assertValid, dryRunView } from './deployments.ts';

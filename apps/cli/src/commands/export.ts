@@ -1,11 +1,11 @@
 /** `export`. Read next: ../text/documents.ts. */
 
-import { bodyOf, type Schemas } from '@windlass/api-client';
+import { bodyOf, deploymentDocument, type Schemas } from '@windlass/api-client';
 import { formatIdentifier } from '@windlass/base';
 import { orNull } from '../failure.ts';
 import { toYaml } from '../output.ts';
 import type { Session } from '../session.ts';
-import { databaseDocument, deploymentDocument } from '../text/documents.ts';
+import { databaseDocument } from '../text/documents.ts';
 import {
   assertAccess,
   fetchDatabase,

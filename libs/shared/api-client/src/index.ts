@@ -4,6 +4,7 @@ export type { ChangeOptions } from './change.ts';
 export { type ApiClient, type ApiClientOptions, createApiClient } from './client.ts';
 export type { ChangedDatabase } from './databases.ts';
 export type { ChangedRequest, CreatedRequest } from './deployments.ts';
+export { deploymentDocument, mapDatabaseVariables } from './documents.ts';
 export type { ApiEvent, EventsOptions } from './events.ts';
 export type { FollowLogsOptions, LogEvent, LogOwner } from './follow-logs.ts';
 export type { components, operations, paths } from './gen/openapi.ts';
