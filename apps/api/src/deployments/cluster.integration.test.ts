@@ -157,6 +157,23 @@ describe('?dryRun=server', () => {
       `${deploymentsPath}/rolling/rollback?dryRun=server`,
     );
     expect(response.body.manifest.spec.template.spec.containers[0].image).toBe('nginx:1.27');
+    expect(response.body.rollbackTarget).toEqual({ revision: 1, warning: null });
+    const findWarning = async (revision: number) => {
+      const path = `${deploymentsPath}/rolling/rollback?dryRun=server`;
+      return (await api.call('alice', 'POST', path, { body: { revision } })).body.rollbackTarget
+        .warning;
+    };
+    expect(await findWarning(1)).toBeNull();
+    expect(await findWarning(2)).toBe('Revision 2 never became healthy.');
+    await showDeployment(api, request);
+    await showDeployment(api, request, {
+      health: 'Degraded',
+      healthReason: 'CrashLoopBackOff',
+      readyReplicas: 0,
+    });
+    expect(await findWarning(2)).toBe('Revision 2 crashed soon after its rollout.');
+    const history = await api.call('alice', 'GET', `${deploymentsPath}/rolling/history`);
+    expect(history.body.items).toMatchObject([{ crashed: true }, { crashed: false }]);
     const missing = await api.call(
       'alice',
       'POST',

@@ -8,8 +8,10 @@ import {
   Operation,
   RequestStatus,
   RequestType,
+  readRestored,
+  type SpecChange,
 } from '@windlass/deployment-model';
-import type { Quota } from '@windlass/deployment-store';
+import type { Quota, RequestRecord } from '@windlass/deployment-store';
 import type { WindlassError } from '@windlass/errors';
 import { requireKube } from '../cluster/connection.ts';
 import { type Caller, toScope } from '../http/caller.ts';
@@ -72,7 +74,24 @@ export async function dryRunChange(
   // An adoption only records what already runs.
   const isAdoption = input.operation === Operation.Adopt;
   const changes = isAdoption ? [] : [...diffSpecs(request.spec, change.spec)];
-  return { ...result, changes, valid: result.problems.length === 0 };
+  const rollbackTarget = await findRollbackTarget(deps, request, change);
+  const valid = result.problems.length === 0;
+  return { ...result, changes, valid, ...(rollbackTarget && { rollbackTarget }) };
+}
+
+/** Null for other operations, and for a version that was made with kubectl. */
+async function findRollbackTarget(
+  { requests }: DeploymentDeps,
+  request: RequestRecord,
+  { patch }: SpecChange,
+) {
+  const { revision = 0, isNamed = false } = readRestored(patch) ?? {};
+  if (revision === 0) return null;
+  // Without a name, a rollback only chooses among the versions that have worked.
+  const target = isNamed ? await requests.getAwaited(request, revision) : null;
+  if (target === null || target.healthy) return { revision, warning: null };
+  const result = target.wasHealthy ? 'crashed soon after its rollout' : 'never became healthy';
+  return { revision, warning: `Revision ${revision} ${result}.` };
 }
 
 export async function dryRunCreation(

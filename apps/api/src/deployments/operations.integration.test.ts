@@ -82,6 +82,18 @@ describe('GET /deployments', () => {
     expect(intended.headers.get('etag')).not.toBe(moved.headers.get('etag'));
   });
 
+  it('shows the host of its service, and a failed change until the next one', async () => {
+    const request = await running('alice', { service: { ports: [{ port: 80 }] } });
+    const path = `${deployments}/${request.identifier}`;
+    const read = async () => (await api.call('alice', 'GET', path)).body;
+    await api.call('alice', 'POST', `${path}/restart`);
+    await finishOldestRevision(api, request.identifier, { kind: 'failure' });
+    const serviceHost = `${request.identifier}.default.svc`;
+    expect(await read()).toMatchObject({ revision: 1, failedRevision: 2, serviceHost });
+    await api.call('alice', 'POST', `${path}/restart`);
+    expect(await read()).toMatchObject({ failedRevision: null });
+  });
+
   it('paginates', async () => {
     const user = name('pager');
     for (let count = 0; count < 3; count += 1) await running(user);

@@ -29,6 +29,8 @@ export async function rollback(
   const planned = await (options.dryRun
     ? dryRun(null)
     : dryRun(AbortSignal.timeout(CHECK_DEADLINE_MS)).catch(() => null));
+  const warning = planned && 'valid' in planned && planned.rollbackTarget?.warning;
+  if (warning) out.note(`warning: ${warning}`);
   printDataWarning(session, planned ?? {});
   if (options.dryRun) {
     if (planned === null || !('valid' in planned)) throw new Error('the API ignored the dry run');

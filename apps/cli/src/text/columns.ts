@@ -38,7 +38,10 @@ export const deployments: Table<Schemas['Deployment']> = {
     REVISION: (it) => it.revision,
     BY: (it) => it.changedBy,
     CHANGED: (it, nowMs) => ago(it.changedAt, nowMs),
-    MESSAGE: (it) => (it.health === 'Healthy' ? '' : it.healthMessage),
+    MESSAGE: ({ health, healthMessage, failedRevision }) => {
+      if (health !== 'Healthy') return healthMessage;
+      return failedRevision ? `Revision ${failedRevision} failed` : '';
+    },
   },
 };
 

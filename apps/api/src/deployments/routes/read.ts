@@ -1,5 +1,5 @@
 /** Reads deployments and their revisions from PostgreSQL. */
-import { ShownHealth } from '@windlass/deployment-model';
+import { objectName, ShownHealth } from '@windlass/deployment-model';
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
 import { toScope } from '../../http/caller.ts';
@@ -88,7 +88,11 @@ function getDeploymentRoute(server: ApiServer, { requests }: DeploymentDeps): vo
       const tag = getDeploymentEtag(owner?.version ?? 0, deployment);
       reply.header('etag', tag);
       if (matchesNone(request.headers['if-none-match'], tag)) return reply.code(304).send();
-      return reply.send(presentDeployment(deployment, request.caller.teams));
+      const body = presentDeployment(deployment, request.caller.teams);
+      if (owner?.spec.service === undefined) return reply.send(body);
+      const { identifier, namespace } = deployment;
+      const name = objectName({ identifier, adopted: await requests.getAdopted(identifier) });
+      return reply.send({ ...body, serviceHost: `${name}.${namespace}.svc` });
     },
   });
 }

@@ -73,8 +73,12 @@ const deploymentSchema = Type.Object(
     revision: Type.Integer({ description: 'The last applied revision.' }),
     changedBy: nullableText('The user who requested this revision; null if it is unknown.'),
     changedAt: nullableTimestamp('When this revision was accepted; null if it is unknown.'),
+    failedRevision: nullableInteger('The newest revision, if it could not be applied.'),
     image: Type.String(),
     url: nullableText('The address of its `ingress`; null if it has none.'),
+    serviceHost: Type.Optional(
+      Type.String({ description: 'The DNS name of its `service` in the cluster. Not in lists.' }),
+    ),
     replicas: Type.Integer({ description: 'The requested number of pods.' }),
     readyReplicas: Type.Integer(),
     updatedReplicas: Type.Integer({ description: 'Pods that run the newest template.' }),
@@ -130,6 +134,7 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
     revision: record.revision,
     changedBy: record.changedBy,
     changedAt: record.changedAt?.toISOString() ?? null,
+    failedRevision: record.failedRevision,
     image: record.image,
     url: record.url,
     replicas: record.replicas,
@@ -185,6 +190,7 @@ const revisionSchema = Type.Object(
     healthy: Type.Boolean({
       description: 'Whether its image ran with ready pods, and without a crash loop soon after.',
     }),
+    crashed: Type.Boolean({ description: 'Whether its pods were ready, but crashed soon after.' }),
     error: Type.Unsafe<{ code: string; message: string } | null>({
       type: ['object', 'null'],
       required: ['code', 'message'],
@@ -217,6 +223,7 @@ export function presentRevision(record: ListedRevision): Revision {
     changes: [...diffSpecs(record.previousSpec, record.spec)],
     spec: record.spec,
     healthy: record.healthy,
+    crashed: record.wasHealthy && !record.healthy,
     error: record.error,
     ...(record.release !== null && { release: record.release }),
     attempts: record.attempts,

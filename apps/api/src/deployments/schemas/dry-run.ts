@@ -36,6 +36,17 @@ export const dryRunSchema = Type.Object(
     runsRelease: Type.Optional(
       Type.Boolean({ description: 'Whether the `release` command would run first.' }),
     ),
+    rollbackTarget: Type.Optional(
+      Type.Object(
+        {
+          revision: Type.Integer(),
+          warning: nullableText('Null unless that revision crashed, or was never healthy.'),
+        },
+        {
+          description: 'Only for a rollback: the revision that it would restore, if there is one.',
+        },
+      ),
+    ),
     dataWarning: Type.Optional(dataWarningSchema),
     manifest: manifestSchema(
       'The Deployment that would be sent; null for a deletion, an adoption or an unadoption.',

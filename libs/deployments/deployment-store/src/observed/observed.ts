@@ -68,7 +68,14 @@ export type ObservedStore = {
 /** What a worker has read in the cluster. */
 export type ObservedDeployment = Omit<
   DeploymentRecord,
-  'changedAt' | 'changedBy' | 'healthSince' | 'jobs' | 'syncedAt' | 'unreadSince' | 'url'
+  | 'changedAt'
+  | 'changedBy'
+  | 'failedRevision'
+  | 'healthSince'
+  | 'jobs'
+  | 'syncedAt'
+  | 'unreadSince'
+  | 'url'
 > & {
   /** The windlass.dev/installation annotation. Null if it is absent. */
   readonly installation: string | null;

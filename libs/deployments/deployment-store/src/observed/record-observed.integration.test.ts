@@ -52,7 +52,7 @@ describe('recordObserved', () => {
     } = observed;
     const time = expect.any(Date);
     const read = { syncedAt: time, healthSince: time, unreadSince: null, url: null, jobs: [] };
-    const changed = { changedBy: 'alice', changedAt: time };
+    const changed = { changedBy: 'alice', changedAt: time, failedRevision: null };
     expect(record).toEqual({ ...shown, ...read, ...changed, userId: 'alice' });
   });
 

@@ -22,7 +22,7 @@ export type DeploymentRow = Omit<
   | 'lookAgainAt'
   | 'looks'
 > &
-  Pick<DeploymentRecord, 'changedBy' | 'changedAt' | 'unreadSince'> & {
+  Pick<DeploymentRecord, 'changedBy' | 'changedAt' | 'failedRevision' | 'unreadSince'> & {
     readonly ingress: IngressSpec | null;
     readonly jobs: readonly ScheduledJob[] | null;
   };
@@ -48,6 +48,8 @@ export const deploymentColumns = `
   d.health_since AS "healthSince", ${deploymentsUnreadSince} AS "unreadSince",
   (SELECT r.created_by ${ofRevision}) AS "changedBy",
   (SELECT r.created_at ${ofRevision}) AS "changedAt",
+  (SELECT CASE WHEN r.status = 'FAILURE' THEN r.revision::int END FROM revisions r
+    WHERE r.identifier = d.identifier ORDER BY r.revision DESC LIMIT 1) AS "failedRevision",
   ${selectApplied('ingress')} AS ingress, ${selectApplied('jobs')} AS jobs, d.job_results AS "jobResults"`;
 
 /** SQL on deployments as d: the health that users see, as in `getShownHealth`. */

@@ -148,6 +148,8 @@ export type DeploymentRecord = {
   /** Who requested `revision`, and when. Null if there is no such revision. */
   readonly changedBy: string | null;
   readonly changedAt: Date | null;
+  /** The newest revision, if it has failed. */
+  readonly failedRevision: number | null;
   readonly userId: string;
   readonly requestId: string;
   readonly image: string;

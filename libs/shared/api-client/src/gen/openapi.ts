@@ -2662,9 +2662,13 @@ export interface components {
              * @description When this revision was accepted; null if it is unknown.
              */
             changedAt: string | null;
+            /** @description The newest revision, if it could not be applied. */
+            failedRevision: number | null;
             image: string;
             /** @description The address of its `ingress`; null if it has none. */
             url: string | null;
+            /** @description The DNS name of its `service` in the cluster. Not in lists. */
+            serviceHost?: string;
             /** @description The requested number of pods. */
             replicas: number;
             readyReplicas: number;
@@ -2798,6 +2802,8 @@ export interface components {
             spec: components["schemas"]["DeploymentSpec"];
             /** @description Whether its image ran with ready pods, and without a crash loop soon after. */
             healthy: boolean;
+            /** @description Whether its pods were ready, but crashed soon after. */
+            crashed: boolean;
             error: {
                 code: string;
                 message: string;
@@ -2950,6 +2956,12 @@ export interface components {
             }[];
             /** @description Whether the `release` command would run first. */
             runsRelease?: boolean;
+            /** @description Only for a rollback: the revision that it would restore, if there is one. */
+            rollbackTarget?: {
+                revision: number;
+                /** @description Null unless that revision crashed, or was never healthy. */
+                warning: string | null;
+            };
             /** @description Only for a rollback past releases that may have changed data. */
             dataWarning?: {
                 message: string;
