@@ -226,7 +226,7 @@ function accessibility(): void {
       await loaded(page);
       defects.push(...(await findDefects(page)).map((defect) => `/${path}: ${defect}`));
     }
-    await button(page, 'Roll back…').click();
+    await button(page, 'Roll back to revision 1').click();
     await sees(page.getByRole('dialog'), /would accept/);
     expect([...defects, ...(await findDefects(page))]).toEqual([]);
   });

@@ -29,6 +29,7 @@ export function deployment(
     revision: 3 + ((index * 7) % 30),
     changedBy: users[index % users.length] ?? null,
     changedAt: ago(32 + index * 211),
+    failedRevision: index === 3 ? 25 : null,
     image: `shop/${name}:2.${index % 12}.0`,
     url: null,
     jobs: [],
@@ -63,6 +64,18 @@ export const checkout = deployment(1, {
   changedBy: 'alice',
   changedAt: ago(15),
   updatedReplicas: 1,
+  url: 'https://shop.example.com/pay',
+  serviceHost: 'checkout.shop.svc',
+  jobs: [
+    {
+      name: 'nightly',
+      schedule: '15 12 * * *',
+      timeZone: 'UTC',
+      state: 'scheduled',
+      nextRunAt: ago(-540),
+      lastRun: null,
+    },
+  ],
   health: 'Degraded',
   healthReason: 'CrashLoopBackOff',
   healthMessage: crash,
@@ -110,6 +123,51 @@ const changes = [
   { field: 'env.DB_URL', before: 'secret checkout/db', after: null },
 ];
 
+export const spec: Schemas['DeploymentSpec'] = {
+  image: checkout.image,
+  replicas: 3,
+  autoscale: { min: 2, max: 10, cpu: 70 },
+  resources: { requests: { cpu: '250m', memory: '256Mi' } },
+  service: { ports: [{ port: 80 }] },
+  env: [
+    { name: 'LOG_LEVEL', value: 'info' },
+    { name: 'PAYMENT_KEY', secretKeyRef: { name: 'shop', key: 'payment-key' } },
+    {
+      name: 'ORDERS_URL',
+      database: { name: 'orders', key: 'url' },
+      secretKeyRef: { name: 'orders-app', key: 'uri' },
+    },
+    { name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } },
+  ],
+  envFrom: [{ configMapRef: { name: 'features' } }],
+};
+
+export const runs = Array.from({ length: 8 }, (_, day): Schemas['Run'] => ({
+  name: `checkout-nightly-${29_971_455 - day * 1_440}`,
+  type: 'job',
+  job: 'nightly',
+  active: false,
+  reason: null,
+  startedBy: null,
+  ...(day === 3
+    ? { state: 'failed', exitCode: 3, message: 'exited with code 3' }
+    : { state: 'succeeded', exitCode: 0, message: null }),
+  createdAt: ago(900 + day * 1_440),
+  startedAt: ago(900 + day * 1_440),
+  finishedAt: ago(899 + day * 1_440),
+}));
+
+const release: NonNullable<Schemas['Revision']['release']> = {
+  job: 'checkout-release-40',
+  startedAt: ago(4_320),
+  databases: ['orders'],
+  uid: 'u2',
+  status: 'succeeded',
+  exitCode: 0,
+  reason: null,
+  schemaVersion: null,
+};
+
 function revision(
   number: number,
   createdBy: string,
@@ -123,8 +181,10 @@ function revision(
     status: 'SUCCESS',
     summary,
     changes,
-    spec: { image: checkout.image, replicas: 3 },
-    healthy: number % 2 === 0,
+    spec,
+    healthy: number !== 41 && number !== 38,
+    crashed: number === 38,
+    ...(number === 40 && { release }),
     error: null,
     attempts: 1,
     createdBy,
@@ -136,8 +196,8 @@ function revision(
 export const history = [
   revision(41, 'alice', 15, 'image 1.9.2 -> 1.9.3, env DB_URL removed'),
   revision(40, 'ada', 4_320, 'image 1.9.1 -> 1.9.2'),
-  revision(39, 'ci', 4_400, 'image 1.9.0 -> 1.9.1'),
-  revision(38, 'bob', 11_520, 'replicas 2 -> 3'),
+  revision(39, 'ci', 4_400, 'restarted, because the secret shop changed'),
+  revision(38, 'bob', 11_520, 'image 1.9.0 -> 1.9.1, replicas 2 -> 3'),
 ];
 
 export const rollback: Schemas['DryRun'] = {
@@ -150,6 +210,31 @@ export const rollback: Schemas['DryRun'] = {
   diff: [],
 };
 
+export const riskyRollback: Schemas['DryRun'] = {
+  ...rollback,
+  rollbackTarget: { revision: 38, warning: 'Revision 38 crashed soon after its rollout.' },
+  dataWarning: {
+    message:
+      'This rollback goes back past 1 release. It restores the pods, but not the data: check that shop/checkout:1.9.1 works with the current schema.',
+    releases: [
+      {
+        ...release,
+        identifier: 'checkout',
+        revision: 40,
+        message: 'Revision 40 may have changed the database orders: its release ran 3 d ago',
+      },
+    ],
+    restores: [
+      {
+        database: 'orders',
+        time: ago(4_320),
+        acceptedAt: ago(4_315),
+        message: `To get orders as it was before, run \`windlass db restore orders orders-restored -n shop --time ${ago(4_320)}\`. It is accepted from ${ago(4_315)}, so you can run it now`,
+      },
+    ],
+  },
+};
+
 export function dryRun(field: string, before: string | null, after: string): Schemas['DryRun'] {
   return { ...rollback, changes: [{ field, before, after }] };
 }
@@ -158,7 +243,7 @@ export const pods = ['7f9c6d-x2k4p', '5b8d44-9qwlm', '5b8d44-h7ttz', '5b8d44-r2d
   (suffix, index): Schemas['Pod'] => ({
     name: `checkout-${suffix}`,
     phase: 'Running',
-    image: checkout.image,
+    image: index === 0 ? checkout.image : 'shop/checkout:1.9.2',
     node: 'node-1',
     podIp: null,
     containers: [],

@@ -46,6 +46,14 @@ function serveApiRequest(route: Route, scene: Scene): Promise<void> {
 
 const isData = ({ pathname }: URL) => /^\/api\/v1\/(?!me$)/.test(pathname);
 
+/** A dialog's button can have the same name as the one that opened it. */
+async function press(page: Page, name: string): Promise<void> {
+  const dialog = page.getByRole('dialog');
+  const where = (await dialog.isVisible()) ? dialog : page;
+  const find = (role: 'button' | 'menuitem') => where.getByRole(role, { name, exact: true });
+  await find('button').or(find('menuitem')).click();
+}
+
 async function setUpScene(page: Page, scene: Scene): Promise<void> {
   const { path, outage, steps = [], shows } = scene;
   const fail = () => page.route(isData, (route) => route.fulfill({ status: 504, body: '' }));
@@ -65,8 +73,7 @@ async function setUpScene(page: Page, scene: Scene): Promise<void> {
     await page.getByText('40 s old').waitFor();
   }
   for (const step of steps) {
-    if (typeof step === 'string')
-      await page.getByRole('button', { name: step, exact: true }).click();
+    if (typeof step === 'string') await press(page, step);
     else await page.getByRole('textbox', { name: step[0] }).fill(step[1]);
   }
   if (shows !== undefined) await page.getByText(shows).waitFor();

@@ -97,6 +97,8 @@ export const defaultResponses: Responses = {
   '/deployments/checkout/history': list(app.history),
   '/deployments/checkout/pods': list(app.pods),
   '/deployments/checkout/events': list(app.events),
+  '/deployments/checkout/runs': list(app.runs),
+  '/deployments/checkout/export': { spec: app.spec, warnings: [] },
   '/deployments/checkout/logs': app.log,
   '/deployments/checkout/rollback': app.rollback,
   '/deployments/checkout/restart': app.dryRun('restartedAt', null, app.ago(0)),
@@ -170,6 +172,7 @@ const longDiagnosis = { ...app.checkoutDiagnosis, name: longName };
 export const long: Responses = {
   '/deployments': list([longDeployment, ...app.deployments]),
   [`/deployments/${longName}`]: longDeployment,
+  [`/deployments/${longName}/runs`]: list(app.runs),
   [`/deployments/${longName}/history`]: list(app.history),
   [`/deployments/${longName}/pods`]: list(
     app.pods.map((pod) => ({ ...pod, name: pod.name.replace('checkout', longName) })),

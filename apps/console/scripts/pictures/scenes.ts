@@ -1,6 +1,6 @@
 /** The scenes to capture: each page, tab and dialog. */
 
-import { deployments, rollback } from './deployments.ts';
+import { checkout as degraded, deployments, pods, riskyRollback, rollback } from './deployments.ts';
 import { globalCluster, sharedLock } from './locks-and-streams.ts';
 import {
   empty,
@@ -42,7 +42,7 @@ function createScenes(page: string, path: string): Record<string, Scene> {
 
 const checkout = '/deployments/checkout';
 const accepts = 'would accept this';
-const rollBack = { path: checkout, steps: ['roll back to 40', 'Roll back'] };
+const rollBack = { path: checkout, steps: ['More actions', 'Roll back', 'Roll back'] };
 
 const deploymentScenes: Record<string, Scene> = {
   'deployments-more': {
@@ -54,13 +54,38 @@ const deploymentScenes: Record<string, Scene> = {
   'deployment-missing': { path: checkout, responses: { '/why/checkout': list([]) } },
   'deployment-logs': { path: `${checkout}?tab=logs&previous=true` },
   'deployment-events': { path: `${checkout}?tab=events` },
-  'deployment-spec': { path: `${checkout}?tab=spec` },
-  'deployment-compare': { path: checkout, steps: ['what revision 41 changed'] },
-  'deployment-rollback': { path: checkout, steps: ['roll back to 40'], shows: accepts },
-  'deployment-restart': { path: checkout, steps: ['Restart…'], shows: accepts },
-  'deployment-scale': { path: checkout, steps: ['Scale…', ['Replicas', '5']], shows: accepts },
-  'deployment-pause': { path: checkout, steps: ['Pause…'], shows: accepts },
-  'deployment-resume': { path: checkout, responses: paused, steps: ['Resume…'], shows: accepts },
+  'deployment-pods': { path: `${checkout}?pods=true` },
+  'deployment-large': {
+    path: checkout,
+    responses: {
+      [checkout]: { ...degraded, replicas: 300 },
+      [`${checkout}/pods`]: list(
+        pods.flatMap((pod) =>
+          Array.from({ length: 75 }, (_, index) => ({ ...pod, name: `${pod.name}${index}` })),
+        ),
+      ),
+    },
+  },
+  'deployment-environment': { path: `${checkout}?tab=environment` },
+  'deployment-jobs': { path: `${checkout}?tab=jobs` },
+  'deployment-yaml': { path: `${checkout}?tab=yaml` },
+  'deployment-menu': { path: checkout, steps: ['More actions'], shows: 'Run a command' },
+  'deployment-compare': { path: checkout, steps: ['Compare revision 41'] },
+  'deployment-rollback': {
+    path: checkout,
+    responses: { [`${checkout}/rollback`]: riskyRollback },
+    steps: ['Roll back to revision 38'],
+    shows: accepts,
+  },
+  'deployment-restart': { path: checkout, steps: ['Restart'], shows: accepts },
+  'deployment-scale': { path: checkout, steps: ['Scale', ['Replicas', '5']], shows: accepts },
+  'deployment-pause': { path: checkout, steps: ['More actions', 'Pause'], shows: accepts },
+  'deployment-resume': {
+    path: checkout,
+    responses: paused,
+    steps: ['More actions', 'Resume'],
+    shows: accepts,
+  },
   'deployment-rejected': {
     path: checkout,
     responses: {
@@ -71,18 +96,13 @@ const deploymentScenes: Record<string, Scene> = {
         problems: [{ field: 'replicas', message: 'must be at most 50' }],
       },
     },
-    steps: ['Scale…', ['Replicas', '90']],
+    steps: ['Scale', ['Replicas', '90']],
     shows: 'would be rejected',
   },
   'deployment-outdated': {
     ...rollBack,
     responses: { [`POST ${checkout}/rollback`]: problem(412, 'precondition-failed', '') },
     shows: 'in the meantime',
-  },
-  'deployment-accepted': {
-    ...rollBack,
-    responses: { [`POST ${checkout}/rollback`]: { revision: 42 } },
-    shows: 'accepted as revision 42',
   },
 };
 

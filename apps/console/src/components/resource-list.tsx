@@ -1,5 +1,6 @@
 /** The page that lists deployments or databases, with the filters that both have. */
 
+import { Text } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { capitalize } from '../data/format.ts';
 import type { ListPage, Position } from '../data/list-range.ts';
@@ -7,10 +8,11 @@ import { useOverview } from '../data/overview.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
 import { useFilters } from '../data/url-params.ts';
+import { Command } from './copy.tsx';
 import { type Column, PagedTable } from './data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from './filters.tsx';
-import { Page, Section } from './page.tsx';
-import { PageLink, Quiet } from './text.tsx';
+import { Empty, Page, Section } from './page.tsx';
+import { PageLink } from './text.tsx';
 
 type Kind = 'deployment' | 'database';
 
@@ -26,8 +28,8 @@ function Summary({ kind }: { readonly kind: Kind }) {
   const hasProblems = data?.problems.some((problem) => problem.kind === kind);
   return (
     <>
-      <Quiet>{part.summary}</Quiet>
-      {hasProblems && <PageLink to="/">View problems</PageLink>}
+      <Text c="dimmed">{part.summary}</Text>
+      {hasProblems && <PageLink to="/">View issues</PageLink>}
     </>
   );
 }
@@ -39,6 +41,7 @@ export function ResourceList<Item, Health extends string>(props: {
   readonly read: (query: Query<Health>, signal: AbortSignal) => Promise<ListPage<Item>>;
   readonly columns: readonly Column<Item>[];
   readonly getKey: (item: Item) => string;
+  /** The first step, for the empty list. */
   readonly createCommand: string;
   readonly actions?: ReactNode;
 }) {
@@ -51,14 +54,36 @@ export function ResourceList<Item, Health extends string>(props: {
   );
   const names = healths.map((each) => each.toLowerCase());
   const choices = [names.slice(0, 2).join(','), ...names];
-  const options = Object.fromEntries(choices.map((each) => [each, each.replace(',', ', ')]));
+  const options = Object.fromEntries(
+    choices.map((each) => [each, capitalize(each.replace(',', ' or '))]),
+  );
   const title = capitalize(`${kind}s`);
+  if (
+    list.data?.length === 0 &&
+    !list.showMore &&
+    !list.showEarlier &&
+    Object.keys(filters).length === 0
+  ) {
+    return (
+      <Page title={title}>
+        <Section>
+          <Empty title={`No ${kind}s yet`}>
+            <Text c="dimmed">
+              Create the first one{props.actions && ' here, or'} from your terminal.
+            </Text>
+            {props.actions}
+            <Command args={createCommand.split(' ').slice(1)} />
+          </Empty>
+        </Section>
+      </Page>
+    );
+  }
   return (
     <Page title={title} state={<Summary kind={kind} />} actions={props.actions}>
       <Section>
         <Filters>
-          <SelectFilter name="health" label="Health" options={{ '': 'any', ...options }} />
           <TextFilter name="search" label="Name" />
+          <SelectFilter name="health" label="Status" options={{ '': 'Any', ...options }} />
           <TextFilter name="user" label="Owner" />
         </Filters>
         <PagedTable
@@ -66,11 +91,7 @@ export function ResourceList<Item, Health extends string>(props: {
           list={list}
           columns={columns}
           getKey={getKey}
-          empty={
-            Object.keys(filters).length > 0
-              ? `No ${kind}s match these filters.`
-              : `No ${kind}s yet. Create one with “${createCommand}”.`
-          }
+          empty={`No ${kind}s match these filters${Object.keys(scope).length > 0 ? ` in ${scope.namespace ?? scope.team}` : ''}.`}
         />
       </Section>
     </Page>

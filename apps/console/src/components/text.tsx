@@ -60,6 +60,16 @@ export function Address({ text }: { readonly text: string }) {
   );
 }
 
+export function Author({ name, at }: { readonly name: string | null; readonly at: string | null }) {
+  return (
+    name && (
+      <>
+        <Address text={name} /> · <Ago at={at} />
+      </>
+    )
+  );
+}
+
 /** Shortens a digest as Docker does. The tooltip shows the full text. */
 export function Image({ name }: { readonly name: string }) {
   return (

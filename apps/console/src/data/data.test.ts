@@ -1,12 +1,12 @@
 import { ApiProblem, type Schemas } from '@windlass/api-client';
 import { expect, test } from 'vitest';
 import { getLogShare } from '../pages/log-share.ts';
-import { toRolloutLines } from '../pages/rollout-lines.ts';
 import { findUnresolvedFailures } from '../pages/unresolved-failures.ts';
 import { describeError, isRejection } from './errors.ts';
 import { formatClock } from './format.ts';
 import { firstRange, type Position, rangeAfter, rangeBefore, readRange } from './list-range.ts';
 import { mayChange } from './permissions.ts';
+import { toRolloutLines } from './pods.ts';
 import { keepOrder, toRows } from './steady-rows.ts';
 import { getPagePath, getStepTarget } from './steps.ts';
 
@@ -91,17 +91,23 @@ test('the bar of a lock node shows a real lag, and is only empty for an unreacha
 });
 
 test('a rollout has a line for each revision with pods, and always one for the current revision', () => {
-  const pod = (revision: number | null, ready: boolean) => ({ revision, ready, deletedAt: null });
+  const pod = (revision: number | null, ready: boolean, reason: string | null = null) => {
+    return { name: 'web', image: 'web:1', revision, ready, reason, restarts: 0, deletedAt: null };
+  };
   const ending = { ...pod(38, false), deletedAt: '2026-12-26T03:00:00Z' };
-  const pods = [pod(null, false), pod(40, true), pod(40, true), pod(41, false), ending];
+  const crashing = { ...pod(41, false, 'CrashLoopBackOff'), restarts: 9 };
+  const starting = pod(null, false, 'ContainerCreating');
+  const pods = [starting, pod(40, true), pod(40, false, 'ErrImagePull'), crashing, ending];
   const lines = (revision: number, replicas: number) =>
-    toRolloutLines({ revision, replicas }, pods).map(({ name, text }) => `${name}: ${text}`);
-  expect(lines(41, 1)).toEqual([
-    'rev 41: 0 of 1 ready',
-    'rev 40: 2 ready, serving traffic',
-    'unmanaged: 0 of 1 ready',
+    toRolloutLines({ revision, replicas, image: 'web:2' }, pods).map(
+      (line) => `${line.revision}: ${line.text} (${line.tiles.map(({ tone }) => tone).join(' ')})`,
+    );
+  expect(lines(41, 2)).toEqual([
+    '41: 1 crashing, 1 not created, 9 restarts (critical quiet)',
+    '40: 1 ready, 1 failing (healthy critical)',
+    'null: 1 starting (progress)',
   ]);
-  expect(lines(42, 3)[0]).toBe('rev 42: no pods, 3 desired');
+  expect(lines(42, 0)[0]).toBe('42: No pods ()');
 });
 
 test('a list of any length is read with at most three requests, and skips no row', async () => {

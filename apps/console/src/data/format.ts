@@ -4,8 +4,11 @@ import type { Schemas } from '@windlass/api-client';
 export type Tone = 'healthy' | 'progress' | 'warning' | 'critical' | 'quiet';
 
 const states: readonly (readonly [Tone, readonly string[]])[] = [
-  ['critical', ['critical', 'degraded', 'unhealthy', 'missing', 'failed', 'deadline', 'lost']],
-  ['warning', ['warning', 'unknown', 'behind', 'silent', 'unable']],
+  [
+    'critical',
+    ['critical', 'degraded', 'unhealthy', 'missing', 'failed', 'deadline', 'lost', 'crashed'],
+  ],
+  ['warning', ['warning', 'unknown', 'behind', 'silent', 'unable', 'overdue']],
   ['progress', ['progressing', 'provisioning', 'pending', 'running', 'deleting']],
   ['healthy', ['healthy', 'ready', 'succeeded', 'done', 'ok']],
 ];

@@ -1,9 +1,12 @@
 /** The tabs for the pods, logs and events of a deployment or database. */
+import { Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
 import { type Column, DataTable } from '../components/data-table.tsx';
-import { Loaded } from '../components/page.tsx';
-import { Ago, State } from '../components/text.tsx';
+import { Loaded, Section } from '../components/page.tsx';
+import { StateBadge } from '../components/state.tsx';
+import { Age, Ago, PageLink } from '../components/text.tsx';
+import { getPodState } from '../data/pods.ts';
 import { usePoll } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import type { Subject, Tab } from './details.tsx';
@@ -11,26 +14,50 @@ import { Logs } from './logs.tsx';
 
 export function createClusterTabs(subject: Subject): Tab[] {
   return [
-    { id: 'pods', label: 'Pods', content: <Pods {...subject} /> },
+    {
+      id: 'pods',
+      label: 'Pods',
+      content: (
+        <Section>
+          <Pods {...subject} />
+        </Section>
+      ),
+    },
     { id: 'logs', label: 'Logs', content: <Logs {...subject} /> },
-    { id: 'events', label: 'Kubernetes events', content: <Events {...subject} /> },
+    { id: 'events', label: 'Events', content: <Events {...subject} /> },
   ];
 }
 
-function PodState({ pod }: { readonly pod: Schemas['Pod'] }) {
-  if (pod.deletedAt !== null) return 'Terminating';
-  if (pod.ready) return 'ready';
-  return <State of="warning">{pod.reason ?? `${pod.phase}, not ready`}</State>;
+function createPodColumns({ kind, name }: Subject): Column<Schemas['Pod']>[] {
+  const logs = (pod: Schemas['Pod']) => {
+    // A container that waits for its restart has no log of its own yet.
+    const previous = pod.reason === 'CrashLoopBackOff' ? '&previous=true' : '';
+    return (
+      <>
+        <PageLink to={`/${kind}s/${name}?tab=logs&pod=${pod.name}${previous}`}>{pod.name}</PageLink>
+        <Text c="dimmed" fz={13}>
+          {pod.message}
+        </Text>
+      </>
+    );
+  };
+  const status = (pod: Schemas['Pod']) => {
+    const { tone, word } = getPodState(pod);
+    return (
+      <StateBadge of={word} tone={tone}>
+        {tone === 'critical' ? pod.reason : null}
+      </StateBadge>
+    );
+  };
+  const columns: Column<Schemas['Pod']>[] = [
+    { title: 'Pod and its log', phone: 'name', cell: logs },
+    { title: 'Status', widthRem: 12, phone: 'state', cell: status },
+    { title: 'Revision', widthRem: 4.5, phone: 'hidden', cell: (it) => it.revision },
+    { title: 'Restarts', widthRem: 4.5, phone: 'hidden', cell: (it) => it.restarts },
+    { title: 'Age', widthRem: 5, phone: 'hidden', cell: (it) => <Age at={it.createdAt} /> },
+  ];
+  return columns.filter(({ title }) => kind === 'deployment' || title !== 'Revision');
 }
-
-const podColumns: readonly Column<Schemas['Pod']>[] = [
-  { title: 'Name', widthRem: 22, phone: 'name', cell: (it) => it.name },
-  { title: 'Status', widthRem: 12, phone: 'state', cell: (it) => <PodState pod={it} /> },
-  { title: 'Revision', widthRem: 6, phone: 'hidden', cell: (it) => it.revision },
-  { title: 'Restarts', widthRem: 6, phone: 'hidden', cell: (it) => it.restarts },
-  { title: 'Created', widthRem: 9, phone: 'hidden', cell: (it) => <Ago at={it.createdAt} /> },
-  { title: 'Message', cell: (it) => it.message },
-];
 
 /** All components that use this hook share one request. */
 export function usePods({ kind, name }: Subject) {
@@ -40,16 +67,16 @@ export function usePods({ kind, name }: Subject) {
   );
 }
 
-function Pods({ kind, name }: Subject) {
-  const result = usePods({ kind, name });
-  const columns = podColumns.filter(({ title }) => kind === 'deployment' || title !== 'Revision');
+/** Those that aren't ready come first. */
+export function Pods(subject: Subject) {
+  const result = usePods(subject);
   return (
     <Loaded result={result}>
       {({ items }) => (
         <DataTable
           label="Pods"
-          items={items}
-          columns={columns}
+          items={items.toSorted((a, b) => Number(a.ready) - Number(b.ready))}
+          columns={createPodColumns(subject)}
           getKey={(it) => it.name}
           empty="No pods found."
         />
@@ -64,7 +91,12 @@ const eventColumns: readonly Column<Schemas['ClusterEvent']>[] = [
     title: 'Reason',
     widthRem: 14,
     phone: 'name',
-    cell: (it) => <State of={it.type}>{it.reason}</State>,
+    cell: (it) => (
+      <StateBadge of={it.type}>
+        {it.type === 'Warning' && '▲ '}
+        {it.reason}
+      </StateBadge>
+    ),
   },
   {
     title: 'Object',
@@ -78,22 +110,24 @@ const eventColumns: readonly Column<Schemas['ClusterEvent']>[] = [
   },
 ];
 
-function Events({ kind, name }: Subject) {
+export function Events({ kind, name }: Subject) {
   const { api } = useSession();
   const result = usePoll([kind, name, 'events'], (signal) =>
     bodyOf(api.GET(`/api/v1/${kind}s/{id}/events`, { params: { path: { id: name } }, signal })),
   );
   return (
-    <Loaded result={result}>
-      {({ items }) => (
-        <DataTable
-          label="Kubernetes events"
-          items={items}
-          columns={eventColumns}
-          getKey={(it) => [it.object.name, it.reason, it.firstSeenAt, it.message].join(' ')}
-          empty="No events found. Kubernetes usually keeps them for an hour."
-        />
-      )}
-    </Loaded>
+    <Section>
+      <Loaded result={result}>
+        {({ items }) => (
+          <DataTable
+            label="Kubernetes events"
+            items={items}
+            columns={eventColumns}
+            getKey={(it) => [it.object.name, it.reason, it.firstSeenAt, it.message].join(' ')}
+            empty="No events found. Kubernetes usually keeps them for an hour."
+          />
+        )}
+      </Loaded>
+    </Section>
   );
 }

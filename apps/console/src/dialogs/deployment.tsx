@@ -1,12 +1,15 @@
-import { Button, Group, TextInput } from '@mantine/core';
+import { Alert, Button, Group, Stack, Text, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
+import { IconAlertTriangle } from '@tabler/icons-react';
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
-import { assert } from '@windlass/base';
-import { useState } from 'react';
+import { assert, formatIdentifier, toNameArguments } from '@windlass/base';
+import { type ReactNode, useState } from 'react';
+import { Command } from '../components/copy.tsx';
 import { Failure, Loaded, Note } from '../components/page.tsx';
 import { Ago } from '../components/text.tsx';
 import { formatValue } from '../data/format.ts';
 import { useOnce } from '../data/poll.ts';
+import { findRevision } from '../data/revisions.ts';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, Frame } from './confirm.tsx';
 import { type DialogProps, useDialogs } from './dialog.ts';
@@ -31,11 +34,6 @@ const notes: { readonly [Action in Change['action']]?: string } = {
   pause: 'The pods keep running. Changes are not rolled out until you resume.',
   resume: 'Changes made during the pause will be rolled out.',
 };
-
-function formatQuestion({ action, name, revision }: Change): string {
-  if (action !== 'rollback') return `${action} ${name}?`;
-  return `roll ${name} back${revision === undefined ? '' : ` to revision ${revision}`}?`;
-}
 
 /** The dry run and the change use the same endpoint. */
 function send(
@@ -78,16 +76,22 @@ export function DeploymentDialog(change: Change) {
     assert('valid' in result, 'the API returns a dry run');
     return result;
   });
+  // Without a revision, the API chooses the target.
+  const target = change.revision ?? dryRun.data?.rollbackTarget?.revision;
+  const toTarget = target === undefined ? '' : ` to revision ${target}`;
+  const text = `${verbs[action]} ${formatIdentifier(name)}${toTarget}`;
   const apply = async (version: string, requestId: string) => {
     const header = { 'If-Match': version, 'X-Request-ID': requestId };
     const result = await send(api, desired, { header });
     assert('revision' in result, 'the API returns a request');
-    return `${name}: ${action} accepted as revision ${result.revision}.`;
+    return { text, follow: { kind: 'request', id: result.id, revision: result.revision } } as const;
   };
+  const argument = action === 'scale' ? typed || 'REPLICAS' : change.revision;
   return (
     <Confirm
-      question={formatQuestion(change)}
-      verb={verbs[action]}
+      question={`${text.replace(/^\w/, (letter) => letter.toLowerCase())}?`}
+      verb={verbs[action] + toTarget}
+      command={`${action} ${toNameArguments(name)} ${argument ?? ''}`.trim().split(' ')}
       change={etag !== undefined && dryRun.data?.valid ? (id) => apply(etag, id) : null}
       onOutdated={seen.readAgain}
     >
@@ -111,7 +115,9 @@ export function DeploymentDialog(change: Change) {
               <Ago at={body.changedAt} />.
             </div>
             {body.paused && (action === 'rollback' || action === 'restart') && (
-              <div data-tone="warning">Paused: no pods are replaced until you resume.</div>
+              <Warning title="The rollout is paused">
+                No pods are replaced until you resume.
+              </Warning>
             )}
             <Loaded once result={dryRun}>
               {(result) =>
@@ -126,7 +132,7 @@ export function DeploymentDialog(change: Change) {
 }
 
 function Consequences(props: { readonly of: Schemas['DryRun'] }) {
-  const { valid, problems, changes, diff, dataWarning } = props.of;
+  const { valid, problems, changes, diff, dataWarning, rollbackTarget } = props.of;
   // The spec can be the same while the cluster differs, as after an edit with kubectl.
   const inCluster = diff.map(({ object, path, before, after }) => ({
     field: `${object} ${path}`,
@@ -139,13 +145,23 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
         of={changes.length > 0 ? changes : inCluster}
         empty={valid ? 'Nothing would change.' : ''}
       />
+      {rollbackTarget?.warning && (
+        <Warning title={rollbackTarget.warning}>Its pods may fail again.</Warning>
+      )}
       {dataWarning && (
-        <div data-tone="warning">
-          {dataWarning.message}
-          {[...dataWarning.releases, ...(dataWarning.restores ?? [])].map(({ message }) => (
-            <div key={message}>{message}.</div>
-          ))}
-        </div>
+        <Warning title="A release command has run since">
+          <Text>{dataWarning.message}</Text>
+          {[...dataWarning.releases, ...(dataWarning.restores ?? [])].map(({ message }) => {
+            const [before, command, after] = message.split(/`windlass ([^`]+)`(?:\. )?/);
+            return (
+              <Stack key={message} gap="xs">
+                <Text>{command ? before : `${message}.`}</Text>
+                {command && <Command args={command.split(' ')} />}
+                {after && <Text>{after}.</Text>}
+              </Stack>
+            );
+          })}
+        </Warning>
       )}
       {valid && <div>The cluster would accept this change.</div>}
       {problems.map(({ field, message }) => (
@@ -157,17 +173,26 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
   );
 }
 
+function Warning({ title, children }: { readonly title: string; readonly children: ReactNode }) {
+  return (
+    <Alert
+      title={title}
+      icon={<IconAlertTriangle />}
+      c="var(--warning-text)"
+      bg="var(--warning-tint)"
+    >
+      <Stack gap="sm">{children}</Stack>
+    </Alert>
+  );
+}
+
 /** Shows what a revision has changed. */
 export function RevisionChanges(props: { readonly name: string; readonly revision: number }) {
   const { name, revision } = props;
   const { api } = useSession();
-  const result = useOnce(['revision', name, revision], async (signal) => {
-    const options = { path: { id: name }, signal };
-    for await (const each of api.list('/api/v1/deployments/{id}/history', options)) {
-      if (each.revision === revision) return each;
-    }
-    return null;
-  });
+  const result = useOnce(['revision', name, revision], (signal) =>
+    findRevision(api, name, revision, signal),
+  );
   return (
     <Loaded once result={result}>
       {(found) =>
@@ -189,7 +214,7 @@ export function RevisionChanges(props: { readonly name: string; readonly revisio
 export function CompareDialog({ name, revision }: DialogProps<'compare'>) {
   const { cancel } = useDialogs();
   return (
-    <Frame title={`Changes in revision ${revision} of ${name}`} onClose={cancel}>
+    <Frame title={`Changes in revision ${revision} of ${formatIdentifier(name)}`} onClose={cancel}>
       <RevisionChanges name={name} revision={revision} />
       <Group justify="end" mt="md">
         <Button onClick={cancel}>Close</Button>

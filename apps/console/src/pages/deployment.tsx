@@ -1,37 +1,55 @@
-/** The page of one deployment. Its status and history come before the details. */
+/** The page of one deployment: what is wrong first, then its pods, revisions and details. */
+import { ActionIcon, Menu, Stack } from '@mantine/core';
+import { IconDots } from '@tabler/icons-react';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { Explanation } from '../components/diagnosis.tsx';
-import { Loaded, Note, Page, Section } from '../components/page.tsx';
-import { Age, Image, Quiet, State } from '../components/text.tsx';
+import { shortName } from '@windlass/base';
+import { lazy, type ReactNode, Suspense, useRef } from 'react';
+import { IssueBanner } from '../components/diagnosis.tsx';
+import { Columns, Empty, Loaded, Loading, Page, Section } from '../components/page.tsx';
+import { StateBadge } from '../components/state.tsx';
+import { PageLink } from '../components/text.tsx';
 import { nullIfMissing } from '../data/errors.ts';
 import { mayChange } from '../data/permissions.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
+import { findRevision } from '../data/revisions.ts';
 import { useName } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
-import { createClusterTabs } from '../details/cluster.tsx';
+import { Events } from '../details/cluster.tsx';
 import { Details } from '../details/details.tsx';
-import type { DialogProps } from '../dialogs/dialog.ts';
+import { Environment } from '../details/environment.tsx';
+import { Jobs } from '../details/jobs.tsx';
+import { Logs } from '../details/logs.tsx';
+import { type Dialog, type DialogProps, useDialogs } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
-import { History, OutsideChanges, Rollout } from './deployment-sections.tsx';
+import { DeploymentFacts, Drift } from './deployment-facts.tsx';
+import { Revisions, Rollout } from './deployment-rollout.tsx';
 
 type Deployment = Schemas['Deployment'];
+type Spec = Schemas['DeploymentSpec'];
 
-/** Few enough to keep the tabs in sight. */
+const Yaml = lazy(() => import('../details/yaml.tsx'));
+
 const FIRST_REVISIONS = 5;
 
 function useDeployment(name: string) {
   const { api } = useSession();
   const path = { id: name };
+  // A revision's spec never changes, so it is read once.
+  const applied = useRef<{ revision: number; spec: Spec | undefined }>(null);
   const result = usePoll(['deployment', name], async (signal) => {
     const diagnosis = await readDiagnosis(api, 'deployment', name, signal);
     // Each read of a missing deployment would be in the audit trail.
-    if (diagnosis === null) return { deployment: null, diagnosis };
+    if (diagnosis === null) return { deployment: null, diagnosis, spec: undefined };
     // Until a revision is applied, it only has a diagnosis.
     const deployment = await nullIfMissing(
       bodyOf(api.GET('/api/v1/deployments/{id}', { params: { path }, signal })),
     );
-    return { deployment, diagnosis };
+    if (deployment && applied.current?.revision !== deployment.revision) {
+      const { revision } = deployment;
+      applied.current = { revision, spec: (await findRevision(api, name, revision, signal))?.spec };
+    }
+    return { deployment, diagnosis, spec: applied.current?.spec };
   });
   const history = usePagedList(
     ['deployment', name, 'history'],
@@ -46,83 +64,135 @@ export default function DeploymentPage() {
   const name = useName();
   const { me } = useSession();
   const { result, history } = useDeployment(name);
-  const { deployment = null, diagnosis = null } = result.data ?? {};
+  const { deployment = null, diagnosis = null, spec } = result.data ?? {};
   const canChange =
-    deployment !== null && deployment.health !== 'Deleting' && mayChange(me, deployment);
-  const applied = history.data?.find(({ revision }) => revision === deployment?.revision);
-  const spec = applied ?? history.data?.[0];
-  const specTab = {
-    id: 'spec',
-    label: 'Spec',
-    content: spec && (
-      <>
-        {spec !== applied && <Note>This is the spec of revision {spec.revision}.</Note>}
-        <pre role="region" aria-label={`Spec of revision ${spec.revision}`} tabIndex={0}>
-          {JSON.stringify(spec.spec, null, 2)}
-        </pre>
-      </>
-    ),
-  };
+    diagnosis !== null &&
+    deployment?.health !== 'Deleting' &&
+    mayChange(me, deployment ?? diagnosis);
+  const namespace = deployment?.namespace ?? diagnosis?.namespace;
+  const state = deployment?.health ?? diagnosis?.state;
+  const revisions = (
+    <Revisions name={name} list={history} live={deployment} canChange={canChange} />
+  );
+  const banner = diagnosis && <IssueBanner diagnosis={diagnosis} />;
   return (
     <Page
       title={name}
-      state={deployment && <Summary of={deployment} />}
-      actions={canChange && <Actions of={deployment} />}
+      heading={shortName(name)}
+      breadcrumb={
+        <>
+          <PageLink to="/deployments">Deployments</PageLink>
+          {namespace && ` / ${namespace}`}
+        </>
+      }
+      state={state && <StateBadge of={state} />}
+      actions={canChange && <Actions name={name} live={deployment} />}
     >
       <Loaded result={result}>
-        {() =>
-          deployment === null && diagnosis === null ? (
-            <Note>This deployment does not exist, or you do not have access to it.</Note>
-          ) : (
-            <>
-              {diagnosis && (
-                <Section title="Status">
-                  <div className="line">
-                    <Explanation diagnosis={diagnosis} />
-                  </div>
-                </Section>
-              )}
-              {deployment && <Rollout of={deployment} applied={applied} />}
-              {deployment && <OutsideChanges of={deployment} />}
-              <History name={name} list={history} deployment={deployment} canChange={canChange} />
-              {deployment && (history.data || history.error) && (
-                <Details tabs={[...createClusterTabs({ kind: 'deployment', name }), specTab]} />
-              )}
-            </>
-          )
-        }
+        {() => {
+          if (deployment) return <Tabs of={deployment} {...{ canChange, banner, revisions }} />;
+          if (diagnosis)
+            return (
+              <Stack>
+                {banner}
+                {revisions}
+              </Stack>
+            );
+          return (
+            <Section>
+              <Empty title="Deployment not found">
+                It does not exist, or you do not have access to it.
+                <PageLink to="/deployments">View all deployments</PageLink>
+              </Empty>
+            </Section>
+          );
+        }}
       </Loaded>
     </Page>
   );
 }
 
-function Summary({ of: it }: { readonly of: Deployment }) {
-  return (
-    <>
-      <span>
-        <b>
-          <State of={it.health} />
-        </b>{' '}
-        for <Age at={it.healthSince} />
-      </span>
-      <Image name={it.image} />
-      <Quiet>
-        namespace {it.namespace}, {it.team === null ? `owner ${it.userId}` : `team ${it.team}`}
-      </Quiet>
-    </>
-  );
+function Tabs(props: {
+  readonly of: Deployment;
+  readonly spec: Spec | undefined;
+  readonly canChange: boolean;
+  readonly banner: ReactNode;
+  readonly revisions: ReactNode;
+}) {
+  const { of, spec, canChange, banner, revisions } = props;
+  const subject = { kind: 'deployment', name: of.identifier } as const;
+  const contents = {
+    Summary: (
+      <Columns aside={<DeploymentFacts of={of} spec={spec} />}>
+        <Rollout of={of} />
+        <Drift of={of} />
+        {revisions}
+      </Columns>
+    ),
+    Logs: <Logs {...subject} />,
+    Environment: <Environment of={of} spec={spec} canChange={canChange} />,
+    Jobs: <Jobs of={of} canChange={canChange} />,
+    Events: <Events {...subject} />,
+    YAML: (
+      <Suspense fallback={<Loading />}>
+        <Yaml of={of} canChange={canChange} />
+      </Suspense>
+    ),
+  };
+  const tabs = Object.entries(contents).map(([label, content]) => ({
+    id: label.toLowerCase(),
+    label,
+    content,
+  }));
+  return <Details tabs={tabs} banner={banner} />;
 }
 
-function Actions({ of: { identifier, paused } }: { readonly of: Deployment }) {
-  const button = (action: DialogProps<'deployment'>['action'], text: string) => (
-    <DialogButton dialog={{ kind: 'deployment', name: identifier, action }}>{text}</DialogButton>
-  );
+/** @param props.live null until a revision is applied */
+function Actions({ name, live }: { readonly name: string; readonly live: Deployment | null }) {
+  const { open } = useDialogs();
+  const target = useRef<HTMLButtonElement>(null);
+  const operate = (action: DialogProps<'deployment'>['action']) =>
+    ({ kind: 'deployment', name, action }) as const;
+  const edit = (action: DialogProps<'edit-deployment'>['action']) =>
+    ({ kind: 'edit-deployment', name, action }) as const;
+  const item = (label: string, dialog: Dialog) => {
+    const onClick = () => {
+      // The dialog returns the focus to its opener, and the item is gone by then.
+      target.current?.focus();
+      open(dialog);
+    };
+    return (
+      <Menu.Item onClick={onClick} c={label === 'Delete' ? 'var(--critical-text)' : 'inherit'}>
+        {label}
+      </Menu.Item>
+    );
+  };
   return (
     <>
-      {button('rollback', 'Roll back…')}
-      {button('restart', 'Restart…')}
-      {button('scale', 'Scale…')}
-      {paused ? button('resume', 'Resume…') : button('pause', 'Pause…')}
+      <DialogButton dialog={edit('image')}>Deploy image</DialogButton>
+      {live && <DialogButton dialog={operate('scale')}>Scale</DialogButton>}
+      {live && <DialogButton dialog={operate('restart')}>Restart</DialogButton>}
+      <Menu
+        position="bottom-end"
+        width={180}
+        withinPortal={false}
+        withInitialFocusPlaceholder={false}
+      >
+        <Menu.Target>
+          <ActionIcon ref={target} variant="default" size={36} aria-label="More actions">
+            <IconDots size={16} />
+          </ActionIcon>
+        </Menu.Target>
+        <Menu.Dropdown>
+          {live && item('Roll back', operate('rollback'))}
+          {live &&
+            (live.paused ? item('Resume', operate('resume')) : item('Pause', operate('pause')))}
+          {live && item('Run a command', { kind: 'run', name })}
+          {item('Edit YAML', edit('yaml'))}
+          <Menu.Divider />
+          {item('Delete', edit('delete'))}
+        </Menu.Dropdown>
+      </Menu>
     </>
   );
 }

@@ -1,7 +1,12 @@
+import { Group, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { shortName } from '@windlass/base';
+import type { ReactNode } from 'react';
 import type { Column } from '../components/data-table.tsx';
 import { ResourceList } from '../components/resource-list.tsx';
-import { Address, Ago, Image, PageLink, Quiet, State } from '../components/text.tsx';
+import { StateBadge } from '../components/state.tsx';
+import { Author, Image, PageLink } from '../components/text.tsx';
+import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 
 const healths = [
@@ -15,46 +20,55 @@ const healths = [
   'Healthy',
 ] as const;
 
+/** A value, with a detail below it. */
+const stack = (value: ReactNode, detail: ReactNode) => (
+  <>
+    {value}
+    <Text c="dimmed" fz={13} lineClamp={2}>
+      {detail}
+    </Text>
+  </>
+);
+
 const columns: readonly Column<Schemas['Deployment']>[] = [
-  { title: 'Health', widthRem: 8, phone: 'state', cell: (it) => <State of={it.health} /> },
   {
     title: 'Name',
-    widthRem: 14,
     phone: 'name',
-    cell: (it) => <PageLink to={`/deployments/${it.identifier}`}>{it.identifier}</PageLink>,
+    cell: (it) =>
+      stack(
+        <Group gap="0 0.5rem" fw={600}>
+          <PageLink to={`/deployments/${it.identifier}`}>{shortName(it.identifier)}</PageLink>
+          {it.failedRevision && (
+            <StateBadge of="failed">Revision {it.failedRevision} failed</StateBadge>
+          )}
+        </Group>,
+        it.health !== 'Healthy' && it.healthMessage,
+      ),
   },
-  { title: 'Image', widthRem: 18, phone: 'hidden', cell: (it) => <Image name={it.image} /> },
+  { title: 'Status', widthRem: 7.5, phone: 'state', cell: (it) => <StateBadge of={it.health} /> },
+  { title: 'Namespace', widthRem: 8, cell: (it) => it.namespace },
+  { title: 'Team', widthRem: 6, phone: 'hidden', cell: (it) => it.team },
   {
-    title: 'Ready',
+    title: 'Pods',
     widthRem: 7,
-    phone: 'hidden',
     // Old pods count as ready, which would hide a stuck rollout.
-    cell: (it) => (
-      <>
-        <span className="digits">{`${it.readyReplicas}/${it.replicas}`}</span>
-        {it.updatedReplicas < it.replicas && <Quiet>, {it.updatedReplicas} new</Quiet>}
-      </>
-    ),
+    cell: (it) =>
+      stack(
+        <span className="digits">{`${it.readyReplicas}/${it.replicas} ready`}</span>,
+        it.updatedReplicas < it.replicas && `${it.updatedReplicas} up to date`,
+      ),
   },
+  { title: 'Image', widthRem: 13, phone: 'hidden', cell: (it) => <Image name={it.image} /> },
   {
-    title: 'Revision',
-    widthRem: 10,
+    title: 'Last change',
+    widthRem: 11,
     phone: 'hidden',
-    cell: (it) => (
-      <>
-        <span className="digits revision">{it.revision}</span>{' '}
-        <Quiet>
-          <Address text={it.changedBy ?? ''} />
-        </Quiet>
-      </>
-    ),
+    cell: (it) => <Author name={it.changedBy} at={it.changedAt} />,
   },
-  { title: 'Changed', widthRem: 9, phone: 'hidden', cell: (it) => <Ago at={it.changedAt} /> },
-  { title: 'Message', cell: (it) => (it.health === 'Healthy' ? null : it.healthMessage) },
 ];
 
 export default function DeploymentsPage() {
-  const { api } = useSession();
+  const { api, me } = useSession();
   return (
     <ResourceList
       kind="deployment"
@@ -64,7 +78,14 @@ export default function DeploymentsPage() {
       }
       columns={columns}
       getKey={(it) => it.identifier}
-      createCommand="windlass apply"
+      createCommand="windlass apply -f app.yaml"
+      actions={
+        me.namespaces.length > 0 && (
+          <DialogButton variant="filled" dialog={{ kind: 'create-deployment' }}>
+            New deployment
+          </DialogButton>
+        )
+      }
     />
   );
 }

@@ -1,0 +1,149 @@
+/** The scheduled jobs of a deployment, and all its runs. */
+import './jobs.css';
+import { Stack, Text } from '@mantine/core';
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { describeSchedule, formatAge } from '@windlass/base';
+import { ACTIONS, type Column, DataTable } from '../components/data-table.tsx';
+import { Loaded, Section } from '../components/page.tsx';
+import { StateBadge, Tiles } from '../components/state.tsx';
+import { Ago, PageLink } from '../components/text.tsx';
+import { capitalize, formatClock, getTone } from '../data/format.ts';
+import { useTicking } from '../data/now.ts';
+import { usePoll } from '../data/poll.ts';
+import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
+import { useSession } from '../session/session.ts';
+
+type Job = Schemas['Deployment']['jobs'][number];
+type Run = Schemas['Run'];
+
+/** As many as fit beside the time of the next run. */
+const BARS_MAX = 8;
+
+/** All components that use this hook share one request. */
+function useRuns(id: string) {
+  const { api } = useSession();
+  return usePoll(['deployment', id, 'runs'], (signal) =>
+    bodyOf(api.GET('/api/v1/deployments/{id}/runs', { params: { path: { id } }, signal })),
+  );
+}
+
+/** The last runs of a job, oldest first. */
+export function RunBars({ name, job }: { readonly name: string; readonly job: string }) {
+  const all = useRuns(name).data?.items ?? [];
+  const runs = all
+    .filter((run) => run.job === job)
+    .slice(0, BARS_MAX)
+    .toReversed();
+  if (runs.length === 0) return null;
+  const tiles = runs.map(({ name: key, state, message, createdAt }) => {
+    const tooltip = `${formatClock(new Date(createdAt), null)}: ${message ?? state}`;
+    return { key, tone: getTone(state), tooltip };
+  });
+  return (
+    <div className="run-bars">
+      <Tiles label={`Last runs: ${runs.map(({ state }) => state).join(', ')}`} of={tiles} />
+    </div>
+  );
+}
+
+export function NextRun({ of, prefix = '' }: { readonly of: Job; readonly prefix?: string }) {
+  const wait = useTicking((nowMs) => formatAge(Date.parse(of.nextRunAt ?? '') - nowMs));
+  return of.state === 'scheduled' && of.nextRunAt ? (
+    `${prefix}in ${wait}`
+  ) : (
+    <StateBadge of={of.state} />
+  );
+}
+
+function describeRun({ type, job, startedBy }: Run): string {
+  if (type === 'release') return 'Release command';
+  return `${job === null ? 'Command' : `Job ${job}`}${startedBy === null ? '' : `, by ${startedBy}`}`;
+}
+
+function formatRunTime({ startedAt, finishedAt }: Run) {
+  return startedAt && finishedAt && formatAge(Date.parse(finishedAt) - Date.parse(startedAt));
+}
+
+export function Jobs(props: { readonly of: Schemas['Deployment']; readonly canChange: boolean }) {
+  const {
+    of: { identifier: name, jobs },
+    canChange,
+  } = props;
+  const runs = useRuns(name);
+  const runNow = ({ name: job }: Job) =>
+    canChange && (
+      <div className="steps">
+        <DialogLink label={`Run now: ${job}`} dialog={{ kind: 'run', name, job }}>
+          Run now
+        </DialogLink>
+      </div>
+    );
+  const jobColumns: readonly Column<Job>[] = [
+    { title: 'Job', widthRem: 20, phone: 'name', cell: (it) => <b>{it.name}</b> },
+    {
+      title: 'Last runs',
+      widthRem: 8,
+      phone: 'state',
+      cell: (it) => <RunBars name={name} job={it.name} />,
+    },
+    {
+      title: 'Schedule',
+      phone: 'line',
+      cell: (it) => capitalize(describeSchedule(it.schedule).replace(/UTC$/, it.timeZone)),
+    },
+    { title: 'Next run', widthRem: 8, cell: (it) => <NextRun of={it} /> },
+    { title: ACTIONS, widthRem: 6, cell: runNow },
+  ];
+  const runColumns: readonly Column<Run>[] = [
+    {
+      title: 'Run and its log',
+      widthRem: 20,
+      phone: 'name',
+      cell: (it) => (
+        <PageLink to={`/deployments/${name}?tab=logs&run=${it.name}`}>{it.name}</PageLink>
+      ),
+    },
+    { title: 'Result', widthRem: 8, phone: 'state', cell: (it) => <StateBadge of={it.state} /> },
+    {
+      title: 'Type',
+      phone: 'line',
+      cell: (it) => (
+        <>
+          {describeRun(it)}{' '}
+          <Text span c="dimmed">
+            {it.message}
+          </Text>
+        </>
+      ),
+    },
+    { title: 'Started', widthRem: 8, cell: (it) => <Ago at={it.createdAt} /> },
+    { title: 'Duration', widthRem: 6, phone: 'hidden', cell: formatRunTime },
+  ];
+  const runCommand = <DialogButton dialog={{ kind: 'run', name }}>Run a command</DialogButton>;
+  return (
+    <Stack>
+      <Section title="Scheduled jobs">
+        <DataTable
+          label="Scheduled jobs"
+          items={jobs}
+          columns={jobColumns}
+          getKey={(it) => it.name}
+          empty="No scheduled jobs. To run a command on a schedule, add “jobs” to the YAML."
+        />
+      </Section>
+      <Section title="Runs" actions={canChange && runCommand}>
+        <Loaded result={runs}>
+          {({ items }) => (
+            <DataTable
+              label="Runs"
+              items={items}
+              columns={runColumns}
+              getKey={(it) => it.name}
+              empty="No recent runs. Jobs, release commands and one-off commands appear here."
+            />
+          )}
+        </Loaded>
+      </Section>
+    </Stack>
+  );
+}

@@ -1,0 +1,181 @@
+/** The cards for the pods and the revisions of a deployment. */
+import { Anchor, Box, Text } from '@mantine/core';
+import type { Schemas } from '@windlass/api-client';
+import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
+import { Loaded, Note, Section } from '../components/page.tsx';
+import { StateBadge, Tiles, ValueChange } from '../components/state.tsx';
+import { Author, Image, PageLink } from '../components/text.tsx';
+import { capitalize } from '../data/format.ts';
+import { toRolloutLines } from '../data/pods.ts';
+import type { PagedList } from '../data/poll.ts';
+import { useParameter } from '../data/url-params.ts';
+import { Pods, usePods } from '../details/cluster.tsx';
+import { DialogLink } from '../dialogs/openers.tsx';
+
+type Deployment = Schemas['Deployment'];
+type Revision = Schemas['Revision'];
+
+export function Rollout({ of }: { readonly of: Deployment }) {
+  const subject = { kind: 'deployment', name: of.identifier } as const;
+  const result = usePods(subject);
+  const [listed, setListed] = useParameter('pods');
+  const lines = toRolloutLines(of, result.data?.items ?? []);
+  const columns: readonly Column<(typeof lines)[number]>[] = [
+    {
+      title: 'Revision',
+      widthRem: 6,
+      phone: 'name',
+      cell: ({ revision }) => (
+        <>
+          <b>{revision ?? 'Unknown'}</b>
+          {revision === of.revision && lines.length > 1 && ' (new)'}
+        </>
+      ),
+    },
+    { title: 'Image', widthRem: 13, phone: 'state', cell: (it) => <Image name={it.image} /> },
+    {
+      title: 'Pods',
+      phone: 'line',
+      cell: (it) => (
+        <Box my={{ base: 4, md: -3 }}>
+          <Tiles label={it.text} of={it.tiles} />
+        </Box>
+      ),
+    },
+    { title: 'Status', widthRem: 13, cell: (it) => it.text },
+  ];
+  const toggle = (
+    <Anchor component="button" onClick={() => setListed(listed ? '' : 'true')}>
+      {listed ? 'Group by revision' : 'List pods'}
+    </Anchor>
+  );
+  return (
+    <Section title="Pods" actions={toggle}>
+      {listed ? (
+        <Pods {...subject} />
+      ) : (
+        <Loaded result={result}>
+          {() => (
+            <DataTable
+              label="Pods by revision"
+              items={lines}
+              columns={columns}
+              getKey={(it) => `${it.revision}`}
+            />
+          )}
+        </Loaded>
+      )}
+      {/* The pods come from the cluster. These numbers are known even if it is unreachable. */}
+      {!result.data && result.error && (
+        <Note>
+          Last seen: {of.readyReplicas} of {of.replicas} ready, {of.updatedReplicas} up to date.
+        </Note>
+      )}
+    </Section>
+  );
+}
+
+function Result({ of, live }: { readonly of: Revision; readonly live: Deployment | null }) {
+  if (of.status === 'OPEN')
+    return <StateBadge of={of.release ? 'releasing' : 'pending'} tone="progress" />;
+  if (of.status === 'FAILURE') return <StateBadge of="failed" />;
+  if (of.revision === live?.revision) return <StateBadge of={live.health} />;
+  if (of.healthy || of.crashed) return <StateBadge of={of.crashed ? 'crashed' : 'succeeded'} />;
+  const hadRollout = of.operation !== 'DELETE' && !of.spec.paused && of.spec.replicas !== 0;
+  return hadRollout ? (
+    <StateBadge of="never healthy" tone="warning" />
+  ) : (
+    <StateBadge of="applied" />
+  );
+}
+
+/** Such as `image 1.9.2 -> 1.9.3`. Values with spaces stay text, because their ends are unclear. */
+const valueChange = /(?<=(?:^|[,:] )\S+ )(\S+ -> \S+?)(?=, | and \d|$)/;
+
+function Change({ name, of }: { readonly name: string; readonly of: Revision }) {
+  const { summary, release, error } = of;
+  const parts = capitalize(summary)
+    .split(valueChange)
+    .map((part, index) => {
+      const [before = null, after = null] = part.split(' -> ');
+      return index % 2 === 0 ? part : <ValueChange key={index} before={before} after={after} />;
+    });
+  return (
+    <>
+      {parts}
+      {release && (
+        <Text c="dimmed" fz={13}>
+          Release command {release.status === 'running' ? 'started' : release.status}
+          {release.exitCode ? ` with exit code ${release.exitCode}` : ''} ·{' '}
+          <PageLink to={`/deployments/${name}?tab=logs&run=${release.job}`}>View log</PageLink>
+        </Text>
+      )}
+      {error && !release?.exitCode && (
+        <Text c="dimmed" fz={13}>
+          {error.message}
+        </Text>
+      )}
+    </>
+  );
+}
+
+export function Revisions(props: {
+  readonly name: string;
+  readonly list: PagedList<Revision>;
+  readonly live: Deployment | null;
+  readonly canChange: boolean;
+}) {
+  const { name, list, live, canChange } = props;
+  const actions = ({ revision, status, requestId }: Revision) => (
+    <div className="steps">
+      {canChange &&
+        status === 'SUCCESS' &&
+        requestId === live?.requestId &&
+        revision !== live.revision && (
+          <DialogLink
+            label={`Roll back to revision ${revision}`}
+            dialog={{ kind: 'deployment', name, action: 'rollback', revision }}
+          >
+            Roll back
+          </DialogLink>
+        )}
+      <DialogLink
+        label={`Compare revision ${revision}`}
+        dialog={{ kind: 'compare', name, revision }}
+      >
+        Compare
+      </DialogLink>
+    </div>
+  );
+  const columns: readonly Column<Revision>[] = [
+    {
+      title: 'No.',
+      widthRem: 2.75,
+      phone: 'name',
+      cell: (it) => <b className="digits">{it.revision}</b>,
+    },
+    {
+      title: 'Result',
+      widthRem: 7.25,
+      phone: 'state',
+      cell: (it) => <Result of={it} live={live} />,
+    },
+    { title: 'Change', phone: 'line', cell: (it) => <Change name={name} of={it} /> },
+    {
+      title: 'Author',
+      widthRem: 9.5,
+      cell: (it) => <Author name={it.createdBy} at={it.createdAt} />,
+    },
+    { title: ACTIONS, widthRem: 9, cell: actions },
+  ];
+  return (
+    <Section title="Revisions">
+      <PagedTable
+        label="Revisions"
+        list={list}
+        columns={columns}
+        getKey={(it) => `${it.requestId} ${it.revision}`}
+      />
+    </Section>
+  );
+}
