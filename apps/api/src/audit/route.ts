@@ -3,7 +3,7 @@ import { WindlassError } from '@windlass/errors';
 import type { AuditRecord, Journal } from '@windlass/postgres';
 import { type Static, Type } from 'typebox';
 import type { ApiServer } from '../http/api-server.ts';
-import { listQuery, pageSchema, readPage, userFilterSchema } from '../http/page.ts';
+import { listQuery, namespaceQuery, pageSchema, readPage, userFilterSchema } from '../http/page.ts';
 import {
   nullableInteger,
   nullableText,
@@ -15,6 +15,7 @@ import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
 import { targetLengthMax } from './rejections.ts';
 
 const querySchema = listQuery({
+  ...namespaceQuery,
   user: Type.Optional(
     Type.Unsafe<string>({
       ...userFilterSchema,

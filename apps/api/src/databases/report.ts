@@ -4,6 +4,7 @@ import {
   describeOperation,
   diagnoseDatabase,
   summarizeDatabases,
+  summarizeOperation,
 } from '@windlass/database-model/diagnosis';
 import type {
   DatabaseOperation,
@@ -14,6 +15,16 @@ import { problemThresholds } from '@windlass/diagnosis';
 import type { Scope } from '@windlass/postgres';
 import type { JobReports } from '../overview/sources.ts';
 import { findConflict } from './check-operation.ts';
+
+const changeStates = {
+  queued: 'pending',
+  running: 'pending',
+  done: 'applied',
+  failed: 'failed',
+  deadline: 'failed',
+  cancelled: 'cancelled',
+  superseded: 'cancelled',
+} as const;
 
 export function createDatabaseReports(store: DatabaseStore, nowMs: () => number): JobReports {
   return {
@@ -31,6 +42,8 @@ export function createDatabaseReports(store: DatabaseStore, nowMs: () => number)
         at: each.createdAt.toISOString(),
         userId: each.createdBy,
         summary: `${describeOperation(each)}: ${each.status}`,
+        state: changeStates[each.status],
+        ...summarizeOperation(each),
       })),
   };
 }
@@ -41,11 +54,12 @@ async function report(store: DatabaseStore, scope: Scope, nowMs: number) {
     store.listCandidates(scope, problemThresholds.failureMs),
   ]);
   const diagnoses = candidates.map((each) => diagnose(each, nowMs));
-  const { summary, counts } = summarizeDatabases(total, diagnoses);
+  const { summary, counts, tile } = summarizeDatabases(total, diagnoses);
   const databases = candidates.map(({ database }) => database);
   return {
     summary: summary + describeLastRestore(databases, nowMs),
     counts,
+    tile,
     problems: diagnoses.filter(({ severity }) => severity !== 'none'),
     readAtMs: candidates.reduce(
       (oldest, { database }) => Math.min(oldest, database.unreadSince?.getTime() ?? oldest),

@@ -1,5 +1,5 @@
 /** Reads what deployments contribute to /overview and /why. The model diagnoses it. */
-import { describeRevision } from '@windlass/deployment-model';
+import { describeRevision, summarizeRevision } from '@windlass/deployment-model';
 import {
   diagnoseDeployment,
   selectUnhealthy,
@@ -22,6 +22,8 @@ type Deps = Pick<DeploymentDeps, 'kube' | 'requests' | 'readRestoreOptions' | 'n
 /** The pods only add a detail, so /why doesn't wait long for the cluster. */
 const podsDeadlineMs = 500;
 
+const changeStates = { OPEN: 'pending', SUCCESS: 'applied', FAILURE: 'failed' } as const;
+
 export function createDeploymentReports(deps: Deps): JobReports {
   const { status, nowMs } = deps;
   return {
@@ -36,12 +38,8 @@ export function createDeploymentReports(deps: Deps): JobReports {
     },
     changes: async (scope, ageMs, limit) =>
       (await status.listRecentRevisions(scope, ageMs, limit)).map((each) => {
-        const change = describeRevision(
-          each.operation,
-          each.previousSpec,
-          each.spec,
-          each.restartCause,
-        );
+        const revision = [each.operation, each.previousSpec, each.spec, each.restartCause] as const;
+        const change = describeRevision(...revision);
         const states = {
           OPEN: each.release ? ' (releasing)' : '',
           FAILURE: ' (failed)',
@@ -53,6 +51,8 @@ export function createDeploymentReports(deps: Deps): JobReports {
           at: each.createdAt.toISOString(),
           userId: each.createdBy,
           summary: `revision ${each.revision}: ${change}${states[each.status]}`,
+          state: changeStates[each.status],
+          ...summarizeRevision(...revision),
         };
       }),
   };

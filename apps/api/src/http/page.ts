@@ -4,6 +4,7 @@ import type { Page, PageInput, Scope } from '@windlass/postgres';
 import { type TProperties, Type } from 'typebox';
 import { type Caller, type CallerTeams, toScope, userIdForm, userIdLengthMax } from './caller.ts';
 import { type CursorBinding, cursorLengthMax, decodeCursor, encodeCursor } from './cursor.ts';
+import { namespaceSchema } from './schemas/parameters.ts';
 import { label, oneOf, text } from './schemas/primitives.ts';
 
 const pageLimitMax = 200;
@@ -57,7 +58,7 @@ export async function readPage<Query extends ListQuery, Row, Item>(
 }
 
 /** The name of a team only narrows a list. The scope decides which of its namespaces are shown. */
-function namespaceFilter(
+export function namespaceFilter(
   teams: CallerTeams,
   namespace: string | undefined,
   team: string | undefined,
@@ -158,3 +159,9 @@ export function pageSchema<Item>(id: string, itemName: string) {
     },
   });
 }
+
+/** The query parameters for `namespaceFilter`. */
+export const namespaceQuery = {
+  namespace: Type.Optional(namespaceSchema),
+  team: Type.Optional(teamFilterSchema),
+};

@@ -56,10 +56,12 @@ async function failOperation(name: string): Promise<void> {
 }
 
 /** On a busy machine, a part can miss its 500 ms. */
-function fetchOverview(user: string, from = api): Promise<Overview> {
+function fetchOverview(user: string, from = api, query = ''): Promise<Overview> {
   return eventually(async () => {
     const headers = { prefer: 'wait=10' };
-    const overview: Overview = (await from.call(user, 'GET', '/api/v1/overview', { headers })).body;
+    const overview: Overview = (
+      await from.call(user, 'GET', `/api/v1/overview${query}`, { headers })
+    ).body;
     expect(overview.problems.flatMap(({ causes }) => causes)).not.toContain(
       'The health check timed out',
     );
@@ -86,11 +88,25 @@ it.each(['owner', 'member', 'viewer', 'root'])(
       title: 'New pods crash on startup (exit code 1)',
       userId: 'owner',
       team: 'shop',
+      suspect: { revision: 2, userId: 'owner', fields: [{ field: 'image', after: '1.9.3' }] },
     });
+    expect(problems[0]?.causes).toContain(problems[0]?.suspect?.text);
+    expect(parts.slice(0, 2)).toMatchObject([
+      {
+        problemCount: 2,
+        severity: 'critical',
+        tile: { value: 1, label: 'of 2 healthy', alert: '1 degraded' },
+      },
+      {
+        problemCount: 1,
+        severity: 'warning',
+        tile: { value: 0, alert: '1 with a failed operation' },
+      },
+    ]);
     expect(problems[0]?.next.filter(({ action }) => action === 'rollback')).toEqual(
       user === 'viewer'
         ? []
-        : [{ action: 'rollback', label: 'Roll back to revision 1', revision: 1 }],
+        : [{ action: 'rollback', label: 'Roll back to revision 1', revision: 1, primary: true }],
     );
     const others = user === 'viewer' || user === 'root' ? ['Not connected', 'Not connected'] : [];
     expect(parts.map(({ summary }) => summary)).toEqual([
@@ -101,7 +117,10 @@ it.each(['owner', 'member', 'viewer', 'root'])(
     ]);
     expect(changes.items).toHaveLength(7);
     expect(changes.items[0]).toMatchObject({ userId: 'owner', summary: 'restart: failed' });
-    expect(changes.items[4]?.summary).toBe('revision 2: image 1.9.2 -> 1.9.3');
+    expect(changes.items[4]).toMatchObject({
+      summary: 'revision 2: image 1.9.2 -> 1.9.3',
+      state: 'suspected',
+    });
     const why = await api.call(user, 'GET', '/api/v1/why/checkout');
     expect(listNames(why.body.items)).toEqual(['deployment checkout', 'database checkout']);
   },
@@ -121,6 +140,30 @@ it('a user outside the team sees none of its problems, not even in the counts', 
     status: 404,
     body: { detail: missing.body.detail },
   });
+});
+
+it.each([
+  ['root', 'team=shop', true],
+  ['root', 'namespace=default', false],
+  ['root', 'team=shop&namespace=default', false],
+  ['member', 'namespace=shop', true],
+  ['member', 'team=blog', false],
+  ['stranger', 'team=shop', false],
+])('%s with %s sees the resources of shop: %s', async (user, query, isShown) => {
+  // An unfiltered read at the same time must not share its result.
+  const [all, { problems, parts, changes }] = await Promise.all([
+    fetchOverview('root'),
+    fetchOverview(user, api, `?${query}`),
+  ]);
+  const ifShown = (count: number) => (isShown ? count : 0);
+  expect(all.problemCount).toBe(5);
+  expect(problems).toHaveLength(ifShown(5));
+  expect(parts.slice(0, 2).map(({ counts }) => counts['total'])).toEqual([2, 1].map(ifShown));
+  expect(changes.items).toHaveLength(ifShown(7));
+  for (const list of ['dead-letters', 'audit']) {
+    const { body } = await api.call(user, 'GET', `/api/v1/${list}?${query}`);
+    expect(body.items.length > 0, list).toBe(isShown);
+  }
 });
 
 it('explains other names from the overview too, such as the reconciler', async () => {

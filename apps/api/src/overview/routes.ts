@@ -4,6 +4,7 @@ import { isInScope } from '@windlass/postgres';
 import { Type } from 'typebox';
 import type { ApiServer } from '../http/api-server.ts';
 import { type Caller, toScope } from '../http/caller.ts';
+import { namespaceFilter, namespaceQuery } from '../http/page.ts';
 import { noQuery } from '../http/schemas/parameters.ts';
 import { text } from '../http/schemas/primitives.ts';
 import { jsonResponse, problemResponses } from '../http/schemas/responses.ts';
@@ -30,14 +31,18 @@ export function overviewRoutes(server: ApiServer, reader: OverviewReader): void 
       operationId: 'getOverview',
       summary: 'Get the status overview',
       description:
-        'Returns the problems of this region by severity, a summary for each job, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data.',
+        'Returns the problems of this region by severity, a summary for each job, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data. `team` and `namespace` narrow the deployments, databases and dead letters.',
       tags: ['overview'],
-      querystring: noQuery,
+      querystring: Type.Object(namespaceQuery, { additionalProperties: false }),
       headers: waitHeaders,
       response: { 200: jsonResponse('The overview.', 'Overview'), ...problemResponses() },
     },
-    handler: async ({ caller, headers }) => {
-      const overview = await reader.overview(toScope(caller), parseWaitMs(headers));
+    handler: async ({ caller, query, headers }) => {
+      const filter = namespaceFilter(caller.teams, query.namespace, query.team);
+      const overview = await reader.overview(
+        { ...toScope(caller), ...filter },
+        parseWaitMs(headers),
+      );
       return { ...overview, problems: presentToCaller(overview.problems, caller) };
     },
   });

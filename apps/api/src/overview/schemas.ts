@@ -58,9 +58,42 @@ const stepSchema = schemaFor<NextStep>()(
       ),
       id: Type.Optional(Type.String({ description: 'The operation, dead letter, run or job.' })),
       path: Type.Optional(Type.String({ description: 'For `runbook`: its path on this server.' })),
+      primary: Type.Optional(
+        Type.Boolean({
+          description: 'The step that may fix the problem. If none has it, start with the first.',
+        }),
+      ),
     },
     { $id: 'NextStep', description: 'A suggested action.' },
   ),
+);
+
+const changeSummary = {
+  action: nullableText('Such as `rolled back`. Null if the fields say it all.'),
+  fields: Type.Array(
+    Type.Object({
+      field: Type.String({ description: 'Such as `image` or `env DB_URL`.' }),
+      type: oneOf('What happened to it.', ['added', 'changed', 'removed']),
+      before: nullableText('Shortened. Null if it is unset, unknown, or not shown.'),
+      after: nullableText('The same. Variables, files and long values are never shown.'),
+    }),
+  ),
+  fieldsOmitted: Type.Integer({ description: 'How many more fields have changed.' }),
+};
+
+const suspectSchema = Type.Object(
+  {
+    label: Type.String({ description: 'Such as `This started with revision 41`.' }),
+    revision: Type.Unsafe<number | null>({
+      type: ['integer', 'null'],
+      description: 'Null for the operation of a database.',
+    }),
+    userId: Type.String({ description: 'Who requested it.' }),
+    at: timestamp('When it was accepted.'),
+    ...changeSummary,
+    text: Type.String({ description: 'The line of `causes` that says the same in words.' }),
+  },
+  { description: 'The change that has probably caused this state.' },
 );
 
 const diagnosisSchema = schemaFor<Diagnosis>()(
@@ -99,6 +132,7 @@ const diagnosisSchema = schemaFor<Diagnosis>()(
       causes: Type.Array(Type.String(), {
         description: 'Causes and further notes, one line each.',
       }),
+      suspect: Type.Optional(suspectSchema),
       stillWorks: nullableText('What is not affected, such as `3 pods are serving traffic`.'),
       next: Type.Array(Type.Unsafe<NextStep>({ $ref: 'NextStep#' }), {
         description: 'In the recommended order.',
@@ -116,6 +150,35 @@ const changeSchema = Type.Object({
   at: timestamp('When the change was accepted.'),
   userId: Type.String({ description: 'Who requested it. `windlass` for an automatic repair.' }),
   summary: Type.String({ description: 'Such as `revision 41: image 1.9.2 -> 1.9.3`.' }),
+  state: oneOf('suspected: it was applied, and is the `suspect` of a problem.', [
+    'pending',
+    'applied',
+    'suspected',
+    'failed',
+    'cancelled',
+  ]),
+  ...changeSummary,
+});
+
+const tileSchema = Type.Object({
+  value: Type.Integer({ description: 'The headline, such as 203.' }),
+  label: Type.String({ description: 'Follows the value, such as `of 207 healthy`.' }),
+  segments: Type.Array(
+    Type.Object({
+      count: Type.Integer(),
+      tone: oneOf('quiet: idle or unknown.', [
+        'healthy',
+        'progress',
+        'warning',
+        'critical',
+        'quiet',
+      ]),
+      label: Type.String({ description: 'Such as `1 degraded`.' }),
+    }),
+    { description: 'The parts of a bar.' },
+  ),
+  alert: nullableText('What is wrong, such as `1 degraded`.'),
+  detail: nullableText('Such as `3 rolling out`.'),
 });
 
 const freshness = {
@@ -141,6 +204,14 @@ const partSchema = Type.Object({
     additionalProperties: { type: 'number' },
     description: 'The numbers of the summary.',
   }),
+  tile: Type.Unsafe<Static<typeof tileSchema> | null>({
+    ...tileSchema,
+    type: ['object', 'null'],
+    description: 'The summary, for a dashboard. Null without data, and for Windlass itself.',
+  }),
+  problemCount: Type.Integer(),
+  severity: oneOf('Of its worst problem.', ['critical', 'warning', 'none']),
+  advice: nullableText('How to connect a job that is not connected.'),
   ...freshness,
 });
 

@@ -20,7 +20,7 @@ import {
 import { getErrorCode, WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
 import type { Replication } from '@windlass/nats';
-import type { Journal, RecoveryStore, Scope } from '@windlass/postgres';
+import type { FilteredScope, Journal, RecoveryStore, Scope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 import { findNamespace } from '../locks/access.ts';
 import type { LockDeps } from '../locks/dependencies.ts';
@@ -29,11 +29,15 @@ import { createTimedReader, waitMsDefault } from './timed-reader.ts';
 
 /** The reports that deployments and databases provide, limited to the caller's scope. */
 export type JobReports = {
-  readonly report: (scope: Scope) => Promise<PartReport>;
+  readonly report: (scope: FilteredScope) => Promise<PartReport>;
   /** Empty if there is nothing with this name. */
   readonly diagnose: (scope: Scope, name: string) => Promise<readonly Diagnosis[]>;
   /** Newest first. */
-  readonly changes: (scope: Scope, ageMs: number, limit: number) => Promise<readonly Change[]>;
+  readonly changes: (
+    scope: FilteredScope,
+    ageMs: number,
+    limit: number,
+  ) => Promise<readonly Change[]>;
 };
 
 export type OverviewSources = {
@@ -56,7 +60,7 @@ export type OverviewSources = {
 
 export type OverviewReader = {
   /** @param waitMs how long each part may take */
-  readonly overview: (scope: Scope, waitMs: number) => Promise<Overview>;
+  readonly overview: (scope: FilteredScope, waitMs: number) => Promise<Overview>;
   /** @throws WindlassError `not-found`; `unavailable` if a part that may have the name is down,
    *   `forbidden` if the API may not read locks */
   readonly why: (
@@ -93,15 +97,18 @@ export function createOverviewReader(sources: OverviewSources): OverviewReader {
     ...(streams.isConnected() ? (['streams'] as const) : []),
   ];
 
-  const overview = async (scope: Scope, waitMs: number) => {
+  const overview = async (scope: FilteredScope, waitMs: number) => {
     const names: readonly PartName[] =
       scope.userId === null
         ? ['deployments', 'databases', 'locks', 'streams', 'windlass']
         : ['deployments', 'databases', 'windlass'];
     const connected = [...connectedJobs(), 'windlass'];
+    // Locks and streams are the same with any filter, so they keep their shared result.
+    const getScope = (name: PartName) =>
+      name === 'locks' || name === 'streams' ? everything : scope;
     const readPart = async (name: PartName): Promise<[PartName, Reading<PartReport> | null]> => [
       name,
-      connected.includes(name) ? await readers[name](scope, waitMs) : null,
+      connected.includes(name) ? await readers[name](getScope(name), waitMs) : null,
     ];
     const [parts, changes, nats, kubernetes] = await Promise.all([
       Promise.all(names.map(readPart)),

@@ -3,7 +3,7 @@ import { pause } from '@windlass/base';
 import type { Reading } from '@windlass/diagnosis';
 import { WindlassError } from '@windlass/errors';
 import { withDeadline } from '@windlass/lifecycle';
-import type { Scope } from '@windlass/postgres';
+import type { FilteredScope } from '@windlass/postgres';
 import type { Log } from '@windlass/telemetry';
 
 /** The default suits a page that polls. A caller with a single request can wait longer. */
@@ -15,19 +15,20 @@ const sameOutageMs = 300_000;
 
 /**
  * Admins and viewers all see the same data. They share a read in progress, so a part that hangs is
- * only called once, and they share the last result. Nothing is cached for other users.
+ * only called once, and they share the last result. Nothing is cached for other users, or
+ * with a filter.
  *
  * @returns a function that never rejects
  */
 export function createTimedReader<Value>(
-  read: (scope: Scope) => Value | Promise<Value>,
+  read: (scope: FilteredScope) => Value | Promise<Value>,
   { nowMs, log }: { readonly nowMs: () => number; readonly log: Log },
-): (scope: Scope, waitMs?: number) => Promise<Reading<Value>> {
+): (scope: FilteredScope, waitMs?: number) => Promise<Reading<Value>> {
   let last: Value | null = null;
   let shared: { readonly value: Promise<Value>; readonly startedAtMs: number } | null = null;
   let failing: { readonly sinceMs: number; readonly lastMs: number } | null = null;
 
-  const start = (scope: Scope) => ({
+  const start = (scope: FilteredScope) => ({
     value: Promise.resolve(scope).then(async () => {
       const value = await read(scope);
       // Reset even if the result is too late for its caller: a part that responds isn't down.
@@ -36,7 +37,7 @@ export function createTimedReader<Value>(
     }),
     startedAtMs: nowMs(),
   });
-  const startShared = (scope: Scope) => {
+  const startShared = (scope: FilteredScope) => {
     const call = start(scope);
     const value = call.value
       .then((result) => {
@@ -50,8 +51,8 @@ export function createTimedReader<Value>(
     return shared;
   };
 
-  const readUntil = async (scope: Scope, endMs: number): Promise<Reading<Value>> => {
-    const seesAll = scope.userId === null;
+  const readUntil = async (scope: FilteredScope, endMs: number): Promise<Reading<Value>> => {
+    const seesAll = scope.userId === null && scope.namespaces === undefined;
     const call = seesAll ? (shared ?? startShared(scope)) : start(scope);
     try {
       const leftMs = Math.max(1, endMs - nowMs());

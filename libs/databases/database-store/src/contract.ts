@@ -19,7 +19,14 @@ import type {
   SpecChange,
 } from '@windlass/database-model';
 import type { Database, Operation } from '@windlass/database-model/diagnosis';
-import type { Actor, Page, PageInput, Scope, WriteContext } from '@windlass/postgres';
+import type {
+  Actor,
+  FilteredScope,
+  Page,
+  PageInput,
+  Scope,
+  WriteContext,
+} from '@windlass/postgres';
 import type { Queryable, RunTransaction } from '@windlass/postgres/sql';
 
 export const DatabaseStatus = {
@@ -323,10 +330,10 @@ export type DatabaseStore = {
     page: PageInput,
   ) => Promise<Page<DatabaseOperation>>;
   /** Counts the databases that aren't deleted. */
-  readonly countDatabases: (scope: Scope) => Promise<number>;
+  readonly countDatabases: (scope: FilteredScope) => Promise<number>;
   /** Databases that may have a problem, judging by health, recent operations or backups. */
   readonly listCandidates: (
-    scope: Scope,
+    scope: FilteredScope,
     recentMs: number,
   ) => Promise<readonly DatabaseWithOperations[]>;
   /** Only call this for databases that the caller has found in its scope. */
@@ -336,7 +343,7 @@ export type DatabaseStore = {
   ) => Promise<readonly DatabaseWithOperations[]>;
   /** The recent operations of all databases in the scope, newest first. */
   readonly listRecentOperations: (
-    scope: Scope,
+    scope: FilteredScope,
     recentMs: number,
     limit: number,
   ) => Promise<readonly DatabaseOperation[]>;

@@ -1,7 +1,7 @@
 /** The read-only queries that the API uses to diagnose databases. */
 import { archivingGraceMs } from '@windlass/database-model/diagnosis';
-import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
+import type { FilteredScope, Postgres } from '@windlass/postgres';
+import { filterValues, inFilter, queryOne } from '@windlass/postgres/sql';
 import type { DatabaseOperation, DatabaseRecord, DatabaseWithOperations } from './contract.ts';
 import {
   type DatabaseRow,
@@ -15,14 +15,14 @@ import {
 
 /** Maximum operations per database. Open operations are always read, even beyond this limit. */
 const operationsMax = 100;
-const recent = "now() - $4 * interval '1 millisecond'";
+const recent = "now() - $5 * interval '1 millisecond'";
 
-export async function countDatabases({ prisma }: Postgres, scope: Scope): Promise<number> {
-  const row = await queryOne<{ count: number }>(prisma, countStatement, ...scopeValues(scope));
+export async function countDatabases({ prisma }: Postgres, scope: FilteredScope): Promise<number> {
+  const row = await queryOne<{ count: number }>(prisma, countStatement, ...filterValues(scope));
   return row?.count ?? 0;
 }
 
-const countStatement = `SELECT count(*)::int FROM databases d WHERE d.status = 'present' AND ${inScope('d')}`;
+const countStatement = `SELECT count(*)::int FROM databases d WHERE d.status = 'present' AND ${inFilter('d')}`;
 
 const hasArchiveFailure = `(
   d.archiving_fails_since <= now() - interval '${archivingGraceMs} milliseconds'
@@ -36,10 +36,10 @@ const failuresStatement = `SELECT count(*)::int FROM databases d WHERE d.status 
 
 export async function listCandidates(
   postgres: Postgres,
-  scope: Scope,
+  scope: FilteredScope,
   recentMs: number,
 ): Promise<readonly DatabaseWithOperations[]> {
-  const values = [...scopeValues(scope), recentMs];
+  const values = [...filterValues(scope), recentMs];
   const rows = await postgres.prisma.$queryRawUnsafe<DatabaseRow[]>(candidatesStatement, ...values);
   return withOperations(postgres, rows.map(toDatabaseRecord), recentMs);
 }
@@ -47,7 +47,7 @@ export async function listCandidates(
 const candidatesStatement = `
 SELECT ${databaseColumns}
   FROM databases d
- WHERE d.status <> 'gone' AND ${inScope('d')}
+ WHERE d.status <> 'gone' AND ${inFilter('d')}
    AND (d.id IN (SELECT o.database_id FROM database_operations o
                   WHERE NOT o.settled
                      OR (o.created_at > ${recent}
@@ -83,11 +83,11 @@ SELECT ${operationColumns}
 
 export async function listRecentOperations(
   { prisma }: Postgres,
-  scope: Scope,
+  scope: FilteredScope,
   recentMs: number,
   limit: number,
 ): Promise<readonly DatabaseOperation[]> {
-  const values = [...scopeValues(scope), recentMs, limit];
+  const values = [...filterValues(scope), recentMs, limit];
   const rows = await prisma.$queryRawUnsafe<OperationRow[]>(recentStatement, ...values);
   return rows.map(toOperationRecord);
 }
@@ -95,6 +95,6 @@ export async function listRecentOperations(
 const recentStatement = `
 SELECT ${operationColumns}
   FROM database_operations o JOIN databases d ON d.id = o.database_id
- WHERE o.created_at > ${recent} AND ${inScope('d')}
+ WHERE o.created_at > ${recent} AND ${inFilter('d')}
  ORDER BY o.created_at DESC, o.id DESC
- LIMIT $5`;
+ LIMIT $6`;

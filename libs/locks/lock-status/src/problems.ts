@@ -2,8 +2,14 @@
  * What is wrong with the lock manager, and since when. A long queue isn't a problem: elections
  * always have one.
  */
-import { formatAge } from '@windlass/base';
-import { type Diagnosis, type PartReport, runbook, toDiagnosis } from '@windlass/diagnosis';
+import { formatAge, formatCount, formatNumber } from '@windlass/base';
+import {
+  type Diagnosis,
+  type PartReport,
+  runbook,
+  type Tile,
+  toDiagnosis,
+} from '@windlass/diagnosis';
 import { type ClusterView, countVoters, formatUp } from './cluster-view.ts';
 import { describeQueue } from './contention.ts';
 
@@ -128,12 +134,49 @@ export function reportLocks(regional: LockCluster, globalCluster: LockCluster | 
       regions: regions.length,
       regionsAvailable,
     },
+    tile: toLocksTile(regional, globalCluster),
     problems: [
       ...regional.problems,
       ...(globalCluster?.problems ?? []),
       ...findPartialMembers(regional, globalCluster),
     ],
     readAtMs: Math.min(Date.parse(regional.readAt), Date.parse((globalCluster ?? regional).readAt)),
+  };
+}
+
+const nodeTones = {
+  leading: 'healthy',
+  following: 'healthy',
+  behind: 'warning',
+  waiting: 'warning',
+  lost: 'critical',
+  unknown: 'quiet',
+} as const;
+
+/** Each node has its own segment. */
+function toLocksTile(regional: LockCluster, globalCluster: LockCluster | null): Tile {
+  const { state, nodes, lockCount, waiterCount } = regional;
+  const isWorking = state === 'working';
+  const lost = [...nodes, ...(globalCluster?.regions ?? [])].filter((it) => it.state === 'lost');
+  const alerts = [
+    ...(isWorking ? [] : ['Unavailable']),
+    ...(isWorking && globalCluster?.problems[0]?.severity === 'critical'
+      ? ['GLOBAL unavailable']
+      : []),
+    ...lost.map(({ name }) => `${name} unreachable`),
+  ];
+  return {
+    value: nodes.filter((it) => it.state !== 'lost' && it.state !== 'unknown').length,
+    label: `of ${formatCount(nodes.length, 'node')} up`,
+    segments: nodes.map((it) => ({
+      count: 1,
+      tone: nodeTones[it.state],
+      label: `${it.name}: ${it.summary}`,
+    })),
+    alert: alerts.join(' · ') || null,
+    detail: isWorking
+      ? `${formatNumber(lockCount)} held · ${formatNumber(waiterCount)} waiting`
+      : null,
   };
 }
 

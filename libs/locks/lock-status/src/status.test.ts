@@ -79,6 +79,17 @@ describe('the cluster', () => {
     ]);
   });
 
+  it('shows a dead node in its tile', () => {
+    const view = toClusterView('REGIONAL', [withThird([0, false])]);
+    const { tile } = reportLocks({ ...view, problems: [], readAt: '2026-12-26' }, null);
+    expect(tile).toMatchObject({
+      value: 2,
+      label: 'of 3 nodes up',
+      alert: 'lockmgr-2 unreachable',
+    });
+    expect(tile?.segments.map(({ tone }) => tone)).toEqual(['healthy', 'healthy', 'critical']);
+  });
+
   it("shows the leader's view, even if the API only reaches a follower", () => {
     const follower = status(nodes, 0, { ...asFollower, leader: withThird([4_789, true]) });
     expect(isConclusive('REGIONAL', follower)).toBe(true);

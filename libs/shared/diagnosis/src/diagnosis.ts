@@ -3,8 +3,12 @@
  * time of day, because the API doesn't know the reader's time zone.
  */
 import { formatAge, formatNumber } from '@windlass/base';
+import type { Tile } from './tile.ts';
 
 const readActions = ['logs', 'run-logs', 'events', 'compare', 'backups', 'runbook'] as const;
+
+/** These fix a problem, and lose nothing. */
+const remedies = ['rollback', 'restart', 'resume', 'recreate', 'retry', 'backup', 'replay'];
 
 export type NextStep = {
   readonly action:
@@ -16,6 +20,28 @@ export type NextStep = {
   readonly previous?: boolean;
   readonly id?: string;
   readonly path?: string;
+  readonly primary?: boolean;
+};
+
+/** A change in a few words. Never has the value of a variable, or the contents of a file. */
+export type ChangeSummary = {
+  readonly action: string | null;
+  readonly fields: readonly {
+    readonly field: string;
+    readonly type: 'added' | 'changed' | 'removed';
+    readonly before: string | null;
+    readonly after: string | null;
+  }[];
+  readonly fieldsOmitted: number;
+};
+
+export type Suspect = ChangeSummary & {
+  readonly label: string;
+  readonly revision: number | null;
+  readonly userId: string;
+  readonly at: string;
+  /** Invariant: one of the diagnosis's `causes`. */
+  readonly text: string;
 };
 
 /** The API's schema documents the public fields. */
@@ -32,6 +58,7 @@ export type Diagnosis = {
   readonly title: string;
   readonly summary: string;
   readonly causes: readonly string[];
+  readonly suspect?: Suspect;
   readonly stillWorks: string | null;
   readonly next: readonly NextStep[];
   /** Not public. Instructions for callers who may change the resource: see `restrictToAccess`. */
@@ -42,7 +69,9 @@ export type Diagnosis = {
 
 /** One observation about a resource. A resource can have several. */
 export type Finding = Pick<Diagnosis, 'severity' | 'state' | 'title' | 'advice' | 'isLosingData'> &
-  Partial<Pick<Diagnosis, 'summary' | 'causes' | 'next'>> & { readonly since: Date | null };
+  Partial<Pick<Diagnosis, 'summary' | 'causes' | 'suspect' | 'next'>> & {
+    readonly since: Date | null;
+  };
 
 type Subject = Pick<Diagnosis, 'kind' | 'name'> &
   Partial<Pick<Diagnosis, 'namespace' | 'userId' | 'scope' | 'stillWorks'>>;
@@ -58,6 +87,8 @@ export function toDiagnosis(
     steps.filter(({ action }) => action !== 'runbook').map((step) => [step.label, step]),
   );
   const runbooks = steps.filter(({ action }) => action === 'runbook');
+  const remedy = main.next?.find(({ action }) => remedies.includes(action));
+  if (remedy) actions.set(remedy.label, { ...remedy, primary: true });
   return {
     namespace: null,
     stillWorks: null,
@@ -159,6 +190,8 @@ export type PartReport = {
   readonly summary: string;
   /** The numbers of that line, for programs. */
   readonly counts: Readonly<Record<string, number>>;
+  /** The control plane has none. */
+  readonly tile?: Tile;
   readonly problems: readonly Diagnosis[];
   /** Further problems that are only counted. */
   readonly problemsOmitted?: number;

@@ -3,3 +3,4 @@ export { diagnoseReplication, reportControlPlane } from './control-plane.ts';
 export * from './diagnosis.ts';
 export * from './overview.ts';
 export { diagnoseRestore, diagnoseUnknownObjects, restoreShownMs } from './recovery.ts';
+export * from './tile.ts';

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { reportControlPlane } from './control-plane.ts';
 import { type Diagnosis, restrictToAccess, showLogs, toDiagnosis } from './diagnosis.ts';
 import { assembleOverview, type Change, chooseChanges, sortBySeverity } from './overview.ts';
+import { toTile } from './tile.ts';
 
 const nowMs = Date.parse('2026-12-26T03:12:00Z');
 const ago = (minutes: number) => new Date(nowMs - minutes * 60_000);
@@ -54,6 +55,18 @@ it('does not call the control plane healthy while one of its servers is down', (
     ).parts[0]?.summary;
   expect(summarize(null)).toBe('Control plane is healthy');
   expect(summarize(failure)).toBe('Control plane has 1 issue');
+});
+
+it('turns the tile of a part grey while that part is down', () => {
+  const value = { ...report(nowMs - 9_000), tile: toTile('up', [[3, 'healthy', 'up']]) };
+  const parts = new Map([['locks', { value, failure }]] as const);
+  expect(assembleOverview({ parts, changes, pings: noFailures }, nowMs).parts[0]?.tile).toEqual({
+    value: 3,
+    label: 'of 3 up',
+    segments: [{ count: 3, tone: 'quiet', label: '3 up' }],
+    alert: 'Out of date',
+    detail: 'As of 9 s ago',
+  });
 });
 
 it('ranks outages before delays', () => {

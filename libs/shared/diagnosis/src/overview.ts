@@ -3,20 +3,24 @@ import { formatAge, formatCount } from '@windlass/base';
 import { diagnoseOutage, diagnoseStaleCluster } from './control-plane.ts';
 import {
   addCause,
+  type ChangeSummary,
+  capitalize,
   type Diagnosis,
   namespaceDeletedState,
   type PartReport,
   type ReadFailure,
 } from './diagnosis.ts';
+import type { Tile } from './tile.ts';
 
 export type PartName = 'deployments' | 'databases' | 'locks' | 'streams' | 'windlass';
 
-export type Change = {
+export type Change = ChangeSummary & {
   readonly kind: 'deployment' | 'database';
   readonly name: string;
   readonly at: string;
   readonly userId: string;
   readonly summary: string;
+  readonly state: 'pending' | 'applied' | 'suspected' | 'failed' | 'cancelled';
 };
 
 /**
@@ -73,10 +77,63 @@ export function assembleOverview(readings: Readings, nowMs: number) {
       name,
       summary: summarizePart(name, reading, problems),
       counts: reading?.value?.counts ?? {},
+      tile: presentTile(reading, nowMs),
+      ...countProblems(name, reading, problems),
+      advice: reading === null ? (connectionAdvice[name] ?? null) : null,
       ...getFreshness(reading, nowMs),
     })),
-    changes: { items: changes.value?.items ?? [], ...getFreshness(changes, nowMs) },
+    changes: {
+      items: (changes.value?.items ?? []).map((each) => markSuspected(each, problems)),
+      ...getFreshness(changes, nowMs),
+    },
   };
+}
+
+const connectionAdvice: Partial<Record<PartName, string>> = {
+  locks: 'Set `LOCKS_ADDRESS` on the API',
+  streams: 'Start a lease consumer with the same `NATS_URL`',
+};
+
+/** Old data is grey. Otherwise, a lock manager that is down would keep its green bar. */
+function presentTile(reading: Reading<PartReport> | null, nowMs: number): Tile | null {
+  if (!reading?.value?.tile) return null;
+  const { tile, readAtMs } = reading.value;
+  if (!reading.failure?.isCertain && nowMs - readAtMs <= currentMsMax) return tile;
+  return {
+    ...tile,
+    segments: tile.segments.map((each) => ({ ...each, tone: 'quiet' })),
+    alert: 'Out of date',
+    detail: capitalize(getFreshness(reading, nowMs).note ?? ''),
+  };
+}
+
+const partsByKind: Readonly<Record<Diagnosis['kind'], PartName>> = {
+  deployment: 'deployments',
+  database: 'databases',
+  locks: 'locks',
+  stream: 'streams',
+  'dead-letters': 'windlass',
+  windlass: 'windlass',
+};
+
+/** @param problems of all parts, most severe first */
+function countProblems(
+  name: PartName,
+  reading: Reading<PartReport> | null,
+  problems: readonly Diagnosis[],
+) {
+  const own = problems.filter(({ kind }) => partsByKind[kind] === name);
+  return {
+    problemCount: own.length + (reading?.value?.problemsOmitted ?? 0),
+    severity: own[0]?.severity ?? 'none',
+  };
+}
+
+function markSuspected(change: Change, problems: readonly Diagnosis[]): Change {
+  const isBlamed = ({ kind, name, suspect }: Diagnosis) =>
+    kind === change.kind && name === change.name && suspect?.at === change.at;
+  const isSuspected = change.state === 'applied' && problems.some(isBlamed);
+  return isSuspected ? { ...change, state: 'suspected' } : change;
 }
 
 /** By severity, then by impact. Then newest first, because an old problem is probably known. */
@@ -162,7 +219,7 @@ function summarizePart(
 ): string {
   if (reading === null) return 'Not connected';
   // The control plane's own report doesn't include the outages of its servers.
-  const { length } = problems.filter(({ kind }) => kind === 'windlass' || kind === 'dead-letters');
+  const { length } = problems.filter(({ kind }) => partsByKind[kind] === 'windlass');
   if (name === 'windlass' && length > 0) return `Control plane has ${formatCount(length, 'issue')}`;
   return reading.value?.summary ?? 'Status is unavailable';
 }

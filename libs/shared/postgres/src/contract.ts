@@ -23,6 +23,9 @@ export type Scope = {
   };
 };
 
+/** For the overview, which the caller can narrow further. */
+export type FilteredScope = Scope & { readonly namespaces?: readonly string[] };
+
 export type Failure = { readonly code: string; readonly message: string };
 
 export type Page<Item> = { readonly items: readonly Item[]; readonly next: PageKey | null };

@@ -1,5 +1,5 @@
 /** The rule for who may read and change a row: for a record, and as a condition in SQL. */
-import type { Scope } from './contract.ts';
+import type { FilteredScope, Scope } from './contract.ts';
 
 /**
  * In a team's namespace, members can access all rows, and other users none. Elsewhere, users can
@@ -29,4 +29,13 @@ export function inScope(alias: string): string {
 /** $1 to $3 of a statement with `inScope`. */
 export function scopeValues({ userId, teams }: Scope): readonly unknown[] {
   return userId === null ? [null, [], []] : [userId, teams?.own ?? [], teams?.all ?? []];
+}
+
+/** `inScope` for a `FilteredScope`. The values must start with `filterValues`, $1 to $4. */
+export function inFilter(alias: string): string {
+  return `${inScope(alias)} AND ($4::text[] IS NULL OR ${alias}.namespace = ANY($4::text[]))`;
+}
+
+export function filterValues(scope: FilteredScope): readonly unknown[] {
+  return [...scopeValues(scope), scope.namespaces ?? null];
 }

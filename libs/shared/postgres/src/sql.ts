@@ -20,5 +20,5 @@ export { lockUsers } from './lock-users.ts';
 export { afterNumber, afterUuid, toPage } from './pages.ts';
 export { type Queryable, queryOne, retryRaces } from './query.ts';
 export { catchUpActions, isKnownRequest } from './recovery.ts';
-export { inScope, scopeValues } from './scope.ts';
+export { filterValues, inFilter, inScope, scopeValues } from './scope.ts';
 export { toSanitizedJson, toStrictJson, truncateMessage } from './text.ts';

@@ -3,7 +3,7 @@
 import { Type } from 'typebox';
 import type { ApiServer } from '../../http/api-server.ts';
 import { toActor, toScope } from '../../http/caller.ts';
-import { listQuery, readPage } from '../../http/page.ts';
+import { listQuery, namespaceQuery, readPage } from '../../http/page.ts';
 import { emptyBody, noQuery } from '../../http/schemas/parameters.ts';
 import { text } from '../../http/schemas/primitives.ts';
 import { emptyResponse, jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
@@ -24,6 +24,7 @@ export const deadLetterRoutes = [
 ];
 
 const listQuerySchema = listQuery({
+  ...namespaceQuery,
   replayable: Type.Optional(
     Type.Boolean({ description: 'Only those that can be replayed, or only the others.' }),
   ),

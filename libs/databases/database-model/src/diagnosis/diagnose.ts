@@ -10,6 +10,7 @@ import {
 } from '@windlass/base';
 import {
   addCause,
+  type ChangeSummary,
   capitalize,
   type Diagnosis,
   describeDeletedNamespace,
@@ -21,9 +22,11 @@ import {
   namespaceDeletedState,
   problemThresholds,
   runbook,
+  type Suspect,
   showEvents,
   showLogs,
   toDiagnosis,
+  toTile,
 } from '@windlass/diagnosis';
 import { repairsPerHourMax } from '../drift/index.ts';
 import { backupGraceMs, countMissedBackups, isCreation, missedBackupsMax } from '../spec/index.ts';
@@ -83,12 +86,23 @@ const countedStates = [
   ['no-backups', 'noBackups', 'without backups'],
 ] as const;
 
-/** The summary line for databases in the overview. */
+const tones: Partial<Record<string, 'critical' | 'quiet'>> = {
+  unhealthy: 'critical',
+  missing: 'critical',
+  unknown: 'quiet',
+};
+
+/** The summary line and the tile for databases in the overview. */
 export function summarizeDatabases(total: number, diagnoses: readonly Diagnosis[]) {
   const count = (state: string) => diagnoses.filter((each) => each.state === state).length;
   const byLabel = countedStates.map(([state, , label]) => [label, count(state)] as const);
   const byKey = countedStates.map(([state, key]) => [key, count(state)] as const);
+  const groups = countedStates.map(
+    ([state, , label]) => [count(state), tones[state] ?? 'warning', label] as const,
+  );
+  const others = groups.reduce((rest, [each]) => rest - each, total);
   return {
+    tile: toTile('without issues', [[others, 'healthy', 'without issues'], ...groups]),
     summary: formatTotals(total, byLabel, 'no issues'),
     counts: { total, ...Object.fromEntries(byKey) },
   };
@@ -103,18 +117,29 @@ export function describeLastRestore(databases: readonly Database[], nowMs: numbe
   return `; last restore: ${formatIdentifier(last.name)}, ${formatSince(last.at, nowMs)} ago`;
 }
 
-/** Such as `resize (cpu 4)`, or `restart`. It omits the values of the engine's configuration. */
+/** Such as `resize (cpu 4)`, or `restart`. */
 export function describeOperation(
   operation: Pick<Operation, 'type' | 'change' | 'origin'>,
 ): string {
-  const { type, change, origin } = operation;
-  const details = Object.entries(change)
-    .filter(([field]) => field !== 'config' && field !== 'halted')
-    .map(
-      ([field, value]) => `${field} ${typeof value === 'string' ? value : JSON.stringify(value)}`,
-    )
+  const { type, origin } = operation;
+  const details = summarizeOperation(operation)
+    .fields.map(({ field, after }) => `${field} ${after}`)
     .concat(origin === 'drift' ? ['drift repair'] : []);
   return details.length === 0 ? type : `${type} (${details.join(', ')})`;
+}
+
+/** Omits the values of the engine's configuration. An operation doesn't record the old values. */
+export function summarizeOperation(
+  operation: Pick<Operation, 'type' | 'change' | 'origin'>,
+): ChangeSummary {
+  const { type, change, origin } = operation;
+  const fields = Object.entries(change)
+    .filter(([field]) => field !== 'config' && field !== 'halted')
+    .map(([field, value]) => {
+      const after = typeof value === 'string' ? value : JSON.stringify(value);
+      return { field, type: 'changed', before: null, after } as const;
+    });
+  return { action: origin === 'drift' ? 'drift repair' : type, fields, fieldsOmitted: 0 };
 }
 
 function describeAvailability({ health, status, unreadSince }: Database): string | null {
@@ -209,6 +234,7 @@ function checkStuckOperation({ database, operations, nowMs }: Context): Finding 
   const age = formatSince(since, nowMs);
   const delay = hasStarted ? `is ${age} past its deadline` : `has been waiting to start for ${age}`;
   const reason = oldest.reason === '' ? '' : `: ${oldest.reason}`;
+  const suspect = toSuspect(oldest, nowMs);
   const queued = formatCount(open.length - 1, 'operation is', 'operations are');
   return {
     severity: 'warning',
@@ -216,10 +242,8 @@ function checkStuckOperation({ database, operations, nowMs }: Context): Finding 
     since,
     title: `The ${oldest.type} operation is stuck`,
     summary: `Operation ${describeOperation(oldest)} ${delay}${reason}`,
-    causes: [
-      describeRequester(oldest, nowMs),
-      ...(open.length > 1 ? [`${queued} queued behind it`] : []),
-    ],
+    causes: [suspect.text, ...(open.length > 1 ? [`${queued} queued behind it`] : [])],
+    suspect,
     next: [...suggestEvents(database), runbook('operation-stuck')],
   };
 }
@@ -243,13 +267,15 @@ function listFailedOperations({ database, operations, nowMs }: Context): readonl
       const since = operation.endedAt ?? operation.createdAt;
       const hasTarget = database.health !== 'missing' || isCreation(type) || type === 'delete';
       const retry = { action: 'retry', label: `Retry ${type}`, id } as const;
+      const suspect = toSuspect(operation, nowMs);
       return {
         severity: 'warning',
         state: 'operation-failed',
         since,
         title: `The ${type} operation failed`,
         summary: `Operation ${describeOperation(operation)} failed ${formatSince(since, nowMs)} ago: ${reason}`,
-        causes: [describeRequester(operation, nowMs)],
+        causes: [suspect.text],
+        suspect,
         next: [
           ...suggestEvents(database),
           ...(hasTarget && canRetry ? [retry] : []),
@@ -335,6 +361,14 @@ function describeRunning(operation: Operation, nowMs: number): string {
   return `Operation ${describeOperation(operation)} by ${operation.createdBy} has been running for ${age}`;
 }
 
-function describeRequester({ createdBy, createdAt }: Operation, nowMs: number): string {
-  return `Requested by ${createdBy} ${formatSince(createdAt, nowMs)} ago`;
+function toSuspect(operation: Operation, nowMs: number): Suspect {
+  const { createdBy: userId, createdAt } = operation;
+  return {
+    ...summarizeOperation(operation),
+    label: 'Requested',
+    revision: null,
+    userId,
+    at: createdAt.toISOString(),
+    text: `Requested by ${userId} ${formatSince(createdAt, nowMs)} ago`,
+  };
 }

@@ -6,5 +6,6 @@ export {
   describeOperation,
   diagnoseDatabase,
   summarizeDatabases,
+  summarizeOperation,
 } from './diagnose.ts';
 export type { Database, Operation } from './types.ts';

@@ -87,6 +87,23 @@ it('blames the revision that introduced the pods, not a later one that kept them
   ]);
 });
 
+it('has the suspected change as data, without the values of variables', () => {
+  const before = {
+    ...good,
+    env: [
+      { name: 'A', value: 'hunter1' },
+      { name: 'B', value: 'hunter2' },
+    ],
+  };
+  const spec = { ...bad, env: [{ name: 'A', value: 'hunter3' }] };
+  const details = createDetails([revision(41, 15, { spec, previousSpec: before }), worked]);
+  expect(diagnoseDeployment(details, nowMs).suspect?.fields).toEqual([
+    { field: 'image', type: 'changed', before: '1.9.2', after: '1.9.3' },
+    { field: 'env A', type: 'changed', before: null, after: null },
+    { field: 'env B', type: 'removed', before: null, after: null },
+  ]);
+});
+
 it('has a title without the exit code, which older workers do not record', () => {
   const [title] = render({ ...createDetails([broke]), exitCode: null });
   expect(title).toBe('critical: New pods crash on startup');

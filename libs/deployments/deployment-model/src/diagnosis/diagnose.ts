@@ -12,6 +12,7 @@ import {
   showEvents,
   showLogs,
   toDiagnosis,
+  toTile,
 } from '@windlass/diagnosis';
 import { getShownHealth, ShownHealth, stoppedMessage } from '../health/index.ts';
 import { addDataWarning } from './data-warning.ts';
@@ -21,6 +22,7 @@ import {
   formatRevision,
   listEditsSince,
   showChanges,
+  toSuspect,
 } from './find-cause.ts';
 import { describeJob, explainJobProblem } from './jobs.ts';
 import {
@@ -63,7 +65,7 @@ function explainState(details: DeploymentDetails, nowMs: number): Diagnosis {
   return toDiagnosis(subject, change ? main : addPendingRevision(main, details), others);
 }
 
-/** The summary line for deployments in the overview. */
+/** The summary line and the tile for deployments in the overview. */
 export function summarizeDeployments(
   byHealth: Readonly<Partial<Record<ShownHealth, number>>>,
   candidates: readonly DeploymentFacts[],
@@ -89,6 +91,16 @@ export function summarizeDeployments(
   return {
     summary: formatTotals(total, byLabel, 'all healthy'),
     counts: { total, healthy: byHealth.Healthy ?? 0, ...counts },
+    tile: toTile('healthy', [
+      [byHealth.Healthy ?? 0, 'healthy', 'healthy'],
+      [counts.degraded, 'critical', 'degraded'],
+      [counts.missing, 'critical', 'missing'],
+      [counts.rolling + created, 'progress', 'rolling out'],
+      [counts.deleting, 'progress', 'deleting'],
+      [counts.paused, 'quiet', 'paused'],
+      [counts.stopped, 'quiet', 'stopped'],
+      [counts.unknown, 'quiet', 'unknown'],
+    ]),
   };
 }
 
@@ -169,12 +181,12 @@ function explainLastKnownHealth(
 
 function explainFailure(observed: Observed, { revisions, exitCode, nowMs }: Context): Explanation {
   const { health, healthSince, healthReason, healthMessage, readyReplicas } = observed;
-  const { causes, next, hasWorked = false } = findCause(observed, revisions, nowMs);
+  const { next, hasWorked = false, ...cause } = findCause(observed, revisions, nowMs);
   const outage = readyReplicas === 0 ? ', with no pods serving traffic' : '';
   return {
     title: getTitle(observed, exitCode, hasWorked),
     summary: `${health} for ${formatSince(healthSince, nowMs)}${outage} (${healthReason}). ${healthMessage}`,
-    causes,
+    ...cause,
     next: [...getSteps(observed), ...next],
     ...adviseOnSecret(observed),
   };
@@ -192,9 +204,10 @@ function explainPause(observed: Observed, context: Context, isProblem: boolean):
   const failing = pods?.filter((pod) => pod.reason !== null && pod.deletedAt === null) ?? [];
   if (!isProblem && failing.length === 0) return { ...paused, next: [resume] };
   const count = formatCount(failing.length, 'pod is', 'pods are');
-  const { causes, next } = findCause(observed, revisions, nowMs);
+  const { causes, next, suspect } = findCause(observed, revisions, nowMs);
   return {
     ...paused,
+    ...(suspect && { suspect }),
     causes: [
       ...failing.slice(0, 1).map((pod) => `${count} not running (${pod.reason})`),
       ...causes,
@@ -261,10 +274,12 @@ function explainChange(context: Context): Finding | null {
   if (revision === undefined || (problem === null && !explainsAbsence)) return null;
   const since = problem?.since ?? request.updatedAt;
   const age = formatSince(since, nowMs);
+  const suspect = toSuspect('Affected change:', revision, nowMs);
   const finding = {
     severity: problem === null ? 'none' : 'warning',
     since,
-    causes: [`Affected change: ${formatRevision(revision, nowMs)}`],
+    causes: [suspect.text],
+    suspect,
   } as const;
   if (problem?.kind === 'overdue') {
     return {

@@ -1,12 +1,13 @@
 /** Finds the change that introduced the failing pods, and the steps that undo it. */
 import { canonicalJson } from '@windlass/base';
-import { formatSince, type NextStep } from '@windlass/diagnosis';
+import { formatSince, type NextStep, type Suspect } from '@windlass/diagnosis';
 import { pickDependentFields } from '../changes/index.ts';
-import { describeRevision, hasSamePodFields } from '../spec/index.ts';
+import { describeRevision, hasSamePodFields, summarizeRevision } from '../spec/index.ts';
 import type { Observed, Revision } from './types.ts';
 
 type Cause = {
   readonly causes: readonly string[];
+  readonly suspect?: Suspect;
   readonly next: readonly NextStep[];
   /** The same pods have been healthy, so a change of the deployment is probably not the cause. */
   readonly hasWorked?: true;
@@ -41,25 +42,29 @@ export function findCause(
   }
   const target = applied.slice(samePods.length).find(({ healthy }) => healthy);
   if (restart !== undefined) {
-    const cause = `This started with ${formatRevision(restart, nowMs)}`;
+    const suspect = toSuspect('This started with', restart, nowMs);
     if (restart.restartCause !== null) {
       const advice = `Check the ${restart.restartCause}. A rollback does not restore its previous value.`;
-      return { causes: [cause, advice], next: [] };
+      return { causes: [suspect.text, advice], suspect, next: [] };
     }
     const origin = `The pods were healthy before the restart. Their spec is from ${formatRevision(first, nowMs)}.`;
     // They were only healthy for a short time, so the spec may still be at fault.
     const next = hasWorked || target === undefined ? [] : suggestRollback(target, current);
-    return { causes: [cause, origin], next };
+    return { causes: [suspect.text, origin], suspect, next };
   }
   if (hasWorked) {
     const cause = `These pods were healthy before. They are from ${formatRevision(first, nowMs)}.`;
     const later = current === first ? [] : [describeLastChange(current, nowMs)];
     return { causes: [cause, ...later], next: [], hasWorked };
   }
-  const cause = `This started with ${formatRevision(first, nowMs)}`;
+  const suspect = toSuspect('This started with', first, nowMs);
   return target === undefined
-    ? { causes: [cause, 'No earlier revision is known to be healthy'], next: [] }
-    : { causes: [cause], next: [showChanges(first), ...suggestRollback(target, current)] };
+    ? { causes: [suspect.text, 'No earlier revision is known to be healthy'], suspect, next: [] }
+    : {
+        causes: [suspect.text],
+        suspect,
+        next: [showChanges(first), ...suggestRollback(target, current)],
+      };
 }
 
 /**
@@ -106,6 +111,18 @@ export function showChanges({ revision }: Revision): NextStep {
 
 export function describeLastChange(revision: Revision, nowMs: number): string {
   return `The last change was ${formatRevision(revision, nowMs)}`;
+}
+
+/** @param lead the words before `revision 41` */
+export function toSuspect(lead: string, each: Revision, nowMs: number): Suspect {
+  return {
+    ...summarizeRevision(each.operation, each.previousSpec, each.spec, each.restartCause),
+    label: `${lead} revision ${each.revision}`,
+    revision: each.revision,
+    userId: each.createdBy,
+    at: each.createdAt.toISOString(),
+    text: `${lead} ${formatRevision(each, nowMs)}`,
+  };
 }
 
 /** Such as `revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3)`. */

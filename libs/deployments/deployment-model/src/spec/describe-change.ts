@@ -3,6 +3,7 @@
  * Kubernetes objects.
  */
 import { canonicalJson, formatCount, isObject } from '@windlass/base';
+import type { ChangeSummary } from '@windlass/diagnosis';
 import type { EnvironmentVariable } from '../pod/index.ts';
 import { sortFiles } from './files.ts';
 import { sameIfEmpty } from './same-spec.ts';
@@ -46,31 +47,36 @@ function shortenFile({ field, before, after }: SpecDifference): SpecDifference {
   return { field, before: before && describe(old), after: after && describe(next) };
 }
 
+/** Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`. */
+export function describeRevision(...revision: Parameters<typeof summarizeRevision>): string {
+  const { action, fields, fieldsOmitted } = summarizeRevision(...revision);
+  const more = fieldsOmitted > 0 ? ` and ${fieldsOmitted} more` : '';
+  return [action, fields.map(toPhrase).join(', ') + more].filter(Boolean).join(': ');
+}
+
 /**
- * Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`. Never includes the value of a variable.
+ * Never includes the value of a variable.
  *
  * @param before the previously applied spec; null if there is none
  */
-export function describeRevision(
+export function summarizeRevision(
   operation: string,
   before: DeploymentSpec | null,
   after: DeploymentSpec,
   restartCause: string | null = null,
-): string {
-  if (restartCause !== null) return `restarted, because the ${restartCause} changed`;
+): ChangeSummary {
+  const only = (action: string) => ({ action, fields: [], fieldsOmitted: 0 });
+  if (restartCause !== null) return only(`restarted, because the ${restartCause} changed`);
   const word = operationSummaries[operation];
-  if (word !== undefined) return word;
+  if (word !== undefined) return only(word);
   if (before === null) {
-    return `${operation === 'ADOPT' ? 'adopted' : 'created'} with ${after.image}`;
+    return only(`${operation === 'ADOPT' ? 'adopted' : 'created'} with ${after.image}`);
   }
-  const phrases = diffSpecs(before, after)
-    .filter(({ field }) => field !== 'restartedAt')
-    .map(toPhrase);
-  const more = phrases.length - fieldsListedMax;
-  const named = phrases.slice(0, fieldsListedMax).join(', ') || 'no spec changes';
-  const text = more > 0 ? `${named} and ${more} more` : named;
-  if (operation === 'ADOPT') return `adopted the live state: ${text}`;
-  return operation === 'ROLLBACK' ? `rolled back: ${text}` : text;
+  const all = diffSpecs(before, after).filter(({ field }) => field !== 'restartedAt');
+  const action = { ADOPT: 'adopted the live state', ROLLBACK: 'rolled back' }[operation] ?? null;
+  if (all.length === 0) return only(`${action === null ? '' : `${action}: `}no spec changes`);
+  const fields = all.slice(0, fieldsListedMax).map(summarizeField);
+  return { action, fields, fieldsOmitted: all.length - fields.length };
 }
 
 const operationSummaries: Readonly<Record<string, string>> = {
@@ -81,13 +87,23 @@ const operationSummaries: Readonly<Record<string, string>> = {
   UNADOPT: 'unadopted and left running',
 };
 
-function toPhrase({ field, before, after }: SpecDifference): string {
+type FieldSummary = ChangeSummary['fields'][number];
+
+function summarizeField({ field, before, after }: SpecDifference): FieldSummary {
   const name = field.replace(/(?<=^|\d\.)env\./, 'env ').replace(/^files\./, 'file ');
-  if (after === null) return `${name} removed`;
-  const isShown = (value: string) => name === field && value.length <= valueLengthMax;
-  if (before === null) return isShown(after) ? `${name} set to ${after}` : `${name} added`;
-  if (field === 'image') return `image ${shortenImages(before, after).join(' -> ')}`;
-  return isShown(before) && isShown(after) ? `${name} ${before} -> ${after}` : `${name} changed`;
+  const type = after === null ? 'removed' : before === null ? 'added' : 'changed';
+  if (field === 'image' && before !== null && after !== null) {
+    const [old = before, next = after] = shortenImages(before, after);
+    return { field, type, before: old, after: next };
+  }
+  const isShort = [before, after].every((value) => (value?.length ?? 0) <= valueLengthMax);
+  if (name === field && isShort) return { field, type, before, after };
+  return { field: name, type, before: null, after: null };
+}
+
+function toPhrase({ field, type, before, after }: FieldSummary): string {
+  if (after === null) return `${field} ${type}`;
+  return before === null ? `${field} set to ${after}` : `${field} ${before} -> ${after}`;
 }
 
 /** Only the tags, if the rest is the same. Digests are cut to 12 digits, as Docker shows them. */

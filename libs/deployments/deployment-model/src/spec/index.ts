@@ -15,7 +15,7 @@ export {
   type VariableUser,
 } from './database-variables.ts';
 export { specDefaults, toDeployment, toDeploymentSpec } from './deployment-manifest.ts';
-export { describeRevision, diffSpecs } from './describe-change.ts';
+export { describeRevision, diffSpecs, summarizeRevision } from './describe-change.ts';
 export { diffManifests } from './diff-manifests.ts';
 export { findFilesName, hasFiles } from './files.ts';
 export type * from './manifest-types.ts';

@@ -31,6 +31,7 @@ export type DeadLetterFilter = {
   readonly replayable?: boolean;
   /** Matches a substring of the reason. */
   readonly reason?: string;
+  readonly namespaces?: readonly string[];
 };
 
 export type DeadLetterRecord = {

@@ -40,12 +40,13 @@ SELECT ${deadLetterColumns} FROM ${lettersWithNamespace} l WHERE id = $4 AND ${i
 export async function listDeadLetters(
   { prisma }: Postgres,
   scope: Scope,
-  { replayable, reason }: DeadLetterFilter,
+  { replayable, reason, namespaces }: DeadLetterFilter,
   page: PageInput,
 ): Promise<Page<DeadLetterRecord>> {
   const rows = await listInScope<DeadLetterRow>(prisma, waitingLetters, scope, {
     equal: { [canBeReplayed]: replayable },
     contains: { 'l.reason': reason },
+    namespaces,
     after: afterUuid(page),
     limit: page.limit + 1,
   });

@@ -1,13 +1,17 @@
 /** Counts deployments, dead letters and stalled revisions. */
 import { required } from '@windlass/base';
-import type { Postgres, Scope } from '@windlass/postgres';
-import { deploymentsUnreadSince, inScope, queryOne, scopeValues } from '@windlass/postgres/sql';
+import type { FilteredScope, Postgres } from '@windlass/postgres';
+import { deploymentsUnreadSince, filterValues, inFilter, queryOne } from '@windlass/postgres/sql';
 import { isObsolete, waitingLetters } from '../dead-letters/dead-letter-record.ts';
 import { shownHealth } from '../requests/deployment-record.ts';
 import type { DeadLetterCounts, DeploymentCounts } from './status.ts';
 
-export async function countDeployments({ prisma }: Postgres, scope: Scope) {
-  const row = await queryOne<DeploymentCounts>(prisma, deploymentsStatement, ...scopeValues(scope));
+export async function countDeployments({ prisma }: Postgres, scope: FilteredScope) {
+  const row = await queryOne<DeploymentCounts>(
+    prisma,
+    deploymentsStatement,
+    ...filterValues(scope),
+  );
   return required(row, 'the counts of deployments');
 }
 
@@ -15,18 +19,18 @@ const deploymentsStatement = `
 SELECT coalesce(jsonb_object_agg(health, count), '{}') AS "byHealth",
        ${deploymentsUnreadSince} AS "unreadSince"
   FROM (SELECT ${shownHealth} AS health, count(*) FROM deployments d
-         WHERE NOT d.tombstone AND ${inScope('d')}
+         WHERE NOT d.tombstone AND ${inFilter('d')}
          GROUP BY 1) counted`;
 
-export async function countDeadLetters({ prisma }: Postgres, scope: Scope) {
-  const row = await queryOne<DeadLetterCounts>(prisma, lettersStatement, ...scopeValues(scope));
+export async function countDeadLetters({ prisma }: Postgres, scope: FilteredScope) {
+  const row = await queryOne<DeadLetterCounts>(prisma, lettersStatement, ...filterValues(scope));
   return required(row, 'the counts of dead letters');
 }
 
 const lettersStatement = `
 WITH open AS (
   SELECT l.id, l.identifier, l.reason, l.created_at FROM ${waitingLetters.table} l
-   WHERE ${waitingLetters.where} AND NOT ${isObsolete} AND ${inScope('l')}
+   WHERE ${waitingLetters.where} AND NOT ${isObsolete} AND ${inFilter('l')}
 )
 SELECT count(*)::int AS open, min(created_at) AS "oldestAt",
        (SELECT jsonb_build_object('identifier', identifier, 'reason', reason)

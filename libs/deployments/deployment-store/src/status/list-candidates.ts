@@ -3,8 +3,8 @@
  * the model decides. candidates.integration.test.ts in the API checks that it misses none.
  */
 import type { DeploymentFacts } from '@windlass/deployment-model/diagnosis';
-import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, scopeValues } from '@windlass/postgres/sql';
+import type { FilteredScope, Postgres } from '@windlass/postgres';
+import { filterValues, inFilter } from '@windlass/postgres/sql';
 
 type Observed = NonNullable<DeploymentFacts['deployment']>;
 type Row = DeploymentFacts['request'] &
@@ -14,9 +14,9 @@ type Row = DeploymentFacts['request'] &
 
 export async function listCandidates(
   { prisma }: Postgres,
-  scope: Scope,
+  scope: FilteredScope,
 ): Promise<readonly DeploymentFacts[]> {
-  const rows = await prisma.$queryRawUnsafe<Row[]>(statement, ...scopeValues(scope));
+  const rows = await prisma.$queryRawUnsafe<Row[]>(statement, ...filterValues(scope));
   return rows.map((row) => ({
     request: row,
     deployment: row.health === null ? null : row,
@@ -32,11 +32,11 @@ WITH oldest_open AS (
     FROM revisions WHERE status = 'OPEN' ORDER BY identifier, revision
 ), candidates AS (
   SELECT identifier FROM deployments d
-   WHERE NOT tombstone AND ${inScope('d')}
+   WHERE NOT tombstone AND ${inFilter('d')}
      AND (health <> 'Healthy' OR job_results @> '[{"lastRun": {"state": "failed"}}]'
           OR job_results @> '[{"state": "overdue"}]' OR job_results @> '[{"state": "missing"}]')
   UNION
-  SELECT identifier FROM deployment_requests q WHERE status = 'FAILURE' AND ${inScope('q')}
+  SELECT identifier FROM deployment_requests q WHERE status = 'FAILURE' AND ${inFilter('q')}
   UNION
   SELECT identifier FROM oldest_open
 )
@@ -54,4 +54,4 @@ SELECT DISTINCT ON (q.identifier)
   LEFT JOIN oldest_open o ON o.identifier = c.identifier
   LEFT JOIN dead_letters l
          ON q.status = 'FAILURE' AND l.identifier = q.identifier AND l.revision = q.revision
- WHERE ${inScope('q')}`;
+ WHERE ${inFilter('q')}`;

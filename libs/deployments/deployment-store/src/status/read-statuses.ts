@@ -1,6 +1,6 @@
 /** Reads the details of selected deployments, and the recent revisions. */
-import type { Postgres, Scope } from '@windlass/postgres';
-import { inScope, type Model, scopeValues } from '@windlass/postgres/sql';
+import type { FilteredScope, Postgres, Scope } from '@windlass/postgres';
+import { filterValues, inFilter, inScope, type Model, scopeValues } from '@windlass/postgres/sql';
 import {
   type DeploymentRow,
   deploymentColumns,
@@ -76,11 +76,11 @@ SELECT newest.*
 
 export async function listRecentRevisions(
   { prisma }: Postgres,
-  scope: Scope,
+  scope: FilteredScope,
   ageMs: number,
   limit: number,
 ) {
-  const values = [...scopeValues(scope), ageMs, limit];
+  const values = [...filterValues(scope), ageMs, limit];
   return (await prisma.$queryRawUnsafe<ListedRevisionRow[]>(recentStatement, ...values)).map(
     toListedRevision,
   );
@@ -89,7 +89,7 @@ export async function listRecentRevisions(
 const recentStatement = `
 SELECT ${listedRevisionColumns}
   FROM (SELECT r.* FROM revisions r JOIN deployment_requests q ON q.id = r.request_id
-         WHERE r.created_at > now() - $4 * interval '1 millisecond' AND ${inScope('q')}
+         WHERE r.created_at > now() - $5 * interval '1 millisecond' AND ${inFilter('q')}
          ORDER BY r.created_at DESC
-         LIMIT $5) r
+         LIMIT $6) r
  ORDER BY r.created_at DESC, r.revision DESC`;

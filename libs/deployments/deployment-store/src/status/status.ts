@@ -2,13 +2,13 @@
 
 import type { ShownHealth } from '@windlass/deployment-model';
 import type { DeploymentDetails, DeploymentFacts } from '@windlass/deployment-model/diagnosis';
-import type { Scope } from '@windlass/postgres';
+import type { FilteredScope, Scope } from '@windlass/postgres';
 import type { DeploymentRecord, ListedRevision, RequestRecord } from '../requests/requests.ts';
 
 export type StatusStore = {
-  readonly countDeployments: (scope: Scope) => Promise<DeploymentCounts>;
+  readonly countDeployments: (scope: FilteredScope) => Promise<DeploymentCounts>;
   /** Deployments that may have a problem, with the few fields that the model needs to decide. */
-  readonly listCandidates: (scope: Scope) => Promise<readonly DeploymentFacts[]>;
+  readonly listCandidates: (scope: FilteredScope) => Promise<readonly DeploymentFacts[]>;
   /** Omits identifiers that are free, or outside the scope. */
   readonly readStatuses: (
     scope: Scope,
@@ -16,11 +16,11 @@ export type StatusStore = {
   ) => Promise<readonly DeploymentStatus[]>;
   /** The revisions that were accepted in the last `ageMs`, newest first. */
   readonly listRecentRevisions: (
-    scope: Scope,
+    scope: FilteredScope,
     ageMs: number,
     limit: number,
   ) => Promise<readonly ListedRevision[]>;
-  readonly countDeadLetters: (scope: Scope) => Promise<DeadLetterCounts>;
+  readonly countDeadLetters: (scope: FilteredScope) => Promise<DeadLetterCounts>;
   /** Revisions of all users that are due, but that no worker has claimed. One per deployment. */
   readonly readStalledRevisions: () => Promise<{ count: number; oldestMs: number }>;
 };

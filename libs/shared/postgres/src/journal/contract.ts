@@ -86,6 +86,7 @@ export type AuditFilter = {
   readonly target?: string;
   /** Inclusive. */
   readonly since?: Date;
+  readonly namespaces?: readonly string[];
 };
 
 export type IsWanted = (details: readonly string[]) => boolean;

@@ -30,6 +30,7 @@ export async function listAudit(
     equal: { 'coalesce(a.user_id)': user },
     atLeast: { 'a.id': first?.id, 'coalesce(a.at)': since },
     indexed: chooseIndex(filter),
+    namespaces: filter.namespaces,
     after,
     limit: page.limit + 1,
   });

@@ -1,6 +1,13 @@
 /** Turns a snapshot of the registry into the responses of /streams, /overview and /why. */
 import { formatAge, formatCount, formatNumber } from '@windlass/base';
-import { type Diagnosis, type PartReport, runbook, toDiagnosis } from '@windlass/diagnosis';
+import {
+  type Diagnosis,
+  type PartReport,
+  runbook,
+  type Tile,
+  toDiagnosis,
+  toTile,
+} from '@windlass/diagnosis';
 import { type Application, isAlive } from './application.ts';
 import { type ApplicationView, describeWorker, listFindings } from './findings.ts';
 import {
@@ -50,6 +57,7 @@ export function reportStreams(snapshot: RegistrySnapshot): PartReport {
   return {
     summary: summarizeStreams(snapshot, counts),
     counts,
+    tile: toStreamsTile(views, counts),
     problems: views
       .map((view) => diagnose(view, createTimeFormat(snapshot)))
       .filter(({ severity }) => severity !== 'none'),
@@ -97,6 +105,22 @@ function countStreams(views: readonly ApplicationView[]) {
     behind: sum(({ shards }) => listLaggingShards(shards).length),
     unread: sum(({ shards }) => shards.unread.length),
   };
+}
+
+function toStreamsTile(
+  views: readonly ApplicationView[],
+  { shards, behind, unread, workers }: ReturnType<typeof countStreams>,
+): Tile {
+  const caughtUp = views.flatMap(listHealthyShards).length;
+  const tile = toTile('shards caught up', [
+    [caughtUp, 'healthy', 'caught up'],
+    [unread, 'critical', 'unread'],
+    [behind, 'warning', 'behind'],
+    [shards - caughtUp - unread - behind, 'quiet', 'not progressing'],
+  ]);
+  const lags = views.map((view) => listLaggingShards(view.shards)[0]?.lagSeconds ?? 0);
+  const lag = `Highest lag ${formatAge(1_000 * Math.max(0, ...lags))}`;
+  return { ...tile, detail: behind > 0 ? lag : (tile.detail ?? formatCount(workers, 'worker')) };
 }
 
 function summarizeStreams(
@@ -177,11 +201,16 @@ function describeReplacedWorkers({ application, nowMs }: ApplicationView): strin
     .map((worker) => `Worker ${worker.name} has been ${describeWorker(worker, 0, nowMs)}`);
 }
 
-function describeHealthyShards({ application: { fleet }, shards }: ApplicationView): string | null {
-  const { length } = shards.held.filter(
+function listHealthyShards({ shards }: ApplicationView): readonly Shard[] {
+  return shards.held.filter(
     (shard) =>
       shard.worker.state === 'running' && !isStuck(shard) && getLagLevel(shard) === 'seconds',
   );
+}
+
+function describeHealthyShards(view: ApplicationView): string | null {
+  const { fleet } = view.application;
+  const { length } = listHealthyShards(view);
   if (length === 0 || fleet === null) return null;
   const all = formatCount(Math.max(length, fleet.shardCount), 'shard');
   return `${formatNumber(length)} of ${all} ${length === 1 ? 'is' : 'are'} up to date`;

@@ -227,6 +227,7 @@ describe('the API itself', () => {
     const stale = 'This status is 40 s old, because the API is not connected to NATS';
     expect(reportStreams(api.snapshot())).toMatchObject({
       summary: '2 shards on 2 workers before the API lost its connection to NATS',
+      tile: { value: 2, label: 'of 2 shards caught up', alert: null, detail: '2 workers' },
       problems: [],
       readAtMs: 60_000,
     });
