@@ -2,8 +2,9 @@
 import { type ComponentType, lazy, Suspense } from 'react';
 import { Route, Router, Switch, useLocation } from 'wouter';
 import { ErrorBoundary } from './components/error-boundary.tsx';
-import { Loading, Note, Page } from './components/page.tsx';
+import { Empty, Loading, Page, Section } from './components/page.tsx';
 import { Shell } from './components/shell.tsx';
+import { PageLink } from './components/text.tsx';
 import { consolePath } from './data/api-url.ts';
 import { DialogHost } from './dialogs/host.tsx';
 import { OverviewPage } from './pages/overview.tsx';
@@ -46,7 +47,11 @@ function Routes() {
           ))}
           <Route>
             <Page title="Page not found">
-              <Note>This page does not exist. Choose one from the menu.</Note>
+              <Section>
+                <Empty title="There is no page at this address">
+                  <PageLink to="/">Go to the overview</PageLink>
+                </Empty>
+              </Section>
             </Page>
           </Route>
         </Switch>

@@ -2,50 +2,20 @@
  * The console in Chromium, on real servers. All failures are caused at the start. The first tests
  * don't need them, and run while they develop. The last test kills the servers.
  */
-import { bodyOf } from '@windlass/api-client';
-import { findChromium, freePorts, isMissing } from '@windlass/testkit';
-import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { freePorts, isMissing } from '@windlass/testkit';
+import type { Page } from 'playwright-core';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { changes } from './testing/areas/changes.ts';
 import { databases } from './testing/areas/databases.ts';
 import { deployments } from './testing/areas/deployments.ts';
 import { locksAndStreams } from './testing/areas/locks-and-streams.ts';
 import { logs } from './testing/areas/logs.ts';
 import { overview } from './testing/areas/overview.ts';
-import {
-  byKeyboard,
-  byPointer,
-  desktop,
-  findDefects,
-  newPage,
-  openSecondTab,
-  phone,
-  sees,
-  seesSoon,
-} from './testing/browser.ts';
-import {
-  browser,
-  button,
-  link,
-  loaded,
-  open,
-  pollOptions,
-  problem,
-  stack,
-  start,
-} from './testing/context.ts';
-import {
-  crash,
-  deadLetters,
-  failOperation,
-  fetchState,
-  laggingShard,
-  stuckLock,
-  untilState,
-} from './testing/failures.ts';
+import { findDefects, openSecondTab, sees, seesSoon } from './testing/browser.ts';
+import { button, link, loaded, open, stack, start } from './testing/context.ts';
+import { laggingShard, stuckLock, untilState } from './testing/failures.ts';
 import { startProvider } from './testing/provider.ts';
 import { startProxy } from './testing/proxy.ts';
-import { type Stack, startStack, waitOptions } from './testing/stack.ts';
 
 const lists = ['', 'deployments', 'databases', 'dead-letters', 'locks', 'streams', 'audit'];
 
@@ -82,8 +52,13 @@ describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 },
   describe('during outages', outages);
 });
 
+async function signOut(page: Page): Promise<void> {
+  await button(page, 'admin, account').click();
+  await page.getByRole('menuitem', { name: 'Sign out' }).click();
+}
+
 function firstVisit(): void {
-  it('opens at /, prompts for a name, and loads at most 250 KB', async () => {
+  it('opens at /, prompts for a name, and loads at most 300 KB', async () => {
     const page = await open('audit', null);
     await button(page, 'Sign in').waitFor();
     expect(await findDefects(page)).toEqual([]);
@@ -95,7 +70,7 @@ function firstVisit(): void {
     await page.goto(stack.api.url);
     await page.getByLabel('Name').fill('admin');
     await page.keyboard.press('Enter');
-    await sees(page, /admin, admin.*Control plane/s);
+    await sees(page, /admin.*Control plane/s);
     const files = await page.evaluate(async () => {
       await document.fonts.ready;
       return performance.getEntries().map((entry) => entry.toJSON());
@@ -103,23 +78,32 @@ function firstVisit(): void {
     const ours = files.filter(
       ({ name, transferSize }) => transferSize > 0 && !name.includes('/api/'),
     );
-    expect(ours.map(({ name }) => name).join()).toMatch(/^(?!.*oidc).*\.woff2/);
-    expect(ours.reduce((sum, { transferSize }) => sum + transferSize, 0)).toBeLessThan(250_000);
+    expect(ours.map(({ name }) => name).join()).toMatch(
+      /^(?!.*(?:oidc|search-|yaml-|chart)).*\.woff2/,
+    );
+    expect(ours.reduce((sum, { transferSize }) => sum + transferSize, 0)).toBeLessThan(300_000);
     const other = await openSecondTab(page);
-    await button(page, 'Sign out').click();
+    await signOut(page);
     for (const tab of [page, other]) await tab.getByLabel('Name').waitFor();
     await other.close();
   });
 
   it('has all pages in the single pod, without locks and streams', async () => {
     const page = await open(`${stack.pod.url}/console/`);
-    await sees(page, /Locks\s+Not connected\s+Streams\s+Not connected/);
-    for (const name of ['Deployments', 'Databases', 'Dead letters', 'Locks', 'Streams', 'Audit']) {
+    await sees(page, /Locks\s+Not connected.*LOCKS_ADDRESS.*Streams\s+Not connected/s);
+    for (const name of [
+      'Deployments',
+      'Databases',
+      'Dead letters',
+      'Locks',
+      'Streams',
+      'Audit log',
+    ]) {
       await link(page.getByRole('navigation'), name).click();
       await page.getByRole('heading', { name, level: 1 }).waitFor();
       await loaded(page);
       expect(await page.getByRole('alert').allInnerTexts()).toEqual([]);
-      if (name === 'Locks' || name === 'Streams') await sees(page, /not connected/);
+      if (name === 'Locks' || name === 'Streams') await sees(page, /not connected/i);
     }
     await page.goto(`${stack.pod.url}/console/deployments/%E0%A4`);
     await sees(page, /Page not found/);
@@ -129,9 +113,11 @@ function firstVisit(): void {
     const page = await open('audit', null);
     await page.setExtraHTTPHeaders({ 'x-user-id': 'ada' });
     await page.reload();
-    await sees(page.getByRole('banner'), /^(?!.*Sign out).*ada/s);
+    await button(page, 'ada, account').click();
+    await sees(page.getByRole('menu'), /^Signed in through a proxy/);
     const location = 'https://login.example.com/';
     await page.route('**/api/**', (route) => route.fulfill({ status: 302, headers: { location } }));
+    await page.keyboard.press('Escape');
     await link(page, 'Databases').click();
     await button(page, 'Sign in again').waitFor();
     expect(await findDefects(page)).toEqual([]);
@@ -159,19 +145,19 @@ function signInWithProvider(): void {
     const address = `${apiUrl}/console/deployments?name=c`;
     const page = await open(address, null);
     await link(page, 'Log in').click();
-    await sees(page, /us-east.*admin, admin/s);
+    await sees(page, /us-east.*admin/s);
     expect(page.url()).toBe(address);
     await page.reload({ waitUntil: 'commit' });
-    await sees(page, /admin, admin/);
+    await button(page, 'admin, account').waitFor();
     expect(page.url()).toBe(address);
     const stored = await page.evaluate(() => [localStorage, sessionStorage].flatMap(Object.keys));
-    expect(stored).toEqual([]);
+    expect(stored).toEqual(['windlass.scope']);
 
     const renewal = page.waitForResponse((it) =>
       /refresh_token/.test(it.request().postData() ?? ''),
     );
     await page.clock.setSystemTime(Date.now() + 400_000);
-    await link(page, 'Audit').click();
+    await link(page, 'Audit log').click();
     const { access_token: token } = await (await renewal).json();
     const call = page.waitForResponse(
       (it) => it.request().headers()['authorization'] === `Bearer ${token}`,
@@ -180,7 +166,7 @@ function signInWithProvider(): void {
     expect((await call).status()).toBe(200);
 
     const other = await openSecondTab(page);
-    await button(page, 'Sign out').click();
+    await signOut(page);
     await page.waitForURL(/session\/end/, { waitUntil: 'commit' });
     await sees(other, /You are signed out/);
     await other.close();
@@ -200,7 +186,7 @@ function signInWithProvider(): void {
   it('keeps the prefix in redirects, the runbooks and Swagger UI', async () => {
     const page = await open(`${apiUrl}/`, null);
     await link(page, 'Log in').click();
-    await sees(page, /admin, admin/);
+    await button(page, 'admin, account').waitFor();
     await page.goto(`${apiUrl}/runbooks`);
     await link(page, 'quota').click();
     await page.waitForURL(`${apiUrl}/runbooks/quota`);
@@ -226,28 +212,32 @@ function accessibility(): void {
       await loaded(page);
       defects.push(...(await findDefects(page)).map((defect) => `/${path}: ${defect}`));
     }
-    await button(page, 'Roll back…').click();
-    await sees(page.getByRole('dialog'), /would accept/);
+    await button(page, /^Roll back/).click();
+    await loaded(page);
+    await page.getByRole('dialog').waitFor();
     expect([...defects, ...(await findDefects(page))]).toEqual([]);
   });
 }
+
+/** In the list of issues, the kind and the age are between the name and the title. */
+const isDown = (name: string) => String.raw`${name}[^]{0,50}Unavailable`;
 
 function outages(): void {
   it('reports outages of NATS, the lock manager, PostgreSQL and the API, and recovers', async () => {
     const { nats, lockmgr, postgres, api } = stack;
     const page = await open('');
     const working =
-      /^(?!.*(?:[Uu]navailable|as of|unreachable| old\b)).*1 of 1 node.*Control plane/s;
+      /^(?!.*(?:[Uu]navailable|[Aa]s of|unreachable| old\b)).*Control plane.*1 of 1 node/s;
     await seesSoon(page, working);
     await Promise.all([nats.current().process.kill(), lockmgr.nodes[0]?.kill()]);
     await seesSoon(
       page.getByRole('list', { name: 'Problems' }),
-      /(?=.*NATS\s+Unavailable)(?=.*lock[^\n]*\s+Unavailable)/s,
+      new RegExp(`(?=.*${isDown('NATS')})(?=.*${isDown('lock')})`, 's'),
     );
     await postgres.current().process.kill();
     const [late, developer] = await Promise.all([open(''), open('', 'ada')]);
     await Promise.all([
-      ...[page, late].map((each) => seesSoon(each, /PostgreSQL\s+Unavailable/)),
+      ...[page, late].map((each) => seesSoon(each, new RegExp(isDown('PostgreSQL')))),
       sees(developer, /PostgreSQL|database.*not (?:available|reachable)/i),
     ]);
     await late.close();

@@ -72,7 +72,7 @@ export const ordersDiagnosis: Schemas['Diagnosis'] = {
   stillWorks: 'The database is healthy',
   next: [
     { action: 'events', label: 'View events' },
-    { action: 'retry', label: 'Retry backup', id: 'backup' },
+    { action: 'retry', label: 'Retry backup', id: 'backup', primary: true },
     { action: 'backups', label: 'View backups' },
     { action: 'backup', label: 'Back up now' },
     runbook('operation-failed'),

@@ -84,6 +84,17 @@ export const deployments = [
   ...Array.from({ length: 10 }, (_, index) => deployment(index)),
 ];
 
+export const imageChange = {
+  action: null,
+  fields: [
+    { field: 'image', type: 'changed' as const, before: '1.9.2', after: '1.9.3' },
+    { field: 'env DB_URL', type: 'removed' as const, before: null, after: null },
+  ],
+  fieldsOmitted: 0,
+};
+const cause =
+  'This started with revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3, env DB_URL removed)';
+
 export const checkoutDiagnosis: Schemas['Diagnosis'] = {
   kind: 'deployment',
   name: 'checkout',
@@ -93,14 +104,20 @@ export const checkoutDiagnosis: Schemas['Diagnosis'] = {
   since: ago(14),
   title: 'New pods crash on startup (exit code 1)',
   summary: `Degraded for 14 min (CrashLoopBackOff). ${crash}`,
-  causes: [
-    'This started with revision 41 by alice, 15 min ago (image 1.9.2 -> 1.9.3, env DB_URL removed)',
-  ],
+  causes: [cause],
+  suspect: {
+    ...imageChange,
+    label: 'This started with revision 41',
+    revision: 41,
+    userId: 'alice',
+    at: ago(15),
+    text: cause,
+  },
   stillWorks: '3 pods of revision 40 are serving traffic',
   next: [
     { action: 'logs', label: 'View logs before the crash', previous: true },
     { action: 'compare', label: 'View changes in revision 41', revision: 41 },
-    { action: 'rollback', label: 'Roll back to revision 40', revision: 40 },
+    { action: 'rollback', label: 'Roll back to revision 40', revision: 40, primary: true },
     runbook('crash-loop'),
   ],
 };

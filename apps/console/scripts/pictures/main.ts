@@ -67,7 +67,11 @@ async function setUpScene(page: Page, scene: Scene): Promise<void> {
   for (const step of steps) {
     if (typeof step === 'string')
       await page.getByRole('button', { name: step, exact: true }).click();
-    else await page.getByRole('textbox', { name: step[0] }).fill(step[1]);
+    else
+      await page
+        .getByRole('textbox', { name: step[0] })
+        .or(page.getByRole('combobox', { name: step[0] }))
+        .fill(step[1]);
   }
   if (shows !== undefined) await page.getByText(shows).waitFor();
   else if (steps.length > 0) await page.getByRole('dialog').waitFor();

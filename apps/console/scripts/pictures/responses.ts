@@ -3,6 +3,7 @@ import type { Schemas } from '@windlass/api-client';
 import * as db from './databases.ts';
 import * as app from './deployments.ts';
 import * as rest from './locks-and-streams.ts';
+import { emptyOverview, overview } from './overview.ts';
 
 /**
  * Keyed by the path after /api/v1. For changes other than dry runs, the method comes first.
@@ -10,22 +11,9 @@ import * as rest from './locks-and-streams.ts';
  */
 export type Responses = Readonly<Record<string, object | string>>;
 
-type Part = Schemas['Overview']['parts'][number];
-
 export const list = (items: readonly object[], nextCursor: string | null = null) => ({
   items,
   nextCursor,
-});
-const current = { state: 'current', readAt: app.ago(0), note: null } as const;
-const part = (name: Part['name'], summary: string): Part => ({
-  name,
-  summary,
-  counts: {},
-  ...current,
-});
-const absent = (name: Part['name']): Part => ({
-  ...part(name, 'Not connected'),
-  state: 'not-connected',
 });
 
 export const problem = (status: number, code: string, detail: string) => ({
@@ -51,42 +39,6 @@ const me: Schemas['Me'] = {
   namespaces: [],
   jobs: ['deployments', 'databases', 'locks', 'streams'],
   defaultNamespace: 'default',
-};
-
-/** The overview doesn't read pods, so it doesn't know their revision. */
-const checkoutProblem = { ...app.checkoutDiagnosis, stillWorks: '3 pods are serving traffic' };
-
-const overview: Schemas['Overview'] = {
-  at: app.ago(0),
-  summary: '3 issues need attention',
-  problemCount: 3,
-  problems: [checkoutProblem, db.ordersDiagnosis, rest.streamDiagnosis],
-  parts: [
-    part('deployments', '1,204 in total, 1 degraded, 3 rolling out'),
-    part('databases', '88 in total, 1 with a failed operation'),
-    part('locks', '3 of 3 nodes are up, 35 clients waiting; GLOBAL: 3 of 3 regions are up'),
-    part('streams', '30 shards on 3 workers, 2 behind'),
-    part('windlass', 'Control plane is healthy'),
-  ],
-  changes: {
-    ...current,
-    items: [
-      {
-        kind: 'deployment',
-        name: 'checkout',
-        at: app.ago(15),
-        userId: 'alice',
-        summary: 'revision 41: image 1.9.2 -> 1.9.3, env DB_URL removed',
-      },
-      {
-        kind: 'database',
-        name: 'orders',
-        at: app.ago(32),
-        userId: 'windlass',
-        summary: 'scale (replicas 3, drift repair): done',
-      },
-    ],
-  },
 };
 
 export const defaultResponses: Responses = {
@@ -131,20 +83,7 @@ export const empty: Responses = {
   '/me': { ...me, jobs: ['deployments', 'databases'] },
   '/deployments': list([]),
   '/dead-letters': list([]),
-  '/overview': {
-    ...overview,
-    summary: 'No issues found',
-    problemCount: 0,
-    problems: [],
-    parts: [
-      part('deployments', 'None'),
-      part('databases', 'None'),
-      absent('locks'),
-      absent('streams'),
-      ...overview.parts.slice(-1),
-    ],
-    changes: { ...current, items: [] },
-  },
+  '/overview': emptyOverview,
 };
 
 const many = Array.from({ length: 100 }, (_, index) => app.deployment(index));
@@ -154,8 +93,9 @@ export const large: Responses = {
     ...overview,
     summary: '312 issues need attention',
     problemCount: 312,
-    problems: many.slice(0, 50).map(({ identifier }) => ({ ...checkoutProblem, name: identifier })),
-    parts: [part('deployments', '10,000 in total, 312 degraded'), ...overview.parts.slice(1)],
+    problems: many
+      .slice(0, 50)
+      .map(({ identifier }) => ({ ...app.checkoutDiagnosis, name: identifier })),
   },
 };
 
@@ -179,7 +119,7 @@ export const long: Responses = {
     ...overview,
     problems: [longDiagnosis, ...overview.problems.slice(1)],
     changes: {
-      ...current,
+      ...overview.changes,
       items: overview.changes.items.map((each) => ({ ...each, name: longName })),
     },
   },

@@ -2,6 +2,7 @@
 
 import { deployments, rollback } from './deployments.ts';
 import { globalCluster, sharedLock } from './locks-and-streams.ts';
+import { calmOverview } from './overview.ts';
 import {
   empty,
   halted,
@@ -123,9 +124,9 @@ export const scenes: Readonly<Record<string, Scene>> = {
   ...databaseScenes,
   'dead-letters': { path: '/dead-letters' },
   'dead-letters-empty': { path: '/dead-letters', responses: empty },
-  'dead-letters-replay': { path: '/dead-letters', steps: ['Replay… cart'] },
-  'dead-letters-replay-all': { path: '/dead-letters', steps: ['Replay 2 of the 4 shown…'] },
-  'dead-letters-drop': { path: '/dead-letters', steps: ['Drop… unknown'] },
+  'dead-letters-replay': { path: '/dead-letters', steps: ['Replay cart'] },
+  'dead-letters-replay-all': { path: '/dead-letters', steps: ['Replay 2 of the 4 shown'] },
+  'dead-letters-drop': { path: '/dead-letters', steps: ['Drop unknown'] },
   locks: { path: '/locks' },
   'locks-global': { path: '/locks?scope=GLOBAL', responses: { '/locks/cluster': globalCluster } },
   'locks-release': { path: '/locks', steps: ['Force-release… invoice-42'] },
@@ -138,6 +139,9 @@ export const scenes: Readonly<Record<string, Scene>> = {
   streams: { path: '/streams' },
   'streams-not-connected': { path: '/streams', responses: empty },
   audit: { path: '/audit' },
+  'overview-calm': { path: '/', responses: { '/overview': calmOverview } },
+  search: { path: '/', steps: ['Search', ['Search', 'ch']], shows: 'results' },
+  account: { path: '/', steps: ['ada, account'], shows: 'ada (admin)' },
   regions: { path: '/', steps: ['us-east'], shows: 'us-west' },
   'not-found': { path: '/nowhere' },
   'sign-in': { path: '/', signIn: 'name', steps: ['Sign in'], shows: 'Use 1 to 254' },

@@ -11,8 +11,9 @@ import { useSteadyRows } from '../data/steady-rows.ts';
 import { getPagePath, getStepTarget, type Target } from '../data/steps.ts';
 import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
+import { ChangeSummary } from './change-summary.tsx';
 import { Chip, StateBadge } from './state.tsx';
-import { Age, PageLink, RunbookLink } from './text.tsx';
+import { Age, Ago, PageLink, RunbookLink } from './text.tsx';
 
 type Diagnosis = Schemas['Diagnosis'];
 type Step = Schemas['NextStep'] & { readonly target: Target };
@@ -82,11 +83,19 @@ export function Problems(props: Pick<IssueProps, 'here'> & { readonly of: Diagno
 }
 
 export function Explanation({ diagnosis, here }: IssueProps) {
-  const { title, summary, causes, stillWorks } = diagnosis;
-  const details = [summary, ...causes, stillWorks].filter((line) => line !== title);
+  const { title, summary, causes, suspect, stillWorks } = diagnosis;
+  const details = [summary, ...causes, stillWorks].filter(
+    (line) => line !== title && line !== suspect?.text,
+  );
   return (
     <div className="explanation">
       <div>
+        {suspect && (
+          <Text>
+            {suspect.label} by {suspect.userId}, <Ago at={suspect.at} />:{' '}
+            <ChangeSummary of={suspect} />
+          </Text>
+        )}
         {details.map(
           (line) =>
             line && (
@@ -102,28 +111,26 @@ export function Explanation({ diagnosis, here }: IssueProps) {
 }
 
 /** The API puts commands in backticks. */
-function Sentence({ text }: { readonly text: string }) {
-  return text.split(/(`[^`]+`)/).map((part) => {
-    return /^`.+`$/.test(part) ? <Chip key={part}>{part.slice(1, -1)}</Chip> : part;
-  });
+export function Sentence({ text }: { readonly text: string }) {
+  const parts = text.split(/(`[^`]+`)/);
+  return parts.map((it) => (/^`.+`$/.test(it) ? <Chip key={it}>{it.slice(1, -1)}</Chip> : it));
 }
 
 /** One button, and links for the rest. */
 function Steps({ diagnosis, here }: IssueProps) {
   const { me } = useSession();
-  const [first, ...others] = diagnosis.next.flatMap((step): Step[] => {
+  const steps = diagnosis.next.flatMap((step): Step[] => {
     const target = getStepTarget(diagnosis, step);
     const changes = target?.kind === 'dialog' && step.action !== 'compare';
     if (target === null || step.action === here) return [];
     return changes && !mayChange(me, diagnosis) ? [] : [{ ...step, target }];
   });
+  const first = steps.find(({ primary }) => primary) ?? steps[0];
   if (first === undefined) return null;
   return (
     <Group gap="0.5rem 1rem">
       <StepButton {...first} variant={diagnosis.severity === 'critical' ? 'filled' : 'default'} />
-      {others.map((step) => (
-        <StepLink key={step.label} {...step} />
-      ))}
+      {steps.map((step) => step !== first && <StepLink key={step.label} {...step} />)}
     </Group>
   );
 }

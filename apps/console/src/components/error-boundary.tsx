@@ -1,4 +1,4 @@
-import { Anchor } from '@mantine/core';
+import { Button, Text } from '@mantine/core';
 import { Component, type ReactNode } from 'react';
 
 /** Pages and dialogs are loaded on demand. That fails during an outage, and after an upgrade. */
@@ -12,12 +12,10 @@ export class ErrorBoundary extends Component<{ readonly children: ReactNode }> {
   override render() {
     if (!this.state.hasFailed) return this.props.children;
     return (
-      <p role="alert">
-        This part of the console could not be loaded.{' '}
-        <Anchor component="button" underline="always" onClick={() => location.reload()}>
-          Reload the page
-        </Anchor>
-      </p>
+      <div className="notice" role="alert">
+        <Text>This part of the console could not be loaded.</Text>
+        <Button onClick={() => location.reload()}>Reload the page</Button>
+      </div>
     );
   }
 }

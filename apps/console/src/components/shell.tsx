@@ -1,104 +1,110 @@
 /** The frame of all pages: the navigation, which is a drawer on a phone, and the header. */
-import { Anchor, AppShell, Burger, Button, Group, Menu, NavLink, Text } from '@mantine/core';
 import {
-  IconBox,
-  IconChevronDown,
-  IconDatabase,
-  IconKey,
-  IconLayoutGrid,
-  IconLock,
-  IconMail,
-  IconNotes,
-  IconRipple,
-  IconSteeringWheel,
-} from '@tabler/icons-react';
-import { formatAge } from '@windlass/base';
-import { type ReactNode, useState } from 'react';
-import { Link, useLocation } from 'wouter';
-import { useTicking } from '../data/now.ts';
+  AppShell,
+  Box,
+  Burger,
+  Button,
+  Card,
+  CloseButton,
+  Drawer,
+  Group,
+  Menu,
+  Text,
+} from '@mantine/core';
+import { useHotkeys } from '@mantine/hooks';
+import { IconChevronDown, IconSearch, IconUser } from '@tabler/icons-react';
+import { lazy, type ReactNode, Suspense, useState } from 'react';
 import { useOutage } from '../data/outage.ts';
-import { seesEverything } from '../data/permissions.ts';
+import { useOverview } from '../data/overview.ts';
 import { useSession } from '../session/session.ts';
-import { Time } from './text.tsx';
+import { ErrorBoundary } from './error-boundary.tsx';
+import { Logo, Navigation } from './navigation.tsx';
+import { focusHeading } from './page.tsx';
+import { ScopeFilter } from './scope-filter.tsx';
+import { StateBadge } from './state.tsx';
+import { Age, Ago } from './text.tsx';
 
-const menu = [
-  { label: 'Overview', path: '/', Icon: IconLayoutGrid, isForAll: true },
-  { label: 'Deployments', path: '/deployments', Icon: IconBox, isForAll: true },
-  { label: 'Databases', path: '/databases', Icon: IconDatabase, isForAll: true },
-  { label: 'Secrets', path: '/secrets', Icon: IconKey, isForAll: true },
-  { label: 'Locks', path: '/locks', Icon: IconLock, isForAll: false },
-  { label: 'Streams', path: '/streams', Icon: IconRipple, isForAll: false },
-  { label: 'Dead letters', path: '/dead-letters', Icon: IconMail, isForAll: true },
-  { label: 'Audit log', path: '/audit', Icon: IconNotes, isForAll: true },
-];
+const Search = lazy(() => import('./search.tsx'));
 
 export function Shell({ children }: { readonly children: ReactNode }) {
-  const { me, signOut } = useSession();
-  const [current] = useLocation();
-  const [isOpen, setOpen] = useState(false);
   return (
     <AppShell
       layout="alt"
       header={{ height: 52 }}
-      navbar={{ width: 216, breakpoint: 'md', collapsed: { mobile: !isOpen } }}
+      navbar={{ width: 216, breakpoint: 'md', collapsed: { mobile: true } }}
       padding={{ base: 'md', md: 'lg' }}
     >
-      <AppShell.Navbar
-        className="nav"
-        p={12}
-        aria-label="Pages"
-        {...(!isOpen && { visibleFrom: 'md' })}
-      >
-        <Group gap="sm" px="sm" pb="md" pt="xs" fz={17} fw={700}>
-          <IconSteeringWheel color="var(--progress-text)" /> Windlass
-        </Group>
-        {menu
-          .filter(({ isForAll }) => isForAll || seesEverything(me))
-          .map(({ label, path, Icon }) => (
-            <NavLink
-              key={path}
-              component={Link}
-              href={path}
-              label={label}
-              leftSection={<Icon size={18} stroke={1.75} />}
-              onClick={() => setOpen(false)}
-              aria-current={path === `/${current.split('/')[1]}` ? 'page' : undefined}
-            />
-          ))}
+      <AppShell.Navbar p={12} aria-label="Pages" visibleFrom="md">
+        <Button className="skip-link" onClick={focusHeading}>
+          Skip to content
+        </Button>
+        <Box px="sm" pb="md" pt="xs">
+          <Logo />
+        </Box>
+        <Navigation />
       </AppShell.Navbar>
       <AppShell.Header>
-        <Group h="100%" px={{ base: 'md', md: 'lg' }} gap={12} wrap="nowrap">
-          <Burger
-            hiddenFrom="md"
-            size="sm"
-            aria-label="Menu"
-            opened={isOpen}
-            onClick={() => setOpen(!isOpen)}
-          />
+        <Group h="100%" px={{ base: 'sm', md: 'lg' }} gap="sm" wrap="nowrap">
+          <NavigationDrawer />
           <Region />
-          <Text c="dimmed" ml="auto" truncate>
-            {me.role === 'user' ? me.userId : `${me.userId}, ${me.role}`}
-          </Text>
-          {signOut && (
-            <Anchor component="button" onClick={signOut}>
-              Sign out
-            </Anchor>
-          )}
-          <Clock />
+          <ScopeFilter />
+          <SearchButton />
+          <Box ml="auto" visibleFrom="sm" flex="none">
+            <Freshness />
+          </Box>
+          <User />
         </Group>
       </AppShell.Header>
-      <AppShell.Main>{children}</AppShell.Main>
+      <AppShell.Main>
+        <Expired />
+        {children}
+      </AppShell.Main>
     </AppShell>
+  );
+}
+
+function NavigationDrawer() {
+  const [isOpen, setOpen] = useState(false);
+  const close = () => setOpen(false);
+  return (
+    <>
+      <Burger hiddenFrom="md" size="sm" aria-label="Menu" onClick={() => setOpen(true)} />
+      <Drawer.Root
+        opened={isOpen}
+        onClose={close}
+        size={264}
+        transitionProps={{ duration: 0 }}
+        pos="absolute"
+      >
+        <Drawer.Overlay />
+        <Drawer.Content aria-label="Menu">
+          <Group justify="space-between" p="md">
+            <Logo />
+            <CloseButton aria-label="Close" onClick={close} />
+          </Group>
+          <Box component="nav" px="sm">
+            <Navigation onChoose={close} />
+          </Box>
+        </Drawer.Content>
+      </Drawer.Root>
+    </>
   );
 }
 
 function Region() {
   const { region, otherRegions } = useSession();
-  if (otherRegions.length === 0) return region && <Text>{region}</Text>;
+  if (otherRegions.length === 0)
+    return (
+      region && (
+        <Text fw={500} truncate>
+          {region}
+        </Text>
+      )
+    );
   return (
     <Menu position="bottom-start" withinPortal={false} withInitialFocusPlaceholder={false}>
       <Menu.Target>
-        <Button size="xs" fz="sm" rightSection={<IconChevronDown size={14} />}>
+        <Button px="sm" flex="none" rightSection={<IconChevronDown size={14} />}>
           {region ?? 'Regions'}
         </Button>
       </Menu.Target>
@@ -113,13 +119,99 @@ function Region() {
   );
 }
 
-function Clock() {
-  const outage = useOutage();
-  const now = useTicking((nowMs) => new Date(nowMs).toISOString());
-  if (outage === null) return <Time at={now} />;
+function SearchButton() {
+  const [opener, setOpener] = useState<Element | null>(null);
+  const open = () => setOpener(opener ?? document.activeElement);
+  const close = () => {
+    if (opener instanceof HTMLElement) opener.focus({ preventScroll: true });
+    setOpener(null);
+  };
+  // Also while the focus is in a field.
+  useHotkeys([['mod+K', open]], []);
   return (
-    <b data-tone="warning" className="digits">
-      {formatAge(Date.parse(now) - outage.updatedAtMs)} old
-    </b>
+    <>
+      <button
+        type="button"
+        className="search-button"
+        aria-label="Search"
+        aria-keyshortcuts="Control+K Meta+K"
+        onClick={open}
+      >
+        <IconSearch size={16} />
+        <span>Search</span>
+        <span aria-hidden>{navigator.userAgent.includes('Mac') ? '⌘' : 'Ctrl'} K</span>
+      </button>
+      {opener && (
+        <ErrorBoundary>
+          <Suspense>
+            <Search onClose={close} />
+          </Suspense>
+        </ErrorBoundary>
+      )}
+    </>
+  );
+}
+
+function Freshness() {
+  const outage = useOutage();
+  const { data } = useOverview();
+  if (outage !== null) {
+    return (
+      <StateBadge of="warning">
+        <Age at={new Date(outage.updatedAtMs).toISOString()} suffix=" old" />
+      </StateBadge>
+    );
+  }
+  return (
+    data && (
+      <Text c="dimmed" fz={13}>
+        Updated <Ago at={data.at} />
+      </Text>
+    )
+  );
+}
+
+function User() {
+  const { me, signOut } = useSession();
+  return (
+    <Menu position="bottom-end" withinPortal={false} withInitialFocusPlaceholder={false}>
+      <Menu.Target>
+        <Button aria-label={`${me.userId}, account`} radius="xl" px="sm" maw="14rem" flex="none">
+          <IconUser size={16} />
+          <Text span inherit truncate px="xs" lh="sm" visibleFrom="sm">
+            {me.userId}
+          </Text>
+        </Button>
+      </Menu.Target>
+      <Menu.Dropdown maw="20rem">
+        <Menu.Item disabled={!signOut} onClick={() => signOut?.()} opacity={1} c="inherit">
+          {signOut ? 'Sign out' : 'Signed in through a proxy'}
+          <Text c="dimmed" fz="xs">
+            {me.userId} ({me.role})
+          </Text>
+        </Menu.Item>
+      </Menu.Dropdown>
+    </Menu>
+  );
+}
+
+function Expired() {
+  if (!useSession().isExpired) return null;
+  return (
+    <Card
+      role="alert"
+      mb="md"
+      bd="1px solid var(--warning-fill)"
+      pos="sticky"
+      top={60}
+      style={{ zIndex: 10 }}
+    >
+      <Group justify="space-between" gap="sm">
+        <Text fw={600}>Your session has expired, so this page is no longer updated.</Text>
+        <Button variant="filled" onClick={() => location.reload()}>
+          Sign in again
+        </Button>
+      </Group>
+    </Card>
   );
 }

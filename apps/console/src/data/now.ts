@@ -9,7 +9,12 @@ let nowMs = Date.now();
 const TOLERANCE_MS = 2_000;
 
 export function getNowMs(): number {
-  return Date.now() + offsetMs;
+  return toServerMs(Date.now());
+}
+
+/** For times that a library has read from the browser's clock. */
+export function toServerMs(browserMs: number): number {
+  return browserMs + offsetMs;
 }
 
 /** Call this with each response of the API. */

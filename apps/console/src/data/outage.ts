@@ -1,6 +1,7 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useCallback, useSyncExternalStore } from 'react';
 import { isRejection } from './errors.ts';
+import { toServerMs } from './now.ts';
 
 /** The oldest data on the page that failed to refresh. Null if all data is current. */
 export function useOutage(): { readonly error: Error; readonly updatedAtMs: number } | null {
@@ -14,5 +15,6 @@ export function useOutage(): { readonly error: Error; readonly updatedAtMs: numb
       .toSorted((a, b) => a.dataUpdatedAt - b.dataUpdatedAt)
       .at(0),
   );
-  return oldest?.error ? { error: oldest.error, updatedAtMs: oldest.dataUpdatedAt } : null;
+  if (!oldest?.error) return null;
+  return { error: oldest.error, updatedAtMs: toServerMs(oldest.dataUpdatedAt) };
 }

@@ -26,6 +26,10 @@ export function getPagePath({ kind, name, scope }: Subject): string | null {
   }
 }
 
+export function getLockPath(key: string, scope: Subject['scope'] = 'REGIONAL'): string {
+  return `/locks?${new URLSearchParams({ scope, prefix: key })}`;
+}
+
 const page = (path: string): Target => ({ kind: 'page', path });
 const open = (dialog: Dialog): Target => ({ kind: 'dialog', dialog });
 
@@ -40,6 +44,15 @@ export function getStepTarget(subject: Subject, step: Schemas['NextStep']): Targ
     case 'events':
     case 'backups':
       return page(`${getPagePath(subject)}?tab=${action}${step.previous ? '&previous=true' : ''}`);
+    case 'run-logs':
+      return page(`${getPagePath(subject)}?tab=logs&run=${encodeURIComponent(id ?? '')}`);
+    case 'run-job':
+      return open({ kind: 'run', name, job: id });
+    case 'delete':
+      if (kind === 'database') return open({ kind: 'delete-database', name });
+      return open({ kind: 'edit-deployment', name, action });
+    case 'lock':
+      return page(getLockPath(name, subject.scope));
     case 'dead-letters':
       return page('/dead-letters');
     case 'locks':

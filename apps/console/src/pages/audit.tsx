@@ -1,39 +1,70 @@
+import { Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { useMemo } from 'react';
 import { type Column, PagedTable } from '../components/data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
-import { Page } from '../components/page.tsx';
-import { Quiet, State, Time } from '../components/text.tsx';
+import { Page, Section } from '../components/page.tsx';
+import { StateBadge } from '../components/state.tsx';
+import { Time } from '../components/text.tsx';
 import { getNowMs } from '../data/now.ts';
 import { usePagedList } from '../data/poll.ts';
+import { useScope } from '../data/scope.ts';
 import { useFilters } from '../data/url-params.ts';
 import { useSession } from '../session/session.ts';
 
 const HOUR_MS = 3_600_000;
-const periods = { '': 'any', '1h': 'last hour', '24h': 'last 24 hours', '168h': 'last 7 days' };
+const periods = {
+  '': 'Any time',
+  '1h': 'Last hour',
+  '24h': 'Last 24 hours',
+  '168h': 'Last 7 days',
+};
 
 const columns: readonly Column<Schemas['AuditEntry']>[] = [
-  { title: 'Time', widthRem: 12, phone: 'state', cell: (it) => <Time at={it.at} seconds dated /> },
-  { title: 'User', widthRem: 12, cell: (it) => it.userId },
-  { title: 'Action', widthRem: 14, cell: (it) => it.action },
+  {
+    title: 'Time',
+    widthRem: 11,
+    cell: (it) => (
+      <Text span c="dimmed">
+        <Time at={it.at} seconds dated />
+      </Text>
+    ),
+  },
   {
     title: 'Target',
     phone: 'name',
-    cell: ({ target, detail }) => (detail ? `${target}, ${detail}` : target),
+    cell: ({ target, detail }) => (
+      <>
+        <Text fw={600}>{target}</Text>
+        <Text c="dimmed" fz={13}>
+          {detail}
+        </Text>
+      </>
+    ),
   },
+  { title: 'Action', widthRem: 13, phone: 'line', cell: (it) => <code>{it.action}</code> },
   { title: 'Revision', widthRem: 5, phone: 'hidden', cell: (it) => it.revision },
+  { title: 'User', widthRem: 11, cell: (it) => it.userId },
   {
     title: 'Outcome',
     widthRem: 10,
-    cell: ({ outcome }) =>
-      outcome === 'accepted' ? <Quiet>{outcome}</Quiet> : <State of="warning">{outcome}</State>,
+    phone: 'state',
+    cell: ({ outcome }) => (
+      <StateBadge of={outcome} tone={outcome === 'accepted' ? 'healthy' : 'warning'} />
+    ),
   },
-  { title: 'IP', widthRem: 8, phone: 'hidden', cell: (it) => <code>{it.remoteAddress}</code> },
+  {
+    title: 'IP address',
+    widthRem: 7,
+    phone: 'hidden',
+    cell: (it) => <code>{it.remoteAddress}</code>,
+  },
 ];
 
 export default function AuditPage() {
   const { api } = useSession();
-  const filters = useFilters('user', 'target', 'last');
+  const [scope] = useScope();
+  const filters = { ...useFilters('user', 'target', 'last'), ...scope };
   const { last = '', ...rest } = filters;
   // A cursor only works with the filters of its first page, so `since` must stay fixed.
   const since = useMemo(() => new Date(getNowMs() - Number.parseInt(last, 10) * HOUR_MS), [last]);
@@ -43,23 +74,25 @@ export default function AuditPage() {
     return bodyOf(api.GET('/api/v1/audit', { params: { query }, signal }));
   });
   return (
-    <Page title="Audit">
-      <Filters>
-        <SelectFilter name="last" label="Time" options={periods} />
-        <TextFilter name="user" label="User" />
-        <TextFilter name="target" label="Target (exact name)" />
-      </Filters>
-      <PagedTable
-        label="Audit"
-        list={list}
-        columns={columns}
-        getKey={(it) => it.id}
-        empty={
-          Object.keys(filters).length > 0
-            ? 'No entries match these filters.'
-            : 'No entries yet. Every change is recorded here.'
-        }
-      />
+    <Page title="Audit log">
+      <Section>
+        <Filters>
+          <SelectFilter name="last" label="Time" options={periods} />
+          <TextFilter name="user" label="User" />
+          <TextFilter name="target" label="Target (exact name)" />
+        </Filters>
+        <PagedTable
+          label="Audit log"
+          list={list}
+          columns={columns}
+          getKey={(it) => it.id}
+          empty={
+            Object.keys(filters).length > 0
+              ? 'No entries match these filters.'
+              : 'No entries yet. Every change is recorded here.'
+          }
+        />
+      </Section>
     </Page>
   );
 }

@@ -1,18 +1,21 @@
+import { Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount } from '@windlass/base';
 import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
 import { Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
-import { Page } from '../components/page.tsx';
-import { Ago, PageLink, Quiet } from '../components/text.tsx';
+import { Empty, Page, Section } from '../components/page.tsx';
+import { StateBadge } from '../components/state.tsx';
+import { Ago, PageLink } from '../components/text.tsx';
 import { mayChange } from '../data/permissions.ts';
 import { usePagedList } from '../data/poll.ts';
+import { useScope } from '../data/scope.ts';
 import { useFilters } from '../data/url-params.ts';
 import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 
 type Letter = Schemas['DeadLetter'];
 
-const replayOptions = { '': 'any', true: 'can be replayed', false: "can't be replayed" };
+const replayOptions = { '': 'All', true: 'Can be replayed', false: "Can't be replayed" };
 
 const columns: readonly Column<Letter>[] = [
   {
@@ -20,20 +23,39 @@ const columns: readonly Column<Letter>[] = [
     widthRem: 14,
     phone: 'name',
     cell: ({ identifier }) => (
-      <PageLink to={identifier && `/deployments/${identifier}`}>
-        {identifier ?? '(unknown)'}
-      </PageLink>
+      <Text fw={600}>
+        <PageLink to={identifier && `/deployments/${identifier}`}>
+          {identifier ?? '(unknown)'}
+        </PageLink>
+      </Text>
     ),
   },
   { title: 'Revision', widthRem: 6, phone: 'hidden', cell: (it) => it.revision },
   {
     title: 'Reason',
     phone: 'line',
-    cell: (it) => `${formatCount(it.attempts, 'attempt')}, ${it.reason}`,
+    cell: (it) => (
+      <>
+        {it.reason}
+        <Text c="dimmed" fz={13}>
+          After {formatCount(it.attempts, 'attempt')}
+        </Text>
+      </>
+    ),
   },
   { title: 'Failed', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
-  { title: 'Replay', widthRem: 14, cell: (it) => <Quiet>{it.replayMessage}</Quiet> },
-  { title: ACTIONS, widthRem: 10, cell: (it) => <Actions of={it} /> },
+  {
+    title: 'Replay',
+    widthRem: 14,
+    phone: 'line',
+    cell: (it) =>
+      it.replayable ? (
+        <StateBadge of="ready">Can be replayed</StateBadge>
+      ) : (
+        <Text c="dimmed">{it.replayMessage}</Text>
+      ),
+  },
+  { title: ACTIONS, widthRem: 7, cell: (it) => <Actions of={it} /> },
 ];
 
 function Actions({ of: letter }: { readonly of: Letter }) {
@@ -49,15 +71,16 @@ function Actions({ of: letter }: { readonly of: Letter }) {
   );
   return (
     <div className="steps">
-      {letter.replayable && link('replay', 'Replay…')}
-      {link('drop', 'Drop…')}
+      {letter.replayable && link('replay', 'Replay')}
+      {link('drop', 'Drop')}
     </div>
   );
 }
 
 export default function DeadLettersPage() {
   const { api, me } = useSession();
-  const filters = useFilters('replayable', 'reason');
+  const [scope] = useScope();
+  const filters = { ...useFilters('replayable', 'reason'), ...scope };
   const list = usePagedList(['dead-letters', filters], (position, signal) => {
     const { replayable, ...rest } = filters;
     const query = {
@@ -80,26 +103,32 @@ export default function DeadLettersPage() {
       actions={
         letters.length > 1 && (
           <DialogButton dialog={{ kind: 'dead-letters', letters }}>
-            Replay {which} shown…
+            Replay {which} shown
           </DialogButton>
         )
       }
     >
-      <Filters>
-        <SelectFilter name="replayable" label="Show" options={replayOptions} />
-        <TextFilter name="reason" label="Reason" />
-      </Filters>
-      <PagedTable
-        label="Dead letters"
-        list={list}
-        columns={columns}
-        getKey={(it) => it.id}
-        empty={
-          Object.keys(filters).length > 0
-            ? 'No dead letters match these filters.'
-            : 'No dead letters. A change appears here if it still fails after all retries.'
-        }
-      />
+      <Section>
+        {list.data?.length === 0 && Object.keys(filters).length === 0 ? (
+          <Empty title="No dead letters">
+            <Text c="dimmed">A change appears here if it still fails after all retries.</Text>
+          </Empty>
+        ) : (
+          <>
+            <Filters>
+              <SelectFilter name="replayable" label="Show" options={replayOptions} />
+              <TextFilter name="reason" label="Reason" />
+            </Filters>
+            <PagedTable
+              label="Dead letters"
+              list={list}
+              columns={columns}
+              getKey={(it) => it.id}
+              empty="No dead letters match these filters."
+            />
+          </>
+        )}
+      </Section>
     </Page>
   );
 }

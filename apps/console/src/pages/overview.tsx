@@ -1,98 +1,191 @@
-/** The start page: the problems, a summary of each system, and the recent changes. */
-import { Title } from '@mantine/core';
+/** The start page: a tile per job, the issues, and the recent changes. */
+import './overview.css';
+import { Card, Skeleton, Stack, Text, Title } from '@mantine/core';
+import { IconCircleCheck, IconHelpCircle } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
-import { type Column, DataTable } from '../components/data-table.tsx';
-import { Problems } from '../components/diagnosis.tsx';
-import { Loaded, Note, Page } from '../components/page.tsx';
-import { PageLink, Quiet, Time } from '../components/text.tsx';
+import { ChangeSummary } from '../components/change-summary.tsx';
+import { Command } from '../components/copy.tsx';
+import { Problems, Sentence } from '../components/diagnosis.tsx';
+import { Columns, Empty, Loaded, Page, Section } from '../components/page.tsx';
+import { StateBadge } from '../components/state.tsx';
+import { Ago, PageLink } from '../components/text.tsx';
 import { capitalize } from '../data/format.ts';
 import { useOverview } from '../data/overview.ts';
+import { useSteadyRows } from '../data/steady-rows.ts';
 import { getPagePath } from '../data/steps.ts';
+import { useNamespace } from '../dialogs/namespace-select.tsx';
+import { DialogButton } from '../dialogs/openers.tsx';
+import { useSession } from '../session/session.ts';
 
 type Overview = Schemas['Overview'];
 type Part = Overview['parts'][number];
 
-const partTones = {
-  current: undefined,
-  outdated: 'warning',
-  unavailable: 'warning',
-  'not-connected': 'quiet',
-};
-
-const partColumns: readonly Column<Part>[] = [
-  {
-    title: 'Job',
-    widthRem: 8,
-    phone: 'name',
-    cell: ({ name, state }) => (
-      <PageLink to={name === 'windlass' || state === 'not-connected' ? null : `/${name}`}>
-        {capitalize(name)}
-      </PageLink>
-    ),
-  },
-  {
-    title: 'State',
-    cell: ({ summary, note, state }) => (
-      <span data-tone={partTones[state]}>{note ? `${summary} (${note})` : summary}</span>
-    ),
-  },
-];
-
-const changeColumns: readonly Column<Overview['changes']['items'][number]>[] = [
-  { title: 'Time', widthRem: 8, phone: 'state', cell: (it) => <Time at={it.at} /> },
-  {
-    title: 'Name',
-    widthRem: 14,
-    phone: 'name',
-    cell: (it) => <PageLink to={getPagePath(it)}>{it.name}</PageLink>,
-  },
-  {
-    title: 'Change',
-    cell: (it) => (
-      <>
-        {it.summary} <Quiet>by {it.userId}</Quiet>
-      </>
-    ),
-  },
-];
-
 export function OverviewPage() {
   const result = useOverview();
+  const { data, error } = result;
+  const own = data?.parts.find(({ name }) => name === 'windlass');
   return (
-    <Page title="Overview" heading={result.data && capitalize(result.data.summary)}>
-      <Loaded result={result}>
-        {({ problems, problemCount, parts, changes }) => (
-          <>
-            <Problems of={problems} />
-            {problemCount > problems.length && (
-              <Note>… and {formatNumber(problemCount - problems.length)} more</Note>
-            )}
-            <Title order={2} className="heading">
-              Status
-            </Title>
-            <DataTable
-              headless
-              label="Jobs"
-              items={parts}
-              columns={partColumns}
-              getKey={(it) => it.name}
-            />
-            <Title order={2} className="heading">
-              Changes in the last hour
-            </Title>
-            <DataTable
-              headless
-              label="Changes in the last hour"
-              items={changes.items}
-              columns={changeColumns}
-              getKey={(it) => [it.kind, it.name, it.at, it.summary].join(' ')}
-              empty={changes.note === null ? 'No recent changes.' : ''}
-            />
-            {changes.note && <Note>{changes.note}</Note>}
-          </>
-        )}
-      </Loaded>
+    <Page title="Overview" state={own && <ControlPlane {...own} />}>
+      {data === undefined ? (
+        <Stack>
+          {error === null && <Skeleton h={136} radius="lg" animate={false} />}
+          <Section>
+            <Loaded result={result}>{() => null}</Loaded>
+          </Section>
+        </Stack>
+      ) : (
+        <>
+          <div className="jobs">
+            {data.parts.map((part) => part !== own && <JobTile key={part.name} {...part} />)}
+          </div>
+          <Columns aside={<Changes {...data.changes} />}>
+            <Issues {...data} />
+          </Columns>
+        </>
+      )}
     </Page>
+  );
+}
+
+function ControlPlane({ summary, severity, state, note }: Part) {
+  const calm = state === 'current' ? 'healthy' : 'idle';
+  return (
+    <StateBadge of={severity === 'none' ? calm : severity}>
+      {state === 'unavailable' && severity === 'none' ? 'Control plane: unknown' : summary}
+      {severity === 'none' && note && ` (${note})`}
+    </StateBadge>
+  );
+}
+
+function JobTile({ name, tile, summary, advice }: Part) {
+  return (
+    <Card component="section" className="job">
+      <Title order={2} fz="sm" fw={500} lh="sm" c="dimmed">
+        <PageLink to={`/${name}`}>{capitalize(name)}</PageLink>
+      </Title>
+      <Text c="dimmed" lh="2.25rem">
+        {tile ? (
+          <>
+            <b className="job-value">{formatNumber(tile.value)}</b> {tile.label}
+          </>
+        ) : (
+          summary
+        )}
+      </Text>
+      <div
+        className="job-bar"
+        role="img"
+        aria-label={tile?.segments.map((it) => it.label).join(', ') || summary}
+      >
+        {tile?.segments.map(({ label, tone, count }) => (
+          <span key={label} data-tone={tone} title={label} style={{ flexGrow: count }} />
+        ))}
+      </div>
+      {/* Always two lines, so that new data moves nothing below. */}
+      <Text fz={13} lh="1.125rem" h="2.25rem" lineClamp={2}>
+        <b>{tile?.alert}</b>
+        {tile?.alert && tile.detail && ' · '}
+        {tile?.detail}
+        {advice && <Sentence text={advice} />}
+      </Text>
+    </Card>
+  );
+}
+
+function Issues({ summary, problems, problemCount, parts, changes }: Overview) {
+  const isKnown = parts.every(({ state }) => state === 'current' || state === 'not-connected');
+  const isNew =
+    isKnown && changes.items.length === 0 && parts.every(({ counts }) => !counts['total']);
+  const Icon = isKnown ? IconCircleCheck : IconHelpCircle;
+  return (
+    <>
+      {problemCount > 0 && (
+        <Section title={summary}>
+          <Problems of={problems} />
+          {problemCount > problems.length && (
+            <Text c="dimmed" mt="md">
+              {formatNumber(problemCount - problems.length)} more are not shown. Filter by team or
+              namespace to see them.
+            </Text>
+          )}
+        </Section>
+      )}
+      {isNew && <FirstStep />}
+      {problemCount === 0 && !isNew && (
+        <Section>
+          <Stack align="center" ta="center" gap="xs" py={48}>
+            <Icon size={48} stroke={1.5} data-tone={isKnown ? 'healthy' : 'quiet'} />
+            <Title order={2}>{summary}</Title>
+            <Text c="dimmed">When something fails, its cause and next step appear here.</Text>
+          </Stack>
+        </Section>
+      )}
+    </>
+  );
+}
+
+function FirstStep() {
+  const { me } = useSession();
+  const [namespace] = useNamespace();
+  if (me.namespaces.length === 0) {
+    return (
+      <Section>
+        <Empty title="Nothing to show yet">
+          <Text c="dimmed">To deploy an app, ask an admin to add {me.userId} to a team.</Text>
+        </Empty>
+      </Section>
+    );
+  }
+  return (
+    <Section>
+      <Empty title="Deploy your first app">
+        <Text c="dimmed">
+          Give Windlass a container image. It rolls it out, and reports its health here.
+        </Text>
+        <DialogButton variant="filled" dialog={{ kind: 'create-deployment' }}>
+          Create deployment
+        </DialogButton>
+        <Text c="dimmed" mt="md">
+          Or use the command line:
+        </Text>
+        <Command args={['deploy', 'hello', '--image', 'nginx:1.27', '--create', '-n', namespace]} />
+      </Empty>
+    </Section>
+  );
+}
+
+const changeStates = {
+  applied: { tone: 'healthy', symbol: '✓', word: null },
+  pending: { tone: 'progress', symbol: '↻', word: 'In progress' },
+  suspected: { tone: 'critical', symbol: '!', word: 'Suspected cause' },
+  failed: { tone: 'critical', symbol: '!', word: 'Failed' },
+  cancelled: { tone: 'quiet', symbol: '–', word: 'Cancelled' },
+};
+
+function Changes({ items, state, note }: Overview['changes']) {
+  const { rows, listProps } = useSteadyRows(items, (it) => [it.kind, it.name, it.at].join());
+  const empty = state === 'unavailable' ? 'They could not be read.' : 'None in the last hour.';
+  return (
+    <Section title="Recent changes" actions={<PageLink to="/audit">Audit log</PageLink>}>
+      <ul className="changes" {...listProps}>
+        {rows.map(({ key, item }) => {
+          const { tone, symbol, word } = changeStates[item.state];
+          return (
+            <li key={key}>
+              <span aria-hidden data-tone={tone} data-symbol={symbol} />
+              <div>
+                <PageLink to={getPagePath(item)}>{item.name}</PageLink> <ChangeSummary of={item} />
+                <Text c="dimmed" fz={13}>
+                  {word && <span data-tone={tone}>{word} · </span>}
+                  {item.userId} · <Ago at={item.at} />
+                </Text>
+              </div>
+            </li>
+          );
+        })}
+      </ul>
+      {(note || rows.length === 0) && <Text c="dimmed">{note ? capitalize(note) : empty}</Text>}
+    </Section>
   );
 }

@@ -45,7 +45,7 @@ function NameForm({ onName }: { readonly onName: (name: string) => void }) {
   const [name, setName] = useState('');
   const [isInvalid, setInvalid] = useState(false);
   return (
-    <Notice title="Sign in to Windlass">
+    <Notice title="Sign in">
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -53,7 +53,7 @@ function NameForm({ onName }: { readonly onName: (name: string) => void }) {
           else setInvalid(true);
         }}
       >
-        <Stack gap={16} align="flex-start">
+        <Stack>
           <TextInput
             label="Name"
             description='This API accepts any name. On the local stack, "admin" sees everything.'
@@ -64,7 +64,9 @@ function NameForm({ onName }: { readonly onName: (name: string) => void }) {
             autoCapitalize="none"
             autoComplete="username"
           />
-          <Button type="submit">Sign in</Button>
+          <Button type="submit" variant="filled">
+            Sign in
+          </Button>
         </Stack>
       </form>
     </Notice>

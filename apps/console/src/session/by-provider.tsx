@@ -38,7 +38,11 @@ export function ByProvider({ provider, regions, children }: ByProviderProps) {
   }, [provider]);
 
   // After an error, going back to the provider takes a click. This prevents a redirect loop.
-  const again = <Button onClick={() => location.reload()}>Sign in again</Button>;
+  const again = (
+    <Button variant="filled" onClick={() => location.reload()}>
+      Sign in again
+    </Button>
+  );
   switch (state.kind) {
     case 'waiting':
       return <Notice title="Signing in…" />;

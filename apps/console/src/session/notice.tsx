@@ -1,6 +1,7 @@
 /** The page before there is a session. */
-import { Stack, Text, Title } from '@mantine/core';
+import { Card, Stack, Text, Title } from '@mantine/core';
 import type { ReactNode } from 'react';
+import { Logo } from '../components/navigation.tsx';
 
 type NoticeProps = {
   readonly title: string;
@@ -10,14 +11,15 @@ type NoticeProps = {
 
 export function Notice({ title, problem, children }: NoticeProps) {
   return (
-    <Stack component="main" maw={440} mx="auto" px={16} py={64} gap={16} align="flex-start">
-      <Title order={1}>{title}</Title>
-      {problem !== undefined && (
-        <Text role="alert" style={{ overflowWrap: 'anywhere' }}>
-          {problem}
-        </Text>
-      )}
-      {children}
+    <Stack component="main" maw={432} mx="auto" px="md" py="16vh" gap="lg" align="center">
+      <Logo />
+      <Card w="100%" p="lg">
+        <Stack>
+          <Title fz={20}>{title}</Title>
+          {problem !== undefined && <Text role="alert">{problem}</Text>}
+          {children}
+        </Stack>
+      </Card>
     </Stack>
   );
 }

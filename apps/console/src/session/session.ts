@@ -10,6 +10,7 @@ export type Session = {
   /** The name of this region; null if it has none. */
   readonly region: string | null;
   readonly otherRegions: readonly { readonly name: string; readonly url: string }[];
+  readonly isExpired: boolean;
   /** Null behind a proxy. */
   readonly signOut: (() => void) | null;
 };

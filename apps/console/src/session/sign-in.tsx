@@ -19,7 +19,7 @@ export function SignIn({ children }: { readonly children: ReactNode }) {
   });
   if (settings === undefined) {
     if (errorUpdateCount === 0) return null;
-    return <Notice title="Windlass" problem="The API is unreachable. Retrying…" />;
+    return <Notice title="No connection" problem="The API is unreachable. Retrying…" />;
   }
   const { signIn, regions } = settings;
   switch (signIn.kind) {

@@ -1,12 +1,13 @@
 /** Creates the API client, fetches the current user, and detects an expired session. */
-import { Button, Group, Text } from '@mantine/core';
+import { Anchor, Button, Text, VisuallyHidden } from '@mantine/core';
 import { useQuery } from '@tanstack/react-query';
 import { type ApiClientOptions, ApiProblem, createApiClient } from '@windlass/api-client';
 import { type ReactNode, useMemo, useState } from 'react';
 import { apiUrl } from '../data/api-url.ts';
 import { syncClock } from '../data/now.ts';
+import { useOverviewFrom } from '../data/overview.ts';
 import { Notice } from './notice.tsx';
-import { SessionContext } from './session.ts';
+import { type Session, SessionContext } from './session.ts';
 import type { ConsoleSettings } from './settings.ts';
 
 export const retryIntervalMs = 5_000;
@@ -45,23 +46,13 @@ export function SignedIn({ credentials, regions, signOut, children }: SignedInPr
     if (me === undefined) return null;
     const here = regions.find(({ url }) => url === `${apiUrl}/console/`);
     const otherRegions = regions.filter((each) => each !== here);
-    return { api, me, region: here?.name ?? null, otherRegions, signOut };
-  }, [api, me, regions, signOut]);
+    return { api, me, region: here?.name ?? null, otherRegions, isExpired, signOut };
+  }, [api, me, regions, isExpired, signOut]);
 
-  if (session === null) return <NoSession problem={problem} signOut={signOut} />;
-  return (
-    <SessionContext value={session}>
-      {isExpired && (
-        <Group role="alert" className="frame" py="sm" gap="0.5rem 1rem">
-          <Text fw={600} c="var(--warning-text)">
-            Your session has expired, so this page is no longer updated.
-          </Text>
-          <Button onClick={() => location.reload()}>Sign in again</Button>
-        </Group>
-      )}
-      {children}
-    </SessionContext>
-  );
+  if (session === null) {
+    return problem ? <NoSession problem={problem} signOut={signOut} /> : <Starting api={api} />;
+  }
+  return <SessionContext value={session}>{children}</SessionContext>;
 }
 
 /** When their session ends, proxies redirect to a login page, or send it with 401 or 403. */
@@ -84,18 +75,23 @@ async function fetchInSession(
   return Response.json(problem, { status: 401 });
 }
 
+/** Every page needs the overview, so its request doesn't wait for /me. */
+function Starting({ api }: Pick<Session, 'api'>) {
+  useOverviewFrom(api);
+  return <VisuallyHidden>Loading…</VisuallyHidden>;
+}
+
 function NoSession({
   problem,
   signOut,
-}: { readonly problem: Error | null } & Pick<SignedInProps, 'signOut'>) {
-  if (problem === null) return <Notice title="Loading…" />;
+}: { readonly problem: Error } & Pick<SignedInProps, 'signOut'>) {
   if (!(problem instanceof ApiProblem)) {
-    return <Notice title="Windlass" problem="The API is unreachable. Retrying…" />;
+    return <Notice title="No connection" problem="The API is unreachable. Retrying…" />;
   }
   if (problem.status >= 429) {
     return (
-      <Notice title="Windlass" problem={`${problem.detail} Retrying…`}>
-        <a href={`${apiUrl}/runbooks/`}>Runbooks</a>
+      <Notice title="Windlass is unavailable" problem={`${problem.detail} Retrying…`}>
+        <Anchor href={`${apiUrl}/runbooks/`}>Runbooks</Anchor>
       </Notice>
     );
   }
@@ -106,7 +102,7 @@ function NoSession({
           The console needs a proxy that signs you in, or CONSOLE_CLIENT_ID in the API's settings.
         </Text>
       )}
-      <Button onClick={signOut ?? (() => location.reload())}>
+      <Button variant="filled" onClick={signOut ?? (() => location.reload())}>
         {signOut === null ? 'Try again' : 'Sign out'}
       </Button>
     </Notice>

@@ -29,7 +29,7 @@ export async function newPage(browser: Browser, user: string | null, viewport = 
 export async function openSecondTab(page: Page): Promise<Page> {
   const tab = await page.context().newPage();
   await tab.goto(page.url(), { waitUntil: 'commit' });
-  await sees(tab, /Sign out/);
+  await tab.getByRole('button', { name: ', account' }).waitFor();
   return tab;
 }
 

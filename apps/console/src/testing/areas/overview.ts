@@ -1,6 +1,5 @@
-import { bodyOf } from '@windlass/api-client';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { sees, seesSoon } from '../browser.ts';
+import { describe, expect, it } from 'vitest';
+import { byKeyboard, phone, sees, seesSoon } from '../browser.ts';
 import {
   type Area,
   button,
@@ -12,15 +11,7 @@ import {
   problem,
   stack,
 } from '../context.ts';
-import {
-  crash,
-  deadLetters,
-  failOperation,
-  fetchState,
-  laggingShard,
-  stuckLock,
-  untilState,
-} from '../failures.ts';
+import { deadLetters, fetchState } from '../failures.ts';
 
 export const overview: Area = {
   prepare: () =>
@@ -30,11 +21,12 @@ export const overview: Area = {
       inputs.map(({ input }) => `cart-${input}`),
     ),
   tests() {
+    frame();
     describe.each(inputs)('by $input', ({ input, press, viewport }) => {
       it('replays a dead letter', async () => {
         const page = await open('', 'admin', viewport);
         await press(link(problem(page, 'dead letters'), 'View dead letters'));
-        await press(button(page, `Replay… cart-${input}`));
+        await press(button(page, `Replay cart-${input}`));
         await sees(page.getByRole('dialog'), /failed after 4 attempts.*webhook/s);
         await confirm(press, page, 'Replay');
         await expect.poll(() => fetchState(stack, `cart-${input}`), pollOptions).toBe('healthy');
@@ -42,3 +34,50 @@ export const overview: Area = {
     });
   },
 };
+
+function frame(): void {
+  it('finds a deployment with Ctrl+K, and keeps a filter until it is cleared', async () => {
+    const page = await open('');
+    await problem(page, 'dead letters').waitFor();
+    const search = async (text: string, first: RegExp) => {
+      await page.keyboard.press('Control+k');
+      await page.getByRole('combobox', { name: 'Search' }).fill(text);
+      await sees(page.getByRole('listbox'), first);
+      await page.keyboard.press('Enter');
+    };
+    await search('RT-KEYB', /^cart-keyboard/);
+    await page.getByRole('heading', { name: 'cart-keyboard', level: 1 }).waitFor();
+    await search('elsewhere', /^Filter by the namespace/);
+    await link(page, 'Dead letters').click();
+    await page.reload();
+    await sees(page, /No dead letters match/);
+    await link(page, 'Overview').click();
+    await sees(page, /Deployments\s+0 in total/);
+    await button(page, 'Clear filter').click();
+    await problem(page, 'dead letters').waitFor();
+  });
+
+  it("uses the server's clock, if the browser's is ten minutes ahead", async () => {
+    const page = await open('', null);
+    await page.clock.setSystemTime(Date.now() + 600_000);
+    await page.getByLabel('Name').fill('admin');
+    await page.keyboard.press('Enter');
+    await sees(page.getByRole('banner'), /Updated \d+ s ago/);
+    await page.route('**/api/**', (route) => route.fulfill({ status: 504, body: '' }));
+    await seesSoon(page.getByRole('banner'), /\d+ s old/);
+    const shown = await page.getByRole('status').locator('time').getAttribute('datetime');
+    expect(Math.abs(Date.parse(shown ?? '') - Date.now())).toBeLessThan(120_000);
+  });
+
+  it('keeps the keyboard in the drawer of a phone, and returns it', async () => {
+    const page = await open('', 'nobody', phone);
+    await sees(page, /Deploy your first app.*windlass deploy hello/s);
+    await byKeyboard(button(page, 'Menu'));
+    const drawer = page.getByRole('dialog');
+    await drawer.locator(':focus').waitFor();
+    await page.keyboard.press('Shift+Tab');
+    expect(await drawer.locator(':focus').innerText()).toBe('Audit log');
+    await page.keyboard.press('Escape');
+    await page.locator('[aria-label=Menu]:focus').waitFor();
+  });
+}

@@ -1,0 +1,155 @@
+/** Sample overviews: with issues, without any, and for a new user. */
+import type { Schemas } from '@windlass/api-client';
+import { ordersDiagnosis } from './databases.ts';
+import { ago, checkoutDiagnosis, imageChange, runbook } from './deployments.ts';
+import { streamDiagnosis } from './locks-and-streams.ts';
+
+type Overview = Schemas['Overview'];
+type Part = Overview['parts'][number];
+type Tile = NonNullable<Part['tile']>;
+type Tone = Tile['segments'][number]['tone'];
+
+const current = { state: 'current', readAt: ago(0), note: null } as const;
+
+function part(name: Part['name'], fields: Partial<Part>): Part {
+  const none = { tile: null, problemCount: 0, severity: 'none', advice: null } as const;
+  return { name, summary: 'Control plane is healthy', counts: {}, ...none, ...current, ...fields };
+}
+
+function job(
+  name: Part['name'],
+  label: string,
+  bar: Partial<Record<Tone, number>>,
+  alert: string | null,
+  detail: string | null,
+): Part {
+  const segments = (['healthy', 'progress', 'warning', 'critical'] as const)
+    .map((tone) => ({ tone, count: bar[tone] ?? 0, label: `${bar[tone]} ${tone}` }))
+    .filter(({ count }) => count > 0);
+  const value = bar.healthy ?? 0;
+  return part(name, {
+    summary: 'None',
+    counts: { total: value },
+    tile: { value, label, segments, alert, detail },
+    ...(alert && { problemCount: 1, severity: name === 'deployments' ? 'critical' : 'warning' }),
+  });
+}
+
+const lostNode: Schemas['Diagnosis'] = {
+  kind: 'locks',
+  scope: 'REGIONAL',
+  name: 'lockmgr-2',
+  namespace: null,
+  severity: 'warning',
+  state: 'node-lost',
+  since: ago(6),
+  title: 'Lock node has not responded for 6 min',
+  summary: '2 of 3 nodes are up. The cluster cannot tolerate another failure.',
+  causes: [],
+  stillWorks: 'REGIONAL locks are still available',
+  next: [{ action: 'locks', label: 'View nodes' }, runbook('lock-node-lost')],
+};
+
+function change(
+  name: string,
+  minutes: number,
+  fields: Partial<Overview['changes']['items'][number]>,
+): Overview['changes']['items'][number] {
+  const none = { summary: '', action: null, fields: [], fieldsOmitted: 0 };
+  return {
+    kind: 'deployment',
+    name,
+    at: ago(minutes),
+    userId: 'alice',
+    state: 'applied',
+    ...none,
+    ...fields,
+  };
+}
+
+const replicas = { field: 'replicas', type: 'changed', before: '2', after: '6' } as const;
+const applied = [
+  change('orders', 32, {
+    kind: 'database',
+    userId: 'windlass',
+    action: 'drift repair',
+    fields: [{ ...replicas, before: null }],
+  }),
+  change('search', 40, { userId: 'grace', fields: [replicas] }),
+  change('blog', 52, { userId: 'ci-blog', action: 'created with blog/site:3.1' }),
+];
+
+export const overview: Overview = {
+  at: ago(0.04),
+  summary: '4 issues need attention',
+  problemCount: 4,
+  problems: [checkoutDiagnosis, ordersDiagnosis, lostNode, streamDiagnosis],
+  parts: [
+    job(
+      'deployments',
+      'of 207 healthy',
+      { healthy: 203, progress: 3, critical: 1 },
+      '1 degraded',
+      '3 rolling out',
+    ),
+    job(
+      'databases',
+      'of 18 without issues',
+      { healthy: 17, warning: 1 },
+      '1 with a failed operation',
+      null,
+    ),
+    job(
+      'locks',
+      'of 3 nodes up',
+      { healthy: 2, critical: 1 },
+      'lockmgr-2 unreachable',
+      '412 held · 35 waiting',
+    ),
+    job(
+      'streams',
+      'of 30 shards caught up',
+      { healthy: 28, warning: 2 },
+      '2 behind',
+      'Highest lag 41 min',
+    ),
+    part('windlass', {}),
+  ],
+  changes: {
+    ...current,
+    items: [
+      change('cart', 1, { userId: 'ci-shop', state: 'pending', action: 'restarted' }),
+      change('checkout', 15, { state: 'suspected', ...imageChange }),
+      ...applied,
+    ],
+  },
+};
+
+export const calmOverview: Overview = {
+  ...overview,
+  summary: 'No issues found',
+  problemCount: 0,
+  problems: [],
+  parts: [
+    job('deployments', 'of 207 healthy', { healthy: 207 }, null, null),
+    job('databases', 'of 18 without issues', { healthy: 18 }, null, null),
+    job('locks', 'of 3 nodes up', { healthy: 3 }, null, '412 held · 35 waiting'),
+    job('streams', 'of 30 shards caught up', { healthy: 30 }, null, '3 workers'),
+    part('windlass', {}),
+  ],
+  changes: { ...current, items: applied },
+};
+
+const absent = { summary: 'Not connected', state: 'not-connected' } as const;
+
+export const emptyOverview: Overview = {
+  ...calmOverview,
+  parts: [
+    job('deployments', 'in total', {}, null, null),
+    job('databases', 'in total', {}, null, null),
+    part('locks', { ...absent, advice: 'Set `LOCKS_ADDRESS` on the API' }),
+    part('streams', { ...absent, advice: 'Start a lease consumer with the same `NATS_URL`' }),
+    part('windlass', {}),
+  ],
+  changes: { ...current, items: [] },
+};

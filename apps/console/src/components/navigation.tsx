@@ -1,0 +1,72 @@
+import { Group, NavLink } from '@mantine/core';
+import {
+  IconBox,
+  IconDatabase,
+  IconKey,
+  IconLayoutGrid,
+  IconLock,
+  IconMail,
+  IconNotes,
+  IconRipple,
+  IconSteeringWheel,
+} from '@tabler/icons-react';
+import type { Schemas } from '@windlass/api-client';
+import { formatCount, formatNumber } from '@windlass/base';
+import { Link, useLocation } from 'wouter';
+import { useOverview } from '../data/overview.ts';
+import { seesEverything } from '../data/permissions.ts';
+import { useSession } from '../session/session.ts';
+import { StateBadge } from './state.tsx';
+
+const pages = [
+  { label: 'Overview', path: '/', Icon: IconLayoutGrid },
+  { label: 'Deployments', path: '/deployments', Icon: IconBox },
+  { label: 'Databases', path: '/databases', Icon: IconDatabase },
+  { label: 'Secrets', path: '/secrets', Icon: IconKey },
+  { label: 'Locks', path: '/locks', Icon: IconLock },
+  { label: 'Streams', path: '/streams', Icon: IconRipple },
+  { label: 'Dead letters', path: '/dead-letters', Icon: IconMail },
+  { label: 'Audit log', path: '/audit', Icon: IconNotes },
+];
+
+export function listPages(me: Schemas['Me']) {
+  return pages.filter(({ path }) =>
+    path === '/locks' ? me.canListLocks : path !== '/streams' || seesEverything(me),
+  );
+}
+
+export function Logo() {
+  return (
+    <Group gap="sm" fz={17} fw={700}>
+      <IconSteeringWheel color="var(--progress-text)" /> Windlass
+    </Group>
+  );
+}
+
+export function Navigation({ onChoose }: { readonly onChoose?: () => void }) {
+  const { me } = useSession();
+  const [current] = useLocation();
+  const parts = useOverview().data?.parts ?? [];
+  const letters = parts.find(({ name }) => name === 'windlass')?.counts['deadLetters'];
+  return listPages(me).map(({ label, path, Icon }) => {
+    const part = parts.find(({ name }) => `/${name}` === path);
+    const count = (path === '/dead-letters' ? letters : part?.problemCount) ?? 0;
+    const severity = part?.severity ?? 'warning';
+    const text = `${severity === 'critical' ? '! ' : ''}${formatNumber(count)}`;
+    return (
+      <NavLink
+        key={path}
+        className="nav-link"
+        component={Link}
+        href={path}
+        label={label}
+        leftSection={<Icon size={18} stroke={1.75} />}
+        rightSection={count > 0 && <StateBadge of={severity}>{text}</StateBadge>}
+        onClick={() => onChoose?.()}
+        aria-label={label}
+        title={count > 0 ? `${formatCount(count, 'issue')}, ${severity}` : undefined}
+        aria-current={path === `/${current.split('/')[1]}` ? 'page' : undefined}
+      />
+    );
+  });
+}
