@@ -1,5 +1,6 @@
 /** The scenes to capture: each page, tab and dialog. */
 
+import { changeScenes } from './changes.ts';
 import { deployments, rollback } from './deployments.ts';
 import { globalCluster, sharedLock } from './locks-and-streams.ts';
 import { calmOverview } from './overview.ts';
@@ -143,6 +144,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   search: { path: '/', steps: ['Search', ['Search', 'ch']], shows: 'results' },
   account: { path: '/', steps: ['ada, account'], shows: 'ada (admin)' },
   regions: { path: '/', steps: ['us-east'], shows: 'us-west' },
+  ...changeScenes,
   'not-found': { path: '/nowhere' },
   'sign-in': { path: '/', signIn: 'name', steps: ['Sign in'], shows: 'Use 1 to 254' },
   'sign-in-rejected': { path: '/', responses: { '/me': noUser }, shows: 'Access denied' },

@@ -12,7 +12,7 @@ export class ErrorBoundary extends Component<{ readonly children: ReactNode }> {
   override render() {
     if (!this.state.hasFailed) return this.props.children;
     return (
-      <div className="notice" role="alert">
+      <div className="not-loaded" role="alert">
         <Text>This part of the console could not be loaded.</Text>
         <Button onClick={() => location.reload()}>Reload the page</Button>
       </div>
