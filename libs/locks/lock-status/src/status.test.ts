@@ -25,6 +25,7 @@ function status(
     region: 'east',
     role: '',
     enforcesTenants: true,
+    tenants: [],
   };
   const raft = { leaderId: 0n, term: 2n, commitIndex: 9_000n, lastIndex: 9_000n, suspended: false };
   return { ...node, ...raft, lockCount: 0n, waiterCount: 0n, regions: [], members, ...fields };
@@ -77,6 +78,17 @@ describe('the cluster', () => {
       { name: 'lockmgr-2', state: 'node-half-joined', scope: 'GLOBAL' },
       { name: 'lockmgr-3', state: 'node-half-joined', scope: 'REGIONAL' },
     ]);
+  });
+
+  it('shows a dead node in its tile', () => {
+    const view = toClusterView('REGIONAL', [withThird([0, false])]);
+    const { tile } = reportLocks({ ...view, problems: [], readAt: '2026-12-26' }, null);
+    expect(tile).toMatchObject({
+      value: 2,
+      label: 'of 3 nodes up',
+      alert: 'lockmgr-2 unreachable',
+    });
+    expect(tile?.segments.map(({ tone }) => tone)).toEqual(['healthy', 'healthy', 'critical']);
   });
 
   it("shows the leader's view, even if the API only reaches a follower", () => {
