@@ -68,7 +68,7 @@ const stepSchema = schemaFor<NextStep>()(
   ),
 );
 
-const changeSummary = {
+export const changeSummary = {
   action: nullableText('Such as `rolled back`. Null if the fields say it all.'),
   fields: Type.Array(
     Type.Object({

@@ -189,14 +189,20 @@ function revision(
   number: number,
   createdBy: string,
   minutes: number,
-  summary: string,
+  ...[action, ...images]: [action: string | null, before?: string, after?: string]
 ): Schemas['Revision'] {
+  const [before = null, after = null] = images;
   return {
     revision: number,
     requestId: 'r1',
     operation: 'UPDATE',
     status: 'SUCCESS',
-    summary,
+    summary: action ?? `image ${before} -> ${after}`,
+    summaryParts: {
+      action,
+      fields: after === null ? [] : [{ field: 'image', type: 'changed', before, after }],
+      fieldsOmitted: number === 41 ? 1 : 0,
+    },
     changes,
     spec,
     healthy: number !== 41 && number !== 38,
@@ -211,10 +217,10 @@ function revision(
 }
 
 export const history = [
-  revision(41, 'alice', 15, 'image 1.9.2 -> 1.9.3, env DB_URL removed'),
-  revision(40, 'ada', 4_320, 'image 1.9.1 -> 1.9.2'),
+  revision(41, 'alice', 15, null, '1.9.2', '1.9.3'),
+  revision(40, 'ada', 4_320, null, '1.9.1', '1.9.2'),
   revision(39, 'ci', 4_400, 'restarted, because the secret shop changed'),
-  revision(38, 'bob', 11_520, 'image 1.9.0 -> 1.9.1, replicas 2 -> 3'),
+  revision(38, 'bob', 11_520, null, '1.9.0', '1.9.1'),
 ];
 
 export const rollback: Schemas['DryRun'] = {

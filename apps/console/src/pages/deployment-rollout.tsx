@@ -1,11 +1,11 @@
 /** The cards for the pods and the revisions of a deployment. */
 import { Anchor, Box, Text } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
+import { ChangeSummary } from '../components/change-summary.tsx';
 import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
 import { Loaded, Note, Section } from '../components/page.tsx';
-import { StateBadge, Tiles, ValueChange } from '../components/state.tsx';
+import { StateBadge, Tiles } from '../components/state.tsx';
 import { Author, Image, PageLink } from '../components/text.tsx';
-import { capitalize } from '../data/format.ts';
 import { toRolloutLines } from '../data/pods.ts';
 import type { PagedList } from '../data/poll.ts';
 import { useParameter } from '../data/url-params.ts';
@@ -89,20 +89,11 @@ function Result({ of, live }: { readonly of: Revision; readonly live: Deployment
   );
 }
 
-/** Such as `image 1.9.2 -> 1.9.3`. Values with spaces stay text, because their ends are unclear. */
-const valueChange = /(?<=(?:^|[,:] )\S+ )(\S+ -> \S+?)(?=, | and \d|$)/;
-
 function Change({ name, of }: { readonly name: string; readonly of: Revision }) {
-  const { summary, release, error } = of;
-  const parts = capitalize(summary)
-    .split(valueChange)
-    .map((part, index) => {
-      const [before = null, after = null] = part.split(' -> ');
-      return index % 2 === 0 ? part : <ValueChange key={index} before={before} after={after} />;
-    });
+  const { summaryParts, release, error } = of;
   return (
     <>
-      {parts}
+      <ChangeSummary of={summaryParts} />
       {release && (
         <Text c="dimmed" fz={13}>
           Release command {release.status === 'running' ? 'started' : release.status}

@@ -10,6 +10,7 @@ import {
   ShownHealth,
   scheduleStates,
   stoppedMessage,
+  summarizeRevision,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
@@ -26,6 +27,7 @@ import {
   teamSchema,
   timestamp,
 } from '../../http/schemas/primitives.ts';
+import { changeSummary } from '../../overview/schemas.ts';
 import { specChangesSchema, warningsSchema } from './dry-run.ts';
 import { releaseSchema } from './release.ts';
 import { putBodyReference } from './request.ts';
@@ -185,6 +187,7 @@ const revisionSchema = Type.Object(
     operation: oneOf('The operation.', Object.values(Operation)),
     status: oneOf('Its result, or OPEN.', Object.values(RevisionStatus)),
     summary: Type.String({ description: 'Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`.' }),
+    summaryParts: Type.Object(changeSummary, { description: 'The `summary` as data.' }),
     changes: specChangesSchema('Compared with the last revision before it that has not failed.'),
     spec: reference<DeploymentSpec>('DeploymentSpec'),
     healthy: Type.Boolean({
@@ -209,17 +212,15 @@ type Revision = Static<typeof revisionSchema>;
 const revisionListSchema = pageSchema<Revision>('RevisionList', 'Revision');
 
 export function presentRevision(record: ListedRevision): Revision {
+  const change = [record.operation, record.previousSpec, record.spec, record.restartCause] as const;
+  const parts = summarizeRevision(...change);
   return {
     revision: record.revision,
     requestId: record.requestId,
     operation: record.operation,
     status: record.status,
-    summary: describeRevision(
-      record.operation,
-      record.previousSpec,
-      record.spec,
-      record.restartCause,
-    ),
+    summary: describeRevision(...change),
+    summaryParts: { ...parts, fields: [...parts.fields] },
     changes: [...diffSpecs(record.previousSpec, record.spec)],
     spec: record.spec,
     healthy: record.healthy,
