@@ -1,8 +1,9 @@
 /** Changes the image, the variables or the YAML of a deployment, or deletes it. */
 import { TextInput } from '@mantine/core';
-import { bodyOf, type Schemas } from '@windlass/api-client';
+import { bodyOf, deploymentDocument, type Schemas } from '@windlass/api-client';
 import { shortName, toNameArguments } from '@windlass/base';
 import { useState } from 'react';
+import { stringify } from 'yaml';
 import { Loaded, Note } from '../components/page.tsx';
 import { nullIfMissing } from '../data/errors.ts';
 import { useSession } from '../session/session.ts';
@@ -12,7 +13,7 @@ import { useSeen } from './seen.ts';
 import { Preview, readRequest, useSpecChange } from './spec-change.tsx';
 import { createRow, isFilled, type Row, toRow, toVariable } from './variable-rows.ts';
 import { Variables } from './variables.tsx';
-import { formatDocument, parseDocument } from './yaml-document.ts';
+import { parseDocument } from './yaml-document.ts';
 import { YamlEditor } from './yaml-editor.tsx';
 
 type Props = { readonly name: string };
@@ -129,9 +130,8 @@ function YamlDialog({ name }: Props) {
       signal,
     });
     const live = await nullIfMissing(bodyOf(call));
-    const { paused: _paused, restartedAt: _restartedAt, ...stored } = request.spec;
-    const body = { namespace: request.namespace, ...(live?.spec ?? stored) };
-    const text = formatDocument('deployment', { name: shortName(name), body });
+    const document = deploymentDocument({ ...request, spec: live?.spec ?? request.spec });
+    const text = stringify(document, { lineWidth: 0 });
     return { etag, text, warnings: live?.warnings ?? [] };
   });
   const [typed, setTyped] = useState<string | null>(null);

@@ -1,6 +1,6 @@
 /** One document in the format of `windlass apply -f`: its kind and name, and the body of a PUT. */
-import { compareText, fail, isObject, ok, type Result } from '@windlass/base';
-import { isPair, LineCounter, type Pair, parseAllDocuments, stringify, visit } from 'yaml';
+import { fail, isObject, ok, type Result } from '@windlass/base';
+import { isPair, LineCounter, parseAllDocuments, stringify, visit } from 'yaml';
 
 export type YamlDocument = {
   readonly name: string;
@@ -43,10 +43,5 @@ export function parseDocument(
 }
 
 export function formatDocument(kind: 'deployment' | 'database', document: YamlDocument): string {
-  // As in an export. The API returns fields sorted by their length.
-  const first = ['name', kind, 'namespace', 'image', 'replicas'].toReversed();
-  const sortMapEntries = (a: Pair, b: Pair) =>
-    first.indexOf(String(b.key)) - first.indexOf(String(a.key)) ||
-    compareText(String(a.key), String(b.key));
-  return stringify({ [kind]: document.name, ...document.body }, { lineWidth: 0, sortMapEntries });
+  return stringify({ [kind]: document.name, ...document.body }, { lineWidth: 0 });
 }
