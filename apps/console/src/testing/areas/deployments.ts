@@ -12,7 +12,7 @@ async function createCatalog(): Promise<void> {
     image: 'shop/catalog:1.0',
     env: [
       { name: 'MODE', value: 'fast' },
-      { name: 'TOKEN', secretKeyRef: { name: 'catalog', key: 'token', optional: true } },
+      { name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } },
     ],
     service: { ports: [{ port: 80 }] },
     jobs: [{ name: 'reindex', schedule: '0 3 1 * *', command: ['reindex'] }],
@@ -57,7 +57,7 @@ export const deployments: Area = {
       await link(page, 'catalog').click();
       await sees(page, new RegExp(`catalog\\.${namespace}\\.svc:80.*Job reindex\\s+next in`, 's'));
       for (const [name, text] of [
-        ['Environment', /MODE\s+fast.*TOKEN\s+Hidden\s+Secret catalog token/s],
+        ['Environment', /MODE\s+fast.*NODE\s+Pod spec\.nodeName/s],
         ['Jobs', /reindex\s+Monthly on day 1 at 03:00 UTC.*No recent runs/s],
         ['YAML', /deployment: catalog\s+namespace: .*image: shop\/catalog:1\.0/s],
       ] as const) {
