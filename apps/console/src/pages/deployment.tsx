@@ -90,7 +90,7 @@ export default function DeploymentPage() {
     >
       <Loaded result={result}>
         {() => {
-          if (deployment) return <Tabs of={deployment} {...{ canChange, banner, revisions }} />;
+          if (deployment) return <Tabs of={deployment} {...{ spec, canChange, banner, revisions }} />;
           if (diagnosis)
             return (
               <Stack>
