@@ -50,7 +50,7 @@ function createPodColumns({ kind, name }: Subject): Column<Schemas['Pod']>[] {
     );
   };
   const columns: Column<Schemas['Pod']>[] = [
-    { title: 'Pod and its log', phone: 'name', cell: logs },
+    { title: 'Name', phone: 'name', cell: logs },
     { title: 'Status', widthRem: 12, phone: 'state', cell: status },
     { title: 'Revision', widthRem: 4.5, phone: 'hidden', cell: (it) => it.revision },
     { title: 'Restarts', widthRem: 4.5, phone: 'hidden', cell: (it) => it.restarts },

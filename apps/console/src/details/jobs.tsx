@@ -96,7 +96,7 @@ export function Jobs(props: { readonly of: Schemas['Deployment']; readonly canCh
   ];
   const runColumns: readonly Column<Run>[] = [
     {
-      title: 'Run and its log',
+      title: 'Name',
       widthRem: 20,
       phone: 'name',
       cell: (it) => (

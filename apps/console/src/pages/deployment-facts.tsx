@@ -103,7 +103,7 @@ export function Drift({ of: { outsideChanges } }: { readonly of: Deployment }) {
           {fields.map((field) => (
             <Chip key={field}>{field}</Chip>
           ))}
-          <Text ml="auto">
+          <Text>
             <Author name={manager} at={at} />
           </Text>
         </Group>

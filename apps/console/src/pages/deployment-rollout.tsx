@@ -1,4 +1,5 @@
 /** The cards for the pods and the revisions of a deployment. */
+import './deployment-rollout.css';
 import { Anchor, Box, Text } from '@mantine/core';
 import type { Schemas } from '@windlass/api-client';
 import { ChangeSummary } from '../components/change-summary.tsx';
@@ -42,7 +43,7 @@ export function Rollout({ of }: { readonly of: Deployment }) {
         </Box>
       ),
     },
-    { title: 'Status', widthRem: 13, cell: (it) => it.text },
+    { title: 'Status', widthRem: 16, cell: (it) => it.text },
   ];
   const toggle = (
     <Anchor component="button" onClick={() => setListed(listed ? '' : 'true')}>

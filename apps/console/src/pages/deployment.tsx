@@ -125,8 +125,8 @@ function Tabs(props: {
     Summary: (
       <Columns aside={<DeploymentFacts of={of} spec={spec} />}>
         <Rollout of={of} />
-        <Drift of={of} />
         {revisions}
+        <Drift of={of} />
       </Columns>
     ),
     Logs: <Logs {...subject} />,
