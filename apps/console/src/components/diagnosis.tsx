@@ -139,7 +139,11 @@ function StepButton({ target, label, variant }: Step & { readonly variant: strin
   const props = { variant, children: label };
   if (target.kind === 'dialog') return <DialogButton dialog={target.dialog} {...props} />;
   if (target.kind === 'page') {
-    return <Button component={Link} href={target.path} state={{}} {...props} />;
+    return (
+      <Link asChild href={target.path} state={{}}>
+        <Button component="a" {...props} />
+      </Link>
+    );
   }
   return <Button component="a" href={apiUrl + target.path} target="_blank" {...props} />;
 }

@@ -1027,7 +1027,7 @@ export interface paths {
         };
         /**
          * Get the status overview
-         * @description Returns the problems of this region by severity, a summary for each job, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data.
+         * @description Returns the problems of this region by severity, a summary for each job, and the changes of the last hour. By default, each part has 500 ms to respond. A part that times out shows its last known data and the age of that data. `team` and `namespace` narrow the deployments, databases and dead letters.
          */
         get: operations["getOverview"];
         put?: never;
@@ -5008,6 +5008,8 @@ export interface components {
             id?: string;
             /** @description For `runbook`: its path on this server. */
             path?: string;
+            /** @description The step that may fix the problem. If none has it, start with the first. */
+            primary?: boolean;
         };
         /** @description The state of one resource, its cause, and what to do next. */
         Diagnosis: {
@@ -5047,6 +5049,39 @@ export interface components {
             summary: string;
             /** @description Causes and further notes, one line each. */
             causes: string[];
+            /** @description The change that has probably caused this state. */
+            suspect?: {
+                /** @description Such as `This started with revision 41`. */
+                label: string;
+                /** @description Null for the operation of a database. */
+                revision: number | null;
+                /** @description Who requested it. */
+                userId: string;
+                /**
+                 * Format: date-time
+                 * @description When it was accepted.
+                 */
+                at: string;
+                /** @description Such as `rolled back`. Null if the fields say it all. */
+                action: string | null;
+                fields: {
+                    /** @description Such as `image` or `env DB_URL`. */
+                    field: string;
+                    /**
+                     * @description What happened to it.
+                     * @enum {string}
+                     */
+                    type: "added" | "changed" | "removed";
+                    /** @description Shortened. Null if it is unset, unknown, or not shown. */
+                    before: string | null;
+                    /** @description The same. Variables, files and long values are never shown. */
+                    after: string | null;
+                }[];
+                /** @description How many more fields have changed. */
+                fieldsOmitted: number;
+                /** @description The line of `causes` that says the same in words. */
+                text: string;
+            };
             /** @description What is not affected, such as `3 pods are serving traffic`. */
             stillWorks: string | null;
             /** @description In the recommended order. */
@@ -5227,6 +5262,36 @@ export interface components {
                 counts: {
                     [key: string]: number;
                 };
+                /** @description The summary, for a dashboard. Null without data, and for Windlass itself. */
+                tile: {
+                    /** @description The headline, such as 203. */
+                    value: number;
+                    /** @description Follows the value, such as `of 207 healthy`. */
+                    label: string;
+                    /** @description The parts of a bar. */
+                    segments: {
+                        count: number;
+                        /**
+                         * @description quiet: idle or unknown.
+                         * @enum {string}
+                         */
+                        tone: "healthy" | "progress" | "warning" | "critical" | "quiet";
+                        /** @description Such as `1 degraded`. */
+                        label: string;
+                    }[];
+                    /** @description What is wrong, such as `1 degraded`. */
+                    alert: string | null;
+                    /** @description Such as `3 rolling out`. */
+                    detail: string | null;
+                } | null;
+                problemCount: number;
+                /**
+                 * @description Of its worst problem.
+                 * @enum {string}
+                 */
+                severity: "critical" | "warning" | "none";
+                /** @description How to connect a job that is not connected. */
+                advice: string | null;
                 /**
                  * @description outdated: the last known data. unavailable: there is no data. not-connected: this region does not use the job.
                  * @enum {string}
@@ -5258,6 +5323,28 @@ export interface components {
                     userId: string;
                     /** @description Such as `revision 41: image 1.9.2 -> 1.9.3`. */
                     summary: string;
+                    /**
+                     * @description suspected: it was applied, and is the `suspect` of a problem.
+                     * @enum {string}
+                     */
+                    state: "pending" | "applied" | "suspected" | "failed" | "cancelled";
+                    /** @description Such as `rolled back`. Null if the fields say it all. */
+                    action: string | null;
+                    fields: {
+                        /** @description Such as `image` or `env DB_URL`. */
+                        field: string;
+                        /**
+                         * @description What happened to it.
+                         * @enum {string}
+                         */
+                        type: "added" | "changed" | "removed";
+                        /** @description Shortened. Null if it is unset, unknown, or not shown. */
+                        before: string | null;
+                        /** @description The same. Variables, files and long values are never shown. */
+                        after: string | null;
+                    }[];
+                    /** @description How many more fields have changed. */
+                    fieldsOmitted: number;
                 }[];
                 /**
                  * @description outdated: the last known data. unavailable: there is no data. not-connected: this region does not use the job.
@@ -8756,6 +8843,10 @@ export interface operations {
     listDeadLetters: {
         parameters: {
             query?: {
+                /** @description Kubernetes namespace. */
+                namespace?: string;
+                /** @description Only resources in the namespaces of this team. */
+                team?: string;
                 /** @description Only those that can be replayed, or only the others. */
                 replayable?: boolean;
                 /** @description Only reasons that contain this text, in any case. */
@@ -9197,6 +9288,10 @@ export interface operations {
     listAudit: {
         parameters: {
             query?: {
+                /** @description Kubernetes namespace. */
+                namespace?: string;
+                /** @description Only resources in the namespaces of this team. */
+                team?: string;
                 /** @description Only entries of this user. Only admins, viewers and members of teams can select other users. */
                 user?: string;
                 /** @description Only entries with this target, such as the name of a deployment. */
@@ -12182,7 +12277,12 @@ export interface operations {
     };
     getOverview: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Kubernetes namespace. */
+                namespace?: string;
+                /** @description Only resources in the namespaces of this team. */
+                team?: string;
+            };
             header?: {
                 /** @description With `wait=6`, each part has 6 seconds to respond. At most 10. */
                 Prefer?: string;
