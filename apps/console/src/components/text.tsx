@@ -60,6 +60,16 @@ export function Address({ text }: { readonly text: string }) {
   );
 }
 
+export function Author({ name, at }: { readonly name: string | null; readonly at: string | null }) {
+  return (
+    name && (
+      <>
+        <Address text={name} /> · <Ago at={at} />
+      </>
+    )
+  );
+}
+
 /** Shortens a digest as Docker does. The tooltip shows the full text. */
 export function Image({ name }: { readonly name: string }) {
   return (
@@ -73,8 +83,7 @@ export function Image({ name }: { readonly name: string }) {
 export function PageLink(props: { readonly to: string | null; readonly children: ReactNode }) {
   if (props.to === null) return props.children;
   return (
-    // With a state, details.tsx also notices a link to the URL that is already open.
-    <Link asChild href={props.to} state={{}}>
+    <Link asChild href={props.to}>
       <Anchor fw="inherit">{props.children}</Anchor>
     </Link>
   );

@@ -10,6 +10,7 @@ import {
   ShownHealth,
   scheduleStates,
   stoppedMessage,
+  summarizeRevision,
 } from '@windlass/deployment-model';
 import type { DeploymentRecord, ListedRevision } from '@windlass/deployment-store';
 import { type Static, Type } from 'typebox';
@@ -26,6 +27,7 @@ import {
   teamSchema,
   timestamp,
 } from '../../http/schemas/primitives.ts';
+import { changeSummary } from '../../overview/schemas.ts';
 import { specChangesSchema, warningsSchema } from './dry-run.ts';
 import { releaseSchema } from './release.ts';
 import { putBodyReference } from './request.ts';
@@ -73,8 +75,12 @@ const deploymentSchema = Type.Object(
     revision: Type.Integer({ description: 'The last applied revision.' }),
     changedBy: nullableText('The user who requested this revision; null if it is unknown.'),
     changedAt: nullableTimestamp('When this revision was accepted; null if it is unknown.'),
+    failedRevision: nullableInteger('The newest revision, if it could not be applied.'),
     image: Type.String(),
     url: nullableText('The address of its `ingress`; null if it has none.'),
+    serviceHost: Type.Optional(
+      Type.String({ description: 'The DNS name of its `service` in the cluster. Not in lists.' }),
+    ),
     replicas: Type.Integer({ description: 'The requested number of pods.' }),
     readyReplicas: Type.Integer(),
     updatedReplicas: Type.Integer({ description: 'Pods that run the newest template.' }),
@@ -130,6 +136,7 @@ export function presentDeployment(record: DeploymentRecord, teams: CallerTeams):
     revision: record.revision,
     changedBy: record.changedBy,
     changedAt: record.changedAt?.toISOString() ?? null,
+    failedRevision: record.failedRevision,
     image: record.image,
     url: record.url,
     replicas: record.replicas,
@@ -180,11 +187,13 @@ const revisionSchema = Type.Object(
     operation: oneOf('The operation.', Object.values(Operation)),
     status: oneOf('Its result, or OPEN.', Object.values(RevisionStatus)),
     summary: Type.String({ description: 'Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`.' }),
+    summaryParts: Type.Object(changeSummary, { description: 'The `summary` as data.' }),
     changes: specChangesSchema('Compared with the last revision before it that has not failed.'),
     spec: reference<DeploymentSpec>('DeploymentSpec'),
     healthy: Type.Boolean({
       description: 'Whether its image ran with ready pods, and without a crash loop soon after.',
     }),
+    crashed: Type.Boolean({ description: 'Whether its pods were ready, but crashed soon after.' }),
     error: Type.Unsafe<{ code: string; message: string } | null>({
       type: ['object', 'null'],
       required: ['code', 'message'],
@@ -203,20 +212,19 @@ type Revision = Static<typeof revisionSchema>;
 const revisionListSchema = pageSchema<Revision>('RevisionList', 'Revision');
 
 export function presentRevision(record: ListedRevision): Revision {
+  const change = [record.operation, record.previousSpec, record.spec, record.restartCause] as const;
+  const parts = summarizeRevision(...change);
   return {
     revision: record.revision,
     requestId: record.requestId,
     operation: record.operation,
     status: record.status,
-    summary: describeRevision(
-      record.operation,
-      record.previousSpec,
-      record.spec,
-      record.restartCause,
-    ),
+    summary: describeRevision(...change),
+    summaryParts: { ...parts, fields: [...parts.fields] },
     changes: [...diffSpecs(record.previousSpec, record.spec)],
     spec: record.spec,
     healthy: record.healthy,
+    crashed: record.wasHealthy && !record.healthy,
     error: record.error,
     ...(record.release !== null && { release: record.release }),
     attempts: record.attempts,
