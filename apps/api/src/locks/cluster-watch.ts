@@ -3,9 +3,9 @@
 import { pause, systemClock } from '@windlass/base';
 import type { PartReport } from '@windlass/diagnosis';
 import {
-  diagnoseCluster,
   type History,
   type LockCluster,
+  presentCluster,
   reportLocks,
   type ScopeName,
   toClusterView,
@@ -45,8 +45,7 @@ export function watchCluster(
     const history = updateHistory(histories.get(scope) ?? null, view, systemClock.nowMs());
     histories.set(scope, history);
     if (scope === 'REGIONAL') enforcesTenants = view.enforcesTenants;
-    const readAt = new Date(history.readAtMs).toISOString();
-    return { ...view, problems: diagnoseCluster(view, history), readAt };
+    return presentCluster(view, history);
   }
 
   function read(scope: ScopeName): Promise<LockCluster> {

@@ -125,6 +125,7 @@ const nodeSchema = Type.Object(
       'The index of its last log entry. The log does not start at 0. Null: unknown.',
     ),
     entriesBehind: nullableInteger('Committed entries that it lacks; null: unknown.'),
+    lastSeenAt: nullableTimestamp('When it was last up. Null: not since the API started.'),
     summary: Type.String({ description: 'Such as `leader` or `4,211 entries behind`.' }),
   },
   { $id: 'LockNode', description: 'A node of the lock manager.' },
@@ -162,6 +163,7 @@ const clusterSchema = schemaFor<LockCluster>()(
       mayFail: Type.Integer({
         description: 'How many more node failures it can tolerate. For GLOBAL: region failures.',
       }),
+      term: Type.Integer({ description: 'The Raft term. Each election raises it.' }),
       commitIndex: Type.Integer({ description: 'The newest entry that is known to be committed.' }),
       lockCount: Type.Integer({ description: 'Held locks.' }),
       waiterCount: Type.Integer({ description: 'Requests in all queues.' }),

@@ -41,6 +41,10 @@ const workerSchema = Type.Object({
         'minutes',
         'long',
       ]),
+      state: oneOf(
+        "lagging: more than 1 minute behind. stuck: no progress for 1 minute. unread: its worker is silent, or can't read.",
+        ['caught-up', 'lagging', 'stuck', 'unread'],
+      ),
     }),
     { description: 'Sorted by ID. Each shard has only one worker.' },
   ),
@@ -67,6 +71,18 @@ const moveSchema = Type.Object({
   reason: Type.String({ description: 'Such as `balance`, `expired` or `not renewed in time`.' }),
 });
 
+const lagHistorySchema = Type.Object(
+  {
+    startsAt: timestamp('The start of the first step.'),
+    stepSeconds: Type.Integer(),
+    lagSeconds: Type.Array(nullableInteger('Null: no data.'), {
+      description: 'The highest lag of any shard in each step, oldest first.',
+    }),
+    summary: Type.String({ description: 'Such as `Latest: 2 s, peak: 41 min`.' }),
+  },
+  { description: 'The last hour. Each process of the API keeps its own, in memory.' },
+);
+
 const applicationSchema = Type.Object(
   {
     name: Type.String(),
@@ -91,6 +107,7 @@ const applicationSchema = Type.Object(
     behind: Type.Array(behindSchema, {
       description: 'The 20 with the most lag, in descending order.',
     }),
+    lagHistory: lagHistorySchema,
     moves: Type.Array(moveSchema, { description: 'The last 20, newest first.' }),
   },
   { $id: 'StreamApplication', description: 'The workers that read one stream together.' },
@@ -105,6 +122,7 @@ const streamsSchema = schemaFor<Streams>()(
       ),
       summary: Type.String({ description: 'Such as `30 shards on 3 workers, 1 behind`.' }),
       asOf: nullableTimestamp('The time of this status; null: NATS was never reached.'),
+      startedAt: timestamp('When this process of the API started. It has no earlier history.'),
       applications: Type.Array(reference<Static<typeof applicationSchema>>('StreamApplication'), {
         description: 'Sorted by name.',
       }),

@@ -53,6 +53,7 @@ export type ClusterView = {
   readonly enforcesTenants: boolean;
   readonly leader: string | null;
   readonly mayFail: number;
+  readonly term: number;
   readonly commitIndex: number;
   readonly lockCount: number;
   readonly waiterCount: number;
@@ -91,6 +92,7 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
       enforcesTenants,
       state: 'off',
       summary,
+      term: 0,
       ...nothing,
       nodes: [],
       regions: [],
@@ -111,6 +113,7 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
     enforcesTenants,
     state,
     leader: best.members.find(isLeader)?.name ?? null,
+    term: Number(best.term),
     commitIndex: Number(best.commitIndex),
     lockCount: Number(best.lockCount),
     waiterCount: Number(best.waiterCount),

@@ -3,9 +3,9 @@ export * from './cluster-view.ts';
 export { describeLongestContended, diagnoseLock, type ScopedLock } from './contention.ts';
 export * from './lock-view.ts';
 export {
-  diagnoseCluster,
   type History,
   type LockCluster,
+  presentCluster,
   reportLocks,
   updateHistory,
 } from './problems.ts';

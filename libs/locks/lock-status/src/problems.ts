@@ -4,10 +4,11 @@
  */
 import { formatAge } from '@windlass/base';
 import { type Diagnosis, type PartReport, runbook, toDiagnosis } from '@windlass/diagnosis';
-import { type ClusterView, countVoters, formatUp } from './cluster-view.ts';
+import { type ClusterView, countVoters, formatUp, type LockNode } from './cluster-view.ts';
 import { describeQueue } from './contention.ts';
 
-export type LockCluster = ClusterView & {
+export type LockCluster = Omit<ClusterView, 'nodes'> & {
+  readonly nodes: readonly (LockNode & { readonly lastSeenAt: string | null })[];
   readonly problems: readonly Diagnosis[];
   readonly readAt: string;
 };
@@ -21,6 +22,8 @@ const showNodes = { action: 'locks', label: 'View nodes' } as const;
 export type History = {
   readonly readAtMs: number;
   readonly since: ReadonlyMap<string, { readonly atMs: number; readonly isExact: boolean }>;
+  /** When each node was last known to be up. Null: never. */
+  readonly lastSeenAt: ReadonlyMap<string, string | null>;
 };
 
 type NamedState = { readonly name: string; readonly state: string };
@@ -37,7 +40,23 @@ export function updateHistory(
   const since = [{ name: view.scope, state: view.state }, ...view.nodes, ...view.regions]
     .map(toHistoryKey)
     .map((key) => [key, earlier?.since.get(key) ?? { atMs: readAtMs, isExact }] as const);
-  return { readAtMs, since: new Map(since) };
+  const lastSeenAt = view.nodes.map(({ name, state }) => {
+    const isUp = state !== 'lost' && state !== 'unknown';
+    const at = isUp ? new Date(readAtMs).toISOString() : earlier?.lastSeenAt.get(name);
+    return [name, at ?? null] as const;
+  });
+  return { readAtMs, since: new Map(since), lastSeenAt: new Map(lastSeenAt) };
+}
+
+/** @param history includes this view */
+export function presentCluster(view: ClusterView, history: History): LockCluster {
+  const { lastSeenAt, readAtMs } = history;
+  return {
+    ...view,
+    nodes: view.nodes.map((node) => ({ ...node, lastSeenAt: lastSeenAt.get(node.name) ?? null })),
+    problems: diagnoseCluster(view, history),
+    readAt: new Date(readAtMs).toISOString(),
+  };
 }
 
 /** `duration` looks like ` for 14 min`. It is empty if the API has only just seen the state. */
@@ -50,8 +69,7 @@ function getStateAge({ readAtMs, since }: History, subject: NamedState) {
   };
 }
 
-/** @param history includes this view */
-export function diagnoseCluster(view: ClusterView, history: History): Diagnosis[] {
+function diagnoseCluster(view: ClusterView, history: History): Diagnosis[] {
   const { scope } = view;
   if (view.state === 'off') return [];
   if (view.state !== 'working') return [diagnoseOutage(view, history)];

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type ClusterView, isConclusive, type NodeStatus, toClusterView } from './cluster-view.ts';
 import { describeLongestContended } from './contention.ts';
 import { type LockState, presentLock } from './lock-view.ts';
-import { diagnoseCluster, reportLocks, updateHistory } from './problems.ts';
+import { presentCluster, reportLocks, updateHistory } from './problems.ts';
 
 const minuteMs = 60_000;
 const nodes = ['lockmgr-0', 'lockmgr-1', 'lockmgr-2'];
@@ -44,7 +44,7 @@ function render(view: ClusterView) {
   return [
     view.summary,
     ...members.map(({ name, summary }) => `${name}: ${summary}`),
-    ...diagnoseCluster(view, history).map(
+    ...presentCluster(view, history).problems.map(
       ({ severity, name, title, next }) => `${severity} ${name}: ${title} ${next.at(-1)?.path}`,
     ),
   ];
@@ -67,11 +67,10 @@ describe('the cluster', () => {
   });
 
   it('reports the nodes that are members of only one group', () => {
-    const read = (scope: 'REGIONAL' | 'GLOBAL', names: readonly string[]) => ({
-      ...toClusterView(scope, [status(names, 1, asLeader)]),
-      problems: [],
-      readAt: new Date(0).toISOString(),
-    });
+    const read = (scope: 'REGIONAL' | 'GLOBAL', names: readonly string[]) => {
+      const view = toClusterView(scope, [status(names, 1, asLeader)]);
+      return { ...presentCluster(view, updateHistory(null, view, 0)), problems: [] };
+    };
     const global = ['east/lockmgr-0', 'east/lockmgr-1', 'east/lockmgr-3', 'west/lockmgr-2'];
     expect(reportLocks(read('REGIONAL', nodes), read('GLOBAL', global)).problems).toMatchObject([
       { name: 'lockmgr-2', state: 'node-half-joined', scope: 'GLOBAL' },
@@ -106,6 +105,15 @@ describe('the cluster', () => {
       'lockmgr-2: unreachable',
       'warning lockmgr-2: Lock node has not responded for at least 14 min /runbooks/lock-node-lost',
     ]);
+  });
+
+  it('remembers when it last saw each node, also without a leader', () => {
+    const degraded = toClusterView('REGIONAL', [withThird([9_000, false])]);
+    const down = toClusterView('REGIONAL', [status(nodes, 0, isolated)]);
+    const history = updateHistory(updateHistory(null, degraded, 1_000), down, 2_000);
+    const { nodes: shown } = presentCluster(down, updateHistory(history, down, 3_000));
+    const seenMs = shown.map(({ lastSeenAt }) => lastSeenAt && Date.parse(lastSeenAt));
+    expect(seenMs).toEqual([3_000, 1_000, null]);
   });
 
   it('reports a lost quorum as one problem', () => {

@@ -4909,6 +4909,11 @@ export interface components {
             logIndex: number | null;
             /** @description Committed entries that it lacks; null: unknown. */
             entriesBehind: number | null;
+            /**
+             * Format: date-time
+             * @description When it was last up. Null: not since the API started.
+             */
+            lastSeenAt: string | null;
             /** @description Such as `leader` or `4,211 entries behind`. */
             summary: string;
         };
@@ -4945,6 +4950,8 @@ export interface components {
             leader: string | null;
             /** @description How many more node failures it can tolerate. For GLOBAL: region failures. */
             mayFail: number;
+            /** @description The Raft term. Each election raises it. */
+            term: number;
             /** @description The newest entry that is known to be committed. */
             commitIndex: number;
             /** @description Held locks. */
@@ -5094,6 +5101,11 @@ export interface components {
                      * @enum {string}
                      */
                     lag: "seconds" | "minutes" | "long";
+                    /**
+                     * @description lagging: more than 1 minute behind. stuck: no progress for 1 minute. unread: its worker is silent, or can't read.
+                     * @enum {string}
+                     */
+                    state: "caught-up" | "lagging" | "stuck" | "unread";
                 }[];
             }[];
             /** @description Workers that hold leases, but don't report to the API, such as KCL workers. */
@@ -5130,6 +5142,19 @@ export interface components {
                 /** @description Such as `Shard 17 is 41 min behind, but catching up`. */
                 summary: string;
             }[];
+            /** @description The last hour. Each process of the API keeps its own, in memory. */
+            lagHistory: {
+                /**
+                 * Format: date-time
+                 * @description The start of the first step.
+                 */
+                startsAt: string;
+                stepSeconds: number;
+                /** @description The highest lag of any shard in each step, oldest first. */
+                lagSeconds: (number | null)[];
+                /** @description Such as `Latest: 2 s, peak: 41 min`. */
+                summary: string;
+            };
             /** @description The last 20, newest first. */
             moves: {
                 /** @description Such as `shardId-000000000017`. */
@@ -5163,6 +5188,11 @@ export interface components {
              * @description The time of this status; null: NATS was never reached.
              */
             asOf: string | null;
+            /**
+             * Format: date-time
+             * @description When this process of the API started. It has no earlier history.
+             */
+            startedAt: string;
             /** @description Sorted by name. */
             applications: components["schemas"]["StreamApplication"][];
         };

@@ -3,6 +3,7 @@ import { formatAge, formatCount, formatNumber } from '@windlass/base';
 import { type Diagnosis, type PartReport, runbook, toDiagnosis } from '@windlass/diagnosis';
 import { type Application, isAlive } from './application.ts';
 import { type ApplicationView, describeWorker, listFindings } from './findings.ts';
+import { type LagHistory, presentLagHistory } from './lag-history.ts';
 import {
   describeLag,
   formatShardName,
@@ -23,6 +24,8 @@ const listedMax = 20;
 /** Times are milliseconds of the monotonic clock. */
 export type RegistrySnapshot = {
   readonly applications: readonly Application[];
+  /** By `<application>/<stream>`. */
+  readonly lagHistories: ReadonlyMap<string, LagHistory>;
   /** When NATS first and last responded. Null: never. */
   readonly listened: { readonly firstMs: number; readonly lastMs: number } | null;
   readonly startedMs: number;
@@ -40,7 +43,13 @@ export function presentStreams(snapshot: RegistrySnapshot) {
     state,
     summary: summarizeStreams(snapshot, countStreams(views)),
     asOf: snapshot.listened === null ? null : formatTime(asOfMs),
-    applications: views.map((view) => presentApplication(view, formatTime)),
+    startedAt: formatTime(snapshot.startedMs),
+    applications: views.map((view) => {
+      const { name, stream } = view.application;
+      const history = snapshot.lagHistories.get(`${name}/${stream}`) ?? new Map();
+      const lagHistory = presentLagHistory(history, snapshot.nowMs, formatTime);
+      return { ...presentApplication(view, formatTime), lagHistory };
+    }),
   };
 }
 
@@ -178,10 +187,7 @@ function describeReplacedWorkers({ application, nowMs }: ApplicationView): strin
 }
 
 function describeHealthyShards({ application: { fleet }, shards }: ApplicationView): string | null {
-  const { length } = shards.held.filter(
-    (shard) =>
-      shard.worker.state === 'running' && !isStuck(shard) && getLagLevel(shard) === 'seconds',
-  );
+  const { length } = shards.held.filter((shard) => getShardState(shard) === 'caught-up');
   if (length === 0 || fleet === null) return null;
   const all = formatCount(Math.max(length, fleet.shardCount), 'shard');
   return `${formatNumber(length)} of ${all} ${length === 1 ? 'is' : 'are'} up to date`;
@@ -209,7 +215,11 @@ function presentApplication(view: ApplicationView, formatTime: TimeFormat) {
         state: worker.state,
         summary: describeWorker(worker, held.length, nowMs),
         heardAt: formatTime(worker.lastSeenMs),
-        shards: held.map((shard) => ({ ...presentShard(shard), lag: getLagLevel(shard) })),
+        shards: held.map((shard) => ({
+          ...presentShard(shard),
+          lag: getLagLevel(shard),
+          state: getShardState(shard),
+        })),
       };
     }),
     otherWorkers: (fleet?.owners ?? []).filter((name) => !names.has(name)).sort(),
@@ -246,6 +256,13 @@ function presentShard({ id, lagBeforeSeconds, lagSeconds }: Shard) {
 function getLagLevel({ lagSeconds }: Shard): 'long' | 'minutes' | 'seconds' {
   if (lagSeconds > longLagSeconds) return 'long';
   return lagSeconds > lagSecondsMax ? 'minutes' : 'seconds';
+}
+
+/** The last lag that a worker reported says nothing once it has stopped reading. */
+function getShardState(shard: Shard): 'caught-up' | 'lagging' | 'stuck' | 'unread' {
+  if (shard.worker.state !== 'running') return 'unread';
+  if (isStuck(shard)) return 'stuck';
+  return shard.lagSeconds > lagSecondsMax ? 'lagging' : 'caught-up';
 }
 
 function padNumber(name: string): string {

@@ -70,6 +70,52 @@ function pair() {
   return api;
 }
 
+it('does not call a shard caught up if its worker no longer reads it', () => {
+  const api = pair();
+  api.pass(12);
+  const stuck = shard(3, { sinceSuccessSeconds: 61 });
+  api.send('a', { shards: [shard(0), shard(2, { lagSeconds: 61 }), stuck] });
+  const states = api.first().workers.map(({ shards }) => shards.map(({ state }) => state));
+  expect(states).toEqual([['caught-up', 'lagging', 'stuck'], ['unread']]);
+});
+
+describe('the lag history', () => {
+  const report = (api: ReturnType<typeof listening>, ...lags: number[]) => {
+    for (const lagSeconds of lags) {
+      api.send('a', { shards: [shard(0), shard(1, { lagSeconds })] });
+      api.pass(10);
+    }
+  };
+
+  it('has the highest lag of each step, and gaps without NATS or without workers', () => {
+    const api = listening();
+    report(api, 9, 3, 200);
+    api.pass(59, false);
+    // NATS is back, but no worker has reported yet.
+    api.pass(0);
+    api.pass(1, false);
+    report(api, 5, 7);
+    api.pass(60);
+    const { lagSeconds, summary } = api.first().lagHistory;
+    expect(lagSeconds.slice(-7)).toEqual([null, 9, 200, null, 7, null, null]);
+    expect(summary).toBe('Latest: unknown, peak: 3 min');
+  });
+
+  it('includes the shards that nobody reads', () => {
+    const api = listening();
+    api.send('a', { shards: [shard(0)], fleet: fleet({ unread: unread(1, 295) }) });
+    api.pass(5);
+    expect(api.first().lagHistory.summary).toBe('Latest: 5 min, peak: 5 min');
+  });
+
+  it('keeps one hour', () => {
+    const api = listening();
+    report(api, 900, ...Array.from({ length: 400 }, () => 1));
+    expect(api.snapshot().lagHistories.get('app/orders')?.size).toBe(120);
+    expect(api.first().lagHistory.lagSeconds).toEqual(Array.from({ length: 120 }, () => 1));
+  });
+});
+
 describe('a stream that was deleted', () => {
   const error = 'ResourceNotFoundException: Stream orders under account 1 not found.';
 

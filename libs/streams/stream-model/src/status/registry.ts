@@ -6,6 +6,7 @@ import {
   expireWorkers,
   isAlive,
 } from './application.ts';
+import { type LagHistory, recordLag } from './lag-history.ts';
 import type { RegistrySnapshot } from './present.ts';
 import type { WorkerStatus } from './types.ts';
 
@@ -14,6 +15,8 @@ const applicationsMax = 100;
 const workersMax = 1_000;
 /** Workers and shards of all applications together: tens of megabytes. */
 const itemsMax = 100_000;
+/** As often as the workers report. */
+const lagSampleMs = 5_000;
 
 export class WorkerRegistry {
   readonly #startedMs: number;
@@ -22,6 +25,9 @@ export class WorkerRegistry {
     string,
     { readonly application: Application; readonly items: number }
   >();
+  /** Only for the applications in `#entries`. */
+  #lagHistories = new Map<string, LagHistory>();
+  #sampledMs = -Infinity;
   #listened: RegistrySnapshot['listened'] = null;
   /** No message has been missed since then. Null: some may be missed right now. */
   #gaplessSinceMs: number | null = null;
@@ -66,6 +72,15 @@ export class WorkerRegistry {
       if (application === null) this.#entries.delete(key);
       else this.#entries.set(key, { application, items: countItems(application) });
     }
+    // Just after a gap, the last statuses are still those from before it.
+    if (untilMs - Math.max(this.#sampledMs, listened.sinceMs) < lagSampleMs) return;
+    this.#sampledMs = untilMs;
+    this.#lagHistories = new Map(
+      [...this.#entries].map(([key, { application }]) => [
+        key,
+        recordLag(this.#lagHistories.get(key) ?? new Map(), application, untilMs),
+      ]),
+    );
   }
 
   /** Messages may have been missed. The timeout of each worker starts again. */
@@ -77,6 +92,7 @@ export class WorkerRegistry {
   snapshot(nowMs: number, epochMs: number): RegistrySnapshot {
     return {
       applications: [...this.#entries.values()].map(({ application }) => application),
+      lagHistories: this.#lagHistories,
       listened: this.#listened,
       startedMs: this.#startedMs,
       nowMs,
