@@ -10,7 +10,7 @@ function lock(
 ): Schemas['Lock'] {
   const holder = {
     clientName: 'billing-7',
-    identity: null,
+    identity: 'system:serviceaccount:shop:billing',
     token: 179_824_113_008_841,
     permits: null,
     since: ago(252),
@@ -37,13 +37,13 @@ function lock(
 
 export const locks = [
   lock(
-    'invoice-42',
+    'shop/invoice-42',
     'billing-7 #179824113008841, 4 h 12 min',
     ['billing-2', 'billing-9', 'billing-4'],
     34,
   ),
-  lock('nightly-report', 'reports-0 #179824113009127, 13 min', [], 0),
-  lock('uploads', '5 of 5 permits', ['thumbs-3'], 1),
+  lock('shop/nightly-report', 'reports-0 #179824113009127, 13 min', [], 0),
+  { ...lock('shop/uploads', '5 of 5 permits', ['thumbs-3'], 1), mode: 'semaphore' as const },
 ];
 
 /** A lock with two holders. */
@@ -70,11 +70,12 @@ function node(
     isVoter: true,
     logIndex: commitIndex - entriesBehind,
     entriesBehind,
+    lastSeenAt: ago(state === 'lost' ? 6 : 0),
     summary,
   };
 }
 
-const allNodesUp = '3 of 3 nodes are up. The cluster can tolerate 1 failure.';
+const oneNodeDown = '2 of 3 nodes are up. One more failure would lose the quorum.';
 const oneRegionDown = '2 of 3 regions are up. One more failure would lose the quorum.';
 const showLocks = { action: 'locks', label: 'View nodes' } as const;
 
@@ -82,9 +83,10 @@ export const cluster: Schemas['LockCluster'] = {
   scope: 'REGIONAL',
   region: 'us-east',
   state: 'working',
-  summary: allNodesUp,
+  summary: oneNodeDown,
   leader: 'lockmgr-1',
-  mayFail: 1,
+  mayFail: 0,
+  term: 14,
   enforcesTenants: false,
   commitIndex,
   lockCount: 3,
@@ -92,7 +94,7 @@ export const cluster: Schemas['LockCluster'] = {
   nodes: [
     node('lockmgr-1', 'leading', 0, 'leader'),
     node('lockmgr-0', 'following', 0, 'up to date'),
-    node('lockmgr-2', 'behind', 4_211, '4,211 entries behind'),
+    node('lockmgr-2', 'lost', 4_211, 'unreachable'),
   ],
   regions: [],
   problems: [
@@ -101,10 +103,10 @@ export const cluster: Schemas['LockCluster'] = {
       name: 'lockmgr-2',
       namespace: null,
       severity: 'warning',
-      state: 'node-behind',
-      since: ago(2),
-      title: 'Lock node has been lagging for 2 min (4,211 entries behind)',
-      summary: allNodesUp,
+      state: 'node-lost',
+      since: ago(6),
+      title: 'Lock node has not responded for 6 min',
+      summary: oneNodeDown,
       causes: [],
       stillWorks: 'REGIONAL locks are still available',
       next: [showLocks, runbook('lock-node-lost')],
@@ -119,7 +121,7 @@ export const globalCluster: Schemas['LockCluster'] = {
   summary: oneRegionDown,
   nodes: [
     node('us-east/lockmgr-0', 'leading', 0, 'leader'),
-    node('us-west/lockmgr-0', 'following', 0, 'up to date'),
+    node('us-west/lockmgr-0', 'behind', 4_211, '4,211 entries behind'),
     { ...node('eu/lockmgr-0', 'lost', 0, 'unreachable'), entriesBehind: null },
   ],
   regions: [
@@ -144,6 +146,28 @@ export const globalCluster: Schemas['LockCluster'] = {
   ],
 };
 
+const noQuorum = '1 of 3 nodes is up, but a quorum needs 2.';
+
+export const leaderless: Schemas['LockCluster'] = {
+  ...cluster,
+  state: 'no-leader',
+  summary: noQuorum,
+  leader: null,
+  nodes: [
+    node('lockmgr-0', 'waiting', 0, 'waiting for a leader'),
+    node('lockmgr-1', 'lost', 0, 'unreachable'),
+    { ...node('lockmgr-2', 'lost', 0, 'unreachable'), lastSeenAt: null },
+  ],
+  problems: cluster.problems.map((problem) => ({
+    ...problem,
+    name: 'REGIONAL locks',
+    severity: 'critical',
+    title: 'Unavailable for 6 min',
+    summary: `Locks cannot be acquired or renewed. ${noQuorum}`,
+    stillWorks: null,
+  })),
+};
+
 const lag =
   'Shard 17 is 41 min behind, and its lag is growing. Unread records will be lost in 23 h.';
 
@@ -163,9 +187,11 @@ export const streamDiagnosis: Schemas['Diagnosis'] = {
 
 const shard = (number: number) => ({ id: `shardId-${number}`, name: `shard ${number}` });
 
-function worker(index: number, count: number): Schemas['StreamApplication']['workers'][number] {
+type Worker = Schemas['StreamApplication']['workers'][number];
+
+function worker(index: number, count: number, stride = 10): Worker {
   const shards = Array.from({ length: count }, (_, offset) => {
-    const number = index * 10 + offset;
+    const number = index * stride + offset;
     const lags = { 3: 'minutes', 17: 'long' } as const;
     const size = number === 3 || number === 17 ? lags[number] : ('seconds' as const);
     return {
@@ -173,6 +199,7 @@ function worker(index: number, count: number): Schemas['StreamApplication']['wor
       lagSeconds: { seconds: 1, minutes: 180, long: 2_460 }[size],
       lagBeforeSeconds: null,
       lag: size,
+      state: size === 'seconds' ? ('caught-up' as const) : ('lagging' as const),
     };
   });
   return {
@@ -184,6 +211,15 @@ function worker(index: number, count: number): Schemas['StreamApplication']['wor
   };
 }
 
+function unhealthy(of: Worker, state: Worker['state'], summary: string): Worker {
+  return { ...of, state, summary, shards: of.shards.map((it) => ({ ...it, state: 'unread' })) };
+}
+
+/** With a gap, in which NATS was down. */
+const lagSeconds = Array.from({ length: 120 }, (_, step) =>
+  step > 14 && step < 22 ? null : Math.max(2 + (step % 3), 30 * (step - 37)),
+);
+
 const silence = 'unresponsive for 12 s (8 shards not reassigned yet)';
 
 /** A little later than the overview: a worker has crashed. */
@@ -191,6 +227,7 @@ export const streams: Schemas['Streams'] = {
   state: 'current',
   summary: '30 shards on 2 workers, 2 behind, 2 unread',
   asOf: ago(0),
+  startedAt: ago(600),
   applications: [
     {
       name: 'kds-consumer',
@@ -205,11 +242,13 @@ export const streams: Schemas['Streams'] = {
       workerCount: 2,
       shardsPerWorkerMax: 10,
       retentionSeconds: 86_400,
-      workers: [
-        worker(0, 10),
-        worker(1, 10),
-        { ...worker(2, 8), state: 'silent', summary: silence },
-      ],
+      workers: [worker(0, 10), worker(1, 10), unhealthy(worker(2, 8), 'silent', silence)],
+      lagHistory: {
+        startsAt: ago(59.5),
+        stepSeconds: 30,
+        lagSeconds,
+        summary: 'Latest: 41 min, peak: 41 min',
+      },
       otherWorkers: [],
       unread: [28, 29].map((number) => ({ ...shard(number), since: ago(0.2) })),
       behindCount: 2,
@@ -251,4 +290,26 @@ export const streams: Schemas['Streams'] = {
       ],
     },
   ],
+};
+
+const denied = 'AccessDeniedException: not authorized to perform kinesis:GetRecords on clicks';
+
+/** Hundreds of shards, 20 minutes after the API has started. */
+export const largeStreams: Schemas['Streams'] = {
+  ...streams,
+  startedAt: ago(20),
+  applications: streams.applications.map((application) => ({
+    ...application,
+    summary: '480 shards, 6 workers, at most 80 per worker',
+    shardsPerWorkerMax: 80,
+    workers: [
+      ...[0, 1, 2, 3, 4].map((index) => worker(index, 80, 80)),
+      unhealthy(worker(5, 78, 80), 'unable', denied),
+    ],
+    otherWorkers: ['kcl-0'],
+    lagHistory: {
+      ...application.lagHistory,
+      lagSeconds: lagSeconds.map((seconds, step) => (step < 80 ? null : seconds)),
+    },
+  })),
 };

@@ -141,6 +141,17 @@ export function Failure({ children }: Children) {
   );
 }
 
+/** Goes above data that failed to refresh. Show its state in grey, never as healthy. */
+export function Outdated({ children }: Children) {
+  return (
+    <Card data-tone="warning" bg="var(--tone-tint)" c="var(--tone-text)" py={12}>
+      <div>
+        <b>This is the last known state.</b> {children}
+      </div>
+    </Card>
+  );
+}
+
 /** Renders the data, a loading state or an error message. */
 export function Loaded<Data>(props: {
   readonly result: QueryResult<Data>;

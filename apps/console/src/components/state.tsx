@@ -51,8 +51,13 @@ const order = Object.keys(symbols);
 const LARGE_TILES_MAX = 40;
 
 /** @param props.label the text alternative, such as `3 pods are ready, 1 is crashing` */
-export function Tiles({ label, of }: { readonly label: string; readonly of: readonly Tile[] }) {
-  const isSmall = of.length > LARGE_TILES_MAX;
+export function Tiles(props: {
+  readonly label: string;
+  readonly of: readonly Tile[];
+  /** For several rows of tiles, which must all have the same size. */
+  readonly isSmall?: boolean;
+}) {
+  const { label, of, isSmall = of.length > LARGE_TILES_MAX } = props;
   const tiles = isSmall ? of.toSorted((a, b) => order.indexOf(a.tone) - order.indexOf(b.tone)) : of;
   return (
     <div className="tiles" role="img" aria-label={label} data-small={isSmall || undefined}>

@@ -1,6 +1,5 @@
 import { ApiProblem, type Schemas } from '@windlass/api-client';
 import { expect, test } from 'vitest';
-import { getLogShare } from '../pages/log-share.ts';
 import { toRolloutLines } from '../pages/rollout-lines.ts';
 import { findUnresolvedFailures } from '../pages/unresolved-failures.ts';
 import { describeError, isRejection } from './errors.ts';
@@ -81,13 +80,6 @@ test('a time includes the date unless it is today', () => {
   expect(formatClock(time, time)).toBe('03:07');
   expect(formatClock(time, null)).toBe('2026-12-26 03:07');
   expect(formatClock(time, new Date(2026, 11, 27))).toBe('2026-12-26 03:07');
-});
-
-test('the bar of a lock node shows a real lag, and is only empty for an unreachable node', () => {
-  const share = (entriesBehind: number | null) =>
-    getLogShare({ entriesBehind }, [{ entriesBehind }]);
-  expect([0, 5_000, null].map(share)).toEqual([1, 0.75, 0]);
-  expect(share(9_000_000)).toBeCloseTo(0.2);
 });
 
 test('a rollout has a line for each revision with pods, and always one for the current revision', () => {

@@ -13,3 +13,9 @@ export function mayChange(me: Me, owner: Owner): boolean {
 export function seesEverything(me: Me): boolean {
   return me.role !== 'user';
 }
+
+/** Keys only belong to teams if the lock manager enforces tenants. */
+export function mayReleaseLock(me: Schemas['Me'], key: string, enforcesTenants: boolean): boolean {
+  const isOwn = me.namespaces.some(({ name, team }) => team !== null && key.startsWith(`${name}/`));
+  return me.role === 'admin' || (enforcesTenants && isOwn);
+}

@@ -15,10 +15,15 @@ export function LockDialog({ scope, lock: { key, holders } }: DialogProps<'lock'
     const { summary } = await bodyOf(api.POST('/api/v1/locks/force-release', { body }));
     return summary;
   };
+  const options = ['--token', token, '--reason', reason.trim() || 'REASON'];
+  if (scope === 'GLOBAL') options.push('--scope', scope);
+  // Otherwise, such a key would be read as an option.
+  const args = key.startsWith('-') ? [...options, '--', key] : [key, ...options];
   return (
     <Confirm
       question={`force-release the ${scope} lock ${key}?`}
-      verb="Force-release"
+      verb="Force release"
+      command={['lock', 'release', ...args]}
       change={reason.trim() === '' ? null : release}
     >
       {holders.length === 1 ? (

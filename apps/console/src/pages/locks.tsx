@@ -1,163 +1,241 @@
-/** The locks with their waiters, and the nodes with their replication progress. */
+/** The nodes of the lock manager, then the locks with waiters, then all held locks. */
+import { Badge, Group, SegmentedControl, Stack, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
-import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
+import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
 import { Problems } from '../components/diagnosis.tsx';
-import { CheckFilter, Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
-import { Loaded, Note, Page, Section } from '../components/page.tsx';
-import { Bar, State } from '../components/text.tsx';
+import { TextFilter } from '../components/filters.tsx';
+import { Empty, Loaded, Outdated, Page, Section } from '../components/page.tsx';
+import { Chip } from '../components/state.tsx';
+import { describeError, hasStatus } from '../data/errors.ts';
+import { capitalize } from '../data/format.ts';
+import { mayReleaseLock, seesEverything } from '../data/permissions.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
-import { useFilters } from '../data/url-params.ts';
-import { DialogLink } from '../dialogs/openers.tsx';
+import { useScope } from '../data/scope.ts';
+import { useParameter } from '../data/url-params.ts';
+import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
-import { getLogShare } from './log-share.ts';
+import { Nodes } from './lock-nodes.tsx';
 
 type Lock = Schemas['Lock'];
-type Cluster = Schemas['LockCluster'];
+type ListProps = Pick<Schemas['LockCluster'], 'scope' | 'enforcesTenants'>;
 
 /** More would not fit on a line. */
-const WAITERS_SHOWN_MAX = 3;
+const WAITERS_SHOWN_MAX = 2;
+/** Elections always have waiters. They must not push the other locks off the screen. */
+const WAITED_FIRST_ROWS = 10;
 
 export default function LocksPage() {
   const { me } = useSession();
+  // Each scope has its own tokens, so the two are never in one list.
+  const [chosen, choose] = useParameter('scope');
+  const scope = chosen === 'GLOBAL' ? 'GLOBAL' : 'REGIONAL';
+  const isConnected = me.jobs.includes('locks');
+  const scopes = (
+    <SegmentedControl
+      aria-label="Scope"
+      value={scope}
+      data={['REGIONAL', 'GLOBAL'].map((value) => ({
+        value,
+        label: capitalize(value.toLowerCase()),
+      }))}
+      onChange={(value) => choose(value === 'GLOBAL' ? value : '')}
+    />
+  );
   return (
-    <Page title="Locks">
-      {me.jobs.includes('locks') ? (
-        <Locks />
-      ) : (
-        <Note>
-          The lock manager is not connected. Set LOCKS_ADDRESS on the API to see locks here.
-        </Note>
-      )}
+    <Page title="Locks" actions={isConnected && scopes}>
+      <Stack>
+        {!isConnected && (
+          <Section>
+            <Empty title="The lock manager is not connected">
+              <div>
+                To see its nodes and locks here, set <Chip>LOCKS_ADDRESS</Chip> on the API to the
+                address of the lock manager.
+              </div>
+            </Empty>
+          </Section>
+        )}
+        {isConnected &&
+          // Members can't read the nodes, and only get any locks if tenants are enforced.
+          (seesEverything(me) ? (
+            <Cluster scope={scope} />
+          ) : (
+            <Locks scope={scope} enforcesTenants />
+          ))}
+      </Stack>
     </Page>
   );
 }
 
-function Locks() {
+function Cluster({ scope }: Pick<ListProps, 'scope'>) {
   const { api } = useSession();
-  // Each scope has its own tokens, so the two are never in one list.
-  const scope = useFilters('scope').scope === 'GLOBAL' ? 'GLOBAL' : 'REGIONAL';
   const result = usePoll(['locks', 'cluster', scope], (signal) =>
     bodyOf(api.GET('/api/v1/locks/cluster', { params: { query: { scope } }, signal })),
   );
+  const { error } = result;
   return (
-    <>
-      <Filters>
-        <SelectFilter name="scope" label="Scope" options={{ '': 'REGIONAL', GLOBAL: 'GLOBAL' }} />
-        <TextFilter name="prefix" label="Prefix" />
-        <CheckFilter name="waited" label="Only with waiters" />
-      </Filters>
-      <Loaded result={result}>
-        {(cluster) =>
-          cluster.state === 'off' ? (
-            <Note>{cluster.summary}</Note>
-          ) : (
-            <>
-              <Problems of={cluster.problems} here="locks" />
-              {/* Before the locks, because their list can have any length. */}
-              <Nodes of={cluster} />
-              <Section title="Held">
-                {cluster.state === 'working' ? (
-                  <HeldLocks scope={scope} />
-                ) : (
-                  <Note>Locks will appear here when the lock manager recovers.</Note>
-                )}
-              </Section>
-            </>
-          )
-        }
-      </Loaded>
-    </>
+    <Loaded result={result}>
+      {(cluster) =>
+        cluster.state === 'off' ? (
+          <NoLocks>{cluster.summary}</NoLocks>
+        ) : (
+          <>
+            {error && <Outdated>{describeError(error)}</Outdated>}
+            <Problems of={cluster.problems} here="locks" />
+            <Nodes of={cluster} isOutdated={error !== null} />
+            {cluster.state === 'working' ? (
+              <Locks {...cluster} isOutdated={error !== null} />
+            ) : (
+              <NoLocks>The locks will appear here when the lock manager recovers.</NoLocks>
+            )}
+          </>
+        )
+      }
+    </Loaded>
   );
 }
 
-function formatQueue({ waiters, waiterCount }: Lock): string {
-  const names = waiters.slice(0, WAITERS_SHOWN_MAX).map((it) => it.clientName || '(unnamed)');
-  const more = waiterCount - names.length;
-  return [...names, ...(more > 0 ? [`${formatNumber(more)} more`] : [])]
-    .map((name) => `<-\u00a0${name}`)
-    .join(' ');
-}
-
-function HeldLocks({ scope }: Pick<Cluster, 'scope'>) {
-  const { api, me } = useSession();
-  const filters = useFilters('prefix', 'waited');
-  const list = usePagedList(['locks', scope, filters], (position, signal) => {
-    const query = { ...filters, scope, waited: filters.waited === 'true', ...position };
-    return bodyOf(api.GET('/api/v1/locks', { params: { query }, signal }));
-  });
-  const release = (lock: Lock) =>
-    me.role === 'admin' &&
-    lock.holders.length > 0 && (
-      <div className="steps">
-        <DialogLink label={`Force-release… ${lock.key}`} dialog={{ kind: 'lock', scope, lock }}>
-          Force-release…
-        </DialogLink>
-      </div>
-    );
-  const columns: readonly Column<Lock>[] = [
-    { title: 'Key', widthRem: 14, phone: 'name', cell: (it) => <code>{it.key}</code> },
-    { title: 'Holder', widthRem: 22, cell: (it) => it.summary },
-    { title: 'Waiting', phone: 'line', cell: formatQueue },
-    { title: ACTIONS, widthRem: 9, phone: 'state', cell: release },
-  ];
-  const empty =
-    Object.keys(filters).length > 0 ? 'No locks match these filters.' : 'No locks are held.';
+function NoLocks({ children }: { readonly children: string }) {
   return (
-    <PagedTable
-      headless
-      label="Locks"
-      list={list}
-      columns={columns}
-      getKey={(it) => it.key}
-      empty={empty}
-    />
+    <Section>
+      <Empty title="No locks to show">{children}</Empty>
+    </Section>
   );
 }
 
-function Nodes({ of: { scope, summary, nodes, regions } }: { readonly of: Cluster }) {
-  type Member = Schemas['LockNode'] | Schemas['LockRegion'];
-  const name: Column<Member> = {
-    title: 'Name',
-    widthRem: 14,
-    phone: 'name',
-    cell: (it) => it.name,
-  };
-  const state: Column<Member> = {
-    title: 'State',
+function useLocks(query: Pick<ListProps, 'scope'> & { prefix: string; waited: boolean }) {
+  const { api } = useSession();
+  return usePagedList(
+    ['locks', query],
+    (position, signal) =>
+      bodyOf(api.GET('/api/v1/locks', { params: { query: { ...query, ...position } }, signal })),
+    query.waited ? WAITED_FIRST_ROWS : undefined,
+  );
+}
+
+/** @param props.isOutdated the page already says so */
+function Locks({
+  scope,
+  enforcesTenants,
+  isOutdated,
+}: ListProps & { readonly isOutdated?: boolean }) {
+  const { me } = useSession();
+  const [{ namespace }] = useScope();
+  const [typed] = useParameter('prefix');
+  const prefix = typed || (enforcesTenants && namespace ? `${namespace}/` : '');
+  const waited = useLocks({ scope, prefix, waited: true });
+  const held = useLocks({ scope, prefix, waited: false });
+  // There are no GLOBAL locks.
+  if (hasStatus(held.error, 409)) return <NoLocks>{describeError(held.error)}</NoLocks>;
+  const error = [waited, held].find((list) => list.data && list.error)?.error;
+  const release: Column<Lock> = {
+    title: ACTIONS,
+    widthRem: 8,
     phone: 'state',
-    cell: (it) => <State of={it.state}>{it.summary}</State>,
+    cell: (lock) =>
+      mayReleaseLock(me, lock.key, enforcesTenants) &&
+      lock.holders.length > 0 && (
+        <Group justify="end" my={{ md: -5 }}>
+          <DialogButton
+            size="xs"
+            label={`Force release ${lock.key}`}
+            dialog={{ kind: 'lock', scope, lock }}
+          >
+            Force release
+          </DialogButton>
+        </Group>
+      ),
   };
-  const log: Column<Schemas['LockNode']> = {
-    title: 'Log',
-    widthRem: 22,
-    cell: (it) => <Bar share={getLogShare(it, nodes)} />,
-  };
-  const headline = <div className="line prose">{summary}</div>;
+  const table = { columns: [...columns, release], getKey: ({ key }: Lock) => key };
+  const matching = prefix && ` whose key starts with ${prefix}`;
   return (
     <>
-      {scope === 'GLOBAL' && (
-        <Section title="Regions">
-          {headline}
-          <DataTable
-            headless
-            label="Regions"
-            items={regions}
-            columns={[name, state]}
-            getKey={(it) => it.name}
-          />
-        </Section>
-      )}
-      <Section title="Nodes">
-        {scope === 'REGIONAL' && headline}
-        <DataTable
-          headless
-          label="Nodes"
-          items={nodes}
-          columns={[name, log, state]}
-          getKey={(it) => it.name}
+      {error && !isOutdated && <Outdated>{describeError(error)}</Outdated>}
+      <Group>
+        <TextFilter name="prefix" label="Key prefix" />
+      </Group>
+      <Section title="Locks with waiters">
+        <PagedTable
+          {...table}
+          label="Locks with waiters"
+          list={waited}
+          empty={`No client is waiting for a lock${matching}.`}
+        />
+      </Section>
+      <Section title="All held locks">
+        <PagedTable
+          {...table}
+          label="All held locks"
+          list={held}
+          empty={`No client holds a lock${matching}.`}
         />
       </Section>
     </>
+  );
+}
+
+const columns: readonly Column<Lock>[] = [
+  { title: 'Key', widthRem: 14, phone: 'name', cell: (it) => <Chip>{it.key}</Chip> },
+  { title: 'Holder', widthRem: 17, phone: 'line', cell: (it) => <Holder of={it} /> },
+  {
+    title: 'Held for',
+    widthRem: 9,
+    // Of the oldest holder.
+    cell: ({ holders: [oldest] }) =>
+      oldest?.heldFor && (
+        <>
+          <Text span hiddenFrom="md" c="dimmed">
+            Held for{' '}
+          </Text>
+          {oldest.heldFor}
+        </>
+      ),
+  },
+  { title: 'Queue', phone: 'line', cell: (it) => it.waiterCount > 0 && <Queue of={it} /> },
+];
+
+function Holder({ of: { mode, summary, holders } }: { readonly of: Lock }) {
+  const [first] = holders;
+  const identities = [...new Set(holders.flatMap(({ identity }) => identity ?? []))];
+  return (
+    <div title={holders.map((it) => it.summary).join('\n')}>
+      {mode === 'exclusive' && first ? first.clientName || 'Unnamed client' : capitalize(summary)}
+      <Text c="dimmed" fz="xs">
+        {identities[0]}
+        {identities.length > 1 && ` and ${identities.length - 1} more`}
+      </Text>
+    </div>
+  );
+}
+
+function Queue({ of: { waiters, waiterCount } }: { readonly of: Lock }) {
+  const chips = waiters.slice(0, WAITERS_SHOWN_MAX).map(({ clientName, identity }, index) => ({
+    text: `${index + 1} · ${clientName || 'unnamed client'}`,
+    identity,
+  }));
+  return (
+    <Group gap="xs">
+      {chips.map(({ text, identity }) => (
+        <Badge
+          key={text}
+          title={identity ? `${text} (${identity})` : text}
+          c="dimmed"
+          bg="var(--quiet-tint)"
+          tt="none"
+          fz="xs"
+          fw={600}
+          lts={0}
+          px={8}
+          maw="12rem"
+        >
+          {text}
+        </Badge>
+      ))}
+      {waiterCount > chips.length && (
+        <Text span c="dimmed">
+          and {formatNumber(waiterCount - chips.length)} more
+        </Text>
+      )}
+    </Group>
   );
 }

@@ -1,216 +1,175 @@
-/** One row per worker, with one mark per shard. The shape of a mark shows the shard's lag. */
-import { Group, Title } from '@mantine/core';
+/** For each application: what is wrong, its shards by worker, its lag, and its last moves. */
+import { Group, SimpleGrid, Skeleton, Stack, Text, Title } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatAge, formatCount } from '@windlass/base';
+import { formatNumber } from '@windlass/base';
+import { lazy, Suspense } from 'react';
 import { type Column, DataTable } from '../components/data-table.tsx';
-import { Explanation } from '../components/diagnosis.tsx';
-import { Loaded, Note, Page, Section } from '../components/page.tsx';
-import { Ago, PageLink, Quiet, State } from '../components/text.tsx';
+import { IssueBanner } from '../components/diagnosis.tsx';
+import { Empty, Loaded, Note, Outdated, Page, Section } from '../components/page.tsx';
+import { Chip, StateBadge } from '../components/state.tsx';
+import { Ago, PageLink } from '../components/text.tsx';
+import { describeError } from '../data/errors.ts';
+import { capitalize, getTone } from '../data/format.ts';
+import { getNowMs } from '../data/now.ts';
 import { usePoll } from '../data/poll.ts';
-import { useFilters } from '../data/url-params.ts';
+import { useParameter } from '../data/url-params.ts';
 import { useSession } from '../session/session.ts';
+import { Workers } from './stream-workers.tsx';
+
+const LagChart = lazy(() => import('./lag-chart.tsx'));
 
 type Application = Schemas['StreamApplication'];
 
-/** The row of the unread shards. */
-const UNASSIGNED = 'unassigned';
-
-const marks = {
-  seconds: { shape: '·', text: 'seconds behind', tone: undefined },
-  minutes: { shape: '○', text: 'minutes behind', tone: undefined },
-  long: { shape: '●', text: 'over 30 min behind', tone: 'warning' },
-  unread: { shape: '×', text: 'unread', tone: 'warning' },
-};
-
-type Shard = { readonly id: string; readonly title: string; readonly lag: keyof typeof marks };
-type Reader = {
-  readonly name: string;
-  readonly state: string;
-  readonly summary: string;
-  readonly shards: readonly Shard[];
-};
+const HISTORY_MS = 3_600_000;
+const CHART_HEIGHT_PX = 200;
 
 export default function StreamsPage() {
-  const { me } = useSession();
+  const { api } = useSession();
+  const [chosen] = useParameter('application');
+  const result = usePoll(['streams'], (signal) => bodyOf(api.GET('/api/v1/streams', { signal })));
+  const { data, error } = result;
+  const all = data?.applications ?? [];
+  const matches = all.filter(({ name }) => name === chosen);
+  const shown = matches.length > 0 ? matches : all;
   return (
-    <Page title="Streams">
-      {me.jobs.includes('streams') ? (
-        <Streams />
-      ) : (
-        <Note>Streams are not connected. They appear here once a consumer reports its status.</Note>
-      )}
+    <Page
+      title="Streams"
+      // With a single application, its own summary would repeat this one.
+      state={
+        all.length > 1 &&
+        data?.state === 'current' &&
+        !error && <Text c="dimmed">{data.summary}</Text>
+      }
+      actions={shown.length < all.length && <PageLink to="/streams">All applications</PageLink>}
+    >
+      <Loaded result={result}>
+        {({ state, summary, startedAt }) => {
+          const isOutdated = error !== null || state === 'stale';
+          return (
+            <Stack gap="lg">
+              {isOutdated && <Outdated>{error ? describeError(error) : `${summary}.`}</Outdated>}
+              {state === 'starting' && <Note>{summary}</Note>}
+              {all.length === 0 && <NotConnected />}
+              {shown.map((it) => (
+                <Status
+                  key={`${it.stream} ${it.name}`}
+                  of={it}
+                  isOutdated={isOutdated}
+                  startedAt={startedAt}
+                />
+              ))}
+            </Stack>
+          );
+        }}
+      </Loaded>
     </Page>
   );
 }
 
-function Streams() {
-  const { api } = useSession();
-  const { application } = useFilters('application');
-  const result = usePoll(['streams'], (signal) => bodyOf(api.GET('/api/v1/streams', { signal })));
+function NotConnected() {
   return (
-    <Loaded result={result}>
-      {({ state, summary, applications }) => {
-        const chosen = applications.filter(({ name }) => name === application);
-        const shown = chosen.length > 0 ? chosen : applications;
-        // With a single application, its own summary would repeat this one.
-        const isRepeated = state === 'current' && applications.length === 1;
-        return (
-          <>
-            <Group gap="0 1rem">
-              {state === 'stale' ? (
-                <State of="warning">{summary}</State>
-              ) : (
-                !isRepeated && <Quiet>{summary}</Quiet>
-              )}
-              {shown.length < applications.length && (
-                <PageLink to="/streams">All applications</PageLink>
-              )}
-            </Group>
-            {shown.map((each) => (
-              <ApplicationStatus key={`${each.stream} ${each.name}`} of={each} />
-            ))}
-          </>
-        );
-      }}
-    </Loaded>
+    <Section>
+      <Empty title="Streams are not connected">
+        <div>
+          Start a lease consumer with the same <Chip>NATS_URL</Chip> and{' '}
+          <Chip>NATS_SUBJECT_PREFIX</Chip> as the API. Its shards appear here within seconds.
+        </div>
+      </Empty>
+    </Section>
   );
 }
 
 const behindColumns: readonly Column<Application['behind'][number]>[] = [
-  { title: 'Worker', widthRem: 14, phone: 'name', cell: (it) => it.worker },
-  { title: 'State', cell: (it) => it.summary },
-];
-
-const moveColumns: readonly Column<Application['moves'][number]>[] = [
-  { title: 'Shard', widthRem: 6, phone: 'name', cell: (it) => it.name },
-  { title: 'When', widthRem: 8, phone: 'state', cell: (it) => <Ago at={it.at} /> },
+  { title: 'Worker', widthRem: 10, phone: 'name', cell: (it) => it.worker },
   {
-    title: 'Move',
-    cell: (it) => (
+    title: 'Lag',
+    cell: ({ summary, error }) => (
       <>
-        {`${it.from ?? 'unassigned'} -> ${it.to ?? 'unassigned'}`} <Quiet>({it.reason})</Quiet>
+        {summary}
+        {error && <div data-tone="critical">{error}</div>}
       </>
     ),
   },
 ];
 
-function ApplicationStatus({ of: it }: { readonly of: Application }) {
-  const { diagnosis, behind, behindCount, moves } = it;
+const moveColumns: readonly Column<Application['moves'][number]>[] = [
+  { title: 'Shard', widthRem: 5.5, phone: 'name', cell: (it) => capitalize(it.name) },
+  {
+    title: 'Move',
+    cell: ({ from, to, reason }) => (
+      <>
+        {from ?? 'No owner'} → {to ?? 'no owner'}
+        <Text c="dimmed" fz="xs">
+          Reason: {reason}
+        </Text>
+      </>
+    ),
+  },
+  { title: 'When', widthRem: 6, phone: 'state', cell: (it) => <Ago at={it.at} /> },
+];
+
+function Status(props: {
+  readonly of: Application;
+  readonly isOutdated: boolean;
+  readonly startedAt: string;
+}) {
+  const { of: it, isOutdated, startedAt } = props;
+  const { diagnosis, behind, behindCount, moves, lagHistory } = it;
+  const current = diagnosis.severity === 'none' ? diagnosis.state : diagnosis.severity;
+  const state = isOutdated ? 'unknown' : current;
+  const tone = isOutdated ? 'quiet' : getTone(state);
   return (
-    <>
-      <Group gap="0 1rem" mt="md" mb="xs">
-        <Title order={2} miw={0}>
-          {it.stream} / {it.name}
-        </Title>
-        {diagnosis.severity !== 'none' && (
-          <b>
-            <State of={diagnosis.severity} />
-          </b>
-        )}
-        <Quiet>{it.summary}</Quiet>
-      </Group>
-      {diagnosis.severity !== 'none' && (
-        <Section order={3} title="Status">
-          <div className="line">
-            <Explanation diagnosis={diagnosis} here="streams" />
-          </div>
+    <Stack>
+      <div>
+        <Group gap="0 0.75rem">
+          <Title order={2} fz={18} miw={0}>
+            {it.name}
+          </Title>
+          <StateBadge of={state} tone={tone} />
+        </Group>
+        <Text c="dimmed">
+          Stream {it.stream} · {it.summary}
+        </Text>
+      </div>
+      <IssueBanner diagnosis={diagnosis} here="streams" />
+      <SimpleGrid cols={{ base: 1, lg: 2 }}>
+        <Workers of={it} isOutdated={isOutdated} />
+        <Section
+          order={3}
+          title="Highest lag, last hour"
+          actions={<Text c="dimmed">{lagHistory.summary}</Text>}
+        >
+          <Suspense fallback={<Skeleton h={CHART_HEIGHT_PX} animate={false} />}>
+            <LagChart of={lagHistory} tone={tone} heightPx={CHART_HEIGHT_PX} />
+          </Suspense>
+          {getNowMs() - Date.parse(startedAt) < HISTORY_MS && (
+            <Note>
+              The API started <Ago at={startedAt} />, and has no earlier data.
+            </Note>
+          )}
         </Section>
-      )}
-      <Workers of={it} />
-      {behind.length > 0 && (
-        <Section order={3} title="Behind">
+        <Section order={3} title="Lagging shards">
           <DataTable
-            headless
-            label="Behind"
+            label="Lagging shards"
             items={behind}
             columns={behindColumns}
             getKey={({ id }) => id}
+            empty="No worker has reported a lag of more than a minute."
           />
-          {behindCount > behind.length && <Note>and {behindCount - behind.length} more</Note>}
+          {behindCount > behind.length && (
+            <Note>and {formatNumber(behindCount - behind.length)} more</Note>
+          )}
         </Section>
-      )}
-      {moves.length > 0 && (
-        <Section order={3} title="Moves">
+        <Section order={3} title="Recent lease moves">
           <DataTable
-            headless
-            label="Moves"
+            label="Recent lease moves"
             items={moves}
             columns={moveColumns}
             getKey={({ id, at, to }) => `${id} ${at} ${to}`}
+            empty="No lease has moved."
           />
         </Section>
-      )}
-    </>
-  );
-}
-
-function toReaders({ workers, unread }: Application): Reader[] {
-  const readers: Reader[] = workers.map((worker) => ({
-    ...worker,
-    shards: worker.shards.map(({ id, name, lag, lagSeconds }) => ({
-      id,
-      lag,
-      title: `${name}: ${formatAge(lagSeconds * 1_000)} behind`,
-    })),
-  }));
-  if (unread.length === 0) return readers;
-  const shards = unread.map(({ id, name }): Shard => ({ id, lag: 'unread', title: name }));
-  const summary = `${formatCount(unread.length, 'shard')} unread`;
-  return [...readers, { name: UNASSIGNED, state: 'warning', summary, shards }];
-}
-
-function Workers({ of: application }: { readonly of: Application }) {
-  const { shardsPerWorkerMax: max, otherWorkers } = application;
-  const columns: readonly Column<Reader>[] = [
-    { title: 'Worker', widthRem: 14, phone: 'name', cell: (it) => it.name },
-    {
-      title: 'Shards',
-      widthRem: 22,
-      cell: (it) => <Shards of={it.shards} max={it.name === UNASSIGNED ? null : max} />,
-    },
-    { title: 'State', cell: (it) => <State of={it.state}>{it.summary}</State> },
-  ];
-  return (
-    <Section order={3} title="Workers">
-      <DataTable
-        headless
-        label="Workers"
-        items={toReaders(application)}
-        columns={columns}
-        getKey={(it) => it.name}
-        empty="No workers are reporting."
-      />
-      {otherWorkers.length > 0 && (
-        <Note>Holding leases, but not reporting: {otherWorkers.join(', ')}</Note>
-      )}
-      <Group gap="0 1rem" fz="xs" c="dimmed" py="xs" aria-hidden>
-        {Object.values(marks).map(({ shape, text, tone }) => (
-          <span key={text}>
-            <b data-tone={tone}>{shape}</b> {text}
-          </span>
-        ))}
-        {max !== null && <span>| max shards per worker</span>}
-      </Group>
-    </Section>
-  );
-}
-
-function Shards(props: { readonly of: readonly Shard[]; readonly max: number | null }) {
-  const { of: shards, max } = props;
-  const hasMaximum = max !== null && shards.length <= max;
-  return (
-    <div
-      className="shards"
-      role="img"
-      aria-label={formatCount(shards.length, 'shard')}
-      data-has-maximum={hasMaximum || undefined}
-      style={hasMaximum ? { width: `${max + 0.25}rem` } : {}}
-    >
-      {shards.map(({ id, lag, title }) => (
-        <span key={id} title={title} data-tone={marks[lag].tone}>
-          {marks[lag].shape}
-        </span>
-      ))}
-    </div>
+      </SimpleGrid>
+    </Stack>
   );
 }
