@@ -36,7 +36,10 @@ function serveApiRequest(route: Route, scene: Scene): Promise<void> {
   const method = route.request().method();
   const isChange = method !== 'GET' && !searchParams.has('dryRun');
   const key = pathname.replace('/api/v1', isChange ? `${method} ` : '');
-  const response = scene.responses?.[key] ?? defaultResponses[key];
+  // A response for `<path>?waited` is only for the requests with that filter.
+  const responses = { ...defaultResponses, ...scene.responses };
+  const response =
+    (searchParams.get('waited') === 'true' && responses[`${key}?waited`]) || responses[key];
   if (response === undefined) throw new Error(`responses.ts has no response for ${key}`);
   if (typeof response === 'string') return route.fulfill({ body: response });
   const status =

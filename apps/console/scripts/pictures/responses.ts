@@ -123,6 +123,7 @@ export const defaultResponses: Responses = {
   ...Object.fromEntries(app.deadLetters.map((each) => [`/dead-letters/${each.id}`, each])),
   '/audit': list(app.audit),
   '/locks': list(rest.locks),
+  '/locks?waited': list(rest.locks.filter(({ waiterCount }) => waiterCount > 0)),
   '/locks/cluster': rest.cluster,
   '/streams': rest.streams,
 };
@@ -145,6 +146,17 @@ export const empty: Responses = {
     ],
     changes: { ...current, items: [] },
   },
+};
+
+/** A member of team shop, who can't read the nodes of the lock manager. */
+export const lockMember: Responses = {
+  '/me': {
+    ...me,
+    role: 'user',
+    teams: ['shop'],
+    namespaces: [{ name: 'shop', team: 'shop', hosts: [] }],
+  },
+  '/locks/cluster': problem(403, 'forbidden', 'Only viewers and admins can see the nodes.'),
 };
 
 const many = Array.from({ length: 100 }, (_, index) => app.deployment(index));

@@ -1,12 +1,13 @@
 /** The scenes to capture: each page, tab and dialog. */
 
 import { deployments, rollback } from './deployments.ts';
-import { globalCluster, sharedLock } from './locks-and-streams.ts';
+import { globalCluster, largeStreams, leaderless, sharedLock } from './locks-and-streams.ts';
 import {
   empty,
   halted,
   large,
   list,
+  lockMember,
   long,
   longName,
   missing,
@@ -128,15 +129,26 @@ export const scenes: Readonly<Record<string, Scene>> = {
   'dead-letters-drop': { path: '/dead-letters', steps: ['Drop… unknown'] },
   locks: { path: '/locks' },
   'locks-global': { path: '/locks?scope=GLOBAL', responses: { '/locks/cluster': globalCluster } },
-  'locks-release': { path: '/locks', steps: ['Force-release… invoice-42'] },
+  'locks-release': {
+    path: '/locks',
+    steps: ['Force release shop/nightly-report', ['Reason', 'It hangs']],
+  },
   'locks-release-shared': {
     path: '/locks',
     responses: { '/locks': list([sharedLock]) },
-    steps: ['Force-release… prices'],
+    steps: ['Force release prices'],
   },
+  'locks-no-leader': { path: '/locks', responses: { '/locks/cluster': leaderless } },
+  'locks-old': { path: '/locks', outage: 'late' },
+  'locks-member': { path: '/locks', responses: lockMember },
   'locks-not-connected': { path: '/locks', responses: empty },
-  streams: { path: '/streams' },
-  'streams-not-connected': { path: '/streams', responses: empty },
+  streams: { path: '/streams', shows: '20 min' },
+  'streams-large': { path: '/streams', responses: { '/streams': largeStreams }, shows: '40 min' },
+  'streams-old': { path: '/streams', outage: 'late' },
+  'streams-not-connected': {
+    path: '/streams',
+    responses: { ...empty, '/streams': { ...largeStreams, applications: [] } },
+  },
   audit: { path: '/audit' },
   regions: { path: '/', steps: ['us-east'], shows: 'us-west' },
   'not-found': { path: '/nowhere' },

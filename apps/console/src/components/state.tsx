@@ -33,7 +33,7 @@ export type Tile = {
   readonly tone: Tone;
   /** With the exact values. */
   readonly tooltip: string;
-  /** Such as the number of a shard. Only healthy tiles go without their symbol. */
+  /** Such as the number of a shard. Only healthy and quiet tiles go without their symbol. */
   readonly text?: string;
 };
 
@@ -65,7 +65,7 @@ export function Tiles(props: {
         <span key={key} data-tone={tone} title={tooltip}>
           {isSmall || text === undefined
             ? symbols[tone]
-            : `${tone === 'healthy' ? '' : symbols[tone]}${text}`}
+            : `${tone === 'healthy' || tone === 'quiet' ? '' : symbols[tone]}${text}`}
         </span>
       ))}
     </div>

@@ -36,14 +36,14 @@ export default function LagChart(props: {
       curveType="linear"
       connectNulls={false}
       // A value between two gaps has no line.
-      dotProps={{ r: 1.5, strokeWidth: 0 }}
+      dotProps={{ r: 1.1, strokeWidth: 0 }}
       withGradient={false}
       tickLine="none"
       strokeDasharray="0"
       gridColor="var(--line)"
       textColor="var(--mantine-color-dimmed)"
       valueFormatter={formatLag}
-      areaChartProps={{ ...label, margin: { top: 8, right: 16 } }}
+      areaChartProps={{ ...label, margin: { top: 12, right: 16 } }}
       xAxisProps={{ ticks, tickFormatter: (time: string) => time.slice(0, 'hh:mm'.length) }}
       yAxisProps={{ domain: [0, 3 * grid], ticks: [0, grid, 2 * grid, 3 * grid] }}
     />

@@ -81,10 +81,15 @@ function Cluster({ scope }: Pick<ListProps, 'scope'>) {
         ) : (
           <>
             {error && <Outdated>{describeError(error)}</Outdated>}
-            <Problems of={cluster.problems} here="locks" />
+            {/* An old issue would say that locks are still available. */}
+            {!error && cluster.problems.length > 0 && (
+              <Section title="Issues">
+                <Problems of={cluster.problems} here="locks" />
+              </Section>
+            )}
             <Nodes of={cluster} isOutdated={error !== null} />
             {cluster.state === 'working' ? (
-              <Locks {...cluster} isOutdated={error !== null} />
+              <Locks {...cluster} />
             ) : (
               <NoLocks>The locks will appear here when the lock manager recovers.</NoLocks>
             )}
@@ -113,12 +118,7 @@ function useLocks(query: Pick<ListProps, 'scope'> & { prefix: string; waited: bo
   );
 }
 
-/** @param props.isOutdated the page already says so */
-function Locks({
-  scope,
-  enforcesTenants,
-  isOutdated,
-}: ListProps & { readonly isOutdated?: boolean }) {
+function Locks({ scope, enforcesTenants }: ListProps) {
   const { me } = useSession();
   const [{ namespace }] = useScope();
   const [typed] = useParameter('prefix');
@@ -127,7 +127,6 @@ function Locks({
   const held = useLocks({ scope, prefix, waited: false });
   // There are no GLOBAL locks.
   if (hasStatus(held.error, 409)) return <NoLocks>{describeError(held.error)}</NoLocks>;
-  const error = [waited, held].find((list) => list.data && list.error)?.error;
   const release: Column<Lock> = {
     title: ACTIONS,
     widthRem: 8,
@@ -150,7 +149,6 @@ function Locks({
   const matching = prefix && ` whose key starts with ${prefix}`;
   return (
     <>
-      {error && !isOutdated && <Outdated>{describeError(error)}</Outdated>}
       <Group>
         <TextFilter name="prefix" label="Key prefix" />
       </Group>

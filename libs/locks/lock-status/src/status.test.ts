@@ -152,8 +152,8 @@ describe('the cluster', () => {
     const lost = toClusterView('REGIONAL', [withThird([8_000, false])]);
     const before = updateHistory(updateHistory(null, lost, 0), healthy, 10_000);
     const history = updateHistory(updateHistory(before, lost, 20_000), lost, 50_000);
-    expect(diagnoseCluster(healthy, before)).toEqual([]);
-    expect(diagnoseCluster(lost, history)).toMatchObject([
+    expect(presentCluster(healthy, before).problems).toEqual([]);
+    expect(presentCluster(lost, history).problems).toMatchObject([
       { since: '1970-01-01T00:00:20.000Z', title: 'Lock node has not responded for 30 s' },
     ]);
   });
