@@ -88,6 +88,7 @@ export const cluster: Schemas['LockCluster'] = {
   mayFail: 0,
   term: 14,
   enforcesTenants: false,
+  tenants: [],
   commitIndex,
   lockCount: 3,
   waiterCount: 35,
