@@ -33,7 +33,7 @@ export type Tile = {
   readonly tone: Tone;
   /** With the exact values. */
   readonly tooltip: string;
-  /** Such as the number of a shard. Only healthy tiles go without their symbol. */
+  /** Such as the number of a shard. Only healthy and quiet tiles go without their symbol. */
   readonly text?: string;
 };
 
@@ -51,8 +51,13 @@ const order = Object.keys(symbols);
 const LARGE_TILES_MAX = 40;
 
 /** @param props.label the text alternative, such as `3 pods are ready, 1 is crashing` */
-export function Tiles({ label, of }: { readonly label: string; readonly of: readonly Tile[] }) {
-  const isSmall = of.length > LARGE_TILES_MAX;
+export function Tiles(props: {
+  readonly label: string;
+  readonly of: readonly Tile[];
+  /** For several rows of tiles, which must all have the same size. */
+  readonly isSmall?: boolean;
+}) {
+  const { label, of, isSmall = of.length > LARGE_TILES_MAX } = props;
   const tiles = isSmall ? of.toSorted((a, b) => order.indexOf(a.tone) - order.indexOf(b.tone)) : of;
   return (
     <div className="tiles" role="img" aria-label={label} data-small={isSmall || undefined}>
@@ -60,7 +65,7 @@ export function Tiles({ label, of }: { readonly label: string; readonly of: read
         <span key={key} data-tone={tone} title={tooltip}>
           {isSmall || text === undefined
             ? symbols[tone]
-            : `${tone === 'healthy' ? '' : symbols[tone]}${text}`}
+            : `${tone === 'healthy' || tone === 'quiet' ? '' : symbols[tone]}${text}`}
         </span>
       ))}
     </div>

@@ -55,6 +55,7 @@ export type ClusterView = {
   readonly tenants: readonly string[];
   readonly leader: string | null;
   readonly mayFail: number;
+  readonly term: number;
   readonly commitIndex: number;
   readonly lockCount: number;
   readonly waiterCount: number;
@@ -92,6 +93,7 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
       ...common,
       state: 'off',
       summary,
+      term: 0,
       ...nothing,
       nodes: [],
       regions: [],
@@ -110,6 +112,7 @@ export function toClusterView(scope: ScopeName, statuses: readonly NodeStatus[])
     ...common,
     state,
     leader: best.members.find(isLeader)?.name ?? null,
+    term: Number(best.term),
     commitIndex: Number(best.commitIndex),
     lockCount: Number(best.lockCount),
     waiterCount: Number(best.waiterCount),

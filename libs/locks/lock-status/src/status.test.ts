@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { type ClusterView, isConclusive, type NodeStatus, toClusterView } from './cluster-view.ts';
 import { describeLongestContended } from './contention.ts';
 import { type LockState, presentLock } from './lock-view.ts';
-import { diagnoseCluster, reportLocks, updateHistory } from './problems.ts';
+import { presentCluster, reportLocks, updateHistory } from './problems.ts';
 
 const minuteMs = 60_000;
 const nodes = ['lockmgr-0', 'lockmgr-1', 'lockmgr-2'];
@@ -45,7 +45,7 @@ function render(view: ClusterView) {
   return [
     view.summary,
     ...members.map(({ name, summary }) => `${name}: ${summary}`),
-    ...diagnoseCluster(view, history).map(
+    ...presentCluster(view, history).problems.map(
       ({ severity, name, title, next }) => `${severity} ${name}: ${title} ${next.at(-1)?.path}`,
     ),
   ];
@@ -68,11 +68,10 @@ describe('the cluster', () => {
   });
 
   it('reports the nodes that are members of only one group', () => {
-    const read = (scope: 'REGIONAL' | 'GLOBAL', names: readonly string[]) => ({
-      ...toClusterView(scope, [status(names, 1, asLeader)]),
-      problems: [],
-      readAt: new Date(0).toISOString(),
-    });
+    const read = (scope: 'REGIONAL' | 'GLOBAL', names: readonly string[]) => {
+      const view = toClusterView(scope, [status(names, 1, asLeader)]);
+      return { ...presentCluster(view, updateHistory(null, view, 0)), problems: [] };
+    };
     const global = ['east/lockmgr-0', 'east/lockmgr-1', 'east/lockmgr-3', 'west/lockmgr-2'];
     expect(reportLocks(read('REGIONAL', nodes), read('GLOBAL', global)).problems).toMatchObject([
       { name: 'lockmgr-2', state: 'node-half-joined', scope: 'GLOBAL' },
@@ -120,6 +119,15 @@ describe('the cluster', () => {
     ]);
   });
 
+  it('remembers when it last saw each node, also without a leader', () => {
+    const degraded = toClusterView('REGIONAL', [withThird([9_000, false])]);
+    const down = toClusterView('REGIONAL', [status(nodes, 0, isolated)]);
+    const history = updateHistory(updateHistory(null, degraded, 1_000), down, 2_000);
+    const { nodes: shown } = presentCluster(down, updateHistory(history, down, 3_000));
+    const seenMs = shown.map(({ lastSeenAt }) => lastSeenAt && Date.parse(lastSeenAt));
+    expect(seenMs).toEqual([3_000, 1_000, null]);
+  });
+
   it('reports a lost quorum as one problem', () => {
     expect(render(toClusterView('REGIONAL', [status(nodes, 0, isolated)]))).toEqual([
       '1 of 3 nodes is up, but a quorum needs 2.',
@@ -156,8 +164,8 @@ describe('the cluster', () => {
     const lost = toClusterView('REGIONAL', [withThird([8_000, false])]);
     const before = updateHistory(updateHistory(null, lost, 0), healthy, 10_000);
     const history = updateHistory(updateHistory(before, lost, 20_000), lost, 50_000);
-    expect(diagnoseCluster(healthy, before)).toEqual([]);
-    expect(diagnoseCluster(lost, history)).toMatchObject([
+    expect(presentCluster(healthy, before).problems).toEqual([]);
+    expect(presentCluster(lost, history).problems).toMatchObject([
       { since: '1970-01-01T00:00:20.000Z', title: 'Lock node has not responded for 30 s' },
     ]);
   });
