@@ -9,7 +9,8 @@ import { allPodsMax, chooseLogs } from './choose-logs.ts';
 import type { Follow, LogStreams } from './log-streams.ts';
 import { readLogs } from './logs.ts';
 
-const tailLinesMax = 10_000;
+/** About the 10 MiB that a kubelet keeps. Only `follow` returns that much, because it streams. */
+const tailLinesMax = 100_000;
 
 const flag = (description: string) => Type.Optional(Type.Boolean({ description, default: false }));
 
@@ -34,6 +35,9 @@ export function logQuery(tailLinesDefault?: number) {
         }),
       ),
       sinceSeconds: Type.Optional(integer('Maximum age of the lines, in seconds.', 1, 31_536_000)),
+      sinceTime: Type.Optional(
+        Type.String({ description: 'Only lines from this second on.', format: 'date-time' }),
+      ),
       previous: flag('Returns the log of the container before its last restart.'),
       timestamps: flag('Adds a timestamp to each line.'),
       follow: flag('Streams new lines as server-sent events, for at most an hour.'),
@@ -44,7 +48,7 @@ export function logQuery(tailLinesDefault?: number) {
 type LogQuery = Static<ReturnType<typeof logQuery>>;
 
 export const logDescription =
-  'At most 256 KiB for each pod. With `follow`, each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.';
+  'At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.';
 
 export const logResponses = {
   200: {
@@ -90,6 +94,11 @@ export async function sendLogs(
   if (pod !== undefined && allPods) {
     throw new WindlassError('validation-failed', 'Select either one pod or all pods.', {
       fields: [{ field: 'query.allPods', message: 'cannot be combined with a pod name' }],
+    });
+  }
+  if (query.sinceTime !== undefined && query.sinceSeconds !== undefined) {
+    throw new WindlassError('validation-failed', 'Select either a time or an age.', {
+      fields: [{ field: 'query.sinceTime', message: 'cannot be combined with sinceSeconds' }],
     });
   }
   const targets = chooseLogs(pods, query, mainContainer);

@@ -46,6 +46,7 @@ it('shows the init container that a pod waits for', () => {
     reason: 'CrashLoopBackOff',
     restarts: 3,
     containers: [{ name: 'migrate' }, { name: 'web' }],
+    initContainers: ['done', 'migrate'],
   });
 });
 

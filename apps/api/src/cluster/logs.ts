@@ -19,7 +19,7 @@ export type LogRead = {
   readonly namespace: string;
   /** Never empty. */
   readonly targets: readonly LogTarget[];
-  readonly options: Pick<LogOptions, 'tailLines' | 'sinceSeconds' | 'timestamps'> & {
+  readonly options: Pick<LogOptions, 'tailLines' | 'sinceSeconds' | 'sinceTime' | 'timestamps'> & {
     readonly hasEnded?: boolean;
   };
   /** Whether each line is prefixed with the pod name. */

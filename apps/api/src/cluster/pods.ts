@@ -28,7 +28,7 @@ export async function listPods(
 
 /** @param container the one whose image is shown; default: the first */
 export function presentPod(pod: KubePod, container?: string, revision: number | null = null): Pod {
-  const { containers = [] } = pod.spec ?? {};
+  const { containers = [], initContainers } = pod.spec ?? {};
   const statuses = getActiveStatuses(pod);
   const failing = statuses.find((status) => getReason(status) !== null);
   const unscheduled = pod.status?.conditions?.find(
@@ -55,6 +55,7 @@ export function presentPod(pod: KubePod, container?: string, revision: number | 
       exitCode:
         status.state?.terminated?.exitCode ?? status.lastState?.terminated?.exitCode ?? null,
     })),
+    ...(initContainers && { initContainers: initContainers.map(({ name }) => name) }),
     createdAt: getCreatedAt(pod),
     deletedAt: pod.metadata.deletionTimestamp ?? null,
   };

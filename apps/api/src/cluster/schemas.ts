@@ -33,6 +33,11 @@ const podSchema = Type.Object(
       }),
       { description: 'If the pod waits for an init container, that one comes first.' },
     ),
+    initContainers: Type.Optional(
+      Type.Array(Type.String(), {
+        description: 'The names of all init containers, if it has any.',
+      }),
+    ),
     createdAt: timestamp('When it was created.'),
     deletedAt: nullableTimestamp('When its deletion was requested.'),
   },

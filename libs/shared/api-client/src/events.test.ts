@@ -111,7 +111,12 @@ describe('events', () => {
 describe('followed logs', () => {
   async function followed(body: string, status = 200) {
     const urls: string[] = [];
-    const headers = { 'content-type': 'text/event-stream', 'x-pod': 'a,b', 'x-pod-count': '12' };
+    const headers = {
+      'content-type': 'text/event-stream',
+      'x-pod': 'a,b',
+      'x-container': 'web,proxy',
+      'x-pod-count': '12',
+    };
     const fetch = async ({ url }: Request) => {
       urls.push(url);
       return new Response(body, { status, headers });
@@ -131,7 +136,7 @@ describe('followed logs', () => {
     );
     expect(urls).toEqual(['http://api/api/v1/databases/orders/logs?follow=true&allPods=true']);
     expect(seen).toEqual([
-      { kind: 'ready', pods: ['a', 'b'], podCount: 12 },
+      { kind: 'ready', pods: ['a', 'b'], containers: ['web', 'proxy'], podCount: 12 },
       { kind: 'line', text: '  indented' },
       { kind: 'line', text: '' },
       { kind: 'warning', pod: 'b', message: 'W' },

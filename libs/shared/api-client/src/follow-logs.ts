@@ -1,4 +1,4 @@
-/** Follows logs. It doesn't reconnect, because a log has no position from which it could continue. */
+/** Follows logs. It doesn't reconnect. To continue, pass the last timestamp as `sinceTime`. */
 import type { EventSource } from './events.ts';
 import type { operations } from './gen/openapi.ts';
 import { ApiUnreachable, readProblem, UnreachableReason } from './problem.ts';
@@ -16,8 +16,13 @@ export type FollowLogsOptions = Omit<LogQuery, 'follow'> & {
 };
 
 export type LogEvent =
-  /** The first event: the pods that are followed, and the number of all pods. */
-  | { readonly kind: 'ready'; readonly pods: readonly string[]; readonly podCount: number }
+  /** The first event: the pods that are followed, the container in each, and the number of all pods. */
+  | {
+      readonly kind: 'ready';
+      readonly pods: readonly string[];
+      readonly containers: readonly string[];
+      readonly podCount: number;
+    }
   /** Without a line break. With `allPods`, it is prefixed with the pod name. */
   | { readonly kind: 'line'; readonly text: string }
   /** The log of this pod could not be read. The other logs continue. */
@@ -45,7 +50,8 @@ export async function* followLogs(
   const stream = readEvents(body, signal, silenceMs);
   try {
     const pods = headers.get('x-pod')?.split(',') ?? [];
-    yield { kind: 'ready', pods, podCount: Number(headers.get('x-pod-count')) };
+    const containers = headers.get('x-container')?.split(',') ?? [];
+    yield { kind: 'ready', pods, containers, podCount: Number(headers.get('x-pod-count')) };
     for await (const sent of stream.events()) {
       const event = toLogEvent(sent);
       if (event !== null) yield event;

@@ -48,11 +48,13 @@ export type DeleteOptions = {
 
 export type LogOptions = {
   readonly container?: string;
-  /** Number of lines from the end, at most 10,000. */
+  /** Number of lines from the end, at most 100,000. */
   readonly tailLines?: number;
   /** Maximum number of bytes, from the first returned line. Default: 256 KiB, at most 4 MiB. */
   readonly limitBytes?: number;
   readonly sinceSeconds?: number;
+  /** RFC 3339. Kubernetes rounds it down to a second. */
+  readonly sinceTime?: string;
   /** Returns the log of the container's previous run. */
   readonly previous?: boolean;
   readonly timestamps?: boolean;
@@ -307,6 +309,7 @@ function toLogPath(key: ObjectKey, options: FollowLogOptions, query: URLSearchPa
   }
   if (options.container !== undefined) query.set('container', options.container);
   if (options.sinceSeconds !== undefined) query.set('sinceSeconds', String(options.sinceSeconds));
+  if (options.sinceTime !== undefined) query.set('sinceTime', options.sinceTime);
   if (options.previous) query.set('previous', 'true');
   if (options.timestamps) query.set('timestamps', 'true');
   return `${objectPath(pods, key.namespace, key.name)}/log?${query.toString()}`;

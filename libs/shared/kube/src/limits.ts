@@ -37,7 +37,7 @@ export const logBytesDefault = 256 * 1024;
 /** Maximum bytes of a log that a caller can request, because they are held in memory. */
 export const logBytesMax = 4 * 1024 * 1024;
 /** Maximum lines of a log that a caller can request. */
-export const logLinesMax = 10_000;
+export const logLinesMax = 100_000;
 
 /** Credentials are checked again after this: tokens and certificates rotate on disk. */
 export const credentialsMaxAgeMs = 10_000;

@@ -182,7 +182,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a deployment
-         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail. `tailLines` is 200 by default, but a run is followed from its first line.
+         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail. `tailLines` is 200 by default, but a run is followed from its first line.
          */
         get: operations["getDeploymentLogs"];
         put?: never;
@@ -823,7 +823,7 @@ export interface paths {
         };
         /**
          * Get or follow the logs of a database
-         * @description At most 256 KiB for each pod. With `follow`, each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
+         * @description At most 256 KiB for each pod. With `follow`, there is no such limit, and each line is an event without a name. A `warning` event reports a pod whose log could not be read, and `end` gives the reason why the stream ended. Each read is recorded in the audit trail.
          */
         get: operations["getDatabaseLogs"];
         put?: never;
@@ -2878,6 +2878,8 @@ export interface components {
                 /** @description Exit code of the last run; null: none. */
                 exitCode: number | null;
             }[];
+            /** @description The names of all init containers, if it has any. */
+            initContainers?: string[];
             /**
              * Format: date-time
              * @description When it was created.
@@ -6790,6 +6792,8 @@ export interface operations {
                 tailLines?: number;
                 /** @description Maximum age of the lines, in seconds. */
                 sinceSeconds?: number;
+                /** @description Only lines from this second on. */
+                sinceTime?: string;
                 /** @description Returns the log of the container before its last restart. */
                 previous?: boolean;
                 /** @description Adds a timestamp to each line. */
@@ -11191,6 +11195,8 @@ export interface operations {
                 tailLines?: number;
                 /** @description Maximum age of the lines, in seconds. */
                 sinceSeconds?: number;
+                /** @description Only lines from this second on. */
+                sinceTime?: string;
                 /** @description Returns the log of the container before its last restart. */
                 previous?: boolean;
                 /** @description Adds a timestamp to each line. */
