@@ -10,6 +10,7 @@ import { type Browser, chromium, type Page, type Route } from 'playwright-core';
 import type { ConsoleSettings } from '../../src/session/settings.ts';
 import { defectsIn, desktop, phone } from '../../src/testing/browser.ts';
 import { NOW_MS } from './deployments.ts';
+import { toLogStream } from './logs.ts';
 import { defaultResponses } from './responses.ts';
 import { type Scene, scenes } from './scenes.ts';
 
@@ -38,7 +39,7 @@ function serveApiRequest(route: Route, scene: Scene): Promise<void> {
   const key = pathname.replace('/api/v1', isChange ? `${method} ` : '');
   const response = scene.responses?.[key] ?? defaultResponses[key];
   if (response === undefined) throw new Error(`responses.ts has no response for ${key}`);
-  if (typeof response === 'string') return route.fulfill({ body: response });
+  if (typeof response === 'string') return route.fulfill(toLogStream(response));
   const status =
     'status' in response && typeof response.status === 'number' ? response.status : 200;
   return route.fulfill({ status, json: response, headers: { etag: '"1"' } });

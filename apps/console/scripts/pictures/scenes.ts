@@ -2,6 +2,7 @@
 
 import { deployments, rollback } from './deployments.ts';
 import { globalCluster, sharedLock } from './locks-and-streams.ts';
+import { logScenes } from './logs.ts';
 import {
   empty,
   halted,
@@ -121,6 +122,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   ...createScenes('deployments', '/deployments'),
   ...deploymentScenes,
   ...databaseScenes,
+  ...logScenes,
   'dead-letters': { path: '/dead-letters' },
   'dead-letters-empty': { path: '/dead-letters', responses: empty },
   'dead-letters-replay': { path: '/dead-letters', steps: ['Replay… cart'] },

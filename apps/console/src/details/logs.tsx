@@ -1,136 +1,139 @@
-/** Each read of a log is in the audit trail, so only a click reads one. */
-import { Button, Checkbox } from '@mantine/core';
-import type { LogEvent } from '@windlass/api-client';
-import { useEffect, useLayoutEffect, useRef, useState } from 'react';
-import { CheckFilter, Filters } from '../components/filters.tsx';
-import { Loaded, Note } from '../components/page.tsx';
-import { describeError } from '../data/errors.ts';
-import { useOnce } from '../data/poll.ts';
-import { useFilters } from '../data/url-params.ts';
+/** The Logs tab. The URL says which log it shows. */
+import { Button, Checkbox, NativeSelect } from '@mantine/core';
+import { bodyOf, type FollowLogsOptions } from '@windlass/api-client';
+import { formatNumber } from '@windlass/base';
+import { useEffect, useMemo, useState } from 'react';
+import { Chip } from '../components/state.tsx';
+import { usePoll } from '../data/poll.ts';
+import { useFilters, useParameter } from '../data/url-params.ts';
+import { LogFollower, TAIL_LINES_MAX } from '../logs/follow.ts';
+import { Viewer } from '../logs/viewer.tsx';
 import { useSession } from '../session/session.ts';
 import type { Subject } from './details.tsx';
 
-/** A followed log drops older lines, so that the page stays fast. */
-const FOLLOWED_LINES_MAX = 2_000;
+const TAIL_LINES_DEFAULT = 1_000;
 /** A busy pod writes more lines than the page could render one by one. */
-const RENDER_INTERVAL_MS = 200;
+const RENDER_INTERVAL_MS = 100;
+/** No pod can have this name. */
+const ALL_PODS = '*';
 
-type LogProps = Subject & { readonly allPods: boolean; readonly previous: boolean };
-
-export function Logs(subject: Subject) {
-  const filters = useFilters('allPods', 'previous');
-  const [isFollowChecked, setFollowChecked] = useState(false);
-  const [round, setRound] = useState(0);
-  const log = {
-    ...subject,
-    allPods: filters.allPods === 'true',
-    previous: filters.previous === 'true',
-  };
-  const follows = isFollowChecked && !log.previous;
-  return (
-    <>
-      <Filters>
-        <CheckFilter name="allPods" label="All pods" />
-        <CheckFilter name="previous" label="Before the last restart" />
-        <Checkbox
-          label="Follow"
-          py={6}
-          mr="sm"
-          checked={follows}
-          disabled={log.previous}
-          onChange={({ target }) => setFollowChecked(target.checked)}
-        />
-        <Button onClick={() => setRound(round + 1)}>Refresh</Button>
-      </Filters>
-      {follows ? (
-        <FollowedLog key={`${round} ${log.allPods}`} {...log} />
-      ) : (
-        <Log {...log} round={round} />
-      )}
-    </>
-  );
-}
-
-function Log({ kind, name, allPods, previous, round }: LogProps & { readonly round: number }) {
+export function Logs({ kind, name }: Subject) {
   const { api } = useSession();
-  const result = useOnce([kind, name, 'logs', allPods, previous, round], async (signal) => {
-    const params = { path: { id: name }, query: { allPods, previous } };
-    const init = { params, signal, parseAs: 'text' } as const;
-    const { data = '', response } = await api.GET(`/api/v1/${kind}s/{id}/logs`, init);
-    return { text: data, pods: response.headers.get('x-pod')?.replaceAll(',', ', ') };
-  });
+  const { data } = usePoll([kind, name, 'pods'], (signal) =>
+    bodyOf(api.GET(`/api/v1/${kind}s/{id}/pods`, { params: { path: { id: name } }, signal })),
+  );
+  const { pod, container, previous, lines, run } = useFilters(
+    'pod',
+    'container',
+    'previous',
+    'lines',
+    'run',
+  );
+  const tailLines = Number(lines) || TAIL_LINES_DEFAULT;
+  const log = useMemo(() => {
+    const query: FollowLogsOptions = {
+      ...(pod === ALL_PODS ? { allPods: true } : pod && { pod }),
+      ...(container && { container }),
+      previous: previous === 'true',
+      tailLines,
+    };
+    const owner = kind === 'database' ? { database: name } : { deployment: name };
+    return new LogFollower(api, owner, run ? { run } : query);
+  }, [api, kind, name, pod, container, previous, tailLines, run]);
+  useFollowing(log);
+  useEffect(() => data && log.observePods(data.items), [log, data]);
+  const [, setRun] = useParameter('run');
+  const [, setPrevious] = useParameter('previous');
+
+  const pods = data?.items ?? [];
+  const containers = pods
+    .filter((each) => !pod || pod === ALL_PODS || each.name === pod)
+    .flatMap((each) => [...each.containers.map((it) => it.name), ...(each.initContainers ?? [])]);
+  const podLabels = pods.map(
+    (it) => [it.name, it.ready ? it.name : `${it.name} (${it.reason ?? 'not ready'})`] as const,
+  );
+  const counts = [100, TAIL_LINES_DEFAULT, 10_000, TAIL_LINES_MAX];
   return (
-    <Loaded once result={result}>
-      {({ text, pods }) => (
+    <Viewer log={log} name={run ?? name}>
+      {run ? (
         <>
-          <Note>
-            {text === '' ? 'The log is empty' : 'Most recent lines'}
-            {pods && `: ${pods}`}
-          </Note>
-          <LogText text={text} />
+          <span>
+            Run <Chip>{run}</Chip>
+          </span>
+          <Button onClick={() => setRun('')}>Show the deployment's log</Button>
+        </>
+      ) : (
+        <>
+          <Choice
+            name="pod"
+            label="Pod"
+            widthRem={18}
+            value={pod ?? log.source?.pods[0]}
+            options={[[ALL_PODS, 'All pods'], ...podLabels]}
+          />
+          <Choice
+            name="container"
+            label="Container"
+            widthRem={9}
+            value={container ?? log.source?.container}
+            options={containers.map((it) => [it, it])}
+          />
+          <Choice
+            name="lines"
+            label="Number of lines"
+            widthRem={10}
+            value={`${tailLines}`}
+            options={counts.map((it) => [`${it}`, `${formatNumber(it)} lines`])}
+          />
+          <Checkbox
+            label="Previous"
+            aria-label="Previous container"
+            title="The log before the last restart"
+            checked={previous === 'true'}
+            onChange={({ target }) => setPrevious(target.checked ? 'true' : '')}
+          />
         </>
       )}
-    </Loaded>
+    </Viewer>
   );
 }
 
-function FollowedLog({ kind, name, allPods }: LogProps) {
-  const { api } = useSession();
-  const [text, setText] = useState('');
-  const [status, setStatus] = useState('Connecting…');
+/** Reads the log while the tab is open, and renders when something has changed. */
+function useFollowing(log: LogFollower): void {
+  const [, setVersion] = useState('');
   useEffect(() => {
-    const stop = new AbortController();
-    const lines: string[] = [];
-    const take = (event: LogEvent) => {
-      if (event.kind === 'ready') setStatus(`Following ${event.pods.join(', ')}`);
-      else if (event.kind === 'end') setStatus(event.message);
-      else lines.push(event.kind === 'line' ? event.text : `${event.pod}: ${event.message}`);
-    };
-    const follow = async () => {
-      const owner = kind === 'database' ? { database: name } : { deployment: name };
-      for await (const event of api.followLogs(owner, { allPods, signal: stop.signal }))
-        take(event);
-    };
-    follow().catch((error: Error) => setStatus(describeError(error)));
-    const timer = setInterval(() => {
-      lines.splice(0, lines.length - FOLLOWED_LINES_MAX);
-      setText(lines.join('\n'));
-    }, RENDER_INTERVAL_MS);
+    log.start();
+    setVersion('');
+    const render = () =>
+      setVersion([log.state, log.message, log.source?.pods, log.buffer.end.row].join());
+    const timer = setInterval(render, RENDER_INTERVAL_MS);
     return () => {
-      stop.abort();
       clearInterval(timer);
+      log.stop();
     };
-  }, [api, kind, name, allPods]);
-  return (
-    <>
-      <Note>{status}</Note>
-      <LogText text={text} />
-    </>
-  );
+  }, [log]);
 }
 
-/** Shows the end, unless the user has scrolled up. */
-function LogText({ text }: { readonly text: string }) {
-  const element = useRef<HTMLPreElement>(null);
-  const isAtEnd = useRef(true);
-  useLayoutEffect(() => {
-    if (isAtEnd.current) element.current?.scrollTo(0, element.current.scrollHeight);
-  }, [text]);
-  // The last lines before a crash must be visible without scrolling.
-  useEffect(() => {
-    element.current?.scrollIntoView({ block: 'nearest' });
-  }, []);
+function Choice(props: {
+  readonly name: string;
+  readonly label: string;
+  readonly widthRem: number;
+  readonly value: string | undefined;
+  readonly options: readonly (readonly [value: string, label: string])[];
+}) {
+  const { name, label, widthRem, value = '' } = props;
+  const [, choose] = useParameter(name);
+  const options = new Map(props.options);
+  // The chosen pod may be gone, or not known yet.
+  if (!options.has(value)) options.set(value, value || label);
   return (
-    <pre
-      ref={element}
-      role="region"
-      aria-label="Log"
-      tabIndex={0}
-      onScroll={({ currentTarget: { scrollTop, clientHeight, scrollHeight } }) => {
-        isAtEnd.current = scrollTop + clientHeight >= scrollHeight - 1;
-      }}
-    >
-      {text}
-    </pre>
+    <NativeSelect
+      aria-label={label}
+      title={label}
+      w={{ base: 'calc(50% - 0.25rem)', sm: `${widthRem}rem` }}
+      value={value}
+      data={[...options].map(([each, text]) => ({ value: each, label: text }))}
+      onChange={({ target }) => choose(target.value)}
+    />
   );
 }

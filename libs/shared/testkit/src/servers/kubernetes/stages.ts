@@ -44,7 +44,13 @@ export function writeKwokConfig(file: string, options: StagesOptions): void {
     apiVersion: 'kwok.x-k8s.io/v1alpha1',
     kind: 'ClusterLogs',
     metadata: { name: 'every-container' },
-    spec: { logs: [{ logsFile: options.podLogFile, previousLogsFile: options.podLogFile }] },
+    spec: {
+      logs: [
+        { logsFile: options.podLogFile, previousLogsFile: options.podLogFile },
+        // A test writes this file, in the format of CRI. Only one test at a time can use it.
+        { containers: ['scripted-log'], logsFile: `${options.podLogFile}.scripted` },
+      ],
+    },
   };
   const documents = [
     ...kwokStages(options),
