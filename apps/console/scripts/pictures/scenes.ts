@@ -4,6 +4,7 @@ import { changeScenes } from './changes.ts';
 import { checkout as degraded, deployments, pods, riskyRollback, rollback } from './deployments.ts';
 import { calmOverview } from './overview.ts';
 import { globalCluster, largeStreams, leaderless, sharedLock } from './locks-and-streams.ts';
+import { logScenes } from './logs.ts';
 import {
   empty,
   halted,
@@ -144,6 +145,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   ...createScenes('deployments', '/deployments'),
   ...deploymentScenes,
   ...databaseScenes,
+  ...logScenes,
   'dead-letters': { path: '/dead-letters' },
   'dead-letters-empty': { path: '/dead-letters', responses: empty },
   'dead-letters-replay': { path: '/dead-letters', steps: ['Replay cart'] },
