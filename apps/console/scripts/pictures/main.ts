@@ -20,7 +20,7 @@ const output = join(import.meta.dirname, '../../../../.windlass/pictures');
 const HEIGHT_MAX = 1_500;
 
 const regions: ConsoleSettings['regions'] = [
-  { name: 'us-east', url: ORIGIN },
+  { name: 'us-east', url: `${ORIGIN}/console/` },
   { name: 'us-west', url: 'https://us-west.example' },
 ];
 

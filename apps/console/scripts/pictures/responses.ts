@@ -82,7 +82,11 @@ export const defaultResponses: Responses = {
 };
 
 export const empty: Responses = {
-  '/me': { ...me, jobs: ['deployments', 'databases'] },
+  '/me': {
+    ...me,
+    namespaces: [{ name: 'default', team: null, hosts: [] }],
+    jobs: ['deployments', 'databases'],
+  },
   '/deployments': list([]),
   '/dead-letters': list([]),
   '/overview': emptyOverview,

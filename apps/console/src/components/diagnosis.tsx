@@ -57,17 +57,19 @@ export function Problems(props: Pick<IssueProps, 'here'> & { readonly of: Diagno
     <ul className="issues" aria-label="Problems" {...listProps} {...returnProps}>
       {rows.map(({ key, item, isGone }) => (
         <li key={key} data-gone={isGone || undefined}>
-          <Group gap="0 0.5rem">
+          <Group gap="sm" wrap="nowrap" align="start">
             <StateBadge of={item.severity} />
-            <b className="subject">
-              <PageLink to={props.here ? null : getPagePath(item)}>
-                {item.namespace ? splitIdentifier(item.name).name : item.name}
-              </PageLink>
-            </b>
-            <Text c="dimmed">
-              {kinds[item.kind]}
-              {item.namespace && ` in ${item.namespace}`}
-            </Text>
+            <Group gap="0 0.5rem" miw={0}>
+              <b className="subject">
+                <PageLink to={props.here ? null : getPagePath(item)}>
+                  {item.namespace ? splitIdentifier(item.name).name : item.name}
+                </PageLink>
+              </b>
+              <Text c="dimmed">
+                {kinds[item.kind]}
+                {item.namespace && ` in ${item.namespace}`}
+              </Text>
+            </Group>
             <Text c="dimmed" fz={13} ml="auto">
               {item.since && <Age at={item.since} />}
             </Text>

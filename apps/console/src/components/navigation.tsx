@@ -61,9 +61,14 @@ export function Navigation({ onChoose }: { readonly onChoose?: () => void }) {
         href={path}
         label={label}
         leftSection={<Icon size={18} stroke={1.75} />}
-        rightSection={count > 0 && <StateBadge of={severity}>{text}</StateBadge>}
+        rightSection={
+          count > 0 && (
+            <span aria-hidden>
+              <StateBadge of={severity}>{text}</StateBadge>
+            </span>
+          )
+        }
         onClick={() => onChoose?.()}
-        aria-label={label}
         title={count > 0 ? `${formatCount(count, 'issue')}, ${severity}` : undefined}
         aria-current={path === `/${current.split('/')[1]}` ? 'page' : undefined}
       />

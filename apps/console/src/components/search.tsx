@@ -51,7 +51,8 @@ export default function Search({ onClose }: { readonly onClose: () => void }) {
           {actions.map(({ key, ...action }, index) => (
             <Spotlight.Action
               key={key}
-              id={`search-${index}`}
+              // Spotlight drops the `id` prop.
+              ref={(option) => option?.setAttribute('id', `search-${index}`)}
               role="option"
               aria-selected={index === selected}
               data-selected={index === selected || undefined}

@@ -133,7 +133,6 @@ function SearchButton() {
       <button
         type="button"
         className="search-button"
-        aria-label="Search"
         aria-keyshortcuts="Control+K Meta+K"
         onClick={open}
       >

@@ -12,6 +12,7 @@ import { StateBadge } from '../components/state.tsx';
 import { Ago, PageLink } from '../components/text.tsx';
 import { capitalize } from '../data/format.ts';
 import { useOverview } from '../data/overview.ts';
+import { useScope } from '../data/scope.ts';
 import { useSteadyRows } from '../data/steady-rows.ts';
 import { getPagePath } from '../data/steps.ts';
 import { useNamespace } from '../dialogs/namespace-select.tsx';
@@ -64,7 +65,7 @@ function JobTile({ name, tile, summary, advice }: Part) {
       <Title order={2} fz="sm" fw={500} lh="sm" c="dimmed">
         <PageLink to={`/${name}`}>{capitalize(name)}</PageLink>
       </Title>
-      <Text c="dimmed" lh="2.25rem">
+      <Text c="dimmed" className="job-headline">
         {tile ? (
           <>
             <b className="job-value">{formatNumber(tile.value)}</b> {tile.label}
@@ -95,8 +96,12 @@ function JobTile({ name, tile, summary, advice }: Part) {
 
 function Issues({ summary, problems, problemCount, parts, changes }: Overview) {
   const isKnown = parts.every(({ state }) => state === 'current' || state === 'not-connected');
+  const [scope] = useScope();
   const isNew =
-    isKnown && changes.items.length === 0 && parts.every(({ counts }) => !counts['total']);
+    isKnown &&
+    Object.keys(scope).length === 0 &&
+    changes.items.length === 0 &&
+    parts.every(({ counts }) => !counts['total']);
   const Icon = isKnown ? IconCircleCheck : IconHelpCircle;
   return (
     <>
@@ -175,7 +180,10 @@ function Changes({ items, state, note }: Overview['changes']) {
             <li key={key}>
               <span aria-hidden data-tone={tone} data-symbol={symbol} />
               <div>
-                <PageLink to={getPagePath(item)}>{item.name}</PageLink> <ChangeSummary of={item} />
+                <b>
+                  <PageLink to={getPagePath(item)}>{item.name}</PageLink>
+                </b>{' '}
+                <ChangeSummary of={item} />
                 <Text c="dimmed" fz={13}>
                   {word && <span data-tone={tone}>{word} · </span>}
                   {item.userId} · <Ago at={item.at} />
