@@ -239,6 +239,7 @@ function buildRouteDeps(
     databases: {
       ...shared,
       databases,
+      listReleases: requests.listDatabaseReleases,
       namespaceAdmission: createNamespaceAdmission(policy),
       adoptionAdmission: createAdoptionAdmission(policy),
       limits: {

@@ -15,6 +15,9 @@ const podSchema = Type.Object(
     ),
     phase: Type.String({ description: 'Pending, Running, Succeeded, Failed or Unknown.' }),
     ready: Type.Boolean(),
+    isPrimary: Type.Optional(
+      Type.Boolean({ description: 'Only for databases: the operator has labelled it as primary.' }),
+    ),
     restarts: Type.Integer({ description: 'Restarts of all its containers.' }),
     image: Type.String(),
     node: nullableText('The node that it runs on; null until it is scheduled.'),

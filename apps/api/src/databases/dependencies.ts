@@ -1,5 +1,6 @@
 /** The dependencies of the database endpoints. app.ts provides them. */
 import type { DatabaseStore, OperationContext } from '@windlass/database-store';
+import type { RequestStore } from '@windlass/deployment-store';
 import type { KubeClient } from '@windlass/kube';
 import type { Journal, RecoveryStore } from '@windlass/postgres';
 import type { AdoptionAdmission, NamespaceAdmission } from '../auth/namespaces.ts';
@@ -8,6 +9,7 @@ import type { WaitSlots } from '../use-cases/wait-slots.ts';
 
 export type DatabaseDeps = {
   readonly databases: DatabaseStore;
+  readonly listReleases: RequestStore['listDatabaseReleases'];
   readonly journal: Pick<Journal, 'audit'>;
   readonly recovery: Pick<RecoveryStore, 'listUnknown'>;
   /** Null without access to a cluster. */

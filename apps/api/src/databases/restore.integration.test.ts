@@ -1,5 +1,7 @@
 /** Restoring the backups of an updated database, on a real API server with the definitions of KubeDB. */
 import { kubeStashKinds } from '@windlass/database-model';
+import { connectPostgres } from '@windlass/postgres';
+import { createLog, createMetrics } from '@windlass/telemetry';
 import { type TestKubernetes, testKubernetes } from '@windlass/testkit';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startTestApi, type TestApi } from '../testing/test-api.ts';
@@ -63,6 +65,30 @@ it('allows the version that the database had at the time of the backup', async (
     const response = await api.call('alice', 'POST', path, { body: invalid });
     expect(response.body).toMatchObject({ status: 400, errors: [{ field: 'restore.backup' }] });
   }
+}, 60_000);
+
+it('lists the releases since the oldest backup', async () => {
+  const body = { engine: 'postgres', name: 'cart' };
+  const { resourceName } = (await api.call('alice', 'POST', path, { body })).body.database;
+  await api.call('alice', 'PUT', '/api/v1/deployments/web', { body: { image: 'web:1' } });
+  const shown = { status: 'failed', startedAt: '2026-01-01T00:00:00.250Z' };
+  const release = { ...shown, uid: 'a', databases: ['cart'] };
+  const log = createLog({ app: 'test', level: 'error', format: 'json' });
+  const connection = {
+    url: api.databaseUrl,
+    poolMax: 1,
+    tls: null,
+    log,
+    metrics: createMetrics('test'),
+  };
+  const postgres = await connectPostgres(connection);
+  await postgres.pool.query('UPDATE revisions SET release = $1', [release]);
+  await postgres.close();
+  const list = async () => (await api.call('alice', 'GET', `${path}/cart/backups`)).body.releases;
+  await addBackup(resourceName, 'later', '2100-01-01T00:00:00Z');
+  expect(await list()).toEqual([]);
+  await addBackup(resourceName, 'earlier', '2020-01-01T00:00:00Z');
+  expect(await list()).toEqual([{ deployment: 'web', revision: 1, ...shown }]);
 }, 60_000);
 
 it('accepts the same PUT again, even if its backup is gone', async () => {

@@ -123,6 +123,8 @@ describe('scopes', () => {
       (name) => !taking.includes(name),
     );
     expect(others.filter((name) => /^(?:get|read|list)/.test(name))).toEqual([
+      // Its scope is tested in rollback.integration.test.ts, which has releases.
+      'listDatabaseReleases',
       // Only called for a request that was found in the scope.
       'getAwaited',
       // Only called for an identifier that was found in the scope.

@@ -31,7 +31,7 @@ import { createAcceptRequest } from './requests/accept-request.ts';
 import { checkAddresses } from './requests/addresses.ts';
 import { findManaging, getAdopted } from './requests/adopted.ts';
 import { findRevisionByKey, getAwaited } from './requests/get-awaited.ts';
-import { listReleases } from './requests/list-releases.ts';
+import { listDatabaseReleases, listReleases } from './requests/list-releases.ts';
 import { countUsage } from './requests/quotas.ts';
 import { getDeployment, listDeployments } from './requests/read-deployments.ts';
 import { getRequest, listRequests, listRevisions } from './requests/read-requests.ts';
@@ -78,6 +78,7 @@ export function createDeploymentStores(postgres: Postgres): DeploymentStores {
       listDeployments: bound(listDeployments),
       listRevisions: bound(listRevisions),
       listReleases: bound(listReleases),
+      listDatabaseReleases: bound(listDatabaseReleases),
       getAwaited: bound(getAwaited),
       findRevisionByKey: bound(findRevisionByKey),
       getAdopted: bound(getAdopted),

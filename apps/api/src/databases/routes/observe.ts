@@ -12,7 +12,7 @@ import {
 import { adviseRecreate } from '@windlass/database-model/diagnosis';
 import type { DatabaseRecord } from '@windlass/database-store';
 import { WindlassError } from '@windlass/errors';
-import { type KubeClient, secrets, services } from '@windlass/kube';
+import { type KubeClient, type Pod, secrets, services } from '@windlass/kube';
 import { auditRead } from '../../audit/audit-read.ts';
 import {
   clusterDeadlineMs,
@@ -25,6 +25,7 @@ import { eventsRateLimit, listEventsWithPods } from '../../cluster/events.ts';
 import { logDescription, logQuery, logResponses, sendLogs } from '../../cluster/log-endpoint.ts';
 import { listPods, presentPod } from '../../cluster/pods.ts';
 import type { ApiServer } from '../../http/api-server.ts';
+import { toScope } from '../../http/caller.ts';
 import { noQuery } from '../../http/schemas/parameters.ts';
 import { jsonResponse, problemResponses } from '../../http/schemas/responses.ts';
 import { readBackups } from '../backups.ts';
@@ -68,9 +69,16 @@ function databasePodsRoute(server: ApiServer, deps: DatabaseDeps): void {
     handler: async (request, reply) => {
       const { database } = await requireRunning(deps, request.caller, request.params.id);
       const pods = await listDatabasePods(requireKube(deps.kube), database);
-      return reply.send({ items: pods.map((pod) => presentPod(pod)), nextCursor: null });
+      const items = pods.map((pod) => ({ ...presentPod(pod), isPrimary: isPrimary(pod) }));
+      return reply.send({ items, nextCursor: null });
     },
   });
+}
+
+/** KubeDB calls the primary of Redis `master`. */
+function isPrimary({ metadata: { labels } }: Pod): boolean {
+  const role = labels?.['cnpg.io/instanceRole'] ?? labels?.['kubedb.com/role'];
+  return role === 'primary' || role === 'master';
 }
 
 function databaseEventsRoute(server: ApiServer, deps: DatabaseDeps): void {
@@ -232,6 +240,10 @@ function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
     handler: async (request, reply) => {
       const database = await requireSource(deps, request.caller, request.params.id);
       const { backups, window } = await readBackups(requireKube(deps.kube), database);
+      // There is nothing to go back to before the oldest backup.
+      const since = backups.at(-1)?.createdAt;
+      const scope = toScope(request.caller);
+      const releases = since ? await deps.listReleases(scope, database, new Date(since)) : [];
       return reply.send({
         items: backups.map(({ reference, status, size, createdAt }) => ({
           name: reference.name,
@@ -243,6 +255,7 @@ function listBackupsRoute(server: ApiServer, deps: DatabaseDeps): void {
         isArchiving: window?.isArchiving ?? false,
         earliestRestoreAt: window?.earliest?.toISOString() ?? null,
         latestRestoreAt: window?.latest?.toISOString() ?? null,
+        releases: releases.map((each) => ({ ...each, startedAt: each.startedAt.toISOString() })),
       });
     },
   });

@@ -64,6 +64,18 @@ const backupListSchema = Type.Object(
     latestRestoreAt: nullableTimestamp(
       'The latest `restore.time`: six minutes ago, or before uploads stopped. Null: no time can be restored.',
     ),
+    releases: Type.Array(
+      Type.Object({
+        deployment: Type.String(),
+        revision: Type.Integer(),
+        status: oneOf('Its result, or `running`.', ['running', 'succeeded', 'failed']),
+        startedAt: timestamp('The `restore.time` for the data before this release.'),
+      }),
+      {
+        description:
+          'The release commands that have used the database since its oldest backup: the newest 100 of the deployments that you can see in its namespace.',
+      },
+    ),
   },
   { $id: 'BackupList', description: 'The existing backups, newest first.' },
 );

@@ -1,10 +1,11 @@
-/** Reads the revisions that the warning of a rollback is based on. */
+/** Reads releases: for the warning of a rollback, and for the recovery window of a database. */
+import { qualifyName, shortName } from '@windlass/base';
 import { databaseNames } from '@windlass/deployment-model';
 import type { ReleaseHistory } from '@windlass/deployment-model/diagnosis';
 import type { Postgres, Scope } from '@windlass/postgres';
 import { inScope, scopeValues } from '@windlass/postgres/sql';
 import { restoredRevisionColumn } from './records.ts';
-import type { RequestRecord } from './requests.ts';
+import type { DatabaseRelease, RequestRecord } from './requests.ts';
 
 /** A rollback past more than these only names the newest releases. */
 const revisionsMax = 500;
@@ -22,3 +23,29 @@ SELECT r.identifier, r.revision::int, r.status, r.release, r.created_at AS "crea
    AND (r.release -> 'databases' ?| $6 OR (q.id = $4 AND (r.release IS NOT NULL OR r.operation <> 'SCALE')))
  ORDER BY r.created_at DESC, r.revision DESC
  LIMIT ${revisionsMax}`;
+
+/** As many as a time line can show. */
+const releasesMax = 100;
+
+export function listDatabaseReleases(
+  { prisma }: Postgres,
+  scope: Scope,
+  { name, namespace }: { readonly name: string; readonly namespace: string },
+  since: Date,
+) {
+  // A variable can use either form of a name.
+  const names = [shortName(name), qualifyName(shortName(name), namespace)];
+  const values = [...scopeValues(scope), namespace, names, since];
+  return prisma.$queryRawUnsafe<DatabaseRelease[]>(databaseStatement, ...values);
+}
+
+/** A replay has a copy of the record, with the final result. Without a UID, nothing has run. */
+const databaseStatement = `
+SELECT DISTINCT ON ("startedAt", r.identifier)
+       r.identifier AS deployment, r.revision::int, r.release ->> 'status' AS status,
+       (r.release ->> 'startedAt')::timestamptz AS "startedAt"
+  FROM deployment_requests q JOIN revisions r ON r.identifier = q.identifier AND r.request_id = q.id
+ WHERE q.namespace = $4 AND ${inScope('q')} AND r.created_at >= $6
+   AND r.release -> 'databases' ?| $5 AND r.release ->> 'uid' IS NOT NULL
+ ORDER BY "startedAt" DESC, r.identifier, r.revision DESC
+ LIMIT ${releasesMax}`;

@@ -44,6 +44,12 @@ export type RequestStore = {
   ) => Promise<Page<ListedRevision>>;
   /** The request's changes, and others' releases on the databases of its `spec`. Newest first. */
   readonly listReleases: (scope: Scope, request: RequestRecord) => Promise<ReleaseHistory>;
+  /** The releases in the database's namespace whose variables name it. Newest first. */
+  readonly listDatabaseReleases: (
+    scope: Scope,
+    database: { readonly name: string; readonly namespace: string },
+    since: Date,
+  ) => Promise<readonly DatabaseRelease[]>;
   /**
    * A revision of the request, and the Deployment as last observed. Null if there is no such
    * revision.
@@ -339,4 +345,11 @@ export type DeploymentFilter = {
   /** Matches a substring of the identifier. */
   readonly search?: string;
   readonly user?: string;
+};
+
+export type DatabaseRelease = {
+  readonly deployment: string;
+  readonly revision: number;
+  readonly status: 'running' | 'succeeded' | 'failed';
+  readonly startedAt: Date;
 };

@@ -281,6 +281,31 @@ it("lists other deployments' releases on the same database, but only within the 
   expect(await list(null)).toEqual(['hidden', 'sharing', 'reader']);
 });
 
+it('lists the releases that have run on a database, within the scope', async () => {
+  const { userId, namespace } = await accept(db.store, 'short-name');
+  const stranger = { ...accepting('').actor, userId: 'stranger' };
+  await accept(db.store, 'foreign', { actor: stranger });
+  for (const name of ['long-name', 'namesake', 'never-ran']) await accept(db.store, name);
+  const releases = {
+    'short-name': { databases: ['stock'], uid: 'a' },
+    'long-name': { databases: [`stock.${namespace}`], uid: 'b' },
+    foreign: { databases: ['stock'], uid: 'c' },
+    namesake: { databases: ['stock.elsewhere'], uid: 'd' },
+    'never-ran': { databases: ['stock'], uid: null },
+  };
+  for (const [day, [name, fields]] of Object.entries(releases).entries()) {
+    const release = JSON.stringify({ ...fields, startedAt: `2026-01-1${day}T00:00:00Z` });
+    await db.rows(`UPDATE revisions SET release = '${release}' WHERE identifier = '${name}'`);
+  }
+  const list = async (user: string | null, since = new Date(0)) =>
+    (
+      await db.store.listDatabaseReleases({ userId: user }, { name: 'stock', namespace }, since)
+    ).map(({ deployment }) => deployment);
+  expect(await list(userId)).toEqual(['long-name', 'short-name']);
+  expect(await list(null)).toEqual(['foreign', 'long-name', 'short-name']);
+  expect(await list(null, new Date('2100-01-01'))).toEqual([]);
+});
+
 it('keeps the running version while a release runs, even if its revision has the same pods', async () => {
   await accept(db.store, 'hanging', { spec: { image: 'one', replicas: 1 } });
   for (const [index, image] of ['one', 'two'].entries()) {

@@ -2853,6 +2853,8 @@ export interface components {
             /** @description Pending, Running, Succeeded, Failed or Unknown. */
             phase: string;
             ready: boolean;
+            /** @description Only for databases: the operator has labelled it as primary. */
+            isPrimary?: boolean;
             /** @description Restarts of all its containers. */
             restarts: number;
             image: string;
@@ -4756,6 +4758,21 @@ export interface components {
              * @description The latest `restore.time`: six minutes ago, or before uploads stopped. Null: no time can be restored.
              */
             latestRestoreAt: string | null;
+            /** @description The release commands that have used the database since its oldest backup: the newest 100 of the deployments that you can see in its namespace. */
+            releases: {
+                deployment: string;
+                revision: number;
+                /**
+                 * @description Its result, or `running`.
+                 * @enum {string}
+                 */
+                status: "running" | "succeeded" | "failed";
+                /**
+                 * Format: date-time
+                 * @description The `restore.time` for the data before this release.
+                 */
+                startedAt: string;
+            }[];
         };
         /** @description The engines and versions that the cluster offers. */
         EngineList: {
