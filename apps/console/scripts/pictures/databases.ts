@@ -41,7 +41,11 @@ function database(name: string, fields: Partial<Schemas['Database']> = {}): Sche
   };
 }
 
-export const orders = database('orders', { lastBackupAt: ago(3_000) });
+export const orders = database('orders', {
+  lastBackupAt: ago(123),
+  operator: 'cloudnative-pg',
+  canKeepData: false,
+});
 
 export const databases = [
   orders,
@@ -145,13 +149,40 @@ export const credentials: Schemas['DatabaseCredentials'] = {
   password: 'only-an-example',
 };
 
-export const backups: Schemas['BackupList'] = {
+/** One backup each `hours`, newest first. Those in `failed` have failed. */
+export function createBackups(count: number, hours: number, failed: readonly number[]) {
+  const items = Array.from({ length: count }, (_, index) => ({
+    name: `orders-x7k2p-${1_798_247_400 - index * hours * 3_600}`,
+    status: failed.includes(index) ? ('failed' as const) : ('done' as const),
+    size: null,
+    createdAt: ago(123 + index * hours * 60),
+  }));
+  return {
+    items,
+    archive: 'orders-x7k2p',
+    isArchiving: true,
+    earliestRestoreAt: items.at(-1)?.createdAt ?? null,
+    latestRestoreAt: ago(6),
+    releases: [
+      { deployment: 'checkout', revision: 40, status: 'succeeded', startedAt: ago(3_700) },
+      { deployment: 'checkout', revision: 39, status: 'failed', startedAt: ago(3_900) },
+      { deployment: 'cart', revision: 12, status: 'succeeded', startedAt: ago(7_900) },
+    ],
+  } satisfies Schemas['BackupList'];
+}
+
+export const backups = createBackups(7, 24, [2]);
+
+export const engines: Schemas['EngineList'] = {
   items: [
-    { name: 'orders-1798247400', status: 'failed', size: null, createdAt: ago(123) },
-    { name: 'orders-1798074780', status: 'done', size: '4.2 GiB', createdAt: ago(3_000) },
+    { engine: 'postgres', operator: 'kubedb', versions: ['16.4', '17.2'] },
+    { engine: 'redis', operator: 'kubedb', versions: ['7.4.1'] },
   ],
-  archive: null,
-  isArchiving: false,
-  earliestRestoreAt: null,
-  latestRestoreAt: null,
+};
+
+export const dryRun: Schemas['DatabaseDryRun'] = {
+  valid: true,
+  problems: [],
+  operations: [{ type: 'create', change: {} }],
+  settings: {},
 };

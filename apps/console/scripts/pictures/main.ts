@@ -66,7 +66,11 @@ async function setUpScene(page: Page, scene: Scene): Promise<void> {
   }
   for (const step of steps) {
     if (typeof step === 'string')
-      await page.getByRole('button', { name: step, exact: true }).click();
+      await page
+        .getByRole('button', { name: step, exact: true })
+        .or(page.getByRole('menuitem', { name: step, exact: true }))
+        .or(page.locator(`input[type=radio][value="${step}"] + label`))
+        .click();
     else await page.getByRole('textbox', { name: step[0] }).fill(step[1]);
   }
   if (shows !== undefined) await page.getByText(shows).waitFor();

@@ -107,12 +107,22 @@ export const defaultResponses: Responses = {
   '/databases': list(db.databases),
   '/databases/orders': db.orders,
   '/databases/orders/operations': list(db.operations),
+  '/databases/engines': db.engines,
+  '/databases/stock.shop': db.dryRun,
+  '/databases/orders-restored.shop': db.dryRun,
   '/databases/orders/drift': db.drift,
   '/databases/orders/connection': db.connection,
   '/databases/orders/credentials': db.credentials,
   '/databases/orders/backups': db.backups,
   '/databases/orders/pods': list(
-    app.pods.slice(1).map((pod, index) => ({ ...pod, name: `orders-${index}`, revision: null })),
+    app.pods
+      .slice(1)
+      .map((pod, index) => ({
+        ...pod,
+        name: `orders-${index}`,
+        revision: null,
+        isPrimary: index === 0,
+      })),
   ),
   '/databases/orders/events': list([]),
   '/databases/orders/logs': '',

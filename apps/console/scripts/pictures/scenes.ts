@@ -1,15 +1,14 @@
 /** The scenes to capture: each page, tab and dialog. */
 
+import { databaseScenes } from './database-scenes.ts';
 import { deployments, rollback } from './deployments.ts';
 import { globalCluster, sharedLock } from './locks-and-streams.ts';
 import {
   empty,
-  halted,
   large,
   list,
   long,
   longName,
-  missing,
   noUser,
   paused,
   problem,
@@ -84,36 +83,6 @@ const deploymentScenes: Record<string, Scene> = {
     responses: { [`POST ${checkout}/rollback`]: { revision: 42 } },
     shows: 'accepted as revision 42',
   },
-};
-
-const orders = '/databases/orders';
-
-const databaseScenes: Record<string, Scene> = {
-  databases: { path: '/databases' },
-  database: { path: orders },
-  'database-credentials': {
-    path: `${orders}?tab=credentials`,
-    steps: ['Show credentials'],
-    shows: 'only-an-example',
-  },
-  'database-backups': { path: `${orders}?tab=backups` },
-  'database-pods': { path: `${orders}?tab=pods` },
-  'database-logs': { path: `${orders}?tab=logs` },
-  'database-events': { path: `${orders}?tab=events` },
-  'database-restart': { path: orders, steps: ['Restart…'] },
-  'database-scale': { path: orders, steps: ['Scale…'] },
-  'database-resize': { path: orders, steps: ['Resize…', ['Memory', '8Gi']] },
-  'database-grow': { path: orders, steps: ['Grow…', ['Storage', '40Gi']] },
-  'database-invalid': {
-    path: orders,
-    steps: ['Grow…', ['Storage', '10Gi']],
-    shows: 'must be at least',
-  },
-  'database-backup': { path: orders, steps: ['Back up now…'] },
-  'database-resume': { path: orders, responses: halted, steps: ['Resume…'] },
-  'database-recreate': { path: orders, responses: missing, steps: ['Recreate…'] },
-  'database-retry': { path: orders, steps: ['Retry… backup'] },
-  'database-cancel': { path: orders, steps: ['Cancel… restart'] },
 };
 
 export const scenes: Readonly<Record<string, Scene>> = {

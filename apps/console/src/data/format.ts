@@ -42,3 +42,14 @@ export function formatClock(time: Date, now: Date | null, withSeconds = false): 
   if (time.toDateString() === now?.toDateString()) return clock;
   return `${time.getFullYear()}-${two(time.getMonth() + 1)}-${two(time.getDate())} ${clock}`;
 }
+
+/** Such as `2026-12-27 09:30:00`. Backups and restores use UTC, as their schedules do. */
+export function formatUtc(at: string): string {
+  return new Date(at).toISOString().slice(0, 19).replace('T', ' ');
+}
+
+export const engineNames = { postgres: 'PostgreSQL', mysql: 'MySQL', redis: 'Redis' };
+
+export function formatEngine({ engine, spec }: Schemas['Database']): string {
+  return `${engineNames[engine]} ${spec.version ?? ''}`.trim();
+}

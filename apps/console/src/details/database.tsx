@@ -1,109 +1,151 @@
-/** The tabs that only databases have. */
-import { Button } from '@mantine/core';
+/** The cards that only databases have: how to connect, and what can be restored. */
+import { Button, Group, Stack, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { useState } from 'react';
-import { type Column, DataTable } from '../components/data-table.tsx';
-import { Loaded, Note } from '../components/page.tsx';
-import { Ago, State } from '../components/text.tsx';
+import { Command, Copyable } from '../components/copy.tsx';
+import { ACTIONS, type Column, DataTable } from '../components/data-table.tsx';
+import { Empty, Facts, Loaded, Section } from '../components/page.tsx';
+import { RecoveryTimeline, useBackups } from '../components/recovery-window.tsx';
+import { StateBadge } from '../components/state.tsx';
+import { Ago } from '../components/text.tsx';
 import { useOnce, usePoll } from '../data/poll.ts';
+import { toCommand } from '../dialogs/database-view.ts';
+import { DialogButton, DialogLink } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 
-type Named = { readonly name: string };
+export type CardProps = { readonly of: Schemas['Database']; readonly canChange: boolean };
 
 const byId = (id: string, signal: AbortSignal) => ({ params: { path: { id } }, signal });
 
-function Values(props: { readonly label: string; readonly of: Record<string, string | null> }) {
-  return (
-    <DataTable
-      headless
-      label={props.label}
-      items={Object.entries(props.of).filter(([, value]) => value !== null)}
-      getKey={([field]) => field}
-      columns={[
-        { title: 'Field', widthRem: 8, phone: 'name', cell: ([field]) => field },
-        { title: 'Value', cell: ([, value]) => <code>{value}</code> },
-      ]}
-    />
-  );
+function Values({ of }: { readonly of: Readonly<Record<string, string | null>> }) {
+  const values = Object.entries(of).map(([label, text]) => [
+    label,
+    text && <Copyable key={label} label={label.toLowerCase()} text={text} />,
+  ]);
+  return <Facts of={Object.fromEntries(values)} />;
 }
 
-export function Connection({ name }: Named) {
+export function Connection({ of: it, canChange }: CardProps) {
   const { api } = useSession();
-  const result = usePoll(['database', name, 'connection'], (signal) =>
-    bodyOf(api.GET('/api/v1/databases/{id}/connection', byId(name, signal))),
+  const [isShown, setShown] = useState(false);
+  const result = usePoll(['database', it.name, 'connection'], (signal) =>
+    bodyOf(api.GET('/api/v1/databases/{id}/connection', byId(it.name, signal))),
   );
   return (
-    <Loaded result={result}>
-      {({ host, port, database, secret, external }) => (
-        <Values
-          label="Connection"
-          of={{
-            Address: `${host}:${port}`,
-            External: external && `${external.host}:${external.port}`,
-            Database: database,
-            Secret: `${secret.name} (${secret.usernameKey}, ${secret.passwordKey})`,
-          }}
-        />
+    <Section title="Connection">
+      <Loaded result={result}>
+        {({ host, port, database, secret, external }) => (
+          <Values
+            of={{
+              Address: `${host}:${port}`,
+              External: external && `${external.host}:${external.port}`,
+              Database: database,
+              Secret: secret.name,
+            }}
+          />
+        )}
+      </Loaded>
+      {isShown && <Credentials name={it.name} />}
+      {canChange && (
+        <Stack gap="sm" mt="sm">
+          <Command args={toCommand('shell', it)} />
+          <Button onClick={() => setShown(!isShown)}>
+            {isShown ? 'Hide credentials' : 'Show credentials'}
+          </Button>
+          <Text c="dimmed" fz="xs">
+            Viewing credentials is recorded in the audit log.
+          </Text>
+        </Stack>
       )}
-    </Loaded>
+    </Section>
   );
 }
 
-export function Credentials({ name }: Named) {
-  const [isShown, setIsShown] = useState(false);
-  return (
-    <>
-      <Note>Viewing credentials is recorded in the audit trail.</Note>
-      <Button my="sm" onClick={() => setIsShown(!isShown)}>
-        {isShown ? 'Hide credentials' : 'Show credentials'}
-      </Button>
-      {isShown && <ShownCredentials name={name} />}
-    </>
-  );
-}
-
-function ShownCredentials({ name }: Named) {
+function Credentials({ name }: { readonly name: string }) {
   const { api } = useSession();
   const result = useOnce(['database', name, 'credentials'], (signal) =>
     bodyOf(api.GET('/api/v1/databases/{id}/credentials', byId(name, signal))),
   );
   return (
     <Loaded once result={result}>
-      {(it) => <Values label="Credentials" of={{ User: it.username, Password: it.password }} />}
+      {(it) => <Values of={{ User: it.username, Password: it.password }} />}
     </Loaded>
   );
 }
 
-const backupColumns: readonly Column<Schemas['BackupList']['items'][number]>[] = [
-  { title: 'Status', widthRem: 8, phone: 'state', cell: (it) => <State of={it.status} /> },
-  { title: 'Created', widthRem: 14, cell: (it) => <Ago at={it.createdAt} /> },
-  { title: 'Size', widthRem: 9, cell: (it) => it.size },
-  { title: 'Name', phone: 'name', cell: (it) => <code>{it.name}</code> },
-];
-
-export function Backups({ name }: Named) {
-  const { api } = useSession();
-  const result = usePoll(['database', name, 'backups'], (signal) =>
-    bodyOf(api.GET('/api/v1/databases/{id}/backups', byId(name, signal))),
+export function RecoveryWindow({ of: { name, spec, status }, canChange }: CardProps) {
+  const result = useBackups(name);
+  const { items = [], latestRestoreAt } = result.data ?? {};
+  const isOff = spec.backupSchedule === null;
+  const turnOn = isOff && canChange && status === 'present' && !spec.halted && (
+    <DialogButton dialog={{ kind: 'database', name, action: 'schedule-backups' }}>
+      Turn on backups
+    </DialogButton>
+  );
+  const restore = canChange && items.some((it) => it.status === 'done') && (
+    <DialogButton dialog={{ kind: 'restore-database', name }}>
+      {latestRestoreAt ? 'Restore to a point in time' : 'Restore a backup'}
+    </DialogButton>
+  );
+  const actions = items.length > 0 && (
+    <Group gap="sm">
+      {turnOn}
+      {restore}
+    </Group>
   );
   return (
-    <Loaded result={result}>
-      {({ items }) => (
-        <>
-          <Note>
-            A restore creates a new database and does not change this one:
-            <br />
-            <code>windlass db restore {name} BACKUP NEW_NAME</code>
-          </Note>
-          <DataTable
-            label="Backups"
-            items={items}
-            columns={backupColumns}
-            getKey={(it) => it.name}
-            empty="No backups yet."
-          />
-        </>
+    <Section title="Recovery window" actions={actions}>
+      <Loaded result={result}>
+        {(list) =>
+          items.length > 0 ? (
+            <RecoveryTimeline of={list} />
+          ) : (
+            <Empty title={isOff ? 'Backups are off' : 'No backups yet'}>
+              <Text c="dimmed">
+                {isOff
+                  ? 'If the volumes are lost, so is all data.'
+                  : 'You can restore once the first scheduled backup has succeeded.'}
+              </Text>
+              {turnOn}
+            </Empty>
+          )
+        }
+      </Loaded>
+    </Section>
+  );
+}
+
+export function Backups(props: CardProps) {
+  const { name } = props.of;
+  const items = useBackups(name).data?.items ?? [];
+  const columns: readonly Column<(typeof items)[number]>[] = [
+    { title: 'Result', widthRem: 8, phone: 'state', cell: (it) => <StateBadge of={it.status} /> },
+    { title: 'Name', phone: 'name', cell: (it) => <code>{it.name}</code> },
+    { title: 'Created', widthRem: 10, cell: (it) => <Ago at={it.createdAt} /> },
+    { title: 'Size', widthRem: 8, cell: (it) => it.size },
+    {
+      title: ACTIONS,
+      widthRem: 5,
+      cell: ({ name: backup, status }) =>
+        props.canChange &&
+        status === 'done' && (
+          <DialogLink
+            label={`Restore ${backup}`}
+            dialog={{ kind: 'restore-database', name, backup }}
+          >
+            Restore
+          </DialogLink>
+        ),
+    },
+  ];
+  return (
+    <Stack>
+      <RecoveryWindow {...props} />
+      {items.length > 0 && (
+        <Section title="Backups">
+          <DataTable label="Backups" items={items} columns={columns} getKey={(it) => it.name} />
+        </Section>
       )}
-    </Loaded>
+    </Stack>
   );
 }

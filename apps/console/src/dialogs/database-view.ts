@@ -5,7 +5,7 @@
  * 412 doesn't always mean a concurrent change.
  */
 import type { Schemas } from '@windlass/api-client';
-import { canonicalJson } from '@windlass/base';
+import { canonicalJson, shortName } from '@windlass/base';
 import { checkChange, drivers, type SizeField, sizeFormProblem } from '@windlass/database-model';
 import { hasStatus } from '../data/errors.ts';
 
@@ -52,21 +52,20 @@ export function sizeProblem(view: DatabaseView, field: SizeField, text: string):
 }
 
 /** Sends a change. After a 412, it retries, unless an operation was added or a field differs. */
-export async function sendIfUnchanged(
+export async function sendIfUnchanged<Result>(
   seen: DatabaseView,
   fields: readonly string[],
   calls: {
     readonly read: () => Promise<DatabaseView>;
-    readonly send: (etag: string) => Promise<unknown>;
+    readonly send: (etag: string) => Promise<Result>;
   },
-): Promise<void> {
+): Promise<Result> {
   const fingerprint = ({ newest, planned }: DatabaseView) =>
     canonicalJson([newest?.id ?? null, fields.map((field) => Reflect.get(planned, field) ?? null)]);
   let { etag } = seen;
   for (let attempts = 1; ; attempts += 1) {
     try {
-      await calls.send(etag);
-      return;
+      return await calls.send(etag);
     } catch (error) {
       if (!hasStatus(error, 412) || attempts === ATTEMPTS_MAX) throw error;
       const current = await calls.read();
@@ -74,4 +73,17 @@ export async function sendIfUnchanged(
       etag = current.etag;
     }
   }
+}
+
+/** The start of a `windlass db` command, and an option for each field. */
+export function toCommand(
+  verb: string,
+  { name, namespace }: Pick<Schemas['Database'], 'name' | 'namespace'>,
+  fields: Readonly<Record<string, string | number>> = {},
+): string[] {
+  const options = Object.entries(fields).flatMap(([field, value]) => [
+    `--${field.replace(/[A-Z]/, '-$&').toLowerCase()}`,
+    String(value),
+  ]);
+  return ['db', verb, shortName(name), '-n', namespace, ...options];
 }

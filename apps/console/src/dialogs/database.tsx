@@ -1,11 +1,13 @@
 import { Group, TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf } from '@windlass/api-client';
+import { describeSchedule, nextRun, shortName } from '@windlass/base';
 import { isSameValue, type SizeField } from '@windlass/database-model';
 import { useState } from 'react';
 import { Loaded } from '../components/page.tsx';
 import { Ago } from '../components/text.tsx';
 import { formatOperation, formatValue } from '../data/format.ts';
+import { getNowMs } from '../data/now.ts';
 import { useOnce } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import { Changes, Confirm, type FieldChange } from './confirm.tsx';
@@ -13,21 +15,32 @@ import {
   type DatabaseView,
   sendIfUnchanged,
   sizeProblem,
+  toCommand,
   toDatabaseView,
 } from './database-view.ts';
-import type { DialogProps } from './dialog.ts';
+import type { Accepted, DialogProps } from './dialog.ts';
 import { readBodyAndEtag, useSeen } from './seen.ts';
 
-const labels = { replicas: 'Replicas', cpu: 'CPU', memory: 'Memory', storage: 'Storage' };
+type Field = SizeField | 'backupSchedule';
+
+const labels: Readonly<Record<Field, string>> = {
+  replicas: 'Replicas',
+  cpu: 'CPU',
+  memory: 'Memory',
+  storage: 'Storage',
+  backupSchedule: 'Schedule',
+};
 type Form = {
   readonly verb: string;
-  readonly fields: readonly SizeField[];
+  readonly fields: readonly Field[];
   readonly note?: string;
 };
 
 const forms: Readonly<Record<DialogProps<'database'>['action'], Form>> = {
   restart: { verb: 'Restart', fields: [], note: 'All open connections will be closed.' },
   resume: { verb: 'Resume', fields: [], note: 'The pods will be started again.' },
+  halt: { verb: 'Halt', fields: [], note: 'The pods will be stopped. The data is kept.' },
+  'schedule-backups': { verb: 'Schedule backups', fields: ['backupSchedule'] },
   backup: { verb: 'Back up', fields: [], note: 'The database keeps running.' },
   scale: { verb: 'Scale', fields: ['replicas'] },
   resize: { verb: 'Resize', fields: ['cpu', 'memory'] },
@@ -40,27 +53,33 @@ const forms: Readonly<Record<DialogProps<'database'>['action'], Form>> = {
 };
 
 /** Delays validation: `2` is invalid for a volume, but may be the start of `20Gi`. */
-const TYPING_PAUSE_MS = 500;
+export const TYPING_PAUSE_MS = 500;
 /** Enough to include all open operations: they are the newest, and by default far fewer. */
 const OPERATIONS_MAX = 100;
 
-async function readView(api: ApiClient, name: string, signal: AbortSignal | null = null) {
+export async function readView(api: ApiClient, name: string, signal: AbortSignal | null = null) {
   const path = { id: name };
   const { body, etag } = await readBodyAndEtag(
     api.GET('/api/v1/databases/{id}', { params: { path }, signal }),
   );
   const params = { path, query: { limit: OPERATIONS_MAX } };
   const { items } = await bodyOf(api.GET('/api/v1/databases/{id}/operations', { params, signal }));
-  return toDatabaseView(etag, body, items);
+  return { ...toDatabaseView(etag, body, items), database: body };
 }
 
-function useSeenDatabase(name: string) {
+export function useSeenDatabase(name: string) {
   const { api } = useSession();
   return useSeen(['database', name], (signal) => readView(api, name, signal));
 }
 
-function SizeInput(props: {
-  readonly field: SizeField;
+function findProblem(view: DatabaseView, field: Field, text: string): string | null {
+  if (field !== 'backupSchedule') return sizeProblem(view, field, text);
+  const run = nextRun(text, new Date(getNowMs()));
+  return run.ok ? null : run.error;
+}
+
+function FieldInput(props: {
+  readonly field: Field;
   readonly view: DatabaseView | undefined;
   readonly value: string;
   readonly problem: string | null;
@@ -73,14 +92,18 @@ function SizeInput(props: {
   return (
     <TextInput
       label={labels[field]}
-      description={view && `Current: ${now}${soon === now ? '' : `, pending: ${soon}`}`}
+      description={view && `Current: ${now ?? 'none'}${soon === now ? '' : `, pending: ${soon}`}`}
       error={settled === value && problem !== null && `${labels[field]} ${problem}.`}
       errorProps={{ role: 'alert' }}
       styles={{ wrapper: { maxWidth: '9rem' } }}
       value={value}
-      onChange={({ target }) => onChange(target.value.trim())}
+      onChange={({ target }) => onChange(target.value)}
     />
   );
+}
+
+export function toAccepted(text: string, { id }: { readonly id: string }): Accepted {
+  return { text, follow: { kind: 'operation', id } };
 }
 
 /** After a 412, this shows the concurrent change. */
@@ -97,9 +120,20 @@ function NewestOperation({ of: { newest } }: { readonly of: DatabaseView }) {
 function toFieldChanges(spec: Readonly<Record<string, unknown>>, desired: object): FieldChange[] {
   return Object.entries(desired).map(([field, value]) => ({
     field,
-    before: field in spec ? formatValue(spec[field]) : null,
+    before: (spec[field] ?? null) === null ? null : formatValue(spec[field]),
     after: formatValue(value),
   }));
+}
+
+function ScheduleNote({ of: view, cron }: { readonly of: DatabaseView; readonly cron: string }) {
+  const words = describeSchedule(cron);
+  const restarts = view.database.operator === 'cloudnative-pg' && !view.planned.backupSchedule;
+  return (
+    <div>
+      {words === cron ? 'The schedule is in cron format, in UTC.' : `Backups will run ${words}.`}
+      {restarts && <b> Turning backups on restarts the database.</b>}
+    </div>
+  );
 }
 
 export function DatabaseDialog({ name, action }: DialogProps<'database'>) {
@@ -107,42 +141,49 @@ export function DatabaseDialog({ name, action }: DialogProps<'database'>) {
   const { verb, fields, note } = forms[action];
   const seen = useSeenDatabase(name);
   const view = seen.data;
-  const [typed, setTyped] = useState<{ readonly [Each in SizeField]?: string }>({});
-  const desired = Object.fromEntries(Object.entries(typed).filter(([, text]) => text !== ''));
+  const isSchedule = action === 'schedule-backups';
+  const title = `${verb} ${isSchedule ? 'of' : 'database'} ${shortName(name)}`;
+  const [typed, setTyped] = useState<{ readonly [Each in Field]?: string }>(
+    isSchedule ? { backupSchedule: '0 3 * * *' } : {},
+  );
+  const trimmed = Object.entries(typed).map(([field, text]) => [field, text.trim()] as const);
+  const desired = Object.fromEntries(trimmed.filter(([, text]) => text !== ''));
   const changes = toFieldChanges(view?.planned ?? {}, desired);
-  const findProblem = (field: SizeField) =>
-    view && typed[field] ? sizeProblem(view, field, typed[field]) : null;
-  const isValid = fields.every((field) => findProblem(field) === null);
+  const check = (field: Field) =>
+    view && desired[field] ? findProblem(view, field, desired[field]) : null;
+  const isValid = fields.every((field) => check(field) === null);
   const differs = changes.some(({ field, before, after }) => !isSameValue(field, before, after));
   const isComplete = fields.length === 0 || (isValid && differs);
   const start = async (shown: DatabaseView, requestId: string) => {
     const values = action === 'scale' ? { replicas: Number(typed.replicas) } : desired;
-    await sendIfUnchanged(shown, fields, {
+    const body = { type: action, ...values };
+    const { operation } = await sendIfUnchanged(shown, fields, {
       read: () => readView(api, name),
-      send: (etag) =>
-        api.POST('/api/v1/databases/{id}/operations', {
-          params: { path: { id: name }, header: { 'If-Match': etag, 'X-Request-ID': requestId } },
-          body: { type: action, ...values },
-        }),
+      send: (etag) => {
+        const header = { 'If-Match': etag, 'X-Request-ID': requestId };
+        const params = { path: { id: name }, header };
+        return bodyOf(api.POST('/api/v1/databases/{id}/operations', { params, body }));
+      },
     });
-    return `${name}: ${action} accepted.`;
+    return toAccepted(title, operation);
   };
   return (
     <Confirm
-      question={`${verb.toLowerCase()} database ${name}?`}
+      question={`${title.replace(/^./, (first) => first.toLowerCase())}?`}
       verb={verb}
+      command={view && toCommand(action, view.database, desired)}
       change={view && isComplete ? (id) => start(view, id) : null}
       onOutdated={seen.readAgain}
     >
       {fields.length > 0 && (
         <Group gap="md" align="start" grow maw="19rem">
           {fields.map((field) => (
-            <SizeInput
+            <FieldInput
               key={field}
               field={field}
               view={view}
               value={typed[field] ?? ''}
-              problem={findProblem(field)}
+              problem={check(field)}
               onChange={(text) => setTyped({ ...typed, [field]: text })}
             />
           ))}
@@ -156,6 +197,9 @@ export function DatabaseDialog({ name, action }: DialogProps<'database'>) {
           </>
         )}
       </Loaded>
+      {isSchedule && view && isComplete && (
+        <ScheduleNote of={view} cron={desired['backupSchedule'] ?? ''} />
+      )}
       {note && <div>{note}</div>}
     </Confirm>
   );
@@ -177,19 +221,20 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
       await api.POST('/api/v1/operations/{id}/cancel', { params: { path, header }, body: {} });
       return `${name}: cancellation of the ${type} requested.`;
     }
-    await sendIfUnchanged(shown, fields, {
+    const retry = await sendIfUnchanged(shown, fields, {
       read: () => readView(api, name),
       send: (etag) => {
         const params = { path, header: { ...header, 'If-Match': etag } };
-        return api.POST('/api/v1/operations/{id}/retry', { params, body: {} });
+        return bodyOf(api.POST('/api/v1/operations/{id}/retry', { params, body: {} }));
       },
     });
-    return `${name}: ${type} accepted.`;
+    return toAccepted(`Retry the ${type} of ${shortName(name)}`, retry.operation);
   };
   return (
     <Confirm
       question={`${action} the ${type} of ${name}?`}
       verb={action === 'retry' ? 'Retry' : 'Cancel operation'}
+      command={['db', action, id]}
       change={view && change ? (requestId) => send(view, Object.keys(change), requestId) : null}
       onOutdated={seen.readAgain}
     >

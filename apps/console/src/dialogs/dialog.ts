@@ -21,8 +21,14 @@ export type Dialog =
   | {
       readonly kind: 'database';
       readonly name: string;
-      readonly action: 'restart' | 'scale' | 'resize' | 'grow' | 'backup' | 'resume' | 'recreate';
+      readonly action: Exclude<
+        Schemas['StartOperation']['type'],
+        'update' | 'reconfigure' | 'rotate-credentials'
+      >;
     }
+  | { readonly kind: 'create-database' }
+  | { readonly kind: 'restore-database'; readonly name: string; readonly backup?: string }
+  | { readonly kind: 'delete-database'; readonly name: string }
   | {
       readonly kind: 'operation';
       /** The name of the database. */

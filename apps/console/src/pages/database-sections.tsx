@@ -1,23 +1,99 @@
+import { Group, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { describeSchedule, formatAge } from '@windlass/base';
-import { ACTIONS, type Column, DataTable, PagedTable } from '../components/data-table.tsx';
-import { Note, Section } from '../components/page.tsx';
-import { Age, Ago, PageLink, Quiet, RunbookLink, State, Time } from '../components/text.tsx';
+import { describeSchedule, formatAge, formatCount, shortName } from '@windlass/base';
+import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
+import { Facts, Loaded, Note, Section } from '../components/page.tsx';
+import { StateBadge, Tiles, ValueChange } from '../components/state.tsx';
+import { Age, Ago, RunbookLink, Time } from '../components/text.tsx';
 import { describeError } from '../data/errors.ts';
-import { formatOperation, formatValue } from '../data/format.ts';
-import { type PagedList, usePagedList, usePoll } from '../data/poll.ts';
+import { capitalize, formatEngine, formatOperation, formatValue } from '../data/format.ts';
+import { usePagedList, usePoll } from '../data/poll.ts';
+import { usePods } from '../details/cluster.tsx';
+import type { CardProps } from '../details/database.tsx';
 import { DialogLink } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
 import { findUnresolvedFailures } from './unresolved-failures.ts';
 
 type Operation = Schemas['DatabaseOperation'];
 
-/** Few enough to keep the tabs in sight. */
 const FIRST_OPERATIONS = 10;
 
-export function useOperations(name: string): PagedList<Operation> {
+function describePod({ ready, deletedAt, reason, restarts }: Schemas['Pod']) {
+  const isStarting = /^(?:ContainerCreating|PodInitializing)$/.test(reason ?? '');
+  const tone = ready ? 'healthy' : deletedAt || isStarting ? 'progress' : 'critical';
+  const state = deletedAt ? 'Terminating' : ready ? 'Ready' : (reason ?? 'Not ready');
+  const text = restarts > 0 ? `${state}, ${formatCount(restarts, 'restart')}` : state;
+  return { tone, text } as const;
+}
+
+export function Instances({ of: { name, spec } }: Pick<CardProps, 'of'>) {
+  const result = usePods({ kind: 'database', name });
+  // Operators also run Jobs with the labels of the database.
+  const pods = result.data?.items.filter(({ phase }) => phase !== 'Succeeded');
+  const ready = pods && `${pods.filter((it) => it.ready).length} of ${spec.replicas} ready`;
+  const sorted = pods?.toSorted((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+  return (
+    <Section title="Instances" actions={<Text c="dimmed">{spec.halted ? 'Halted' : ready}</Text>}>
+      <Loaded result={result}>
+        {() => (
+          <Group gap="0.75rem 2rem">
+            {sorted?.length === 0 && <Note>No pods are running.</Note>}
+            {sorted?.map((pod) => {
+              const { tone, text } = describePod(pod);
+              const tooltip = [text, pod.message, pod.node].filter(Boolean).join(' · ');
+              return (
+                <Group key={pod.name} gap="sm" wrap="nowrap" miw={0}>
+                  <Tiles label={tooltip} of={[{ key: pod.name, tone, tooltip }]} />
+                  <div>
+                    {pod.name} {pod.isPrimary && <StateBadge of="primary" tone="progress" />}
+                    <Text c="dimmed" fz="xs">
+                      {text}
+                    </Text>
+                  </div>
+                </Group>
+              );
+            })}
+          </Group>
+        )}
+      </Loaded>
+    </Section>
+  );
+}
+
+function Progress({ of: { status, startedAt, endedAt, deadline, reason } }: { of: Operation }) {
+  const tookMs = Date.parse(endedAt ?? '') - Date.parse(startedAt ?? '');
+  return (
+    <Text c="dimmed" fz="xs">
+      {status === 'running' && startedAt && (
+        <>
+          For <Age at={startedAt} />, deadline <Time at={deadline} />.{' '}
+        </>
+      )}
+      {status === 'done' && tookMs >= 0 && `Took ${formatAge(tookMs)}. `}
+      {reason}
+    </Text>
+  );
+}
+
+function renderActions(it: Operation, hasFailed: boolean, canChange: boolean) {
+  if (!hasFailed && !(it.cancellable && canChange)) return null;
+  const action = hasFailed ? 'retry' : 'cancel';
+  const dialog = { kind: 'operation', name: it.database, action, id: it.id } as const;
+  return (
+    <div className="steps">
+      {canChange && (
+        <DialogLink label={`${capitalize(action)} the ${it.type}`} dialog={dialog}>
+          {capitalize(action)}
+        </DialogLink>
+      )}
+      {hasFailed && <RunbookLink path="/runbooks/operation-failed">Runbook</RunbookLink>}
+    </div>
+  );
+}
+
+export function Operations({ of: { name }, canChange }: CardProps) {
   const { api } = useSession();
-  return usePagedList(
+  const list = usePagedList(
     ['database', name, 'operations'],
     (query, signal) => {
       const params = { path: { id: name }, query };
@@ -25,102 +101,40 @@ export function useOperations(name: string): PagedList<Operation> {
     },
     FIRST_OPERATIONS,
   );
-}
-
-function Progress({ of: it }: { readonly of: Operation }) {
-  const { status, startedAt, endedAt, reason } = it;
-  if (status === 'done' && startedAt !== null && endedAt !== null) {
-    return `done in ${formatAge(Date.parse(endedAt) - Date.parse(startedAt))}`;
-  }
-  if (status !== 'running' || startedAt === null) {
-    return (
-      <>
-        <State of={status} />
-        {reason && `: ${reason}`}
-      </>
-    );
-  }
-  return (
-    <>
-      running for <Age at={startedAt} />
-      {reason && `: ${reason}`}{' '}
-      <Quiet>
-        (deadline <Time at={it.deadline} />)
-      </Quiet>
-    </>
-  );
-}
-
-function renderActions(
-  { id, database: name, type, cancellable }: Operation,
-  failures: readonly string[],
-  canChange: boolean,
-) {
-  const hasFailed = failures.includes(id);
-  if (!hasFailed && !(cancellable && canChange)) return null;
-  const [action, text] = hasFailed
-    ? (['retry', 'Retry…'] as const)
-    : (['cancel', 'Cancel…'] as const);
-  return (
-    <div className="steps">
-      {hasFailed && <RunbookLink path="/runbooks/operation-failed">runbook</RunbookLink>}
-      {canChange && (
-        <DialogLink label={`${text} ${type}`} dialog={{ kind: 'operation', name, action, id }}>
-          {text}
-        </DialogLink>
-      )}
-    </div>
-  );
-}
-
-export function Operations(props: {
-  readonly list: PagedList<Operation>;
-  readonly canChange: boolean;
-}) {
-  const { list, canChange } = props;
   // Without the newest operations, it isn't known what has been retried.
   const failures = list.showEarlier ? [] : findUnresolvedFailures(list.data ?? []);
   const columns: readonly Column<Operation>[] = [
+    { title: 'Result', widthRem: 6.5, phone: 'state', cell: (it) => <StateBadge of={it.status} /> },
     {
       title: 'Operation',
-      widthRem: 14,
       phone: 'name',
       cell: (it) => (
         <>
-          {formatOperation(it)}{' '}
-          <Quiet>{it.origin === 'drift' ? '(drift)' : `by ${it.createdBy}`}</Quiet>
+          {capitalize(formatOperation(it))}
+          <Progress of={it} />
         </>
       ),
     },
-    { title: 'Requested', widthRem: 9, phone: 'state', cell: (it) => <Ago at={it.createdAt} /> },
-    { title: 'Status', cell: (it) => <Progress of={it} /> },
-    { title: ACTIONS, widthRem: 10, cell: (it) => renderActions(it, failures, canChange) },
+    {
+      title: 'Author',
+      widthRem: 12,
+      cell: (it) => (
+        <>
+          {it.origin === 'drift' ? 'Drift repair' : it.createdBy} · <Ago at={it.createdAt} />
+        </>
+      ),
+    },
+    {
+      title: ACTIONS,
+      widthRem: 7.5,
+      cell: (it) => renderActions(it, failures.includes(it.id), canChange),
+    },
   ];
-  const table = { headless: true, columns, getKey: (it: Operation) => it.id };
-  const open = (title: string, status: Operation['status']) => {
-    const items = list.data?.filter((it) => it.status === status).toReversed() ?? [];
-    return (
-      items.length > 0 && (
-        <Section title={title}>
-          <DataTable {...table} label={title} items={items} />
-        </Section>
-      )
-    );
-  };
-  const finished = { ...list, data: list.data?.filter((it) => it.endedAt !== null) };
+  const table = { list, columns, getKey: (it: Operation) => it.id };
   return (
-    <>
-      {open('Running', 'running')}
-      {open('Queued', 'queued')}
-      <Section title="History">
-        <PagedTable
-          {...table}
-          label="History"
-          list={finished}
-          empty="No completed operations yet."
-        />
-      </Section>
-    </>
+    <Section title="Operations">
+      <PagedTable {...table} label="Operations" empty="No operations yet." />
+    </Section>
   );
 }
 
@@ -134,39 +148,37 @@ export function Drift({ name }: { readonly name: string }) {
     <Section title="Drift">
       {data === undefined && error && <Note>Unknown. {describeError(error)}</Note>}
       {data?.items.map(({ field, wanted, found, reason }) => (
-        <div key={field} className="line prose">
-          {`${field} ${formatValue(wanted)} -> ${formatValue(found)}`} <Quiet>({reason})</Quiet>
+        <div key={field} className="line">
+          {capitalize(field)}{' '}
+          <ValueChange before={formatValue(wanted)} after={formatValue(found)} />
+          <Text c="dimmed" fz="xs">
+            {capitalize(reason)}
+          </Text>
         </div>
       ))}
     </Section>
   );
 }
 
-function formatSchedule(schedule: string): string {
-  const words = describeSchedule(schedule);
-  return words === schedule ? `, schedule ${schedule} (UTC)` : `, scheduled ${words}`;
-}
-
-export function BackupSummary(props: {
-  readonly of: Schemas['Database'];
-  readonly canChange: boolean;
-}) {
-  const { name, spec, lastBackupAt } = props.of;
+export function Settings({ of: it }: Pick<CardProps, 'of'>) {
+  const { cpu, memory, storage, backupSchedule: schedule, restoredFrom } = it.spec;
+  const words = schedule && describeSchedule(schedule);
   return (
-    <Section title="Backups">
-      <div className="line prose">
-        {lastBackupAt === null ? 'No successful backup' : 'Last successful backup: '}
-        <Ago at={lastBackupAt} />
-        {spec.backupSchedule === null ? ', no schedule' : formatSchedule(spec.backupSchedule)}
-        <div className="steps">
-          {props.canChange && (
-            <DialogLink dialog={{ kind: 'database', name, action: 'backup' }}>
-              Back up now…
-            </DialogLink>
-          )}
-          <PageLink to={`/databases/${name}?tab=backups`}>How to restore</PageLink>
-        </div>
-      </div>
+    <Section title="Details">
+      <Facts
+        of={{
+          Engine: formatEngine(it),
+          Operator: it.operator,
+          Requests: [cpu && `${cpu} CPU`, memory].filter(Boolean).join(', '),
+          Storage: storage,
+          Backups: words ? capitalize(words) + (words === schedule ? ' (UTC)' : '') : 'Off',
+          'Last backup': it.lastBackupAt && <Ago at={it.lastBackupAt} />,
+          'Last restore': it.lastRestoredAt && <Ago at={it.lastRestoredAt} />,
+          'Restored from': restoredFrom?.database && shortName(restoredFrom.database),
+          Deletion: it.deletionProtection && 'Protected',
+          [it.team === null ? 'Owner' : 'Team']: it.team ?? it.userId,
+        }}
+      />
     </Section>
   );
 }

@@ -1,23 +1,28 @@
-/** The page of one database: its status, operations, drift and backups. */
+/** The page of one database: what is wrong, its instances, what can be restored, and its changes. */
+import { ActionIcon, Menu } from '@mantine/core';
+import { IconDots } from '@tabler/icons-react';
 import { bodyOf, type Schemas } from '@windlass/api-client';
-import { formatCount } from '@windlass/base';
-import { Explanation } from '../components/diagnosis.tsx';
-import { Loaded, Page, Section } from '../components/page.tsx';
-import { Quiet, State } from '../components/text.tsx';
+import { shortName } from '@windlass/base';
+import { useRef } from 'react';
+import { IssueBanner } from '../components/diagnosis.tsx';
+import { Columns, Loaded, Page } from '../components/page.tsx';
+import { StateBadge } from '../components/state.tsx';
+import { PageLink } from '../components/text.tsx';
 import { getDatabaseState } from '../data/format.ts';
 import { mayChange } from '../data/permissions.ts';
 import { usePoll } from '../data/poll.ts';
 import { useName } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
 import { createClusterTabs } from '../details/cluster.tsx';
-import { Backups, Connection, Credentials } from '../details/database.tsx';
-import { Details, type Tab } from '../details/details.tsx';
-import type { DialogProps } from '../dialogs/dialog.ts';
+import { Backups, type CardProps, Connection, RecoveryWindow } from '../details/database.tsx';
+import { Details } from '../details/details.tsx';
+import { type Dialog, type DialogProps, useDialogs } from '../dialogs/dialog.ts';
 import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
-import { BackupSummary, Drift, Operations, useOperations } from './database-sections.tsx';
+import { Drift, Instances, Operations, Settings } from './database-sections.tsx';
 
-type Database = Schemas['Database'];
+/** Further actions are in a menu. */
+const BUTTONS_MAX = 3;
 
 export default function DatabasePage() {
   const name = useName();
@@ -28,84 +33,129 @@ export default function DatabasePage() {
       readDiagnosis(api, 'database', name, signal),
     ]),
   );
-  const operations = useOperations(name);
   const database = result.data?.[0];
-  const canChange = database?.status === 'present' && mayChange(me, database);
+  const canChange = database !== undefined && mayChange(me, database);
   return (
     <Page
-      title={name}
-      state={database && <Summary of={database} />}
+      title={shortName(name)}
+      breadcrumb={
+        <>
+          <PageLink to="/databases">Databases</PageLink>
+          {database && ` / ${database.namespace}`}
+        </>
+      }
+      state={database && <StateBadge of={getDatabaseState(database)} />}
       actions={canChange && <Actions of={database} />}
     >
       <Loaded result={result}>
         {([it, diagnosis]) => (
-          <>
-            {diagnosis && (
-              <Section title="Status">
-                <div className="line">
-                  <Explanation diagnosis={diagnosis} />
-                </div>
-              </Section>
-            )}
-            <Operations list={operations} canChange={canChange} />
-            {it.status === 'present' && <Drift name={name} />}
-            <BackupSummary of={it} canChange={canChange} />
-            {(operations.data || operations.error) && (
-              <Details tabs={createTabs(name, canChange)} />
-            )}
-          </>
+          <Details
+            banner={diagnosis && <IssueBanner diagnosis={diagnosis} />}
+            tabs={[
+              {
+                id: 'summary',
+                label: 'Summary',
+                content: <Summary of={it} canChange={canChange} />,
+              },
+              {
+                id: 'backups',
+                label: 'Backups',
+                content: <Backups of={it} canChange={canChange} />,
+              },
+              ...createClusterTabs({ kind: 'database', name }),
+            ]}
+          />
         )}
       </Loaded>
     </Page>
   );
 }
 
-function createTabs(name: string, canChange: boolean): Tab[] {
-  const credentials = {
-    id: 'credentials',
-    label: 'Credentials',
-    content: <Credentials name={name} />,
+function Summary(props: CardProps) {
+  const { of: it, canChange } = props;
+  const isPresent = it.status === 'present';
+  return (
+    <Columns
+      aside={
+        <>
+          {isPresent && <Connection {...props} />}
+          <Settings of={it} />
+        </>
+      }
+    >
+      {isPresent && <Instances of={it} />}
+      <RecoveryWindow {...props} />
+      <Operations of={it} canChange={canChange && isPresent} />
+      {isPresent && <Drift name={it.name} />}
+    </Columns>
+  );
+}
+
+/** By label, the most common first. */
+function listActions(it: Schemas['Database']): Readonly<Record<string, Dialog>> {
+  const { name, status, healthStatus, spec, operator } = it;
+  const start = (action: DialogProps<'database'>['action']) =>
+    ({ kind: 'database', name, action }) as const;
+  const remove = { kind: 'delete-database', name } as const;
+  if (status !== 'present') return { 'Delete data': remove };
+  if (healthStatus === 'missing') return { Recreate: start('recreate'), Delete: remove };
+  if (spec.halted) return { Resume: start('resume'), Delete: remove };
+  // With CloudNativePG, a backup is useless without the archive that a schedule brings.
+  const canBackUp = spec.backupSchedule !== null || operator !== 'cloudnative-pg';
+  return {
+    ...(canBackUp && { 'Back up now': start('backup') }),
+    Scale: start('scale'),
+    Restart: start('restart'),
+    Resize: start('resize'),
+    'Grow storage': start('grow'),
+    'Schedule backups': start('schedule-backups'),
+    Halt: start('halt'),
+    Delete: remove,
   };
-  return [
-    { id: 'connection', label: 'Connection', content: <Connection name={name} /> },
-    ...(canChange ? [credentials] : []),
-    { id: 'backups', label: 'Backups', content: <Backups name={name} /> },
-    ...createClusterTabs({ kind: 'database', name }),
-  ];
 }
 
-function Summary({ of: it }: { readonly of: Database }) {
-  const { version, replicas, storage } = it.spec;
-  const facts = [
-    `${it.engine} ${version ?? ''}`.trim(),
-    it.operator,
-    formatCount(replicas, 'replica'),
-    storage,
-    it.deletionProtection && 'protected',
-    it.team === null ? `owner ${it.userId}` : `team ${it.team}`,
-  ];
+function Actions({ of: it }: Pick<CardProps, 'of'>) {
+  const { open } = useDialogs();
+  const target = useRef<HTMLButtonElement>(null);
+  const choose = (dialog: Dialog) => {
+    // The dialog returns the focus to its opener, and the item is gone by then.
+    target.current?.focus();
+    open(dialog);
+  };
+  const actions = Object.entries(listActions(it));
+  const more = actions.slice(BUTTONS_MAX);
   return (
     <>
-      <b>
-        <State of={getDatabaseState(it)} />
-      </b>
-      <Quiet>{facts.filter(Boolean).join(', ')}</Quiet>
-    </>
-  );
-}
-
-function Actions({ of: { name, spec, healthStatus } }: { readonly of: Database }) {
-  const button = (action: DialogProps<'database'>['action'], text: string) => (
-    <DialogButton dialog={{ kind: 'database', name, action }}>{text}</DialogButton>
-  );
-  if (healthStatus === 'missing') return button('recreate', 'Recreate…');
-  if (spec.halted) return button('resume', 'Resume…');
-  return (
-    <>
-      {button('restart', 'Restart…')}
-      {button('scale', 'Scale…')}
-      {button('resize', 'Resize…')}
-      {button('grow', 'Grow…')}
+      {actions.slice(0, BUTTONS_MAX).map(([label, dialog]) => (
+        <DialogButton key={label} dialog={dialog}>
+          {label}
+        </DialogButton>
+      ))}
+      {more.length > 0 && (
+        <Menu
+          position="bottom-end"
+          width={180}
+          withinPortal={false}
+          withInitialFocusPlaceholder={false}
+        >
+          <Menu.Target>
+            <ActionIcon ref={target} variant="default" size={36} aria-label="More actions">
+              <IconDots size={16} />
+            </ActionIcon>
+          </Menu.Target>
+          <Menu.Dropdown>
+            {more.map(([label, dialog]) => (
+              <Menu.Item
+                key={label}
+                c={label === 'Delete' ? 'var(--critical-text)' : 'inherit'}
+                onClick={() => choose(dialog)}
+              >
+                {label}
+              </Menu.Item>
+            ))}
+          </Menu.Dropdown>
+        </Menu>
+      )}
     </>
   );
 }

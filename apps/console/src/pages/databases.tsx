@@ -1,9 +1,16 @@
+import { Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
+import { shortName } from '@windlass/base';
 import type { Column } from '../components/data-table.tsx';
 import { ResourceList } from '../components/resource-list.tsx';
-import { Ago, PageLink, Quiet, State } from '../components/text.tsx';
-import { getDatabaseState } from '../data/format.ts';
+import { StateBadge } from '../components/state.tsx';
+import { Ago, PageLink } from '../components/text.tsx';
+import { formatEngine, getDatabaseState } from '../data/format.ts';
+import { useOverview } from '../data/overview.ts';
+import { DialogButton } from '../dialogs/openers.tsx';
 import { useSession } from '../session/session.ts';
+
+type Database = Schemas['Database'];
 
 const healths = [
   'unhealthy',
@@ -15,46 +22,58 @@ const healths = [
   'healthy',
 ] as const;
 
-const columns: readonly Column<Schemas['Database']>[] = [
-  {
-    title: 'Health',
-    widthRem: 8,
-    phone: 'state',
-    cell: (it) => <State of={getDatabaseState(it)} />,
-  },
+const columns: readonly Column<Database>[] = [
   {
     title: 'Name',
-    widthRem: 14,
+    widthRem: 12,
     phone: 'name',
-    cell: (it) => <PageLink to={`/databases/${it.name}`}>{it.name}</PageLink>,
+    cell: (it) => (
+      <b>
+        <PageLink to={`/databases/${it.name}`}>{shortName(it.name)}</PageLink>
+      </b>
+    ),
   },
   {
-    title: 'Engine',
-    widthRem: 9,
-    phone: 'hidden',
-    cell: (it) => `${it.engine} ${it.spec.version ?? ''}`,
+    title: 'Status',
+    widthRem: 7.5,
+    phone: 'state',
+    cell: (it) => <StateBadge of={getDatabaseState(it)} />,
   },
-  { title: 'Replicas', widthRem: 5, phone: 'hidden', cell: (it) => it.spec.replicas },
-  { title: 'Storage', widthRem: 6, phone: 'hidden', cell: (it) => it.spec.storage },
+  { title: 'Namespace', widthRem: 8, cell: (it) => it.namespace },
+  { title: 'Team', widthRem: 7, phone: 'hidden', cell: (it) => it.team },
+  { title: 'Engine', widthRem: 9.5, cell: formatEngine },
   {
     title: 'Last backup',
-    widthRem: 10,
+    widthRem: 8,
     phone: 'hidden',
-    cell: (it) => (it.lastBackupAt === null ? <Quiet>none</Quiet> : <Ago at={it.lastBackupAt} />),
+    cell: (it) => (it.lastBackupAt ? <Ago at={it.lastBackupAt} /> : <Text c="dimmed">None</Text>),
   },
-  { title: 'Message', cell: (it) => (it.healthStatus === 'healthy' ? null : it.healthMessage) },
 ];
 
 export default function DatabasesPage() {
-  const { api } = useSession();
+  const { api, me } = useSession();
+  // A healthy database can have a failed operation, or lack backups. Only its diagnosis says so.
+  const problems = useOverview().data?.problems;
+  const renderIssue = ({ name, healthStatus, healthMessage }: Database) => {
+    const found = problems?.find((each) => each.kind === 'database' && each.name === name);
+    if (found) return <span data-tone={found.severity}>{found.title}</span>;
+    return healthStatus === 'healthy' ? null : healthMessage;
+  };
   return (
     <ResourceList
       kind="database"
       healths={healths}
       read={(query, signal) => bodyOf(api.GET('/api/v1/databases', { params: { query }, signal }))}
-      columns={columns}
+      columns={[...columns, { title: 'Issue', phone: 'line', cell: renderIssue }]}
       getKey={(it) => it.id}
-      createCommand="windlass db create"
+      createCommand="windlass db create orders --engine postgres"
+      actions={
+        me.namespaces.length > 0 && (
+          <DialogButton variant="filled" dialog={{ kind: 'create-database' }}>
+            New database
+          </DialogButton>
+        )
+      }
     />
   );
 }

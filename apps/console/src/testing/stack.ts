@@ -45,6 +45,7 @@ export async function startStack() {
     KUBECONFIG: cluster.kubeconfigPath,
     DEFAULT_NAMESPACE: cluster.namespace,
     ADMIN_USERS: 'admin',
+    BACKUP_ENCRYPTION_SECRET: 'default/windlass-backups',
   };
   const apps: App[] = [];
   const start = (name: 'api' | 'single-pod', port: number, env: Env) => {

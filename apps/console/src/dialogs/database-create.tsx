@@ -1,0 +1,117 @@
+import { NativeSelect, SegmentedControl, SimpleGrid, TextInput } from '@mantine/core';
+import { bodyOf, type Schemas } from '@windlass/api-client';
+import { qualifyName, shortName } from '@windlass/base';
+import { defaultSpec } from '@windlass/database-model';
+import { useState } from 'react';
+import { Loaded, Note } from '../components/page.tsx';
+import { engineNames } from '../data/format.ts';
+import { useOnce } from '../data/poll.ts';
+import { useSession } from '../session/session.ts';
+import { Confirm } from './confirm.tsx';
+import { CreationPreview, type Draft, useCreation } from './database-creation.tsx';
+import { toCommand } from './database-view.ts';
+import { NamespaceSelect, useNamespace } from './namespace-select.tsx';
+import { formatDocument, parseDocument, type YamlDocument } from './yaml-document.ts';
+import { YamlEditor } from './yaml-editor.tsx';
+
+const labels = {
+  name: 'Name',
+  namespace: 'Namespace',
+  engine: 'Engine',
+  version: 'Version',
+  storage: 'Storage',
+  replicas: 'Replicas',
+};
+
+function toDraft({ name, body }: YamlDocument, usual: string): Draft {
+  const namespace = typeof body['namespace'] === 'string' ? body['namespace'] : usual;
+  // The dry run checks the fields, and reports each invalid one.
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion
+  return { id: name.includes('.') ? name : qualifyName(name, namespace), body: body as never };
+}
+
+function useForm(offers: Schemas['EngineList']['items']) {
+  const [namespace, setNamespace] = useNamespace();
+  const { storage } = defaultSpec;
+  const [typed, setTyped] = useState({ name: '', engine: '', version: '', storage, replicas: '1' });
+  // With two operators for an engine, new databases use the first.
+  const offer = offers.find(({ engine }) => engine === typed.engine) ?? offers[0];
+  const versions = offer?.versions.toReversed() ?? [];
+  const version = versions.find((each) => each === typed.version) ?? versions[0];
+  const fields = {
+    engine: offer?.engine ?? 'postgres',
+    ...(version && { version }),
+    storage: typed.storage,
+    replicas: Number(typed.replicas),
+  };
+  const bind = (field: keyof typeof typed) => ({
+    value: typed[field],
+    onChange: ({ target }: { target: { value: string } }) =>
+      setTyped({ ...typed, [field]: target.value.trim() }),
+  });
+  return { name: typed.name, namespace, setNamespace, fields, versions, bind };
+}
+
+export default function CreateDatabaseDialog() {
+  const { api } = useSession();
+  const engines = useOnce(['engines'], (signal) =>
+    bodyOf(api.GET('/api/v1/databases/engines', { signal })),
+  );
+  const offers = engines.data?.items ?? [];
+  const { name, namespace, setNamespace, fields, versions, bind } = useForm(offers);
+  const filled = { name, body: { namespace, ...fields } };
+  const [yaml, setYaml] = useState<string | null>(null);
+  const [mode, setMode] = useState('Form');
+  const isForm = mode === 'Form';
+  // Follows the form until it is edited.
+  const text = yaml ?? formatDocument('database', { ...filled, name: name || 'my-database' });
+  const parsed = parseDocument('database', text);
+  const document = isForm ? name !== '' && filled : parsed.ok && parsed.value;
+  const draft = document ? toDraft(document, namespace) : null;
+  const title = `Create database ${shortName(draft?.id ?? '')}`;
+  const creation = useCreation(draft, title, isForm ? labels : {});
+  const { describe } = creation;
+  const names = [...new Set(offers.map(({ engine }) => engine))];
+  const data = names.map((value) => ({ value, label: engineNames[value] }));
+  const command = isForm
+    ? toCommand('create', { name: name || 'NAME', namespace }, fields)
+    : ['apply', '-f', 'database.yaml', ...(draft ? ['-n', draft.id.replace(/.*\./, '')] : [])];
+  return (
+    <Confirm question="create a database" verb="Create" command={command} {...creation.confirm}>
+      <SegmentedControl
+        aria-label="Input"
+        data={['Form', 'YAML']}
+        value={mode}
+        onChange={setMode}
+      />
+      {isForm ? (
+        <SimpleGrid cols={2} verticalSpacing="sm">
+          <TextInput {...describe('name')} {...bind('name')} autoCapitalize="none" data-autofocus />
+          <NamespaceSelect {...describe('namespace')} value={namespace} onChange={setNamespace} />
+          <NativeSelect
+            {...describe('engine')}
+            {...bind('engine')}
+            value={fields.engine}
+            data={data}
+          />
+          <NativeSelect
+            {...describe('version')}
+            {...bind('version')}
+            value={fields.version ?? ''}
+            data={versions.length > 0 ? versions : [{ value: '', label: 'Default' }]}
+          />
+          <TextInput {...describe('storage')} {...bind('storage')} />
+          <TextInput {...describe('replicas')} {...bind('replicas')} type="number" min={1} />
+        </SimpleGrid>
+      ) : (
+        <YamlEditor value={text} onChange={setYaml} error={parsed.ok ? null : parsed.error} />
+      )}
+      {!engines.data?.items.length && (
+        <Loaded once result={engines}>
+          {() => <Note>The cluster has no operator. Install CloudNativePG or KubeDB first.</Note>}
+        </Loaded>
+      )}
+      <CreationPreview of={creation} body={draft?.body} spec={defaultSpec} />
+    </Confirm>
+  );
+}

@@ -1,0 +1,109 @@
+/** The preview and the request of a new database, which may be a restore of another. */
+import { Text } from '@mantine/core';
+import { useDebouncedValue } from '@mantine/hooks';
+import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
+import { formatCount, required } from '@windlass/base';
+import { Failure, Loaded } from '../components/page.tsx';
+import { StateBadge } from '../components/state.tsx';
+import { hasStatus } from '../data/errors.ts';
+import { useSession } from '../session/session.ts';
+import { TYPING_PAUSE_MS, toAccepted } from './database.tsx';
+import { useSeen } from './seen.ts';
+
+export type Draft = { readonly id: string; readonly body: Schemas['PutDatabase'] };
+type Check = Pick<Schemas['DatabaseDryRun'], 'operations'> & {
+  readonly problems: readonly { readonly field: string | null; readonly message: string }[];
+};
+
+/** A PUT would otherwise change a database that has this name. */
+const onlyNew = { 'If-None-Match': '*' } as const;
+
+async function check(api: ApiClient, { id, body }: Draft, signal: AbortSignal): Promise<Check> {
+  const params = { path: { id }, query: { dryRun: 'server' as const }, header: onlyNew };
+  try {
+    const result = await bodyOf(api.PUT('/api/v1/databases/{id}', { params, body, signal }));
+    return required('valid' in result ? result : null, 'a dry run');
+  } catch (error) {
+    if (hasStatus(error, 412))
+      return { operations: [], problems: [{ field: 'name', message: 'is already taken' }] };
+    if (!hasStatus(error, 400) || error.errors.length === 0) throw error;
+    const problems = error.errors.map(({ field, message }) => ({
+      field: field.endsWith('.id') ? 'name' : field,
+      message,
+    }));
+    return { operations: [], problems };
+  }
+}
+
+/**
+ * @param draft null while the input is incomplete
+ * @param labels of the form's inputs, by the API's field. The preview lists the other problems.
+ */
+export function useCreation(
+  draft: Draft | null,
+  text: string,
+  labels: Readonly<Record<string, string>>,
+) {
+  const { api } = useSession();
+  const key = JSON.stringify(draft);
+  const [settled] = useDebouncedValue(key, TYPING_PAUSE_MS);
+  const checked = settled === key ? draft : null;
+  const seen = useSeen(['new database', checked], async (signal) =>
+    checked === null ? null : check(api, checked, signal),
+  );
+  const { problems = [], operations = [] } = seen.data ?? {};
+  const create = async ({ id, body }: Draft, requestId: string) => {
+    const params = { path: { id }, header: { ...onlyNew, 'X-Request-ID': requestId } };
+    const result = await bodyOf(api.PUT('/api/v1/databases/{id}', { params, body }));
+    const accepted = required('database' in result ? result : null, 'a database');
+    const operation = required(accepted.operations.at(-1), 'an operation');
+    const path = `/databases/${encodeURIComponent(accepted.database.name)}`;
+    return { ...toAccepted(text, operation), path };
+  };
+  const isValid = checked !== null && operations.length > 0;
+  return {
+    confirm: {
+      change: isValid ? (requestId: string) => create(checked, requestId) : null,
+      onOutdated: seen.readAgain,
+    },
+    /** The props of a field's input. */
+    describe: (field: string) => {
+      const problem = problems.find((each) => each.field === field);
+      const error = problem && `${labels[field]} ${problem.message}.`;
+      return { label: labels[field], error, errorProps: { role: 'alert' } };
+    },
+    seen,
+    others: problems.filter(({ field }) => !Object.hasOwn(labels, field ?? '')),
+  };
+}
+
+/** @param props.spec what the new database has where the draft says nothing */
+export function CreationPreview(props: {
+  readonly of: ReturnType<typeof useCreation>;
+  readonly body: Partial<Draft['body']> | undefined;
+  readonly spec: Pick<Schemas['Database']['spec'], 'replicas' | 'cpu' | 'memory' | 'storage'>;
+}) {
+  const { seen, others, confirm } = props.of;
+  const { replicas, cpu, memory, storage } = { ...props.spec, ...props.body };
+  const revives = seen.data?.operations.some(({ type }) => type === 'recreate');
+  return (
+    <div aria-live="polite" style={{ minHeight: '2.5rem' }}>
+      {seen.error && (
+        <Loaded once result={seen}>
+          {() => null}
+        </Loaded>
+      )}
+      {others.map(({ field, message }) => (
+        <Failure key={`${field} ${message}`}>{field ? `${field} ${message}.` : message}</Failure>
+      ))}
+      {confirm.change && (
+        <Text>
+          <StateBadge of={revives ? 'warning' : 'ok'}>Dry run passed</StateBadge>{' '}
+          {revives
+            ? 'A deleted database had this name. It will be started again, with the data that was kept.'
+            : `It gets ${formatCount(replicas, 'replica')} with ${cpu} CPU, ${memory} of memory and ${storage} of storage.`}
+        </Text>
+      )}
+    </div>
+  );
+}
