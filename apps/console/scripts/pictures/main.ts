@@ -51,7 +51,8 @@ async function press(page: Page, name: string): Promise<void> {
   const dialog = page.getByRole('dialog');
   const where = (await dialog.isVisible()) ? dialog : page;
   const find = (role: 'button' | 'menuitem') => where.getByRole(role, { name, exact: true });
-  await find('button').or(find('menuitem')).click();
+  const segment = where.locator(`input[type=radio][value="${name}"] + label`);
+  await find('button').or(find('menuitem')).or(segment).click();
 }
 
 async function setUpScene(page: Page, scene: Scene): Promise<void> {

@@ -1,7 +1,7 @@
 /** The scenes to capture: each page, tab and dialog. */
 
-import { databaseScenes } from './database-scenes.ts';
 import { changeScenes } from './changes.ts';
+import { databaseScenes } from './database-scenes.ts';
 import { checkout as degraded, deployments, pods, riskyRollback, rollback } from './deployments.ts';
 import { globalCluster, sharedLock } from './locks-and-streams.ts';
 import { calmOverview } from './overview.ts';

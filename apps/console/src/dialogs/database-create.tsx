@@ -77,7 +77,13 @@ export default function CreateDatabaseDialog() {
     ? toCommand('create', { name: name || 'NAME', namespace }, fields)
     : ['apply', '-f', 'database.yaml', ...(draft ? ['-n', draft.id.replace(/.*\./, '')] : [])];
   return (
-    <Confirm question="create a database" verb="Create" command={command} {...creation.confirm}>
+    <Confirm
+      question="create a database"
+      verb="Create"
+      commandHint={isForm ? undefined : 'The same with the CLI, if you save this as database.yaml:'}
+      command={command}
+      {...creation.confirm}
+    >
       <SegmentedControl
         aria-label="Input"
         data={['Form', 'YAML']}

@@ -4,9 +4,10 @@ import { describeSchedule, formatAge, formatCount, shortName } from '@windlass/b
 import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
 import { Facts, Loaded, Note, Section } from '../components/page.tsx';
 import { StateBadge, Tiles, ValueChange } from '../components/state.tsx';
-import { Age, Ago, RunbookLink, Time } from '../components/text.tsx';
+import { Age, Ago, Author, RunbookLink, Time } from '../components/text.tsx';
 import { describeError } from '../data/errors.ts';
 import { capitalize, formatEngine, formatOperation, formatValue } from '../data/format.ts';
+import { getPodState } from '../data/pods.ts';
 import { usePagedList, usePoll } from '../data/poll.ts';
 import { usePods } from '../details/cluster.tsx';
 import type { CardProps } from '../details/database.tsx';
@@ -17,14 +18,6 @@ import { findUnresolvedFailures } from './unresolved-failures.ts';
 type Operation = Schemas['DatabaseOperation'];
 
 const FIRST_OPERATIONS = 10;
-
-function describePod({ ready, deletedAt, reason, restarts }: Schemas['Pod']) {
-  const isStarting = /^(?:ContainerCreating|PodInitializing)$/.test(reason ?? '');
-  const tone = ready ? 'healthy' : deletedAt || isStarting ? 'progress' : 'critical';
-  const state = deletedAt ? 'Terminating' : ready ? 'Ready' : (reason ?? 'Not ready');
-  const text = restarts > 0 ? `${state}, ${formatCount(restarts, 'restart')}` : state;
-  return { tone, text } as const;
-}
 
 export function Instances({ of: { name, spec } }: Pick<CardProps, 'of'>) {
   const result = usePods({ kind: 'database', name });
@@ -39,8 +32,10 @@ export function Instances({ of: { name, spec } }: Pick<CardProps, 'of'>) {
           <Group gap="0.75rem 2rem">
             {sorted?.length === 0 && <Note>No pods are running.</Note>}
             {sorted?.map((pod) => {
-              const { tone, text } = describePod(pod);
-              const tooltip = [text, pod.message, pod.node].filter(Boolean).join(' · ');
+              const { tone, word } = getPodState(pod);
+              const restarts = pod.restarts > 0 ? `, ${formatCount(pod.restarts, 'restart')}` : '';
+              const text = capitalize(word) + restarts;
+              const tooltip = [text, pod.reason, pod.message, pod.node].filter(Boolean).join(' · ');
               return (
                 <Group key={pod.name} gap="sm" wrap="nowrap" miw={0}>
                   <Tiles label={tooltip} of={[{ key: pod.name, tone, tooltip }]} />
@@ -119,9 +114,7 @@ export function Operations({ of: { name }, canChange }: CardProps) {
       title: 'Author',
       widthRem: 12,
       cell: (it) => (
-        <>
-          {it.origin === 'drift' ? 'Drift repair' : it.createdBy} · <Ago at={it.createdAt} />
-        </>
+        <Author name={it.origin === 'drift' ? 'Drift repair' : it.createdBy} at={it.createdAt} />
       ),
     },
     {
