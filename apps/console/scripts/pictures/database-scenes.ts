@@ -6,7 +6,7 @@ import type { Scene } from './scenes.ts';
 
 const path = '/databases/orders';
 const more = 'More actions';
-const passed = 'Dry run passed';
+const passed = 'would accept';
 const restore = 'Restore to a point in time';
 const noArchive = {
   archive: null,

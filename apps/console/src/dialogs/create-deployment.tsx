@@ -126,7 +126,7 @@ export default function CreateDeploymentDialog() {
 }
 
 /** The form can't show every field, so edits of the YAML are only dropped on request. */
-function ModeSwitch(props: {
+export function ModeSwitch(props: {
   readonly isYaml: boolean;
   readonly isEdited: boolean;
   readonly onChange: (isYaml: boolean) => void;

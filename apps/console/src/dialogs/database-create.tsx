@@ -1,4 +1,4 @@
-import { NativeSelect, SegmentedControl, SimpleGrid, TextInput } from '@mantine/core';
+import { NativeSelect, SimpleGrid, TextInput } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { qualifyName, shortName } from '@windlass/base';
 import { defaultSpec } from '@windlass/database-model';
@@ -8,6 +8,7 @@ import { engineNames } from '../data/format.ts';
 import { useOnce } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
 import { Confirm } from './confirm.tsx';
+import { ModeSwitch } from './create-deployment.tsx';
 import { CreationPreview, type Draft, useCreation } from './database-creation.tsx';
 import { toCommand } from './database-view.ts';
 import { NamespaceSelect, useNamespace } from './namespace-select.tsx';
@@ -49,7 +50,34 @@ function useForm(offers: Schemas['EngineList']['items']) {
     onChange: ({ target }: { target: { value: string } }) =>
       setTyped({ ...typed, [field]: target.value.trim() }),
   });
-  return { name: typed.name, namespace, setNamespace, fields, versions, bind };
+  const names = [...new Set(offers.map(({ engine }) => engine))];
+  const engines = names.map((value) => ({ value, label: engineNames[value] }));
+  return { name: typed.name, namespace, setNamespace, fields, engines, versions, bind };
+}
+
+function Fields(props: {
+  readonly of: ReturnType<typeof useForm>;
+  readonly describe: ReturnType<typeof useCreation>['describe'];
+}) {
+  const { namespace, setNamespace, fields, engines, versions, bind } = props.of;
+  const input = (field: Parameters<typeof bind>[0]) => ({
+    ...props.describe(field),
+    ...bind(field),
+  });
+  return (
+    <SimpleGrid cols={2} spacing={12}>
+      <TextInput {...input('name')} placeholder="orders" autoCapitalize="none" data-autofocus />
+      <NamespaceSelect {...props.describe('namespace')} value={namespace} onChange={setNamespace} />
+      <NativeSelect {...input('engine')} value={fields.engine} data={engines} />
+      <NativeSelect
+        {...input('version')}
+        value={fields.version ?? ''}
+        data={versions.length > 0 ? versions : [{ value: '', label: 'Default' }]}
+      />
+      <TextInput {...input('storage')} />
+      <TextInput {...input('replicas')} type="number" min={1} />
+    </SimpleGrid>
+  );
 }
 
 export default function CreateDatabaseDialog() {
@@ -57,22 +85,17 @@ export default function CreateDatabaseDialog() {
   const engines = useOnce(['engines'], (signal) =>
     bodyOf(api.GET('/api/v1/databases/engines', { signal })),
   );
-  const offers = engines.data?.items ?? [];
-  const { name, namespace, setNamespace, fields, versions, bind } = useForm(offers);
+  const form = useForm(engines.data?.items ?? []);
+  const { name, namespace, fields } = form;
   const filled = { name, body: { namespace, ...fields } };
   const [yaml, setYaml] = useState<string | null>(null);
-  const [mode, setMode] = useState('Form');
-  const isForm = mode === 'Form';
-  // Follows the form until it is edited.
-  const text = yaml ?? formatDocument('database', { ...filled, name: name || 'my-database' });
-  const parsed = parseDocument('database', text);
+  const isForm = yaml === null;
+  const formYaml = formatDocument('database', { ...filled, name: name || 'my-database' });
+  const parsed = parseDocument('database', yaml ?? formYaml);
   const document = isForm ? name !== '' && filled : parsed.ok && parsed.value;
   const draft = document ? toDraft(document, namespace) : null;
   const title = `Create database ${shortName(draft?.id ?? '')}`;
   const creation = useCreation(draft, title, isForm ? labels : {});
-  const { describe } = creation;
-  const names = [...new Set(offers.map(({ engine }) => engine))];
-  const data = names.map((value) => ({ value, label: engineNames[value] }));
   const command = isForm
     ? toCommand('create', { name: name || 'NAME', namespace }, fields)
     : ['apply', '-f', 'database.yaml', ...(draft ? ['-n', draft.id.replace(/.*\./, '')] : [])];
@@ -80,37 +103,19 @@ export default function CreateDatabaseDialog() {
     <Confirm
       question="create a database"
       verb="Create"
-      commandHint={isForm ? undefined : 'The same with the CLI, if you save this as database.yaml:'}
+      commandHint={isForm ? undefined : 'With the CLI, save the YAML as a file, and run:'}
       command={command}
       {...creation.confirm}
     >
-      <SegmentedControl
-        aria-label="Input"
-        data={['Form', 'YAML']}
-        value={mode}
-        onChange={setMode}
+      <ModeSwitch
+        isYaml={!isForm}
+        isEdited={!isForm && yaml !== formYaml}
+        onChange={(isYaml) => setYaml(isYaml ? formYaml : null)}
       />
       {isForm ? (
-        <SimpleGrid cols={2} verticalSpacing="sm">
-          <TextInput {...describe('name')} {...bind('name')} autoCapitalize="none" data-autofocus />
-          <NamespaceSelect {...describe('namespace')} value={namespace} onChange={setNamespace} />
-          <NativeSelect
-            {...describe('engine')}
-            {...bind('engine')}
-            value={fields.engine}
-            data={data}
-          />
-          <NativeSelect
-            {...describe('version')}
-            {...bind('version')}
-            value={fields.version ?? ''}
-            data={versions.length > 0 ? versions : [{ value: '', label: 'Default' }]}
-          />
-          <TextInput {...describe('storage')} {...bind('storage')} />
-          <TextInput {...describe('replicas')} {...bind('replicas')} type="number" min={1} />
-        </SimpleGrid>
+        <Fields of={form} describe={creation.describe} />
       ) : (
-        <YamlEditor value={text} onChange={setYaml} error={parsed.ok ? null : parsed.error} />
+        <YamlEditor value={yaml} onChange={setYaml} error={parsed.ok ? null : parsed.error} />
       )}
       {!engines.data?.items.length && (
         <Loaded once result={engines}>

@@ -3,12 +3,12 @@ import { Text } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { type ApiClient, bodyOf, type Schemas } from '@windlass/api-client';
 import { formatCount, required } from '@windlass/base';
-import { Failure, Loaded } from '../components/page.tsx';
-import { StateBadge } from '../components/state.tsx';
+import { Failure, Loaded, Note } from '../components/page.tsx';
 import { hasStatus } from '../data/errors.ts';
 import { useSession } from '../session/session.ts';
 import { TYPING_PAUSE_MS, toAccepted } from './database.tsx';
 import { useSeen } from './seen.ts';
+import { PreviewBox } from './spec-change.tsx';
 
 export type Draft = { readonly id: string; readonly body: Schemas['PutDatabase'] };
 type Check = Pick<Schemas['DatabaseDryRun'], 'operations'> & {
@@ -28,7 +28,7 @@ async function check(api: ApiClient, { id, body }: Draft, signal: AbortSignal): 
       return { operations: [], problems: [{ field: 'name', message: 'is already taken' }] };
     if (!hasStatus(error, 400) || error.errors.length === 0) throw error;
     const problems = error.errors.map(({ field, message }) => ({
-      field: field.endsWith('.id') ? 'name' : field,
+      field: /(?:^|\.)id$/.test(field) ? 'name' : field,
       message,
     }));
     return { operations: [], problems };
@@ -72,6 +72,7 @@ export function useCreation(
       const error = problem && `${labels[field]} ${problem.message}.`;
       return { label: labels[field], error, errorProps: { role: 'alert' } };
     },
+    isEmpty: draft === null,
     seen,
     others: problems.filter(({ field }) => !Object.hasOwn(labels, field ?? '')),
   };
@@ -83,27 +84,34 @@ export function CreationPreview(props: {
   readonly body: Partial<Draft['body']> | undefined;
   readonly spec: Pick<Schemas['Database']['spec'], 'replicas' | 'cpu' | 'memory' | 'storage'>;
 }) {
-  const { seen, others, confirm } = props.of;
+  const { isEmpty, seen, others, confirm } = props.of;
   const { replicas, cpu, memory, storage } = { ...props.spec, ...props.body };
   const revives = seen.data?.operations.some(({ type }) => type === 'recreate');
   return (
-    <div aria-live="polite" style={{ minHeight: '2.5rem' }}>
-      {seen.error && (
-        <Loaded once result={seen}>
-          {() => null}
-        </Loaded>
-      )}
+    <PreviewBox>
+      <Loaded once result={seen}>
+        {(result) => {
+          if (result === null)
+            return <Note>{isEmpty ? 'Complete the input above.' : 'Checking…'}</Note>;
+          const hasMarked = others.length < result.problems.length;
+          return hasMarked && <Failure>Correct the marked fields.</Failure>;
+        }}
+      </Loaded>
       {others.map(({ field, message }) => (
         <Failure key={`${field} ${message}`}>{field ? `${field} ${message}.` : message}</Failure>
       ))}
       {confirm.change && (
-        <Text>
-          <StateBadge of={revives ? 'warning' : 'ok'}>Dry run passed</StateBadge>{' '}
-          {revives
-            ? 'A deleted database had this name. It will be started again, with the data that was kept.'
-            : `It gets ${formatCount(replicas, 'replica')} with ${cpu} CPU, ${memory} of memory and ${storage} of storage.`}
-        </Text>
+        <>
+          <Text data-tone={revives ? 'warning' : undefined}>
+            {revives
+              ? 'A deleted database had this name. It will be started again, with the data that was kept.'
+              : `${formatCount(replicas, 'replica')} with ${cpu} CPU, ${memory} of memory and ${storage} of storage.`}
+          </Text>
+          <Text data-tone="healthy" mt="xs">
+            ✓ Windlass would accept this database.
+          </Text>
+        </>
       )}
-    </div>
+    </PreviewBox>
   );
 }

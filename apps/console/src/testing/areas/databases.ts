@@ -63,7 +63,7 @@ export const databases: Area = {
       await page.getByText('YAML', { exact: true }).click();
       const yaml = page.getByRole('textbox', { name: 'YAML' });
       await yaml.fill(`${await yaml.inputValue()}memory: 2Gi\n`);
-      await sees(page, /Dry run passed.*2Gi of memory/s);
+      await sees(page, /2Gi of memory.*would accept/s);
       await confirm(byPointer, page, 'Create');
       await page.getByRole('heading', { name: 'fresh', level: 1 }).waitFor();
       const { spec } = await fetchDatabase(`fresh.${stack.cluster.namespace}`);
@@ -74,7 +74,7 @@ export const databases: Area = {
       const page = await open('databases/ledger');
       await sees(page, /-0\s+Primary/);
       await byKeyboard(button(page, 'Restore a backup'));
-      await sees(page, /Dry run passed/);
+      await sees(page, /would accept/);
       await confirm(byKeyboard, page, 'Restore');
       await page.getByRole('heading', { name: 'ledger-restored', level: 1 }).waitFor();
       const { spec } = await fetchDatabase(`ledger-restored.${stack.cluster.namespace}`);
