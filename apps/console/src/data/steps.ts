@@ -49,7 +49,7 @@ export function getStepTarget(subject: Subject, step: Schemas['NextStep']): Targ
     case 'run-job':
       return open({ kind: 'run', name, job: id });
     case 'delete':
-      if (kind === 'database') return page(`/databases/${name}`);
+      if (kind === 'database') return open({ kind: 'delete-database', name });
       return open({ kind: 'edit-deployment', name, action });
     case 'lock':
       return page(getLockPath(name, subject.scope));
