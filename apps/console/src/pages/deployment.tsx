@@ -90,7 +90,7 @@ export default function DeploymentPage() {
     >
       <Loaded result={result}>
         {() => {
-          if (deployment) return <Tabs of={deployment} {...{ canChange, banner, revisions }} />;
+          if (deployment) return <Tabs of={deployment} {...{ spec, canChange, banner, revisions }} />;
           if (diagnosis)
             return (
               <Stack>
@@ -125,8 +125,8 @@ function Tabs(props: {
     Summary: (
       <Columns aside={<DeploymentFacts of={of} spec={spec} />}>
         <Rollout of={of} />
-        <Drift of={of} />
         {revisions}
+        <Drift of={of} />
       </Columns>
     ),
     Logs: <Logs {...subject} />,

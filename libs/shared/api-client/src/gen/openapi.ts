@@ -2790,6 +2790,26 @@ export interface components {
             status: "OPEN" | "SUCCESS" | "FAILURE";
             /** @description Such as `image 1.9.2 -> 1.9.3, env DB_URL removed`. */
             summary: string;
+            /** @description The `summary` as data. */
+            summaryParts: {
+                /** @description Such as `rolled back`. Null if the fields say it all. */
+                action: string | null;
+                fields: {
+                    /** @description Such as `image` or `env DB_URL`. */
+                    field: string;
+                    /**
+                     * @description What happened to it.
+                     * @enum {string}
+                     */
+                    type: "added" | "changed" | "removed";
+                    /** @description Shortened. Null if it is unset, unknown, or not shown. */
+                    before: string | null;
+                    /** @description The same. Variables, files and long values are never shown. */
+                    after: string | null;
+                }[];
+                /** @description How many more fields have changed. */
+                fieldsOmitted: number;
+            };
             /** @description Compared with the last revision before it that has not failed. */
             changes: {
                 /** @description Such as `image` or `env.DB_URL`. */
