@@ -101,7 +101,8 @@ it('reports a slow part as incomplete, not as an outage', () => {
 
 it('does not let the changes of a busy deployment hide an older change of another one', () => {
   const change = (name: string, minutes: number): Change => {
-    return { kind: 'deployment', name, at: ago(minutes).toISOString(), userId: '', summary: '' };
+    const rest = { userId: '', summary: '', action: null, fields: [], fieldsOmitted: 0 };
+    return { kind: 'deployment', name, at: ago(minutes).toISOString(), state: 'applied', ...rest };
   };
   const busy = Array.from({ length: 30 }, (_each, minutes) => change('busy', minutes));
   const culprit = change('cart', 40);
