@@ -21,7 +21,7 @@ const output = join(import.meta.dirname, '../../../../.windlass/pictures');
 const HEIGHT_MAX = 1_500;
 
 const regions: ConsoleSettings['regions'] = [
-  { name: 'us-east', url: ORIGIN },
+  { name: 'us-east', url: `${ORIGIN}/console/` },
   { name: 'us-west', url: 'https://us-west.example' },
 ];
 
@@ -55,7 +55,8 @@ async function press(page: Page, name: string): Promise<void> {
   const dialog = page.getByRole('dialog');
   const where = (await dialog.isVisible()) ? dialog : page;
   const find = (role: 'button' | 'menuitem') => where.getByRole(role, { name, exact: true });
-  await find('button').or(find('menuitem')).click();
+  const segment = where.locator(`input[type=radio][value="${name}"] + label`);
+  await find('button').or(find('menuitem')).or(segment).click();
 }
 
 async function setUpScene(page: Page, scene: Scene): Promise<void> {
