@@ -78,7 +78,7 @@ async function setUpScene(page: Page, scene: Scene): Promise<void> {
     else
       await page
         .getByRole('textbox', { name: step[0] })
-        .or(page.getByRole('combobox', { name: step[0] }))
+        .or(page.getByRole('combobox', { name: step[0], exact: true }))
         .fill(step[1]);
   }
   if (shows !== undefined) await page.getByText(shows).waitFor();

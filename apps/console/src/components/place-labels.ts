@@ -1,6 +1,6 @@
-/** Generous for Inter at 12 px. */
+/** Inter at 12 px. A short label can have only wide letters, so each gets room for one more. */
 const CHARACTER_PX = 7;
-const GAP_PX = 12;
+const GAP_PX = 4;
 
 /**
  * Centres each label at its point, but within the line. Omits those that would overlap.
@@ -13,7 +13,7 @@ export function placeLabels<Label extends { readonly text: string; readonly shar
 ) {
   const placed: (Label & { readonly left: number; readonly width: number })[] = [];
   for (const label of labels) {
-    const width = Math.min(linePx, label.text.length * CHARACTER_PX);
+    const width = Math.min(linePx, (label.text.length + 1) * CHARACTER_PX);
     const left = Math.max(0, Math.min(label.share * linePx - width / 2, linePx - width));
     const isFree = placed.every(
       (other) =>

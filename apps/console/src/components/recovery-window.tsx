@@ -47,10 +47,10 @@ function Labels({ of, linePx }: { readonly of: readonly Label[]; readonly linePx
   );
 }
 
-function toMarks({ items, releases }: List, nowMs: number) {
-  const spanMs = Math.max(1, nowMs - Date.parse(items.at(-1)?.createdAt ?? ''));
+function toMarks({ items, releases }: List, endMs: number) {
+  const spanMs = Math.max(1, endMs - Date.parse(items.at(-1)?.createdAt ?? ''));
   // Leaves room before the first backup, where nothing can be restored.
-  const toShare = (at: string) => Math.min(1, 1 - ((nowMs - Date.parse(at)) / spanMs) * 0.95);
+  const toShare = (at: string) => Math.min(1, 1 - ((endMs - Date.parse(at)) / spanMs) * 0.95);
   const day = new Intl.DateTimeFormat('en', { month: 'short', day: 'numeric', timeZone: 'UTC' });
   const backups = items.map(({ name, status, createdAt: at, size }) => {
     const date = spanMs < DAYS_FROM_MS ? formatUtc(at).slice(11, 16) : day.format(new Date(at));
@@ -75,10 +75,13 @@ const percent = (share: number) => `${share * 100}%`;
 export function RecoveryTimeline({ of: list }: { readonly of: List }) {
   const { earliestRestoreAt: from, latestRestoreAt: to, isArchiving } = list;
   const { ref, width } = useElementSize();
-  const { toShare, backups, runs } = toMarks(list, getNowMs());
+  const stoppedAt = isArchiving ? null : (to ?? from);
+  // Ten lost minutes must also be visible on a line of two weeks, so the line can be longer.
+  const stoppedMs = Date.parse(stoppedAt ?? '');
+  const gapEndMs = stoppedMs + (stoppedMs - Date.parse(from ?? '')) / 10;
+  const { toShare, backups, runs } = toMarks(list, Math.max(getNowMs(), gapEndMs || 0));
   const failed = backups.filter(({ tone }) => tone === 'critical');
   const good = backups.filter(({ tone }) => tone === 'healthy').toReversed();
-  const stoppedAt = isArchiving ? null : (to ?? from);
   const now = stoppedAt
     ? { text: 'not archived', tone: 'critical' }
     : { text: 'now', tone: 'quiet' };

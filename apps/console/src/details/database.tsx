@@ -138,12 +138,13 @@ export function Backups(props: CardProps) {
         ),
     },
   ];
+  const shown = columns.filter(({ title }) => title !== 'Size' || items.some(({ size }) => size));
   return (
     <Stack>
       <RecoveryWindow {...props} />
       {items.length > 0 && (
         <Section title="Backups">
-          <DataTable label="Backups" items={items} columns={columns} getKey={(it) => it.name} />
+          <DataTable label="Backups" items={items} columns={shown} getKey={(it) => it.name} />
         </Section>
       )}
     </Stack>

@@ -87,7 +87,7 @@ export function DeleteDatabaseDialog({ name }: DialogProps<'delete-database'>) {
     <Confirm
       question={`delete database ${shortName(name)}?`}
       verb="Delete"
-      nameToType={allowed && shortName(name)}
+      {...(allowed && { nameToType: shortName(name) })}
       command={
         allowed && [...toCommand('delete', allowed.database), ...(isFinal ? ['--delete-data'] : [])]
       }

@@ -81,8 +81,8 @@ export function RestoreDialog({ name, backup }: DialogProps<'restore-database'>)
         onChange={({ target }) => setCopy(target.value.trim())}
       />
       <Text>
-        {shortName(name)} is not changed, and your deployments keep using it. The new database has
-        its own password.
+        The original is not changed, and your deployments keep using it. The new database has its
+        own password.
       </Text>
       <Loaded once result={seen}>
         {({ database }) => <CreationPreview of={creation} body={{}} spec={database.spec} />}

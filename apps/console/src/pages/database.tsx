@@ -11,7 +11,7 @@ import { PageLink } from '../components/text.tsx';
 import { getDatabaseState } from '../data/format.ts';
 import { mayChange } from '../data/permissions.ts';
 import { usePoll } from '../data/poll.ts';
-import { useName } from '../data/url-params.ts';
+import { useName, useParameter } from '../data/url-params.ts';
 import { readDiagnosis } from '../data/why.ts';
 import { createClusterTabs } from '../details/cluster.tsx';
 import { Backups, type CardProps, Connection, RecoveryWindow } from '../details/database.tsx';
@@ -26,6 +26,7 @@ const BUTTONS_MAX = 3;
 
 export default function DatabasePage() {
   const name = useName();
+  const [tab] = useParameter('tab');
   const { api, me } = useSession();
   const result = usePoll(['database', name], (signal) =>
     Promise.all([
@@ -50,7 +51,11 @@ export default function DatabasePage() {
       <Loaded result={result}>
         {([it, diagnosis]) => (
           <Details
-            banner={diagnosis && <IssueBanner diagnosis={diagnosis} />}
+            banner={
+              diagnosis && (
+                <IssueBanner diagnosis={diagnosis} here={tab === 'backups' ? tab : undefined} />
+              )
+            }
             tabs={[
               {
                 id: 'summary',
