@@ -25,7 +25,7 @@ async function check(api: ApiClient, { id, body }: Draft, signal: AbortSignal): 
     return required('valid' in result ? result : null, 'a dry run');
   } catch (error) {
     if (hasStatus(error, 412))
-      return { operations: [], problems: [{ field: 'name', message: 'is already taken' }] };
+      return { operations: [], problems: [{ field: 'name', message: 'is taken' }] };
     if (!hasStatus(error, 400) || error.errors.length === 0) throw error;
     const problems = error.errors.map(({ field, message }) => ({
       field: /(?:^|\.)id$/.test(field) ? 'name' : field,

@@ -55,7 +55,7 @@ export const databases: Area = {
       const page = await open('databases');
       await button(page, 'New database').click();
       await field(page, 'Name').fill('ledger');
-      await sees(page, /Name is already taken/);
+      await sees(page, /Name is taken/);
       await field(page, 'Name').fill('Fresh');
       await sees(page, /Name must/);
       await field(page, 'Name').fill('fresh');
