@@ -81,7 +81,7 @@ describe('the cluster', () => {
 
   it('shows a dead node in its tile', () => {
     const view = toClusterView('REGIONAL', [withThird([0, false])]);
-    const { tile } = reportLocks({ ...view, problems: [], readAt: '2026-12-26' }, null);
+    const { tile } = reportLocks(presentCluster(view, updateHistory(null, view, 0)), null);
     expect(tile).toMatchObject({
       value: 2,
       label: 'of 3 nodes up',
