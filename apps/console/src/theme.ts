@@ -35,7 +35,6 @@ export const theme = createTheme({
     Button: { defaultProps: { variant: 'default', fw: 500, px: 12 } },
     Card: { defaultProps: { withBorder: true, radius: 'lg', bg: 'var(--mantine-color-body)' } },
     Menu: { defaultProps: { transitionProps: { duration: 0 }, shadow: 'md' } },
-    Progress: { defaultProps: { transitionDuration: 0 } },
   },
 });
 

@@ -70,14 +70,12 @@ export const defaultResponses: Responses = {
   '/databases/orders/credentials': db.credentials,
   '/databases/orders/backups': db.backups,
   '/databases/orders/pods': list(
-    app.pods
-      .slice(1)
-      .map((pod, index) => ({
-        ...pod,
-        name: `orders-${index}`,
-        revision: null,
-        isPrimary: index === 0,
-      })),
+    app.pods.slice(1).map((pod, index) => ({
+      ...pod,
+      name: `orders-${index}`,
+      revision: null,
+      isPrimary: index === 0,
+    })),
   ),
   '/databases/orders/events': list([]),
   '/databases/orders/logs': '',

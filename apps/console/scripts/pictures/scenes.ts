@@ -3,9 +3,9 @@
 import { changeScenes } from './changes.ts';
 import { databaseScenes } from './database-scenes.ts';
 import { checkout as degraded, deployments, pods, riskyRollback, rollback } from './deployments.ts';
-import { calmOverview } from './overview.ts';
 import { globalCluster, largeStreams, leaderless, sharedLock } from './locks-and-streams.ts';
 import { logScenes } from './logs.ts';
+import { calmOverview } from './overview.ts';
 import {
   empty,
   large,

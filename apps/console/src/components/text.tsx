@@ -1,10 +1,10 @@
 /** Small pieces of text that look the same everywhere. */
-import { Anchor, Progress } from '@mantine/core';
+import { Anchor } from '@mantine/core';
 import { formatAge } from '@windlass/base';
 import type { ReactNode } from 'react';
 import { Link } from 'wouter';
 import { apiUrl } from '../data/api-url.ts';
-import { formatClock, getTone } from '../data/format.ts';
+import { formatClock } from '../data/format.ts';
 import { useTicking } from '../data/now.ts';
 
 function TimeElement({ at, children }: { readonly at: string; readonly children: ReactNode }) {
@@ -36,11 +36,6 @@ export function Age({ at, suffix = '' }: { readonly at: string; readonly suffix?
 
 export function Ago({ at }: { readonly at: string | null }) {
   return at && <Age at={at} suffix=" ago" />;
-}
-
-/** A state, or a text about it. Only problems have a colour. */
-export function State({ of, children }: { readonly of: string; readonly children?: ReactNode }) {
-  return <span data-tone={getTone(of)}>{children ?? of.toLowerCase()}</span>;
 }
 
 export function Quiet({ children }: { readonly children: ReactNode }) {
@@ -95,9 +90,4 @@ export function RunbookLink(props: { readonly path: string; readonly children: R
       {props.children}
     </Anchor>
   );
-}
-
-/** Hidden from screen readers, because the text beside it says the same. */
-export function Bar({ share }: { readonly share: number }) {
-  return <Progress aria-hidden value={Math.min(1, share) * 100} size={4} my={8} />;
 }

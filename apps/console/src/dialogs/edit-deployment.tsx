@@ -131,7 +131,7 @@ function YamlDialog({ name }: Props) {
     });
     const live = await nullIfMissing(bodyOf(call));
     const document = deploymentDocument({ ...request, spec: live?.spec ?? request.spec });
-    const text = stringify(document, { lineWidth: 0 });
+    const text = stringify(document, { compat: 'yaml-1.1', lineWidth: 0 });
     return { etag, text, warnings: live?.warnings ?? [] };
   });
   const [typed, setTyped] = useState<string | null>(null);

@@ -17,7 +17,9 @@ export function YamlEditor(props: {
     <Textarea
       aria-label="YAML"
       className="yaml-editor"
-      leftSection={<pre aria-hidden>{Array.from({ length: rows }, (_, i) => i + 1).join('\n')}</pre>}
+      leftSection={
+        <pre aria-hidden>{Array.from({ length: rows }, (_, i) => i + 1).join('\n')}</pre>
+      }
       leftSectionWidth={44}
       rows={rows + 1}
       wrap="off"

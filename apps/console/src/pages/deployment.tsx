@@ -90,7 +90,8 @@ export default function DeploymentPage() {
     >
       <Loaded result={result}>
         {() => {
-          if (deployment) return <Tabs of={deployment} {...{ spec, canChange, banner, revisions }} />;
+          if (deployment)
+            return <Tabs of={deployment} {...{ spec, canChange, banner, revisions }} />;
           if (diagnosis)
             return (
               <Stack>
