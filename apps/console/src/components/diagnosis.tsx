@@ -84,7 +84,7 @@ export function Problems(props: Pick<IssueProps, 'here'> & { readonly of: Diagno
   );
 }
 
-export function Explanation({ diagnosis, here }: IssueProps) {
+function Explanation({ diagnosis, here }: IssueProps) {
   const { title, summary, causes, suspect, stillWorks } = diagnosis;
   const details = [summary, ...causes, stillWorks].filter(
     (line) => line !== title && line !== suspect?.text,

@@ -1,5 +1,5 @@
 /** Fields that set a query parameter of the URL. */
-import { Checkbox, Group, NativeSelect, TextInput } from '@mantine/core';
+import { Group, NativeSelect, TextInput } from '@mantine/core';
 import { useDebouncedCallback } from '@mantine/hooks';
 import { type ReactNode, useState } from 'react';
 import { useParameter } from '../data/url-params.ts';
@@ -49,19 +49,6 @@ export function SelectFilter(props: FilterProps & { readonly options: Record<str
       value={chosen}
       data={Object.entries(props.options).map(([value, label]) => ({ value, label }))}
       onChange={({ target }) => choose(target.value)}
-    />
-  );
-}
-
-export function CheckFilter({ name, label }: FilterProps) {
-  const [value, setValue] = useParameter(name);
-  return (
-    <Checkbox
-      label={label}
-      py={6}
-      mr="sm"
-      checked={value === 'true'}
-      onChange={({ target }) => setValue(target.checked ? 'true' : '')}
     />
   );
 }

@@ -43,7 +43,7 @@ export function Quiet({ children }: { readonly children: ReactNode }) {
 }
 
 /** An address or an image. If it is too long, it wraps at its `@`. */
-export function Address({ text }: { readonly text: string }) {
+function Address({ text }: { readonly text: string }) {
   const at = text.indexOf('@');
   if (at < 0) return text;
   return (

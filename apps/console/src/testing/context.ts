@@ -18,7 +18,7 @@ export const inputs = [
   { input: 'keyboard', press: byKeyboard, viewport: desktop },
 ];
 
-export let browser: Browser;
+let browser: Browser;
 export let stack: Stack;
 
 export async function open(
