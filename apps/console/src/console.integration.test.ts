@@ -24,13 +24,13 @@ const areas = { overview, deployments, changes, logs, databases, locksAndStreams
 const isSkipped = isMissing('chromium-headless-shell');
 
 describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 }, () => {
-  const prepared: Record<string, Promise<unknown> | undefined> = {};
+  const prepared: Record<string, Promise<unknown>> = {};
   beforeAll(async () => {
     const stop = await start();
     for (const [name, { prepare }] of Object.entries(areas)) {
-      prepared[name] = prepare?.();
+      prepared[name] = prepare?.() ?? Promise.resolve();
       // The tests that await it report the error.
-      prepared[name]?.catch(() => {});
+      prepared[name].catch(() => {});
     }
     return stop;
   }, 300_000);
@@ -49,7 +49,9 @@ describe.skipIf(isSkipped)('the console (needs Chromium)', { timeout: 300_000 },
     beforeAll(() => prepared[name], 300_000);
     tests();
   });
-  describe('during outages', outages);
+  describe('during outages', () => {
+    outages();
+  });
 });
 
 async function signOut(page: Page): Promise<void> {

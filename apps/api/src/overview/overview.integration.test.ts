@@ -162,7 +162,7 @@ it.each([
   expect(changes.items).toHaveLength(ifShown(7));
   for (const list of ['dead-letters', 'audit']) {
     const { body } = await api.call(user, 'GET', `/api/v1/${list}?${query}`);
-    expect(body.items.length > 0, list).toBe(isShown);
+    expect([list, body.items.length > 0]).toEqual([list, isShown]);
   }
 });
 

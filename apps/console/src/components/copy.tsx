@@ -51,10 +51,12 @@ export function Copyable({ label, text }: { readonly label: string; readonly tex
   );
 }
 
+function quote(arg: string): string {
+  return /^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", String.raw`'\''`)}'`;
+}
+
 /** @param props.args the arguments of `windlass`, without quotes */
 export function Command({ args }: { readonly args: readonly string[] }) {
-  const quote = (arg: string) =>
-    /^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", String.raw`'\''`)}'`;
   return (
     <div className="command">
       <Copyable label="command" text={['windlass', ...args.map(quote)].join(' ')} />

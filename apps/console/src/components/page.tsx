@@ -89,7 +89,7 @@ export function Columns({ aside, children }: Children & { readonly aside: ReactN
 
 /** Labels with their values. Empty values are left out. */
 export function Facts({ of }: { readonly of: Readonly<Record<string, ReactNode>> }) {
-  const facts = Object.entries(of).filter(([, value]) => value || value === 0);
+  const facts = Object.entries(of).filter(([, value]) => Boolean(value) || value === 0);
   return (
     <dl className="facts">
       {facts.map(([label, value]) => (

@@ -28,6 +28,15 @@ export function createClusterTabs(subject: Subject): Tab[] {
   ];
 }
 
+function renderPodStatus(pod: Schemas['Pod']) {
+  const { tone, word } = getPodState(pod);
+  return (
+    <StateBadge of={word} tone={tone}>
+      {tone === 'critical' ? pod.reason : null}
+    </StateBadge>
+  );
+}
+
 function createPodColumns({ kind, name }: Subject): Column<Schemas['Pod']>[] {
   const logs = (pod: Schemas['Pod']) => {
     // A container that waits for its restart has no log of its own yet.
@@ -41,17 +50,9 @@ function createPodColumns({ kind, name }: Subject): Column<Schemas['Pod']>[] {
       </>
     );
   };
-  const status = (pod: Schemas['Pod']) => {
-    const { tone, word } = getPodState(pod);
-    return (
-      <StateBadge of={word} tone={tone}>
-        {tone === 'critical' ? pod.reason : null}
-      </StateBadge>
-    );
-  };
   const columns: Column<Schemas['Pod']>[] = [
     { title: 'Name', phone: 'name', cell: logs },
-    { title: 'Status', widthRem: 12, phone: 'state', cell: status },
+    { title: 'Status', widthRem: 12, phone: 'state', cell: renderPodStatus },
     { title: 'Revision', widthRem: 4.5, phone: 'hidden', cell: (it) => it.revision },
     { title: 'Restarts', widthRem: 4.5, phone: 'hidden', cell: (it) => it.restarts },
     { title: 'Age', widthRem: 5, phone: 'hidden', cell: (it) => <Age at={it.createdAt} /> },

@@ -24,9 +24,10 @@ const marked = new RegExp(
 const blank = { name: '', image: '', port: '', replicas: '', host: '' };
 type Form = typeof blank;
 
+/** Other text is sent as it is, so that the API says what is wrong with it. */
+const toNumber = (text: string) => (/^\d+$/.test(text) ? Number(text) : text);
+
 function toDocument(form: Form, namespace: string, rows: readonly Row[]): YamlDocument {
-  // Other text is sent as it is, so that the API says what is wrong with it.
-  const toNumber = (text: string) => (/^\d+$/.test(text) ? Number(text) : text);
   const port = toNumber(form.port);
   const env = rows.filter(isFilled).map(toVariable);
   const body = {

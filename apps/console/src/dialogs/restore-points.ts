@@ -5,10 +5,11 @@ import { formatUtc } from '../data/format.ts';
 
 const TEN_MINUTES_MS = 600_000;
 
+const toPoint = (label: string, at: string) => ({ label, value: `time:${formatUtc(at)}` });
+
 /** The options of a select, in groups. The first one is the default. */
 export function listPoints(list: Schemas['BackupList'], nowMs: number) {
   const { items, releases, earliestRestoreAt: from, latestRestoreAt: to } = list;
-  const toPoint = (label: string, at: string) => ({ label, value: `time:${formatUtc(at)}` });
   const recent = new Date(nowMs - TEN_MINUTES_MS).toISOString();
   const groups = {
     'Point in time': [

@@ -68,9 +68,7 @@ export class LogBuffer {
 
   /** Where each match starts. */
   findMatches(text: string): number[] {
-    const starts: number[] = [];
-    while (this.#pattern?.test(text)) starts.push(this.#pattern.lastIndex - this.#search.length);
-    return starts;
+    return this.#pattern ? Array.from(text.matchAll(this.#pattern), ({ index }) => index) : [];
   }
 
   /** Cuts one row of a line wherever a colour or a match starts or ends. */

@@ -86,7 +86,7 @@ export class LogFollower {
         await this.#read(signal);
       } catch (caught) {
         if (signal.aborted) return;
-        const error = caught as Error;
+        const error = caught instanceof Error ? caught : new Error(String(caught));
         // The pod of a run isn't in the list, so only a retry notices that it has started.
         const isPermanent = isRejection(error) || (hasStatus(error, 409) && !this.#query.run);
         this.#report(isPermanent ? 'failed' : 'reconnecting', describeError(error));

@@ -11,6 +11,10 @@ import { NextRun, RunBars } from '../details/jobs.tsx';
 type Deployment = Schemas['Deployment'];
 type Spec = Schemas['DeploymentSpec'];
 
+function toNames(names: readonly (string | undefined)[]): string[] {
+  return [...new Set(names)].filter((name) => name !== undefined);
+}
+
 function listDependencies(spec: Spec | undefined) {
   const containers = listContainers(spec);
   const variables = containers.flatMap(({ env = [] }) => env);
@@ -20,8 +24,6 @@ function listDependencies(spec: Spec | undefined) {
     ...containers.flatMap(({ envFrom = [] }) => envFrom.map((it) => it.secretRef?.name)),
     ...(spec?.volumes ?? []).map((it) => it.secret?.secretName),
   ];
-  const toNames = (names: (string | undefined)[]) =>
-    [...new Set(names)].filter((name) => name !== undefined);
   return {
     secrets: toNames(secrets),
     databases: toNames(variables.map((it) => it.database?.name)),

@@ -29,8 +29,9 @@ export const locksAndStreams: Area = {
       await sees(nodes, /1 of 1 node is up.*Leader\s+Term \d+/s);
       const [node] = stack.lockmgr.nodes;
       await node?.kill();
-      onTestFinished(async () => void (await node?.start()));
+      onTestFinished(() => node?.start());
       await seesSoon(nodes, /^Nodes\s+\S+\s+Unknown\s+Last seen \d+ s ago$/);
+      expect(await nodes.getByText('Leader').count()).toBe(0);
     });
 
     it('leads from a lagging shard to its tile, its chart and its runbook', async () => {

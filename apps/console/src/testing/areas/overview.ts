@@ -55,6 +55,7 @@ function frame(): void {
     await sees(page, /Deployments\s+0 in total/);
     await button(page, 'Clear filter').click();
     await problem(page, 'dead letters').waitFor();
+    expect(await button(page, 'Clear filter').count()).toBe(0);
   });
 
   it("uses the server's clock, if the browser's is ten minutes ahead", async () => {

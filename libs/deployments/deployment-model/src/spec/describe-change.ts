@@ -54,6 +54,8 @@ export function describeRevision(...revision: Parameters<typeof summarizeRevisio
   return [action, fields.map(toPhrase).join(', ') + more].filter(Boolean).join(': ');
 }
 
+const only = (action: string) => ({ action, fields: [], fieldsOmitted: 0 });
+
 /**
  * Never includes the value of a variable.
  *
@@ -65,7 +67,6 @@ export function summarizeRevision(
   after: DeploymentSpec,
   restartCause: string | null = null,
 ): ChangeSummary {
-  const only = (action: string) => ({ action, fields: [], fieldsOmitted: 0 });
   if (restartCause !== null) return only(`restarted, because the ${restartCause} changed`);
   const word = operationSummaries[operation];
   if (word !== undefined) return only(word);
