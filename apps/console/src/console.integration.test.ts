@@ -227,7 +227,7 @@ function outages(): void {
     const { nats, lockmgr, postgres, api } = stack;
     const page = await open('');
     const working =
-      /^(?!.*(?:[Uu]navailable|[Aa]s of|unreachable| old\b)).*Control plane.*1 of 1 node/s;
+      /^(?!.*(?:[Uu]navailable|[Aa]s of|unreachable| old\b)).*Control plane.*1\s+of 1 node/s;
     await seesSoon(page, working);
     await Promise.all([nats.current().process.kill(), lockmgr.nodes[0]?.kill()]);
     await seesSoon(

@@ -58,7 +58,7 @@ export function Confirm(props: {
   /** What the command needs, such as a file. */
   readonly commandHint?: string | undefined;
   /** For a change that deletes data: the user must type this name. */
-  readonly nameToType?: string;
+  readonly nameToType?: string | undefined;
   /** Makes the change, and returns a success message. Null until the preview is shown. */
   readonly change: ((requestId: string) => Promise<string | Accepted>) | null;
   /** Reloads the preview after a concurrent change. */

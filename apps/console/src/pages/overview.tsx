@@ -84,7 +84,7 @@ function JobTile({ name, tile, summary, advice }: Part) {
         ))}
       </div>
       {/* Always two lines, so that new data moves nothing below. */}
-      <Text fz={13} lh="1.125rem" h="2.25rem" lineClamp={2}>
+      <Text fz={13} lh="1.125rem" mih="2.25rem" lineClamp={advice ? 4 : 2}>
         <b>{tile?.alert}</b>
         {tile?.alert && tile.detail && ' · '}
         {tile?.detail}

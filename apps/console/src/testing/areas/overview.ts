@@ -52,7 +52,7 @@ function frame(): void {
     await page.reload();
     await sees(page, /No dead letters match/);
     await link(page, 'Overview').click();
-    await sees(page, /Deployments\s+0 in total/);
+    await sees(page, /Deployments\s+0\s+in total/);
     await button(page, 'Clear filter').click();
     await problem(page, 'dead letters').waitFor();
   });
