@@ -29,7 +29,8 @@ async function addBackup(
 ): Promise<void> {
   const key = { namespace, name };
   const spec = { appRef: { name: database }, repository: database };
-  await api.kube().create(kubeStashKinds.snapshots, { metadata: key, spec }, options);
+  const metadata = { ...key, labels: { 'kubestash.com/app-ref-name': database } };
+  await api.kube().create(kubeStashKinds.snapshots, { metadata, spec }, options);
   const status = { phase: 'Succeeded', snapshotTime };
   await api
     .kube()
