@@ -31,8 +31,12 @@ export default defineConfig({
     // A test checks the compressed size instead.
     chunkSizeWarningLimit: 1_000,
     reportCompressedSize: false,
-    // Hundreds of Mantine's files begin with "use client", which only matters to servers.
-    rolldownOptions: { checks: { moduleLevelDirective: false } },
+    rolldownOptions: {
+      // Hundreds of Mantine's files begin with "use client", which only matters to servers.
+      checks: { moduleLevelDirective: false },
+      // Otherwise the first page is 30 small files, which compress worse than one.
+      output: { codeSplitting: { groups: [{ name: 'first-page', tags: ['$initial'] }] } },
+    },
     // For THIRD-PARTY.txt in the bundles of the API.
     license: { fileName: 'licenses.json' },
   },
