@@ -132,7 +132,8 @@ function edits(): void {
   it('deploys an image, edits variables, runs a command, reports a failure, and deletes', async () => {
     await untilState(stack, 'edited', 'healthy');
     const page = await open('deployments/edited?tab=environment');
-    const status = page.getByRole('status');
+    // The log has a status of its own.
+    const status = page.locator('.notices');
     await button(page, 'Edit variables').click();
     await field(page, 'Name of variable 1').fill('NEW');
     await submit(page, /env\.NEW.*would accept/s, 'Save and deploy');

@@ -11,15 +11,17 @@ import {
   problem,
   stack,
 } from '../context.ts';
-import { deadLetters, fetchState } from '../failures.ts';
+import { deadLetters, fetchState, untilState } from '../failures.ts';
 
 export const overview: Area = {
-  prepare: () =>
-    deadLetters(
-      stack,
-      'cart',
-      inputs.map(({ input }) => `cart-${input}`),
-    ),
+  async prepare() {
+    // Like the list, the search only finds what is in the cluster, which a dead letter is not.
+    const readinessProbe = { tcpSocket: { port: 80 } };
+    await stack.client.putDeployment('wish-list', { image: 'shop/wishes:1', readinessProbe });
+    const names = inputs.map(({ input }) => `cart-${input}`);
+    await deadLetters(stack, 'cart', names);
+    await untilState(stack, 'wish-list', 'healthy');
+  },
   tests() {
     frame();
     describe.each(inputs)('by $input', ({ input, press, viewport }) => {
@@ -45,8 +47,8 @@ function frame(): void {
       await sees(page.getByRole('listbox'), first);
       await page.keyboard.press('Enter');
     };
-    await search('RT-KEYB', /^cart-keyboard/);
-    await page.getByRole('heading', { name: 'cart-keyboard', level: 1 }).waitFor();
+    await search('SH-LI', /^wish-list/);
+    await page.getByRole('heading', { name: 'wish-list', level: 1 }).waitFor();
     await search('elsewhere', /^Filter by the namespace/);
     await link(page, 'Dead letters').click();
     await page.reload();
