@@ -45,7 +45,10 @@ export const link = (where: Page | Locator, name: string) =>
 export const button = (where: Page | Locator, name: string | RegExp) =>
   where.getByRole('button', { name }).first();
 export const problem = (page: Page, name: string) =>
-  page.getByRole('listitem').filter({ has: link(page, name) });
+  page
+    .getByRole('list', { name: 'Problems' })
+    .getByRole('listitem')
+    .filter({ has: link(page, name) });
 
 export const confirm = (press: typeof byPointer, page: Page, verb: string) =>
   press(button(page.getByRole('dialog'), verb));
