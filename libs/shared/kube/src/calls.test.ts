@@ -161,7 +161,7 @@ describe('the HTTP requests', () => {
       timestamps: 'true',
     });
     await expect(client.podLogs({ ...key, limitBytes: 100_000_000 })).rejects.toThrow(/limitBytes/);
-    await expect(client.podLogs({ ...key, tailLines: 100_000 })).rejects.toThrow(/tailLines/);
+    await expect(client.podLogs({ ...key, tailLines: 100_001 })).rejects.toThrow(/tailLines/);
   });
 
   it('describes the call in its error', async () => {
