@@ -1,3 +1,4 @@
+import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { byKeyboard, phone, sees, seesSoon } from '../browser.ts';
 import {
@@ -23,31 +24,32 @@ export const overview: Area = {
   tests() {
     frame();
     describe.each(inputs)('by $input', ({ input, press, viewport }) => {
-      it('replays a dead letter', async () => {
+      it('replays a dead letter, and finds its deployment with Ctrl+K', async () => {
         const page = await open('', 'admin', viewport);
         await press(link(problem(page, 'dead letters'), 'View dead letters'));
         await press(button(page, `Replay cart-${input}`));
         await sees(page.getByRole('dialog'), /failed after 4 attempts.*webhook/s);
         await confirm(press, page, 'Replay');
         await expect.poll(() => fetchState(stack, `cart-${input}`), pollOptions).toBe('healthy');
+        await search(page, `RT-${input}`, new RegExp(`^cart-${input}`));
+        await page.getByRole('heading', { name: `cart-${input}`, level: 1 }).waitFor();
       });
     });
   },
 };
 
+async function search(page: Page, text: string, first: RegExp): Promise<void> {
+  await page.keyboard.press('Control+k');
+  await page.getByRole('combobox', { name: 'Search' }).fill(text);
+  await sees(page.getByRole('listbox'), first);
+  await page.keyboard.press('Enter');
+}
+
 function frame(): void {
-  it('finds a deployment with Ctrl+K, and keeps a filter until it is cleared', async () => {
+  it('keeps a filter until it is cleared', async () => {
     const page = await open('');
     await problem(page, 'dead letters').waitFor();
-    const search = async (text: string, first: RegExp) => {
-      await page.keyboard.press('Control+k');
-      await page.getByRole('combobox', { name: 'Search' }).fill(text);
-      await sees(page.getByRole('listbox'), first);
-      await page.keyboard.press('Enter');
-    };
-    await search('RT-KEYB', /^cart-keyboard/);
-    await page.getByRole('heading', { name: 'cart-keyboard', level: 1 }).waitFor();
-    await search('elsewhere', /^Filter by the namespace/);
+    await search(page, 'elsewhere', /^Filter by the namespace/);
     await link(page, 'Dead letters').click();
     await page.reload();
     await sees(page, /No dead letters match/);
