@@ -19,7 +19,9 @@ const namespacePattern = /^[a-z\d](?:[a-z\d-]{0,61}[a-z\d])?$/;
 
 export default function Search({ onClose }: { readonly onClose: () => void }) {
   const [[store, spotlight]] = useState(createSpotlight);
-  const { query, selected } = useSpotlight(store);
+  const { query, selected: chosen } = useSpotlight(store);
+  // It is -1 while there are no results. Enter must work as soon as the first one is visible.
+  const selected = Math.max(0, chosen);
   const { actions, status } = useActions(query.trim());
   useEffect(() => spotlight.open(), [spotlight]);
   // Spotlight only selects the first action after a key press, but results arrive later.
