@@ -1,3 +1,4 @@
+import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { byKeyboard, phone, sees, seesSoon } from '../browser.ts';
 import {
@@ -11,45 +12,44 @@ import {
   problem,
   stack,
 } from '../context.ts';
-import { deadLetters, fetchState, untilState } from '../failures.ts';
+import { deadLetters, fetchState } from '../failures.ts';
 
 export const overview: Area = {
-  async prepare() {
-    // Like the list, the search only finds what is in the cluster, which a dead letter is not.
-    const readinessProbe = { tcpSocket: { port: 80 } };
-    await stack.client.putDeployment('wish-list', { image: 'shop/wishes:1', readinessProbe });
-    const names = inputs.map(({ input }) => `cart-${input}`);
-    await deadLetters(stack, 'cart', names);
-    await untilState(stack, 'wish-list', 'healthy');
-  },
+  prepare: () =>
+    deadLetters(
+      stack,
+      'cart',
+      inputs.map(({ input }) => `cart-${input}`),
+    ),
   tests() {
     frame();
     describe.each(inputs)('by $input', ({ input, press, viewport }) => {
-      it('replays a dead letter', async () => {
+      it('replays a dead letter, and finds its deployment with Ctrl+K', async () => {
         const page = await open('', 'admin', viewport);
         await press(link(problem(page, 'dead letters'), 'View dead letters'));
         await press(button(page, `Replay cart-${input}`));
         await sees(page.getByRole('dialog'), /failed after 4 attempts.*webhook/s);
         await confirm(press, page, 'Replay');
         await expect.poll(() => fetchState(stack, `cart-${input}`), pollOptions).toBe('healthy');
+        await search(page, `RT-${input}`, new RegExp(`^cart-${input}`));
+        await page.getByRole('heading', { name: `cart-${input}`, level: 1 }).waitFor();
       });
     });
   },
 };
 
+async function search(page: Page, text: string, first: RegExp): Promise<void> {
+  await page.keyboard.press('Control+k');
+  await page.getByRole('combobox', { name: 'Search' }).fill(text);
+  await sees(page.getByRole('listbox'), first);
+  await page.keyboard.press('Enter');
+}
+
 function frame(): void {
-  it('finds a deployment with Ctrl+K, and keeps a filter until it is cleared', async () => {
+  it('keeps a filter until it is cleared', async () => {
     const page = await open('');
     await problem(page, 'dead letters').waitFor();
-    const search = async (text: string, first: RegExp) => {
-      await page.keyboard.press('Control+k');
-      await page.getByRole('combobox', { name: 'Search' }).fill(text);
-      await sees(page.getByRole('listbox'), first);
-      await page.keyboard.press('Enter');
-    };
-    await search('SH-LI', /^wish-list/);
-    await page.getByRole('heading', { name: 'wish-list', level: 1 }).waitFor();
-    await search('elsewhere', /^Filter by the namespace/);
+    await search(page, 'elsewhere', /^Filter by the namespace/);
     await link(page, 'Dead letters').click();
     await page.reload();
     await sees(page, /No dead letters match/);
