@@ -10,6 +10,7 @@ import {
   grpcClient,
   loadClientCredentials,
 } from '@windlass/grpc';
+import { createLockClient } from '@windlass/lock-client';
 import { LockService } from '@windlass/proto/lock/v1';
 import { createMetrics } from '@windlass/telemetry';
 import {
@@ -26,9 +27,10 @@ import { patiently, testTimeoutMs } from '../testing/test-cluster.ts';
 
 vi.setConfig({ testTimeout: testTimeoutMs });
 
+/** @param env read again when the node restarts */
 async function start(env: Readonly<Record<string, string>>) {
   const issuer = await startTokenIssuer();
-  const cluster = await startLockmgr({ nodes: 1, env: { ...issuer.env, ...env } });
+  const cluster = await startLockmgr({ nodes: 1, env: issuer.env, nodeEnv: () => env });
   const node = required(cluster.nodes[0], 'the node');
   const options = { credentials: loadClientCredentials(null), metrics: createMetrics('test') };
   const { calls, channel, close } = grpcClient(LockService, node.address, options);
@@ -156,4 +158,34 @@ it('denies nothing in audit mode, but logs each kind of violation once', async (
   });
   const metrics = await (await fetch(`${node.httpUrl()}/metrics`)).text();
   expect(metrics).toMatch(/client_violations_total\{tenant="blog",reason="key"/);
+});
+
+it('logs the holder of a key that is now denied, and lets it and its waiter finish', async () => {
+  const env = { CLIENT_AUTH_MODE: 'off' };
+  const { calls, issuer, node, withToken } = await start(env);
+  const token = await issuer.issue('shop');
+  const options = { addresses: [node.address], token, ttlMs: 120_000 };
+  await using holder = createLockClient(options);
+  await using waiter = createLockClient(options);
+  await holder.acquire('quiet');
+  const held = await holder.acquire('legacy');
+  const { sessionId } = await calls.openSession({ ttlMs: 120_000 }, withToken(token));
+  const { grant } = await calls.acquire({ sessionId, acquire: { key: 'unary' } }, withToken(token));
+  const queued = Promise.withResolvers<number>();
+  const waiting = waiter.acquire('legacy', { waitMs: 120_000, onQueued: queued.resolve });
+  await queued.promise;
+
+  env.CLIENT_AUTH_MODE = 'enforce';
+  await node.stop();
+  await node.start();
+  await eventually(async () => {
+    const metrics = await (await fetch(`${node.httpUrl()}/metrics`)).text();
+    // Two holds, and the retry of the waiter.
+    expect(metrics).toMatch(/violations_total\{tenant="shop",reason="key"[^}]*\} [3-9]/);
+  }, patiently);
+  await held.release();
+  await (await waiting).release();
+  await expect(waiter.acquire('legacy')).rejects.toMatchObject({ code: 'PermissionDenied' });
+  const release = { key: 'unary', token: grant?.token ?? 0n };
+  await calls.release({ sessionId, release }, withToken(token));
 });

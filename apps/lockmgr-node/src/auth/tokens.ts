@@ -78,7 +78,8 @@ export async function openTokens({ log, scope, settings }: LockmgrDeps): Promise
       throw invalidToken(`its claim "${claim}" isn't the name of a tenant`);
     }
     // With the prefix, the other issuer can't imitate the name of a service account.
-    const name = `${isOidc ? 'oidc:' : ''}${payload.sub}`.slice(0, nameLengthMax).toWellFormed();
+    const subject = `${isOidc ? 'oidc:' : ''}${payload.sub}`.replaceAll(/\p{Cc}/gu, ' ');
+    const name = subject.slice(0, nameLengthMax).toWellFormed();
     return { region: regionId, tenant, name, isReader: readers.includes(tenant), expiresAtMs };
   }
 

@@ -16,6 +16,7 @@ import type { ClientAuthSettings } from '../base/client-auth-settings.ts';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { PeerGuard } from '../peers/peer-guard.ts';
 import type { CallHeaders } from '../peers/routes.ts';
+import type { ReplicaRunner } from '../replica/replica-runner.ts';
 import { type AccessRules, forwardedKey } from './access.ts';
 import type { ClientAddressResolver } from './client-address.ts';
 
@@ -113,15 +114,29 @@ export function createCallers(deps: CallersDeps): IdentifyCaller {
   };
 }
 
-/** @throws PERMISSION_DENIED with the prefixes that the caller may use */
-export function requireAccess(caller: Caller, access: Access, key: string | null): void {
-  const denial = caller.findDenial(access, key);
+/**
+ * Like `findDenial`, for an operation of a session. It may finish what it began before the key was
+ * denied. Otherwise, it couldn't release such a lock, or would get it without being told.
+ */
+export function findOperationDenial(
+  caller: Caller,
+  runner: () => ReplicaRunner,
+  sessionId: number,
+  key: string | null,
+): string | null {
+  const denial = caller.findDenial('use', key);
+  if (denial === null || key === null) return denial;
+  return runner().replica.machine.isInvolved(sessionId, key) ? null : denial;
+}
+
+/** @throws PERMISSION_DENIED unless the denial is null */
+export function requireAllowed(denial: string | null): void {
   if (denial !== null) throw new LockFailure(LockCode.PermissionDenied, denial);
 }
 
 function noToken(): GrpcError {
   const message =
-    "a token is required: send your pod's service account token with the audience lockmgr, as `authorization: Bearer …`";
+    "a token is required, as `authorization: Bearer …`. In a pod, use its service account's token with the audience lockmgr";
   return new GrpcError(status.UNAUTHENTICATED, message);
 }
 

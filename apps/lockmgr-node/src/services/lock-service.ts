@@ -20,7 +20,12 @@ import type { Access } from '../auth/rights.ts';
 import type { ReportViolation } from '../auth/violations.ts';
 import { LockFailure } from '../base/lock-failure.ts';
 import type { AccessRules } from './access.ts';
-import { type Caller, type IdentifyCaller, requireAccess } from './callers.ts';
+import {
+  type Caller,
+  findOperationDenial,
+  type IdentifyCaller,
+  requireAllowed,
+} from './callers.ts';
 import type { CatchUp } from './catch-up.ts';
 import { ClientQuota } from './client-quota.ts';
 import type { EventHistory } from './event-history.ts';
@@ -144,7 +149,8 @@ export function lockService(deps: LockServiceDeps): ServedService {
 }
 
 /** Wraps unary handlers: checks the caller's access to the key, then serves or forwards the call. */
-function createGuards({ forwarding, identify }: LockServiceDeps) {
+function createGuards({ calls, forwarding, identify }: LockServiceDeps) {
+  const getRunner = () => calls.runner();
   const guard =
     (access: Access) =>
     <Method extends DescMethodUnary>(
@@ -156,7 +162,12 @@ function createGuards({ forwarding, identify }: LockServiceDeps) {
       const serveOrForward = forwarding.unary(method, handle, callers);
       return async (request, context) => {
         const caller = await identify(context);
-        requireAccess(caller, access, getKey(request));
+        const key = getKey(request);
+        requireAllowed(
+          'sessionId' in request
+            ? findOperationDenial(caller, getRunner, Number(request.sessionId), key)
+            : caller.findDenial(access, key),
+        );
         return serveOrForward(request, context, caller);
       };
     };
@@ -174,7 +185,7 @@ async function admitStream(
   key: string | null,
 ): Promise<Caller | null> {
   const caller = await identify({ metadata: stream.metadata, peer: () => getPeerIdentity(stream) });
-  requireAccess(caller, access, key);
+  requireAllowed(caller.findDenial(access, key));
   if (stream.cancelled) return null;
   let isOpen = true;
   const end = (failure: LockFailure) => {

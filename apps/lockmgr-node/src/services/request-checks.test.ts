@@ -1,6 +1,5 @@
 import { acquire, LockCode, LockScope, type SessionRequestFrame } from '@windlass/lock-wire';
 import { describe, expect, it } from 'vitest';
-import { uncheckedCaller } from './callers.ts';
 import { createRequestChecks } from './request-checks.ts';
 
 const checks = createRequestChecks({
@@ -18,7 +17,7 @@ describe('a frame', () => {
   it('stays unchanged if it is valid', () => {
     const fine = frame({ operations: [acquire({ sequence: 1, key: 'k' })] });
     expect(checks.frame(fine)).toBeNull();
-    expect(checks.split(fine, uncheckedCaller)).toEqual({ frame: fine, rejected: [] });
+    expect(checks.split(fine, () => null)).toEqual({ frame: fine, rejected: [] });
   });
 
   it.each([
@@ -43,7 +42,7 @@ describe('a frame', () => {
     const fine = acquire({ sequence: 1, key: 'k' });
     const { frame: left, rejected } = checks.split(
       frame({ operations: [fine, long, global] }),
-      uncheckedCaller,
+      () => null,
     );
     expect(left.operations).toEqual([fine]);
     expect(rejected.map(({ code, sequence }) => ({ code, sequence }))).toEqual([

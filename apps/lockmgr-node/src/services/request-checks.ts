@@ -16,7 +16,6 @@ import {
 } from '@windlass/lock-wire';
 import { getSessionScope } from '../base/ids.ts';
 import { LockFailure } from '../base/lock-failure.ts';
-import type { Caller } from './callers.ts';
 
 type CheckedBounds = {
   readonly ttlMinMs: number;
@@ -33,11 +32,14 @@ type SplitFrame = {
   readonly rejected: readonly OperationResult[];
 };
 
+/** Returns why the client may not use this key, or null. */
+type FindDenial = (key: string) => string | null;
+
 export type RequestChecks = {
   /** Returns what is wrong with the frame as a whole, with the field and its limit, or null. */
   readonly frame: (frame: SessionRequestFrame) => string | null;
   /** Removes operations that are invalid, or that the caller may not do. */
-  readonly split: (frame: SessionRequestFrame, caller: Caller) => SplitFrame;
+  readonly split: (frame: SessionRequestFrame, findDenial: FindDenial) => SplitFrame;
   readonly operation: (operation: Operation) => { code: LockCode; message: string } | null;
   readonly hello: (hello: Pick<Hello, 'ttlMs' | 'clientName'>) => string | null;
   /** Throws a LockFailure if locks of this scope aren't served here. */
@@ -72,10 +74,10 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
     return checked.hello === null || checked.hello.sessionId !== 0 ? null : hello(checked.hello);
   }
 
-  function split(checked: SessionRequestFrame, caller: Caller): SplitFrame {
+  function split(checked: SessionRequestFrame, findDenial: FindDenial): SplitFrame {
     let rejected: Map<Operation, OperationResult> | null = null;
     for (const item of checked.operations) {
-      const problem = operation(item) ?? findDenial(item, caller);
+      const problem = operation(item) ?? checkKey(item, findDenial);
       if (problem === null) continue;
       rejected ??= new Map();
       rejected.set(item, { sequence: item.sequence, ...problem, ...noGrant });
@@ -118,8 +120,8 @@ export function createRequestChecks(bounds: CheckedBounds): RequestChecks {
 }
 
 /** Of valid operations, only Cancel and Close have no key. */
-function findDenial({ key }: Operation, caller: Caller) {
-  const message = key === '' ? null : caller.findDenial('use', key);
+function checkKey({ key }: Operation, findDenial: FindDenial) {
+  const message = key === '' ? null : findDenial(key);
   return message === null ? null : { code: LockCode.PermissionDenied, message };
 }
 

@@ -1,7 +1,13 @@
 import { Duplex } from 'node:stream';
 import { status } from '@grpc/grpc-js';
-import { LockCode, LockScope, type OperationResult } from '@windlass/lock-wire';
-import { expect, it } from 'vitest';
+import {
+  acquire,
+  encodeSessionRequest,
+  LockCode,
+  LockScope,
+  type OperationResult,
+} from '@windlass/lock-wire';
+import { expect, it, vi } from 'vitest';
 import { newMember } from '../testing/new-member.ts';
 import { uncheckedCaller } from './callers.ts';
 import { createRequestChecks } from './request-checks.ts';
@@ -49,4 +55,31 @@ it("disconnects a client that doesn't read, before its messages fill the memory"
   expect(errors).toMatchObject([{ code: status.RESOURCE_EXHAUSTED }]);
   // gRPC sends the status only after all messages that are already in the stream.
   expect(call.writableLength).toBe(1);
+});
+
+it.each([
+  [[7], 1],
+  [[7, 0], 0],
+  [[0, 7], 0],
+])('lets only the session that holds a denied key use it: hellos %j', async (hellos, accepted) => {
+  const { runner } = await newMember();
+  const operation = acquire({ sequence: 1, key: 'denied' });
+  const { machine } = runner.replica;
+  machine.apply({ index: machine.appliedIndex + 1, term: 1 }, [
+    { kind: 'open-session', sessionId: 7, ttlMs: 1, clientName: '' },
+    { kind: 'operation', sessionId: 7, operation, acknowledgedSequence: 0 },
+  ]);
+  const passed = vi.spyOn(runner, 'frame');
+  const call = new Duplex({ objectMode: true, read: () => undefined, write: () => undefined });
+  const caller = { headers: {}, findDenial: () => 'denied' };
+  serveSession({ runner, caller, checks, client: '10.0.0.9', quota: new SessionQuota(10) }, call);
+  const frame = { hello: null, operations: [], acknowledgedSequence: 0, frame: 1 };
+  for (const sessionId of hellos) {
+    call.emit(
+      'data',
+      encodeSessionRequest({ ...frame, hello: { sessionId, ttlMs: 1, clientName: '' } }),
+    );
+  }
+  call.emit('data', encodeSessionRequest({ ...frame, operations: [operation] }));
+  expect(passed.mock.lastCall?.[1].operations).toHaveLength(accepted);
 });

@@ -16,7 +16,7 @@ import {
 } from '@windlass/lock-wire';
 import { invalidArgument, LockFailure } from '../base/lock-failure.ts';
 import type { ReplicaRunner } from '../replica/replica-runner.ts';
-import type { Caller } from './callers.ts';
+import { type Caller, findOperationDenial } from './callers.ts';
 import type { RequestChecks } from './request-checks.ts';
 import type { Opened, SessionQuota } from './session-quota.ts';
 import { type MessageStream, UnreadMessages } from './unread-messages.ts';
@@ -55,6 +55,10 @@ export function serveSession(
   let isOpen = true;
   /** Not null once the client has requested a new session. */
   let opened: Opened | null = null;
+  /** From the hello; 0 for a new session. The leader checks that it is the caller's session. */
+  let resumedId: number | null = null;
+  const findDenial = (key: string) =>
+    findOperationDenial(caller, () => runner, resumedId ?? 0, key);
 
   const stream = runner.connect({
     owner: caller.owner,
@@ -128,7 +132,12 @@ export function serveSession(
       reject(error);
       return;
     }
-    const { frame, rejected } = checks.split(decoded.value, caller);
+    const { held, hello } = decoded.value;
+    // With two hellos, the operations could run in one session, with the keys of the other.
+    if (hello !== null) resumedId = resumedId === null ? hello.sessionId : 0;
+    // Only for the log: a client can hold a lock for weeks, without any operation on its key.
+    if (held !== undefined) for (const { key } of held) findDenial(key);
+    const { frame, rejected } = checks.split(decoded.value, findDenial);
     if (rejected.length > 0) write({ ...emptyFrame, results: rejected });
     // The results arrive in a later turn, through the sink that was passed to connect().
     runner.frame(stream, frame);

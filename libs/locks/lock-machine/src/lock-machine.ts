@@ -8,7 +8,7 @@ import { assert, fail, ok, type Result } from '@windlass/base';
 import type { Command, SessionOwner } from '@windlass/lock-wire';
 import { applyCommand } from './commands.ts';
 import { findViolations } from './invariants.ts';
-import { findHoldByToken, listSessionWaiters } from './lists.ts';
+import { findHold, findHoldByToken, listSessionWaiters } from './lists.ts';
 import { Output } from './output.ts';
 import { type RestoreError, SnapshotReader } from './restore.ts';
 import { LockScan } from './scan.ts';
@@ -112,6 +112,17 @@ export class LockMachine {
     const lock = this.#state.locks.get(key);
     if (session === undefined || lock === undefined) return false;
     return findHoldByToken(lock, session, token) !== null;
+  }
+
+  /** True while the session holds the lock or waits for it. */
+  isInvolved(sessionId: number, key: string): boolean {
+    const session = this.#state.sessions.get(sessionId);
+    const lock = this.#state.locks.get(key);
+    if (session === undefined || lock === undefined) return false;
+    if (findHold(lock, session) !== null) return true;
+    // Saves the search, which any client can cause with each operation.
+    if (session.usage?.waiters.has(lock) === false) return false;
+    return listSessionWaiters(session).some((waiter) => waiter.lock === lock);
   }
 
   /** True while the session's acquire is in a queue. */

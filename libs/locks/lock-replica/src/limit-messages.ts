@@ -18,7 +18,7 @@ const texts: ReadonlyMap<string, string> = new Map([
   ],
   [
     'unacknowledgedPerSessionMax',
-    'this session has too many unacknowledged results (LOCK_UNACKNOWLEDGED_PER_SESSION_MAX)',
+    'this session has too many unacknowledged results (LOCK_UNACKNOWLEDGED_PER_SESSION_MAX), or its tenant does (CLIENT_AUTH_SHARES)',
   ],
   ['waitersPerLockMax', 'too many requests wait for this lock (LOCK_WAITERS_PER_LOCK_MAX)'],
 ]);
