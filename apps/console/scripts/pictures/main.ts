@@ -1,9 +1,12 @@
 /**
- * Takes screenshots of the built console for review: `npm run pictures -- [scene…]`.
- * It fails if axe finds a violation, or if a page is wider than the screen.
+ * Takes screenshots of the built console for review: `npm run pictures -- [--both] [--quick] [scene…]`.
+ * Each scene is taken light on a desktop and dark on a phone. `--both` takes both colour schemes
+ * in each size, and `--quick` skips the checks, which take most of the time.
+ * It fails if a scene can't be set up, if axe finds a violation, or if a page is too wide.
  * No API runs. The responses come from responses.ts.
  */
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { required } from '@windlass/base';
 import { findChromium } from '@windlass/testkit';
 import { type Browser, chromium, type Page, type Route } from 'playwright-core';
@@ -19,6 +22,9 @@ const dist = join(import.meta.dirname, '../../dist');
 const output = join(import.meta.dirname, '../../../../.windlass/pictures');
 /** Longer pages only repeat their rows. */
 const HEIGHT_MAX = 1_500;
+/** Longer than the 5 s between polls, which some scenes wait for. */
+const STEP_TIMEOUT_MS = 20_000;
+const PAGES_AT_ONCE = 3;
 
 const regions: ConsoleSettings['regions'] = [
   { name: 'us-east', url: `${ORIGIN}/console/` },
@@ -41,7 +47,10 @@ function serveApiRequest(route: Route, scene: Scene): Promise<void> {
   const responses = { ...defaultResponses, ...scene.responses };
   const response =
     (searchParams.get('waited') === 'true' && responses[`${key}?waited`]) || responses[key];
-  if (response === undefined) throw new Error(`responses.ts has no response for ${key}`);
+  if (response === undefined) {
+    report(`${scene.path}: responses.ts has no response for ${key}`);
+    return route.abort();
+  }
   if (typeof response === 'string') return route.fulfill(toLogStream(response));
   const status =
     'status' in response && typeof response.status === 'number' ? response.status : 200;
@@ -91,42 +100,66 @@ async function setUpScene(page: Page, scene: Scene): Promise<void> {
 }
 
 /** Returns the defects of the scene, each with the name of its picture. */
-async function captureScene(browser: Browser, name: string, scene: Scene): Promise<string[]> {
-  const page = await browser.newPage({ timezoneId: 'UTC', viewport: desktop });
-  await setUpScene(page, scene);
+async function takePictures(page: Page, name: string): Promise<string[]> {
   await page.evaluate(() => document.fonts.ready);
   await page.mouse.move(0, 0);
   const hasDialog = await page.getByRole('dialog').isVisible();
   const defects: string[] = [];
-  for (const viewport of [desktop, phone]) {
+  for (const [viewport, checked, other] of [
+    [desktop, 'light', 'dark'],
+    [phone, 'dark', 'light'],
+  ] as const) {
+    const toFile = (scheme: string) => `${name}.${viewport.width}.${scheme}.png`;
     await page.setViewportSize(viewport);
     if (!hasDialog) {
       const height = await page.evaluate(() => document.documentElement.scrollHeight);
       await page.setViewportSize({ ...viewport, height: Math.min(height, HEIGHT_MAX) });
     }
-    for (const colorScheme of ['light', 'dark'] as const) {
-      const picture = `${name}.${viewport.width}.${colorScheme}.png`;
-      const found = await defectsIn(page, colorScheme);
-      defects.push(...found.map((defect) => `${picture}: ${defect}`));
-      await page.screenshot({ path: join(output, picture) });
+    for (const scheme of options.both ? [other, checked] : [checked]) {
+      await page.emulateMedia({ colorScheme: scheme });
+      await page.locator(`html[data-mantine-color-scheme=${scheme}]`).waitFor();
+      const found = options.quick ? [] : await defectsIn(page, scheme);
+      defects.push(...found.map((defect) => `${toFile(scheme)}: ${defect}`));
+      await page.screenshot({ path: join(output, toFile(scheme)) });
     }
   }
-  await page.close();
   return defects;
 }
 
-const selected = process.argv.length > 2 ? process.argv.slice(2) : Object.keys(scenes);
+async function captureScene(browser: Browser, name: string): Promise<void> {
+  const scene = required(scenes[name], `a scene named ${name} in scenes.ts`);
+  const page = await browser.newPage({ timezoneId: 'UTC', viewport: desktop });
+  page.setDefaultTimeout(STEP_TIMEOUT_MS);
+  page.on('pageerror', (error) => report(`${name}: ${error.message}`));
+  try {
+    await setUpScene(page, scene);
+    for (const defect of await takePictures(page, name)) report(defect);
+  } catch (error) {
+    report(`${name}: ${String(error)}`);
+    await page.screenshot({ path: join(output, `${name}.failed.png`) }).catch(() => undefined);
+  }
+  await page.close();
+}
+
+function report(defect: string): void {
+  console.error(defect);
+  process.exitCode = 1;
+}
+
+const { values: options, positionals } = parseArgs({
+  options: { both: { type: 'boolean' }, quick: { type: 'boolean' } },
+  allowPositionals: true,
+});
+const queue = (positionals.length > 0 ? positionals : Object.keys(scenes)).values();
 const browser = await chromium.launch({
   executablePath: required(findChromium(), 'Chromium on the PATH, or in CHROMIUM'),
 });
 try {
-  for (const name of selected) {
-    const scene = required(scenes[name], `a scene named ${name} in scenes.ts`);
-    for (const defect of await captureScene(browser, name, scene)) {
-      console.error(defect);
-      process.exitCode = 1;
-    }
-  }
+  await Promise.all(
+    Array.from({ length: PAGES_AT_ONCE }, async () => {
+      for (const name of queue) await captureScene(browser, name);
+    }),
+  );
   console.log(`The pictures are in ${output}`);
 } finally {
   await browser.close();

@@ -86,7 +86,7 @@ export async function defectsIn(page: Page, colorScheme: 'light' | 'dark'): Prom
   ];
 }
 
-/** Light on a phone, and dark on a desktop. scripts/pictures checks all four combinations. */
+/** Light on a phone, and dark on a desktop. scripts/pictures checks the other two. */
 export async function findDefects(page: Page): Promise<readonly string[]> {
   const defects: string[] = [];
   for (const [colorScheme, size] of [
