@@ -32,6 +32,7 @@ export const theme = createTheme({
   radius: { lg: '0.625rem' },
   activeClassName: '',
   components: {
+    Anchor: { defaultProps: { fz: 'inherit' } },
     Button: { defaultProps: { variant: 'default', fw: 500, px: 12 } },
     Card: { defaultProps: { withBorder: true, radius: 'lg', bg: 'var(--mantine-color-body)' } },
     Menu: { defaultProps: { transitionProps: { duration: 0 }, shadow: 'md' } },

@@ -74,7 +74,9 @@ export const changeScenes: Record<string, Scene> = {
   ),
   secrets: scene('/secrets'),
   'secrets-empty': scene('/secrets', [], '', { '/secrets/shop': list([]) }),
-  'secrets-no-team': { path: '/secrets' },
+  'secrets-no-team': scene('/secrets', [], '', {
+    '/me': { ...Object(defaultResponses['/me']), namespaces: [] },
+  }),
   'secrets-denied': scene('/secrets', [], '', {
     '/secrets/shop': problem(409, 'conflict', 'The cluster rejected the request: forbidden'),
   }),

@@ -42,14 +42,14 @@ function database(name: string, fields: Partial<Schemas['Database']> = {}): Sche
 }
 
 export const orders = database('orders', {
-  lastBackupAt: ago(123),
+  lastBackupAt: ago(13),
   operator: 'cloudnative-pg',
   canKeepData: false,
 });
 
 export const databases = [
   orders,
-  database('invoices'),
+  database('invoices', { namespace: 'billing', team: 'finance' }),
   database('reports', {
     healthStatus: 'provisioning',
     healthMessage: '',
@@ -59,6 +59,7 @@ export const databases = [
 ];
 
 const noSpace = 'The operator failed: no space left on device';
+const requested = 'Requested by alice 2 h 3 min ago';
 
 export const ordersDiagnosis: Schemas['Diagnosis'] = {
   kind: 'database',
@@ -69,16 +70,21 @@ export const ordersDiagnosis: Schemas['Diagnosis'] = {
   since: ago(122),
   title: 'The backup operation failed',
   summary: `Operation backup failed 2 h 2 min ago: ${noSpace}`,
-  causes: [
-    'Requested by alice 2 h 3 min ago',
-    'Also: Scheduled backups are missing. The last successful backup was 2 d 2 h ago (scheduled daily at 03:00 UTC)',
-  ],
+  causes: [requested],
+  suspect: {
+    action: 'backup',
+    fields: [],
+    fieldsOmitted: 0,
+    label: 'Requested',
+    revision: null,
+    userId: 'alice',
+    at: ago(123),
+    text: requested,
+  },
   stillWorks: 'The database is healthy',
   next: [
     { action: 'events', label: 'View events' },
     { action: 'retry', label: 'Retry backup', id: 'backup', primary: true },
-    { action: 'backups', label: 'View backups' },
-    { action: 'backup', label: 'Back up now' },
     runbook('operation-failed'),
   ],
 };
@@ -155,7 +161,7 @@ export function createBackups(count: number, hours: number, failed: readonly num
     name: `orders-x7k2p-${1_798_247_400 - index * hours * 3_600}`,
     status: failed.includes(index) ? ('failed' as const) : ('done' as const),
     size: null,
-    createdAt: ago(123 + index * hours * 60),
+    createdAt: ago(13 + index * hours * 60),
   }));
   return {
     items,

@@ -303,9 +303,9 @@ export const events: Schemas['ClusterEvent'][] = [
   },
 ];
 
-export const log = `03:11:58 INFO  checkout 1.9.3 starts
-03:11:58 INFO  listening on :8080
-03:11:59 FATAL DB_URL is not set
+export const log = `INFO  checkout 1.9.3 is starting
+INFO  listening on :8080
+FATAL DB_URL is not set
     at loadConfig (/app/src/config.js:18:11)
     at main (/app/src/main.js:7:18)
 `;

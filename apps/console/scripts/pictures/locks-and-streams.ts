@@ -8,14 +8,15 @@ function lock(
   waiters: string[],
   waiterCount: number,
 ): Schemas['Lock'] {
+  const isOld = key.includes('invoice');
   const holder = {
-    clientName: 'billing-7',
+    clientName: isOld ? 'billing-7' : 'reports-0',
     identity: 'system:serviceaccount:shop:billing',
     token: 179_824_113_008_841,
     permits: null,
-    since: ago(252),
+    since: ago(isOld ? 252 : 13),
     sinceIsExact: true,
-    heldFor: '4 h 12 min',
+    heldFor: isOld ? '4 h 12 min' : '13 min',
     summary,
   };
   return {
@@ -56,7 +57,7 @@ export const sharedLock: Schemas['Lock'] = {
     .flatMap(({ holders }, index) => holders.map((it) => ({ ...it, token: it.token + index }))),
 };
 
-const commitIndex = 1_000_004_812_337;
+const commitIndex = 8_841_203;
 
 function node(
   name: string,
@@ -90,7 +91,7 @@ export const cluster: Schemas['LockCluster'] = {
   enforcesTenants: false,
   tenants: [],
   commitIndex,
-  lockCount: 3,
+  lockCount: 412,
   waiterCount: 35,
   nodes: [
     node('lockmgr-1', 'leading', 0, 'leader'),
@@ -179,7 +180,7 @@ export const streamDiagnosis: Schemas['Diagnosis'] = {
   severity: 'warning',
   state: 'behind',
   since: null,
-  title: '1 shard is lagging',
+  title: '2 shards are lagging',
   summary: lag,
   causes: [],
   stillWorks: '28 of 30 shards are up to date',
@@ -232,7 +233,7 @@ export const streams: Schemas['Streams'] = {
   applications: [
     {
       name: 'kds-consumer',
-      stream: 'test-stream',
+      stream: 'clicks',
       summary: '30 shards, 2 workers, at most 10 per worker',
       diagnosis: {
         ...streamDiagnosis,

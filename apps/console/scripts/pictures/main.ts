@@ -87,11 +87,13 @@ async function setUpScene(page: Page, scene: Scene): Promise<void> {
     await page.getByText('40 s old').waitFor();
   }
   for (const step of steps) {
+    // The page behind a dialog can have a field of the same name.
+    const where = step === steps[0] ? page : page.getByRole('dialog');
     if (typeof step === 'string') await press(page, step);
     else
-      await page
+      await where
         .getByRole('textbox', { name: step[0] })
-        .or(page.getByRole('combobox', { name: step[0], exact: true }))
+        .or(where.getByRole('combobox', { name: step[0], exact: true }))
         .fill(step[1]);
   }
   if (shows !== undefined) await page.getByText(shows).waitFor();

@@ -1,8 +1,8 @@
 /** Sample overviews: with issues, without any, and for a new user. */
 import type { Schemas } from '@windlass/api-client';
 import { ordersDiagnosis } from './databases.ts';
-import { ago, checkoutDiagnosis, imageChange, runbook } from './deployments.ts';
-import { streamDiagnosis } from './locks-and-streams.ts';
+import { ago, checkoutDiagnosis, imageChange } from './deployments.ts';
+import { cluster, streamDiagnosis } from './locks-and-streams.ts';
 
 type Overview = Schemas['Overview'];
 type Part = Overview['parts'][number];
@@ -28,27 +28,14 @@ function job(
     .filter(({ count }) => count > 0);
   const value = bar.healthy ?? 0;
   return part(name, {
-    summary: 'None',
+    summary: [`${segments.reduce((sum, it) => sum + it.count, 0)} in total`, alert, detail]
+      .filter(Boolean)
+      .join(', '),
     counts: { total: value },
     tile: { value, label, segments, alert, detail },
     ...(alert && { problemCount: 1, severity: name === 'deployments' ? 'critical' : 'warning' }),
   });
 }
-
-const lostNode: Schemas['Diagnosis'] = {
-  kind: 'locks',
-  scope: 'REGIONAL',
-  name: 'lockmgr-2',
-  namespace: null,
-  severity: 'warning',
-  state: 'node-lost',
-  since: ago(6),
-  title: 'Lock node has not responded for 6 min',
-  summary: '2 of 3 nodes are up. The cluster cannot tolerate another failure.',
-  causes: [],
-  stillWorks: 'REGIONAL locks are still available',
-  next: [{ action: 'locks', label: 'View nodes' }, runbook('lock-node-lost')],
-};
 
 function change(
   name: string,
@@ -73,7 +60,7 @@ const applied = [
     kind: 'database',
     userId: 'windlass',
     action: 'drift repair',
-    fields: [{ ...replicas, before: null }],
+    fields: [{ ...replicas, before: null, after: '3' }],
   }),
   change('search', 40, { userId: 'grace', fields: [replicas] }),
   change('blog', 52, { userId: 'ci-blog', action: 'created with blog/site:3.1' }),
@@ -83,7 +70,7 @@ export const overview: Overview = {
   at: ago(0.04),
   summary: '4 issues need attention',
   problemCount: 4,
-  problems: [checkoutDiagnosis, ordersDiagnosis, lostNode, streamDiagnosis],
+  problems: [checkoutDiagnosis, ordersDiagnosis, ...cluster.problems, streamDiagnosis],
   parts: [
     job(
       'deployments',
@@ -118,7 +105,7 @@ export const overview: Overview = {
   changes: {
     ...current,
     items: [
-      change('cart', 1, { userId: 'ci-shop', state: 'pending', action: 'restarted' }),
+      change('cart', 0.4, { userId: 'bob', state: 'pending', action: 'restarted' }),
       change('checkout', 15, { state: 'suspected', ...imageChange }),
       ...applied,
     ],

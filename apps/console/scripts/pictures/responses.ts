@@ -36,7 +36,7 @@ const me: Schemas['Me'] = {
   groupsOmitted: false,
   canListLocks: true,
   teams: [],
-  namespaces: [],
+  namespaces: [{ name: 'shop', team: 'shop', hosts: [] }],
   jobs: ['deployments', 'databases', 'locks', 'streams'],
   defaultNamespace: 'default',
 };

@@ -2,7 +2,7 @@
 import { ActionIcon, Group } from '@mantine/core';
 import { useTimeout } from '@mantine/hooks';
 import { IconCheck, IconCopy } from '@tabler/icons-react';
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 
 /** Long enough to notice the tick. */
 const COPIED_MS = 1_500;
@@ -22,6 +22,7 @@ export function CopyButton({ label, text }: { readonly label: string; readonly t
       variant="subtle"
       c="dimmed"
       size={24}
+      my={-2}
       aria-label={name}
       title={name}
       onClick={() => void copy()}
@@ -42,24 +43,31 @@ async function writeClipboard(text: string): Promise<void> {
   document.execCommand('copy');
 }
 
-export function Copyable({ label, text }: { readonly label: string; readonly text: string }) {
+export function Copyable(props: {
+  readonly label: string;
+  readonly text: string;
+  /** Default: the text. */
+  readonly children?: ReactNode;
+}) {
+  const { label, text, children = text } = props;
   return (
     <Group gap="xs" wrap="nowrap" justify="space-between" align="start">
-      <code>{text}</code>
+      <code>{children}</code>
       <CopyButton label={label} text={text} />
     </Group>
   );
 }
 
-function quote(arg: string): string {
-  return /^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", String.raw`'\''`)}'`;
-}
-
 /** @param props.args the arguments of `windlass`, without quotes */
 export function Command({ args }: { readonly args: readonly string[] }) {
+  const text = ['windlass', ...args.map(quote)].join(' ');
+  // A line must not break at the hyphen of an option.
+  const parts = text.split(/(?<= )(--?[a-z][a-z-]*)/);
   return (
     <div className="command">
-      <Copyable label="command" text={['windlass', ...args.map(quote)].join(' ')} />
+      <Copyable label="command" text={text}>
+        {parts.map((part, index) => (index % 2 ? <span key={index}>{part}</span> : part))}
+      </Copyable>
     </div>
   );
 }

@@ -1,6 +1,7 @@
 /** What is wrong, why, and what to do. The API provides the wording, and this file the layout. */
 import './diagnosis.css';
-import { Button, Card, Group, Text, Title } from '@mantine/core';
+import { Box, Button, Card, Group, Text, Title } from '@mantine/core';
+import { IconCheck } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
 import { splitIdentifier } from '@windlass/base';
 import { Link } from 'wouter';
@@ -33,23 +34,31 @@ const kinds: Readonly<Record<Diagnosis['kind'], string>> = {
   windlass: 'Control plane',
 };
 
+const detail = { c: 'dimmed', fz: 13 };
+
 /** Leads the page of a resource that has a problem. */
 export function IssueBanner({ diagnosis, here }: IssueProps) {
   const { severity, title } = diagnosis;
   if (severity === 'none') return null;
   return (
     <Card component="section" aria-label="Issue" bd={`1px solid var(--${severity}-fill)`}>
-      <Group gap="sm" mb="xs">
-        <StateBadge of={severity} />
-        <Title order={2}>{title}</Title>
-      </Group>
-      <Explanation diagnosis={diagnosis} here={here} />
+      <div className="banner">
+        <Group gap="sm" wrap="nowrap" align="start">
+          <Title order={2} miw={0}>
+            {title}
+          </Title>
+          <Box mt={2}>
+            <StateBadge of={severity} />
+          </Box>
+        </Group>
+        <Explanation diagnosis={diagnosis} here={here} />
+      </div>
     </Card>
   );
 }
 
 /** A list for a card, below its title. */
-export function Problems(props: Pick<IssueProps, 'here'> & { readonly of: Diagnosis[] }) {
+export function Problems(props: { readonly of: Diagnosis[] }) {
   const { rows, listProps } = useSteadyRows(props.of, ({ kind, name }) => `${kind}/${name}`);
   const returnProps = useReturnToRow<HTMLUListElement>('Problems', rows);
   if (rows.length === 0) return null;
@@ -61,7 +70,7 @@ export function Problems(props: Pick<IssueProps, 'here'> & { readonly of: Diagno
             <StateBadge of={item.severity} />
             <Group gap="0 0.5rem" miw={0}>
               <b className="subject">
-                <PageLink to={props.here ? null : getPagePath(item)}>
+                <PageLink to={getPagePath(item)}>
                   {item.namespace ? splitIdentifier(item.name).name : item.name}
                 </PageLink>
               </b>
@@ -77,7 +86,7 @@ export function Problems(props: Pick<IssueProps, 'here'> & { readonly of: Diagno
           <Text fz={15} fw={600} mt="sm" mb="xs">
             {item.title}
           </Text>
-          <Explanation diagnosis={item} here={props.here} />
+          <Explanation diagnosis={item} />
         </li>
       ))}
     </ul>
@@ -86,29 +95,39 @@ export function Problems(props: Pick<IssueProps, 'here'> & { readonly of: Diagno
 
 function Explanation({ diagnosis, here }: IssueProps) {
   const { title, summary, causes, suspect, stillWorks } = diagnosis;
-  const details = [summary, ...causes, stillWorks].filter(
-    (line) => line !== title && line !== suspect?.text,
+  const lines = [summary, ...causes].filter(
+    (line) => line && ![title, suspect?.text].includes(line),
   );
+  // The cause is never grey: it is the fields that were changed, or else the summary.
+  const isChange = (suspect?.fields.length ?? 0) > 0;
+  const [lead, ...details] = isChange ? [undefined, ...lines] : lines;
   return (
-    <div className="explanation">
-      <div>
-        {suspect && (
+    <>
+      <div className="explanation">
+        {lead && (
           <Text>
+            <Sentence text={lead} />
+          </Text>
+        )}
+        {suspect && (
+          <Text {...(lead && detail)}>
             {suspect.label} by {suspect.userId}, <Ago at={suspect.at} />:{' '}
             <ChangeSummary of={suspect} />
           </Text>
         )}
-        {details.map(
-          (line) =>
-            line && (
-              <Text key={line} c="dimmed">
-                <Sentence text={line} />
-              </Text>
-            ),
+        {details.map((line = '') => (
+          <Text key={line} {...detail}>
+            <Sentence text={line} />
+          </Text>
+        ))}
+        {stillWorks && (
+          <Text {...detail}>
+            <IconCheck size={14} stroke={2.5} data-tone="healthy" /> {stillWorks}
+          </Text>
         )}
       </div>
       <Steps diagnosis={diagnosis} here={here} />
-    </div>
+    </>
   );
 }
 
@@ -130,9 +149,13 @@ function Steps({ diagnosis, here }: IssueProps) {
   const first = steps.find(({ primary }) => primary) ?? steps[0];
   if (first === undefined) return null;
   return (
-    <Group gap="0.5rem 1rem">
+    <Group className="next-steps" gap="0.5rem 1rem">
       <StepButton {...first} variant={diagnosis.severity === 'critical' ? 'filled' : 'default'} />
-      {steps.map((step) => step !== first && <StepLink key={step.label} {...step} />)}
+      {steps.length > 1 && (
+        <div className="steps">
+          {steps.map((step) => step !== first && <StepLink key={step.label} {...step} />)}
+        </div>
+      )}
     </Group>
   );
 }

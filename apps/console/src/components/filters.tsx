@@ -1,6 +1,7 @@
 /** Fields that set a query parameter of the URL. */
 import { Group, NativeSelect, TextInput } from '@mantine/core';
 import { useDebouncedCallback } from '@mantine/hooks';
+import { IconSearch } from '@tabler/icons-react';
 import { type ReactNode, useState } from 'react';
 import { useParameter } from '../data/url-params.ts';
 
@@ -11,7 +12,7 @@ type FilterProps = { readonly name: string; readonly label: string };
 
 export function Filters({ children }: { readonly children: ReactNode }) {
   return (
-    <Group className="filters" align="end" gap="sm" mb="md">
+    <Group className="filters" gap="sm" mb="sm">
       {children}
     </Group>
   );
@@ -28,7 +29,9 @@ export function TextFilter({ name, label }: FilterProps) {
   }, TYPING_PAUSE_MS);
   return (
     <TextInput
-      label={label}
+      aria-label={label}
+      placeholder={label}
+      leftSection={<IconSearch size={16} />}
       value={typed ?? value}
       autoCapitalize="none"
       spellCheck={false}
@@ -45,7 +48,7 @@ export function SelectFilter(props: FilterProps & { readonly options: Record<str
   const [chosen, choose] = useParameter(props.name);
   return (
     <NativeSelect
-      label={props.label}
+      aria-label={props.label}
       value={chosen}
       data={Object.entries(props.options).map(([value, label]) => ({ value, label }))}
       onChange={({ target }) => choose(target.value)}

@@ -28,7 +28,7 @@ export function useBackups(name: string) {
 
 function describeWindow({ items, archive, earliestRestoreAt: from, latestRestoreAt: to }: List) {
   if (from && to)
-    return `You can restore any time from ${formatUtc(from)} to ${formatUtc(to)} UTC.`;
+    return `You can restore to any time from ${formatUtc(from)} to ${formatUtc(to)} UTC.`;
   if (from) return 'You can restore a backup. No later time is sure to be archived yet.';
   if (archive || !items.some(({ status }) => status === 'done'))
     return 'You can restore once a backup has succeeded.';

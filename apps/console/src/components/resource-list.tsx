@@ -83,8 +83,8 @@ export function ResourceList<Item, Health extends string>(props: {
       <Section>
         <Filters>
           <TextFilter name="search" label="Name" />
-          <SelectFilter name="health" label="Status" options={{ '': 'Any', ...options }} />
           <TextFilter name="user" label="Owner" />
+          <SelectFilter name="health" label="Status" options={{ '': 'Any status', ...options }} />
         </Filters>
         <PagedTable
           label={title}

@@ -28,9 +28,13 @@ export function Time(props: {
   return <TimeElement at={at}>{text}</TimeElement>;
 }
 
-/** Such as `14 min`. */
+/** Such as `14 min` or `3 h`. One unit is quicker to read, and the tooltip has the exact time. */
 export function Age({ at, suffix = '' }: { readonly at: string; readonly suffix?: string }) {
-  const text = useTicking((nowMs) => formatAge(nowMs - Date.parse(at)));
+  const text = useTicking((nowMs) =>
+    formatAge(nowMs - Date.parse(at))
+      .split(' ', 2)
+      .join(' '),
+  );
   return <TimeElement at={at}>{text + suffix}</TimeElement>;
 }
 

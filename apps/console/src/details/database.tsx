@@ -52,7 +52,7 @@ export function Connection({ of: it, canChange }: CardProps) {
           <Button onClick={() => setShown(!isShown)}>
             {isShown ? 'Hide credentials' : 'Show credentials'}
           </Button>
-          <Text c="dimmed" fz="xs">
+          <Text c="dimmed" fz={13}>
             Viewing credentials is recorded in the audit log.
           </Text>
         </Stack>

@@ -6,7 +6,7 @@ import { useParameter } from '../data/url-params.ts';
 export type Subject = { readonly kind: 'deployment' | 'database'; readonly name: string };
 export type Tab = { readonly id: string; readonly label: string; readonly content: ReactNode };
 
-/** @param props.banner shown on all tabs, above their content */
+/** @param props.banner above the content. All tabs but the first show only its title and button. */
 export function Details(props: { readonly tabs: readonly Tab[]; readonly banner?: ReactNode }) {
   const { tabs, banner } = props;
   const [chosen, choose] = useParameter('tab');
@@ -32,7 +32,7 @@ export function Details(props: { readonly tabs: readonly Tab[]; readonly banner?
           </Tabs.Tab>
         ))}
       </Tabs.List>
-      <Stack>
+      <Stack mod={{ brief: open !== tabs[0] }}>
         {banner}
         {tabs.map((tab) => (
           <Tabs.Panel key={tab.id} value={tab.id}>

@@ -67,7 +67,7 @@ export function Logs({ kind, name }: Subject) {
           <Choice
             name="pod"
             label="Pod"
-            widthRem={18}
+            widthRem={23}
             value={pod ?? log.source?.pods[0]}
             options={[[ALL_PODS, 'All pods'], ...podLabels]}
           />

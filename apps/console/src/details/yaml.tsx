@@ -44,7 +44,7 @@ export default function Yaml(props: {
                 Warning: <Chip>{field}</Chip> {message}.
               </div>
             ))}
-            <pre role="region" aria-label="YAML" tabIndex={0}>
+            <pre className="command" role="region" aria-label="YAML" tabIndex={0}>
               {text}
             </pre>
             <Command args={`export deployment/${toNameArguments(name)}`.split(' ')} />

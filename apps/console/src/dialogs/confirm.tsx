@@ -8,7 +8,7 @@ import { type ReactNode, type SyntheticEvent, useRef, useState } from 'react';
 import { Command } from '../components/copy.tsx';
 import { DataTable } from '../components/data-table.tsx';
 import { Failure } from '../components/page.tsx';
-import { ValueChange } from '../components/state.tsx';
+import { StateBadge, ValueChange } from '../components/state.tsx';
 import { Quiet } from '../components/text.tsx';
 import { describeError, hasStatus } from '../data/errors.ts';
 import { capitalize } from '../data/format.ts';
@@ -21,6 +21,7 @@ export function Frame(props: {
   readonly onClose: () => void;
   readonly children: ReactNode;
 }) {
+  const { region } = useSession();
   const isPhone = useMediaQuery('(width < 36em)', false, { getInitialValueInEffect: false });
   return (
     // The second click of a double click lands outside the dialog. host.tsx restores the focus.
@@ -37,7 +38,14 @@ export function Frame(props: {
     >
       <Modal.Overlay backgroundOpacity={0.45} />
       <Modal.Content radius={isPhone ? 0 : 'lg'}>
-        <Modal.Title>{props.title}</Modal.Title>
+        <Modal.Title>
+          {props.title}{' '}
+          {region && (
+            <StateBadge of={region} tone="quiet">
+              {region}
+            </StateBadge>
+          )}
+        </Modal.Title>
         <Modal.Body>{props.children}</Modal.Body>
         {/* Last, so that the first field gets the focus. */}
         <Modal.CloseButton aria-label="Close dialog" />
@@ -50,7 +58,7 @@ export function Frame(props: {
 const off = (isOff: boolean) => ({ 'aria-disabled': isOff, mod: { disabled: isOff } });
 
 export function Confirm(props: {
-  /** Such as `restart checkout?`. It follows the name of the region. */
+  /** Such as `restart checkout?`. */
   readonly question: string;
   readonly verb: string;
   /** The arguments of the `windlass` command that does the same. */
@@ -68,7 +76,6 @@ export function Confirm(props: {
   const { question, verb, command, nameToType, onOutdated, children } = props;
   const [typed, setTyped] = useState('');
   const change = nameToType === undefined || typed === nameToType ? props.change : null;
-  const { region } = useSession();
   const { cancel, finish } = useDialogs();
   // Shared by all attempts, so that a retry after a lost response is idempotent.
   const [requestId] = useState(newUuid);
@@ -95,7 +102,7 @@ export function Confirm(props: {
     if (!isSent.current) cancel();
   };
   return (
-    <Frame title={region ? `${region}: ${question}` : capitalize(question)} onClose={close}>
+    <Frame title={capitalize(question)} onClose={close}>
       <form onSubmit={submit}>
         <Stack gap={12}>
           {children}
@@ -111,7 +118,7 @@ export function Confirm(props: {
           {command && (
             <div>
               <Text c="dimmed" fz="xs" mb="xs">
-                {props.commandHint ?? 'The same with the CLI:'}
+                {props.commandHint ?? 'Or with the CLI:'}
               </Text>
               <Command args={command} />
             </div>

@@ -41,7 +41,7 @@ export function Instances({ of: { name, spec } }: Pick<CardProps, 'of'>) {
                   <Tiles label={tooltip} of={[{ key: pod.name, tone, tooltip }]} />
                   <div>
                     {pod.name} {pod.isPrimary && <StateBadge of="primary" tone="progress" />}
-                    <Text c="dimmed" fz="xs">
+                    <Text c="dimmed" fz={13}>
                       {text}
                     </Text>
                   </div>
@@ -58,10 +58,10 @@ export function Instances({ of: { name, spec } }: Pick<CardProps, 'of'>) {
 function Progress({ of: { status, startedAt, endedAt, deadline, reason } }: { of: Operation }) {
   const tookMs = Date.parse(endedAt ?? '') - Date.parse(startedAt ?? '');
   return (
-    <Text c="dimmed" fz="xs">
+    <Text c="dimmed" fz={13}>
       {status === 'running' && startedAt && (
         <>
-          For <Age at={startedAt} />, deadline <Time at={deadline} />.{' '}
+          Running for <Age at={startedAt} />. Times out at <Time at={deadline} />.{' '}
         </>
       )}
       {status === 'done' && tookMs >= 0 && `Took ${formatAge(tookMs)}. `}
@@ -138,13 +138,16 @@ export function Drift({ name }: { readonly name: string }) {
   );
   if (data === undefined ? error === null : data.items.length === 0) return null;
   return (
-    <Section title="Drift">
+    <Section
+      title="Drift"
+      actions={data && <StateBadge of="warning">Changed outside Windlass</StateBadge>}
+    >
       {data === undefined && error && <Note>Unknown. {describeError(error)}</Note>}
       {data?.items.map(({ field, wanted, found, reason }) => (
         <div key={field} className="line">
           {capitalize(field)}{' '}
           <ValueChange before={formatValue(wanted)} after={formatValue(found)} />
-          <Text c="dimmed" fz="xs">
+          <Text c="dimmed" fz={13}>
             {capitalize(reason)}
           </Text>
         </div>
@@ -161,8 +164,8 @@ export function Settings({ of: it }: Pick<CardProps, 'of'>) {
       <Facts
         of={{
           Engine: formatEngine(it),
-          Operator: it.operator,
-          Requests: [cpu && `${cpu} CPU`, memory].filter(Boolean).join(', '),
+          Operator: it.operator === 'kubedb' ? 'KubeDB' : 'CloudNativePG',
+          Requests: [cpu && `${cpu} CPU`, memory && `${memory} memory`].filter(Boolean).join(', '),
           Storage: storage,
           Backups: words ? capitalize(words) + (words === schedule ? ' (UTC)' : '') : 'Off',
           'Last backup': it.lastBackupAt && <Ago at={it.lastBackupAt} />,

@@ -6,6 +6,7 @@ import { Filters, SelectFilter, TextFilter } from '../components/filters.tsx';
 import { Empty, Page, Section } from '../components/page.tsx';
 import { StateBadge } from '../components/state.tsx';
 import { Ago, PageLink } from '../components/text.tsx';
+import { capitalize } from '../data/format.ts';
 import { mayChange } from '../data/permissions.ts';
 import { usePagedList } from '../data/poll.ts';
 import { useScope } from '../data/scope.ts';
@@ -15,7 +16,11 @@ import { useSession } from '../session/session.ts';
 
 type Letter = Schemas['DeadLetter'];
 
-const replayOptions = { '': 'All', true: 'Can be replayed', false: "Can't be replayed" };
+const replayOptions = {
+  '': 'All dead letters',
+  true: 'Can be replayed',
+  false: "Can't be replayed",
+};
 
 const columns: readonly Column<Letter>[] = [
   {
@@ -52,7 +57,7 @@ const columns: readonly Column<Letter>[] = [
       it.replayable ? (
         <StateBadge of="ready">Can be replayed</StateBadge>
       ) : (
-        <Text c="dimmed">{it.replayMessage}</Text>
+        <Text c="dimmed">{capitalize(it.replayMessage)}</Text>
       ),
   },
   { title: ACTIONS, widthRem: 7, cell: (it) => <Actions of={it} /> },

@@ -106,7 +106,7 @@ export function Drift({ of: { outsideChanges } }: { readonly of: Deployment }) {
             <Chip key={field}>{field}</Chip>
           ))}
           <Text>
-            <Author name={manager} at={at} />
+            changed by <Author name={manager} at={at} />
           </Text>
         </Group>
       ))}

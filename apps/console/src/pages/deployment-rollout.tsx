@@ -94,7 +94,9 @@ function Change({ name, of }: { readonly name: string; readonly of: Revision }) 
   const { summaryParts, release, error } = of;
   return (
     <>
-      <ChangeSummary of={summaryParts} />
+      <div className="sentence">
+        <ChangeSummary of={summaryParts} />
+      </div>
       {release && (
         <Text c="dimmed" fz={13}>
           Release command {release.status === 'running' ? 'started' : release.status}

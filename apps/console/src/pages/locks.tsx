@@ -3,7 +3,7 @@ import { Badge, Group, SegmentedControl, Stack, Text } from '@mantine/core';
 import { bodyOf, type Schemas } from '@windlass/api-client';
 import { formatNumber } from '@windlass/base';
 import { ACTIONS, type Column, PagedTable } from '../components/data-table.tsx';
-import { Problems } from '../components/diagnosis.tsx';
+import { IssueBanner } from '../components/diagnosis.tsx';
 import { TextFilter } from '../components/filters.tsx';
 import { Empty, Loaded, Outdated, Page, Section } from '../components/page.tsx';
 import { Chip } from '../components/state.tsx';
@@ -82,11 +82,14 @@ function Cluster({ scope }: Pick<ListProps, 'scope'>) {
           <>
             {error && <Outdated>{describeError(error)}</Outdated>}
             {/* An old issue would say that locks are still available. */}
-            {!error && cluster.problems.length > 0 && (
-              <Section title="Issues">
-                <Problems of={cluster.problems} here="locks" />
-              </Section>
-            )}
+            {!error &&
+              cluster.problems.map((it) => (
+                <IssueBanner
+                  key={it.name}
+                  diagnosis={{ ...it, title: `${it.name}: ${it.title}` }}
+                  here="locks"
+                />
+              ))}
             <Nodes of={cluster} isOutdated={error !== null} />
             {cluster.state === 'working' ? (
               <Locks {...cluster} />
@@ -149,10 +152,7 @@ function Locks({ scope, enforcesTenants }: ListProps) {
   const matching = prefix && ` whose key starts with ${prefix}`;
   return (
     <>
-      <Group>
-        <TextFilter name="prefix" label="Key prefix" />
-      </Group>
-      <Section title="Locks with waiters">
+      <Section title="Locks with waiters" actions={<TextFilter name="prefix" label="Key prefix" />}>
         <PagedTable
           {...table}
           label="Locks with waiters"
@@ -198,7 +198,7 @@ function Holder({ of: { mode, summary, holders } }: { readonly of: Lock }) {
   return (
     <div title={holders.map((it) => it.summary).join('\n')}>
       {mode === 'exclusive' && first ? first.clientName || 'Unnamed client' : capitalize(summary)}
-      <Text c="dimmed" fz="xs">
+      <Text c="dimmed" fz={13}>
         {identities[0]}
         {identities.length > 1 && ` and ${identities.length - 1} more`}
       </Text>

@@ -99,7 +99,7 @@ const moveColumns: readonly Column<Application['moves'][number]>[] = [
     cell: ({ from, to, reason }) => (
       <>
         {from ?? 'No owner'} → {to ?? 'no owner'}
-        <Text c="dimmed" fz="xs">
+        <Text c="dimmed" fz={13}>
           Reason: {reason}
         </Text>
       </>
@@ -137,44 +137,42 @@ function Status(props: {
       />
       <SimpleGrid cols={{ base: 1, lg: 2 }}>
         <Workers of={it} isOutdated={isOutdated} />
-        <Stack>
-          <Section
-            order={3}
-            title="Highest lag, last hour"
-            actions={<Text c="dimmed">{lagHistory.summary}</Text>}
-          >
-            <Suspense fallback={<Skeleton h={CHART_HEIGHT_PX} animate={false} />}>
-              <LagChart of={lagHistory} tone={tone} heightPx={CHART_HEIGHT_PX} />
-            </Suspense>
-            {getNowMs() - Date.parse(startedAt) < HISTORY_MS && (
-              <Note>
-                The API started <Ago at={startedAt} />, and has no earlier data.
-              </Note>
-            )}
-          </Section>
-          <Section order={3} title="Lagging shards">
-            <DataTable
-              label="Lagging shards"
-              items={behind}
-              columns={behindColumns}
-              getKey={({ id }) => id}
-              empty="No worker has reported a lag of more than a minute."
-            />
-            {behindCount > behind.length && (
-              <Note>and {formatNumber(behindCount - behind.length)} more</Note>
-            )}
-          </Section>
-        </Stack>
-      </SimpleGrid>{' '}
-      <Section order={3} title="Recent lease moves">
-        <DataTable
-          label="Recent lease moves"
-          items={moves}
-          columns={moveColumns}
-          getKey={({ id, at, to }) => `${id} ${at} ${to}`}
-          empty="No lease has moved."
-        />
-      </Section>
+        <Section
+          order={3}
+          title="Highest lag, last hour"
+          actions={<Text c="dimmed">{lagHistory.summary}</Text>}
+        >
+          <Suspense fallback={<Skeleton h={CHART_HEIGHT_PX} animate={false} />}>
+            <LagChart of={lagHistory} tone={tone} heightPx={CHART_HEIGHT_PX} />
+          </Suspense>
+          {getNowMs() - Date.parse(startedAt) < HISTORY_MS && (
+            <Note>
+              The API started <Ago at={startedAt} />, and has no earlier data.
+            </Note>
+          )}
+        </Section>
+        <Section order={3} title="Lagging shards">
+          <DataTable
+            label="Lagging shards"
+            items={behind}
+            columns={behindColumns}
+            getKey={({ id }) => id}
+            empty="No worker has reported a lag of more than a minute."
+          />
+          {behindCount > behind.length && (
+            <Note>and {formatNumber(behindCount - behind.length)} more</Note>
+          )}
+        </Section>
+        <Section order={3} title="Recent lease moves">
+          <DataTable
+            label="Recent lease moves"
+            items={moves}
+            columns={moveColumns}
+            getKey={({ id, at, to }) => `${id} ${at} ${to}`}
+            empty="No lease has moved."
+          />
+        </Section>
+      </SimpleGrid>
     </Stack>
   );
 }

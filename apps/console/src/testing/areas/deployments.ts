@@ -45,7 +45,7 @@ export const deployments: Area = {
         await expect.poll(() => fetchState(stack, name), pollOptions).toBe('healthy');
         // Closing the log once broke the page.
         await page.getByRole('tab', { name: 'Summary' }).click();
-        await seesSoon(page.getByRole('table', { name: 'Revisions' }), /Healthy.*rolled back/s);
+        await seesSoon(page.getByRole('table', { name: 'Revisions' }), /Healthy.*[Rr]olled back/s);
         await button(page, 'Roll back to revision 2').click();
         await sees(page.getByRole('dialog'), /Revision 2 (?:never became healthy|crashed)/);
       });
