@@ -56,7 +56,9 @@ const ended = (waited: object) => ({
 export const changeScenes: Record<string, Scene> = {
   'deployment-create': scene('/deployments', create),
   'deployment-image': scene(page, deploy, accepts),
-  'deployment-variables': scene(`${page}?tab=environment`, ['Edit variables', 'Add variable']),
+  'deployment-variables': scene(`${page}?tab=environment`, ['Edit variables', 'Add variable'], '', {
+    '/deployments/requests/r1': { ...request, ...dryRun('env.LOG_LEVEL', 'debug', 'info') },
+  }),
   'deployment-edit-yaml': scene(page, ['More actions', 'Edit YAML']),
   'deployment-run': scene(page, ['More actions', 'Run a command', ['Command', 'bin/cache clear']]),
   'deployment-delete': scene(page, ['More actions', 'Delete'], accepts),
@@ -80,7 +82,7 @@ export const changeScenes: Record<string, Scene> = {
   'secrets-denied': scene('/secrets', [], '', {
     '/secrets/shop': problem(409, 'conflict', 'The cluster rejected the request: forbidden'),
   }),
-  'secret-create': scene('/secrets', ['Create secret', ['Name of key 1', 'API KEY']]),
+  'secret-create': scene('/secrets', ['New secret', ['Name of key 1', 'API KEY']]),
   'secret-edit': scene('/secrets', [
     'Edit shop',
     ['Value of key 1', 'example'],

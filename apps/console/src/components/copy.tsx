@@ -61,8 +61,8 @@ export function Copyable(props: {
 /** @param props.args the arguments of `windlass`, without quotes */
 export function Command({ args }: { readonly args: readonly string[] }) {
   const text = ['windlass', ...args.map(quote)].join(' ');
-  // A line must not break at the hyphen of an option.
-  const parts = text.split(/(?<= )(--?[a-z][a-z-]*)/);
+  // A line breaks between words, not at their hyphens.
+  const parts = text.split(/(\S+)/);
   return (
     <div className="command">
       <Copyable label="command" text={text}>

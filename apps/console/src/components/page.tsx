@@ -105,8 +105,8 @@ export function Facts({ of }: { readonly of: Readonly<Record<string, ReactNode>>
 /** What a page or card shows when there is nothing yet: what is missing, and the next step. */
 export function Empty({ title, children }: Partial<Children> & { readonly title: string }) {
   return (
-    <Stack align="center" ta="center" gap="sm" py="xl" mx="auto" maw="32rem">
-      <Text fz={16} fw={600}>
+    <Stack align="center" ta="center" gap={12} py="xl" mx="auto" maw="36rem" c="dimmed">
+      <Text fz={16} fw={600} c="var(--mantine-color-text)" mb={-4}>
         {title}
       </Text>
       {children}

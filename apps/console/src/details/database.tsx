@@ -129,12 +129,14 @@ export function Backups(props: CardProps) {
       cell: ({ name: backup, status }) =>
         props.canChange &&
         status === 'done' && (
-          <DialogLink
-            label={`Restore ${backup}`}
-            dialog={{ kind: 'restore-database', name, backup }}
-          >
-            Restore
-          </DialogLink>
+          <div className="steps">
+            <DialogLink
+              label={`Restore ${backup}`}
+              dialog={{ kind: 'restore-database', name, backup }}
+            >
+              Restore
+            </DialogLink>
+          </div>
         ),
     },
   ];

@@ -6,7 +6,7 @@ import { isSameValue, type SizeField } from '@windlass/database-model';
 import { useState } from 'react';
 import { Loaded } from '../components/page.tsx';
 import { Ago } from '../components/text.tsx';
-import { formatOperation, formatValue } from '../data/format.ts';
+import { capitalize, formatOperation, formatValue } from '../data/format.ts';
 import { getNowMs } from '../data/now.ts';
 import { useOnce } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
@@ -20,6 +20,7 @@ import {
 } from './database-view.ts';
 import type { Accepted, DialogProps } from './dialog.ts';
 import { readBodyAndEtag, useSeen } from './seen.ts';
+import { PreviewBox } from './spec-change.tsx';
 
 type Field = SizeField | 'backupSchedule';
 
@@ -193,7 +194,11 @@ export function DatabaseDialog({ name, action }: DialogProps<'database'>) {
         {(it) => (
           <>
             <NewestOperation of={it} />
-            {isValid && <Changes of={changes} />}
+            {isValid && changes.length > 0 && (
+              <PreviewBox>
+                <Changes of={changes} />
+              </PreviewBox>
+            )}
           </>
         )}
       </Loaded>
@@ -242,7 +247,7 @@ export function OperationDialog({ name, action, id }: DialogProps<'operation'>) 
         {(it) => (
           <>
             <div>
-              {formatOperation(it)} by {it.createdBy}, {it.status}
+              {capitalize(formatOperation(it))} by {it.createdBy}, {it.status}
               {it.reason && `: ${it.reason}`}
             </div>
             <Loaded once result={seen}>

@@ -14,6 +14,7 @@ import { useSession } from '../session/session.ts';
 import { Changes, Confirm, Frame } from './confirm.tsx';
 import { type DialogProps, useDialogs } from './dialog.ts';
 import { readBodyAndEtag, useSeen } from './seen.ts';
+import { PreviewBox } from './spec-change.tsx';
 
 type Change = DialogProps<'deployment'>;
 
@@ -141,10 +142,22 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
   }));
   return (
     <>
-      <Changes
-        of={changes.length > 0 ? changes : inCluster}
-        empty={valid ? 'Nothing would change.' : ''}
-      />
+      <PreviewBox>
+        <Changes
+          of={changes.length > 0 ? changes : inCluster}
+          empty={valid ? 'Nothing would change.' : ''}
+        />
+        {valid && (
+          <Text data-tone="healthy" mt="xs">
+            ✓ The cluster would accept this change.
+          </Text>
+        )}
+        {problems.map(({ field, message }) => (
+          <Failure key={`${field} ${message}`}>
+            This change would be rejected: {field} {message}
+          </Failure>
+        ))}
+      </PreviewBox>
       {rollbackTarget?.warning && (
         <Warning title={rollbackTarget.warning}>Its pods may fail again.</Warning>
       )}
@@ -163,12 +176,6 @@ function Consequences(props: { readonly of: Schemas['DryRun'] }) {
           })}
         </Warning>
       )}
-      {valid && <div>The cluster would accept this change.</div>}
-      {problems.map(({ field, message }) => (
-        <Failure key={`${field} ${message}`}>
-          This change would be rejected: {field} {message}
-        </Failure>
-      ))}
     </>
   );
 }

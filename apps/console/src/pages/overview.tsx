@@ -149,7 +149,7 @@ function FirstStep() {
           Give Windlass a container image. It rolls it out, and reports its health here.
         </Text>
         <DialogButton variant="filled" dialog={{ kind: 'create-deployment' }}>
-          Create deployment
+          New deployment
         </DialogButton>
         <Text c="dimmed" mt="md">
           Or use the command line:

@@ -113,7 +113,7 @@ export default function SecretsPage() {
             variant="filled"
             dialog={{ kind: 'secret', action: 'set', namespace, secret: null }}
           >
-            Create secret
+            New secret
           </DialogButton>
         )
       }

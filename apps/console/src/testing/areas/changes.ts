@@ -178,7 +178,7 @@ function secrets(): void {
     page.on('request', (request) => urls.push(request.url()));
     const read = () =>
       stack.kubectl(`get secret shop -n ${getTeam()} --ignore-not-found -o jsonpath={.data}`);
-    await button(page, 'Create secret').click();
+    await button(page, 'New secret').click();
     await field(page, 'Name').fill('shop');
     await paste(field(page, 'Name of key 1'), 'A=hunter2\nB=hunter3\nC="kept\nwhole"');
     await submit(page, /^(?!.*hunter).*A, B, C.*--from-env-file/s, 'Save');
