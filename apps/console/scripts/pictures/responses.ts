@@ -83,6 +83,7 @@ export const defaultResponses: Responses = {
   '/why/orders': list([db.ordersDiagnosis]),
   '/dead-letters': list(app.deadLetters),
   ...Object.fromEntries(app.deadLetters.map((each) => [`/dead-letters/${each.id}`, each])),
+  '/secrets/shop': list([]),
   '/audit': list(app.audit),
   '/locks': list(rest.locks),
   '/locks?waited': list(rest.locks.filter(({ waiterCount }) => waiterCount > 0)),

@@ -52,11 +52,14 @@ const columns: readonly Column<Schemas['Deployment']>[] = [
     title: 'Pods',
     widthRem: 7,
     // Old pods count as ready, which would hide a stuck rollout.
-    cell: (it) =>
-      stack(
-        <span className="digits">{`${it.readyReplicas}/${it.replicas} ready`}</span>,
-        it.updatedReplicas < it.replicas && `${it.updatedReplicas} up to date`,
-      ),
+    cell: (it) => (
+      <>
+        <span className="digits">{`${it.readyReplicas}/${it.replicas} ready`}</span>{' '}
+        <Text c="dimmed" fz={13} display={{ base: 'inline', md: 'block' }}>
+          {it.updatedReplicas < it.replicas && `${it.updatedReplicas} up to date`}
+        </Text>
+      </>
+    ),
   },
   { title: 'Image', widthRem: 13, phone: 'hidden', cell: (it) => <Image name={it.image} /> },
   {

@@ -21,7 +21,7 @@ const LagChart = lazy(() => import('./lag-chart.tsx'));
 type Application = Schemas['StreamApplication'];
 
 const HISTORY_MS = 3_600_000;
-const CHART_HEIGHT_PX = 200;
+const CHART_HEIGHT_PX = 260;
 
 export default function StreamsPage() {
   const { api } = useSession();
