@@ -58,10 +58,12 @@ export function Copyable(props: {
   );
 }
 
+function quote(arg: string): string {
+  return /^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", String.raw`'\''`)}'`;
+}
+
 /** @param props.args the arguments of `windlass`, without quotes */
 export function Command({ args }: { readonly args: readonly string[] }) {
-  const quote = (arg: string) =>
-    /^[\w@%+=:,./-]+$/.test(arg) ? arg : `'${arg.replaceAll("'", String.raw`'\''`)}'`;
   const text = ['windlass', ...args.map(quote)].join(' ');
   // A line breaks between words, not at their hyphens.
   const parts = text.split(/(\S+)/);
