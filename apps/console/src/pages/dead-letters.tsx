@@ -17,7 +17,7 @@ import { useSession } from '../session/session.ts';
 type Letter = Schemas['DeadLetter'];
 
 const replayOptions = {
-  '': 'All dead letters',
+  '': 'Show all',
   true: 'Can be replayed',
   false: "Can't be replayed",
 };
