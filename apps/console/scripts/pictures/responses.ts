@@ -36,7 +36,7 @@ const me: Schemas['Me'] = {
   groupsOmitted: false,
   canListLocks: true,
   teams: [],
-  namespaces: [],
+  namespaces: [{ name: 'shop', team: 'shop', hosts: [] }],
   jobs: ['deployments', 'databases', 'locks', 'streams'],
   defaultNamespace: 'default',
 };
@@ -83,6 +83,7 @@ export const defaultResponses: Responses = {
   '/why/orders': list([db.ordersDiagnosis]),
   '/dead-letters': list(app.deadLetters),
   ...Object.fromEntries(app.deadLetters.map((each) => [`/dead-letters/${each.id}`, each])),
+  '/secrets/shop': list([]),
   '/audit': list(app.audit),
   '/locks': list(rest.locks),
   '/locks?waited': list(rest.locks.filter(({ waiterCount }) => waiterCount > 0)),

@@ -52,7 +52,7 @@ export function Connection({ of: it, canChange }: CardProps) {
           <Button onClick={() => setShown(!isShown)}>
             {isShown ? 'Hide credentials' : 'Show credentials'}
           </Button>
-          <Text c="dimmed" fz="xs">
+          <Text c="dimmed" fz={13}>
             Viewing credentials is recorded in the audit log.
           </Text>
         </Stack>
@@ -129,12 +129,14 @@ export function Backups(props: CardProps) {
       cell: ({ name: backup, status }) =>
         props.canChange &&
         status === 'done' && (
-          <DialogLink
-            label={`Restore ${backup}`}
-            dialog={{ kind: 'restore-database', name, backup }}
-          >
-            Restore
-          </DialogLink>
+          <div className="steps">
+            <DialogLink
+              label={`Restore ${backup}`}
+              dialog={{ kind: 'restore-database', name, backup }}
+            >
+              Restore
+            </DialogLink>
+          </div>
         ),
     },
   ];
