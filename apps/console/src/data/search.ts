@@ -64,7 +64,11 @@ function listSources({ api, me }: Session, scope: Scope, text: string) {
       }));
     };
   }
-  if (me.canListLocks && me.jobs.includes('locks')) {
+  // The API denies members any other prefix, and would record each one in the audit trail.
+  const mayMatch = ({ name, team }: (typeof namespaces)[number]) =>
+    team && (text.startsWith(`${name}/`) || name.startsWith(text));
+  const mayList = seesEverything(me) || me.namespaces.some(mayMatch);
+  if (me.canListLocks && mayList && me.jobs.includes('locks')) {
     sources[`locks ${text}`] = async (signal) => {
       const options = { params: { query: { prefix: text, limit } }, signal };
       const { items } = await bodyOf(api.GET('/api/v1/locks', options));
