@@ -2,7 +2,7 @@
 import type { Schemas } from '@windlass/api-client';
 import { ago, checkout, dryRun } from './deployments.ts';
 import { defaultResponses, list, problem, type Responses } from './responses.ts';
-import type { Scene } from './scenes.ts';
+import type { Scene } from './scene.ts';
 
 function secret(name: string, keys: string, usedBy: string[], minutes: number): Schemas['Secret'] {
   const changed = { changedAt: ago(minutes), changedBy: 'alice' };

@@ -2,7 +2,7 @@
 import * as db from './databases.ts';
 import { ago } from './deployments.ts';
 import { defaultResponses, halted, list, missing, type Responses } from './responses.ts';
-import type { Scene } from './scenes.ts';
+import type { Scene } from './scene.ts';
 
 const path = '/databases/orders';
 const more = 'More actions';

@@ -15,7 +15,8 @@ import { defectsIn, desktop, phone } from '../../src/testing/browser.ts';
 import { NOW_MS } from './deployments.ts';
 import { toLogStream } from './logs.ts';
 import { defaultResponses } from './responses.ts';
-import { type Scene, scenes } from './scenes.ts';
+import type { Scene } from './scene.ts';
+import { scenes } from './scenes.ts';
 
 const ORIGIN = 'https://us-east.example';
 const dist = join(import.meta.dirname, '../../dist');
