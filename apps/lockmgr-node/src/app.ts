@@ -181,7 +181,7 @@ function createGroupServices(
   void group.running.then((runner) => {
     history.follow(runner);
     quota.follow(runner);
-    runner.onNotice((notice) => {
+    return runner.onNotice((notice) => {
       if (notice.kind === 'tenant-violation')
         report({ owner: notice.owner, reason: notice.reason });
     });

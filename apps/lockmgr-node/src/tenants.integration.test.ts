@@ -1,6 +1,6 @@
 /** One tenant attacks another: at the leader, at a follower, and from another region. */
 import { status } from '@grpc/grpc-js';
-import { required } from '@windlass/base';
+import { assert, required } from '@windlass/base';
 import {
   asIs,
   callMetadata,
@@ -10,6 +10,7 @@ import {
 } from '@windlass/grpc';
 import { createLockClient } from '@windlass/lock-client';
 import { nodeClients } from '@windlass/lock-client/testing';
+import { tenantsVersion } from '@windlass/lock-machine';
 import {
   acquire,
   close,
@@ -65,7 +66,7 @@ beforeAll(async () => {
   const metadata = { authorization: `Bearer ${adminToken}`, 'windlass-group': 'regions' };
   await eventually(async () => {
     const { machineVersion } = await operators.status({}, { deadlineMs, metadata });
-    expect(machineVersion).toBeGreaterThanOrEqual(4);
+    assert(machineVersion >= tenantsVersion, 'sessions can have an owner');
     if ((await regions.leading()) === regions.clusters.east) return;
     await operators.transferLeadership({}, { deadlineMs, metadata });
     throw new Error('west was the leader');
@@ -259,10 +260,9 @@ describe.each(Object.entries(places))('%s', (_, findPlace) => {
     ];
     const operations = keys.map((key, at) => acquire({ sequence: at + 1, key, waitMs: 60_000 }));
     const results = await blog.stream(await blog.open(), operations);
-    expect(results.map(({ message }) => message.split(':')[0])).toEqual([
-      ...['', '', 'tenantWaitersPerLockMax'],
-      ...['', '', '', 'tenantLocksMax'],
-    ]);
+    expect(results.map(({ message }) => message.split(':')[0] || 'ok').join(' ')).toBe(
+      'ok ok tenantWaitersPerLockMax ok ok ok tenantLocksMax',
+    );
     await expect(take(blog, 'blog/e')).rejects.toThrow('share of LOCK_LOCKS_MAX');
     await Promise.all(Array.from({ length: 18 }, blog.open));
     await expect(blog.open()).rejects.toThrow('share of LOCK_SESSIONS_MAX');

@@ -188,7 +188,8 @@ describe.concurrent('lock run', () => {
       run({ LOCKS_TOKEN_FILE: '' }),
       run({ LOCKS_TOKEN_FILE: 'missing' }),
       run({ LOCKS_CERT_FILE: '', LOCKS_KEY_FILE: '' }),
-    ]).finally(stop);
+    ]);
+    await stop();
     expect(messages).toEqual([
       expect.stringMatching(/shop\/a is held by .* as oidc:shop-app with token/),
       expect.stringContaining('may only use keys that start with shop/'),

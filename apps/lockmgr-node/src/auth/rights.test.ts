@@ -40,8 +40,9 @@ it.each([
   ['west', 'billing', true],
 ])('trusts %s/%s with GLOBAL locks: %s', (region, tenant, isTrusted) => {
   const { findDenial } = getRights(policy, LockScope.Global, { ...shop, region, tenant });
-  const denial = isTrusted ? null : expect.stringContaining('CLIENT_AUTH_GLOBAL_TENANTS');
-  expect([findDenial('use', null), findDenial('read', `${tenant}/key`)]).toEqual([denial, denial]);
+  for (const denial of [findDenial('use', null), findDenial('read', `${tenant}/key`)]) {
+    expect(String(denial)).toContain(isTrusted ? 'null' : 'CLIENT_AUTH_GLOBAL_TENANTS');
+  }
 });
 
 it('gives a tenant its own share, or that of all others, or a tenth', () => {

@@ -7,7 +7,7 @@ const intervalMs = 60_000;
 /** Further lines in one interval are dropped. The metric still counts them. */
 const linesMax = 1_000;
 
-export type Violation = {
+type Violation = {
   /** `token`, `key`, `session`, or the name of a limit whose share is exceeded. */
   readonly reason: string;
   /** Absent if the client has no valid token. */

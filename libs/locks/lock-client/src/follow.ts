@@ -15,6 +15,8 @@ import { LockError } from './lock-error.ts';
 import { failureBackoff, watchGiveUpMs } from './session/limits.ts';
 import { toCallFailure } from './transport.ts';
 
+const unauthenticated: number = status.UNAUTHENTICATED;
+
 export type Followed = {
   readonly path: string;
   /** Builds the request for each connection, so that it resumes where the last one stopped. */
@@ -70,7 +72,7 @@ export async function* follow(
     if (over.aborted) break;
     const isPermanent = !isTransient(failure) && !mayBeTrustedElsewhere(calls, failure, failures);
     wasAdmitted ||= failure.code === 'Unavailable';
-    const isRenewalLate = wasAdmitted && failure.status === status.UNAUTHENTICATED;
+    const isRenewalLate = wasAdmitted && failure.status === unauthenticated;
     const isRejected = failure.code !== null && isPermanent && !isRenewalLate;
     if (isRejected && failure.code !== 'ResourceExhausted') throw failureToLockError(failure);
     if (runtime.nowMs() - servedMs > watchGiveUpMs) throw failureToLockError(failure);

@@ -12,7 +12,7 @@ import {
 } from './records.ts';
 import type { State } from './state.ts';
 import { findStoredResult, isRetryable } from './stored-results.ts';
-import { countSession } from './tenants.ts';
+import { countSession } from './tenant-usage.ts';
 
 /** Returns one sentence for each problem, sorted. */
 export function findViolations(state: State): readonly string[] {

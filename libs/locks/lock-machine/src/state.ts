@@ -29,7 +29,7 @@ import {
 } from './records.ts';
 import { discardResults, isRetryable, storeResult } from './stored-results.ts';
 import { hashId, hashText, Table } from './table.ts';
-import { countSession, countWaiter } from './tenants.ts';
+import { countSession, countWaiter } from './tenant-usage.ts';
 import type { MachineBugs } from './types.ts';
 import { type Features, firstVersion, UnknownVersionError, type VersionTable } from './versions.ts';
 

@@ -15,7 +15,10 @@ beforeEach(() => {
   driver = new MachineDriver();
   driver.apply({ kind: 'set-version', version: tenantsVersion }, { kind: 'set-limits', limits });
 });
-afterEach(() => expect(driver.machine.checkInvariants()).toEqual([]));
+afterEach(() => {
+  const violations = driver.machine.checkInvariants();
+  if (violations.length > 0) throw new Error(violations.join('\n'));
+});
 
 function open(sessionId: number, owner: SessionOwner) {
   return driver.apply({ kind: 'open-session', sessionId, ttlMs: 1, clientName: '', owner })

@@ -7,9 +7,8 @@
  * in the output, even if it isn't enforced.
  */
 import type { SessionOwner } from '@windlass/lock-wire';
-import { countUnits } from './limits.ts';
 import type { Output } from './output.ts';
-import type { Lock, Session, TenantUsage } from './records.ts';
+import type { Lock, Session } from './records.ts';
 import type { State } from './state.ts';
 
 /** A session may always store this many results, so that no client is blocked by its tenant. */
@@ -83,24 +82,4 @@ function lacksShare(
   if (needed <= computeShare(limits[limit], owner)) return false;
   output.outcomes.push({ kind: 'share-exceeded', owner, limit });
   return owner.isEnforced;
-}
-
-/** Adds a session with its holds and waits to a tenant's usage, or subtracts it. */
-export function countSession(usage: TenantUsage, session: Session, sign: 1 | -1): void {
-  usage.sessions += sign;
-  usage.results += sign * session.results.length;
-  for (let hold = session.newestHold; hold !== null; hold = hold.olderInSession) {
-    usage.units += sign * countUnits(hold.lock.key, hold.metadata);
-  }
-  for (let waiter = session.newestWaiter; waiter !== null; waiter = waiter.olderInSession) {
-    usage.units += sign * countUnits(waiter.lock.key, waiter.metadata);
-    countWaiter(usage, waiter.lock, sign);
-  }
-}
-
-export function countWaiter(usage: TenantUsage | null, lock: Lock, sign: 1 | -1): void {
-  if (usage === null) return;
-  const count = (usage.waiters.get(lock) ?? 0) + sign;
-  if (count === 0) usage.waiters.delete(lock);
-  else usage.waiters.set(lock, count);
 }
