@@ -16,7 +16,6 @@ import {
   noUser,
   paused,
   problem,
-  type Responses,
 } from './responses.ts';
 
 import type { Scene } from './scene.ts';
