@@ -29,13 +29,15 @@ export function Page(props: {
   }, [title, region]);
   // As if the browser had loaded a new page. The next Tab leads into its content.
   useEffect(() => {
+    // After Back, a list whose data is still there has already focused the row that was left.
+    if (document.activeElement?.closest('main')) return;
     scrollTo(0, 0);
     focusHeading();
   }, []);
   return (
     <>
       {breadcrumb && (
-        <Text c="dimmed" fz={13}>
+        <Text className="breadcrumb" c="dimmed" fz={13}>
           {breadcrumb}
         </Text>
       )}
