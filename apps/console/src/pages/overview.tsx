@@ -3,7 +3,7 @@ import './overview.css';
 import { Card, Skeleton, Stack, Text, Title } from '@mantine/core';
 import { IconCircleCheck, IconHelpCircle } from '@tabler/icons-react';
 import type { Schemas } from '@windlass/api-client';
-import { formatNumber } from '@windlass/base';
+import { formatCount, formatNumber } from '@windlass/base';
 import { ChangeSummary } from '../components/change-summary.tsx';
 import { Command } from '../components/copy.tsx';
 import { Problems, Sentence } from '../components/diagnosis.tsx';
@@ -26,8 +26,14 @@ export function OverviewPage() {
   const result = useOverview();
   const { data, error } = result;
   const own = data?.parts.find(({ name }) => name === 'windlass');
+  const state = data && (
+    <>
+      {data.problemCount > 0 && <IssueCounts {...data} />}
+      {own && <ControlPlane {...own} hasIssues={data.problemCount > 0} />}
+    </>
+  );
   return (
-    <Page title="Overview" state={own && <ControlPlane {...own} />}>
+    <Page title="Overview" state={state}>
       {data === undefined ? (
         <Stack>
           {error === null && <Skeleton h={136} radius="lg" animate={false} />}
@@ -36,20 +42,35 @@ export function OverviewPage() {
           </Section>
         </Stack>
       ) : (
-        <>
+        <div className="overview">
           <div className="jobs">
             {data.parts.map((part) => part !== own && <JobTile key={part.name} {...part} />)}
           </div>
           <Columns aside={<Changes {...data.changes} />}>
             <Issues {...data} />
           </Columns>
-        </>
+        </div>
       )}
     </Page>
   );
 }
 
-function ControlPlane({ summary, severity, state, note }: Part) {
+function IssueCounts({ problems, problemCount }: Overview) {
+  const critical = problems.filter(({ severity }) => severity === 'critical').length;
+  const rest = problemCount - critical;
+  // The list is cut off, worst first. If it has no warning, the rest may be critical too.
+  const isExact = rest === 0 || critical < problems.length;
+  const first = critical > 0 && `${critical}${isExact ? '' : '+'} critical`;
+  const second = isExact ? formatCount(rest, 'warning') : formatCount(problemCount, 'issue');
+  const text = [first, rest > 0 && second].filter(Boolean).join(' · ');
+  return <StateBadge of={critical > 0 ? 'critical' : 'warning'}>{text}</StateBadge>;
+}
+
+function ControlPlane(props: Part & { readonly hasIssues: boolean }) {
+  const { summary, severity, state, note, hasIssues } = props;
+  // Green must not be the first thing that is read in an incident.
+  if (hasIssues && severity === 'none' && state === 'current')
+    return <Text c="dimmed">{summary}</Text>;
   const calm = state === 'current' ? 'healthy' : 'idle';
   return (
     <StateBadge of={severity === 'none' ? calm : severity}>
@@ -83,8 +104,8 @@ function JobTile({ name, tile, summary, advice }: Part) {
           <span key={label} data-tone={tone} title={label} style={{ flexGrow: count }} />
         ))}
       </div>
-      {/* Always two lines, so that new data moves nothing below. */}
-      <Text fz={13} lh="1.125rem" mih="2.25rem" lineClamp={advice ? 4 : 2}>
+      {/* At least two lines, so that new data rarely moves what is below. */}
+      <Text fz={13} lh="1.125rem" mih="2.25rem">
         <b>{tile?.alert}</b>
         {tile?.alert && tile.detail && ' · '}
         {tile?.detail}
