@@ -79,8 +79,10 @@ const replaceRows = (show: () => void) => () => {
   scrollTo(0, 0);
 };
 
-export function PagedTable<Item>(props: TableProps<Item> & { readonly list: PagedList<Item> }) {
-  const { list, empty = '', ...table } = props;
+export function PagedTable<Item>(
+  props: TableProps<Item> & { readonly list: PagedList<Item>; readonly fills?: 'card' },
+) {
+  const { list, fills, empty = '', ...table } = props;
   const { showMore, isFull, showEarlier } = list;
   return (
     <>
@@ -89,7 +91,7 @@ export function PagedTable<Item>(props: TableProps<Item> & { readonly list: Page
           Previous rows
         </Button>
       )}
-      <Loaded result={list}>
+      <Loaded result={list} fills={fills}>
         {(items) => (
           <>
             <DataTable

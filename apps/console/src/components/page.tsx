@@ -4,6 +4,7 @@ import { Fragment, type ReactNode, useEffect } from 'react';
 import { describeError, hasStatus, isRejection } from '../data/errors.ts';
 import type { QueryResult } from '../data/poll.ts';
 import { useSession } from '../session/session.ts';
+import { RunbookLink } from './text.tsx';
 
 type Children = { readonly children: ReactNode };
 
@@ -157,15 +158,24 @@ export function Loaded<Data>(props: {
   readonly result: QueryResult<Data>;
   /** The result is from `useOnce`, so it isn't retried. */
   readonly once?: boolean;
+  /** The data is all that the page shows: directly, or in its only card. */
+  readonly fills?: 'page' | 'card' | undefined;
   readonly children: (data: Data) => ReactNode;
 }) {
   const { data, error } = props.result;
   if (data !== undefined) return props.children(data);
   if (error === null) return <Loading />;
-  return (
-    <Failure>
-      {describeError(error)}
-      {!props.once && !isRejection(error) && !hasStatus(error, 401) && ' Retrying…'}
-    </Failure>
+  const isRetried = !props.once && !isRejection(error) && !hasStatus(error, 401);
+  if (!props.fills)
+    return <Failure>{describeError(error) + (isRetried ? ' Retrying…' : '')}</Failure>;
+  const failure = (
+    <div role="alert">
+      <Empty title="This page could not be loaded">
+        <div data-tone="critical">{describeError(error)}</div>
+        {isRetried && 'Retrying every few seconds. You do not need to reload.'}
+        {isRetried && <RunbookLink path="/runbooks">View the runbooks</RunbookLink>}
+      </Empty>
+    </div>
   );
+  return props.fills === 'page' ? <Section>{failure}</Section> : failure;
 }

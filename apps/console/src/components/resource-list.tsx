@@ -87,6 +87,7 @@ export function ResourceList<Item, Health extends string>(props: {
           <SelectFilter name="health" label="Status" options={{ '': 'Any status', ...options }} />
         </Filters>
         <PagedTable
+          fills="card"
           label={title}
           list={list}
           columns={columns}

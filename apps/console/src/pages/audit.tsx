@@ -82,6 +82,7 @@ export default function AuditPage() {
           <TextFilter name="target" label="Target (exact name)" />
         </Filters>
         <PagedTable
+          fills="card"
           label="Audit log"
           list={list}
           columns={columns}

@@ -48,7 +48,7 @@ export default function DatabasePage() {
       state={database && <StateBadge of={getDatabaseState(database)} />}
       actions={canChange && <Actions of={database} />}
     >
-      <Loaded result={result}>
+      <Loaded result={result} fills="page">
         {([it, diagnosis]) => (
           <Details
             banner={

@@ -125,6 +125,7 @@ export default function DeadLettersPage() {
               <TextFilter name="reason" label="Reason" />
             </Filters>
             <PagedTable
+              fills="card"
               label="Dead letters"
               list={list}
               columns={columns}

@@ -88,7 +88,7 @@ export default function DeploymentPage() {
       state={state && <StateBadge of={state} />}
       actions={canChange && <Actions name={name} live={deployment} />}
     >
-      <Loaded result={result}>
+      <Loaded result={result} fills="page">
         {() => {
           if (deployment)
             return <Tabs of={deployment} {...{ spec, canChange, banner, revisions }} />;

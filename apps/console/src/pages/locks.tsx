@@ -74,7 +74,7 @@ function Cluster({ scope }: Pick<ListProps, 'scope'>) {
   );
   const { error } = result;
   return (
-    <Loaded result={result}>
+    <Loaded result={result} fills="page">
       {(cluster) =>
         cluster.state === 'off' ? (
           <NoLocks>{cluster.summary}</NoLocks>

@@ -38,7 +38,9 @@ export function OverviewPage() {
         <Stack>
           {error === null && <Skeleton h={136} radius="lg" animate={false} />}
           <Section>
-            <Loaded result={result}>{() => null}</Loaded>
+            <Loaded result={result} fills="card">
+              {() => null}
+            </Loaded>
           </Section>
         </Stack>
       ) : (

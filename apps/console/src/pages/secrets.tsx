@@ -176,6 +176,7 @@ function Secrets({
   }
   return (
     <PagedTable
+      fills="card"
       label="Secrets"
       list={list}
       columns={mayChange ? [...columns, actions] : columns}

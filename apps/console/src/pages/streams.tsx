@@ -42,7 +42,7 @@ export default function StreamsPage() {
       }
       actions={shown.length < all.length && <PageLink to="/streams">All applications</PageLink>}
     >
-      <Loaded result={result}>
+      <Loaded result={result} fills="page">
         {({ state, summary, startedAt }) => {
           const isOutdated = error !== null || state === 'stale';
           return (
