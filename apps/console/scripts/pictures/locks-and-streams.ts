@@ -303,6 +303,7 @@ export const largeStreams: Schemas['Streams'] = {
   applications: streams.applications.map((application) => ({
     ...application,
     summary: '480 shards, 6 workers, at most 80 per worker',
+    workerCount: 6,
     shardsPerWorkerMax: 80,
     workers: [
       ...[0, 1, 2, 3, 4].map((index) => worker(index, 80, 80)),
