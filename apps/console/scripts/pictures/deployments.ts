@@ -192,17 +192,15 @@ function revision(
   ...[action, ...images]: [action: string | null, before?: string, after?: string]
 ): Schemas['Revision'] {
   const [before = null, after = null] = images;
+  const fields =
+    after === null ? [] : [{ field: 'image', type: 'changed', before, after } as const];
   return {
     revision: number,
     requestId: 'r1',
     operation: 'UPDATE',
     status: 'SUCCESS',
     summary: action ?? `image ${before} -> ${after}`,
-    summaryParts: {
-      action,
-      fields: after === null ? [] : [{ field: 'image', type: 'changed', before, after }],
-      fieldsOmitted: number === 41 ? 1 : 0,
-    },
+    summaryParts: number === 41 ? imageChange : { action, fields, fieldsOmitted: 0 },
     changes,
     spec,
     healthy: number !== 41 && number !== 38,

@@ -47,7 +47,7 @@ export function IssueBanner({ diagnosis, here }: IssueProps) {
           <Title order={2} miw={0}>
             {title}
           </Title>
-          <Box mt={2}>
+          <Box className="severity" mt={2}>
             <StateBadge of={severity} />
           </Box>
         </Group>
@@ -110,7 +110,7 @@ function Explanation({ diagnosis, here }: IssueProps) {
           </Text>
         )}
         {suspect && (
-          <Text {...(lead && detail)}>
+          <Text className="suspect" {...(lead && detail)}>
             {suspect.label} by {suspect.userId}, <Ago at={suspect.at} />:{' '}
             <ChangeSummary of={suspect} />
           </Text>

@@ -6,7 +6,7 @@ import { useParameter } from '../data/url-params.ts';
 export type Subject = { readonly kind: 'deployment' | 'database'; readonly name: string };
 export type Tab = { readonly id: string; readonly label: string; readonly content: ReactNode };
 
-/** @param props.banner above the content. All tabs but the first show only its title and button. */
+/** @param props.banner above the content. All tabs but the first show a compact one. */
 export function Details(props: { readonly tabs: readonly Tab[]; readonly banner?: ReactNode }) {
   const { tabs, banner } = props;
   const [chosen, choose] = useParameter('tab');
