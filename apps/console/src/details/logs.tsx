@@ -130,7 +130,7 @@ function Choice(props: {
     <NativeSelect
       aria-label={label}
       title={label}
-      w={{ base: 'calc(50% - 0.25rem)', sm: `${widthRem}rem` }}
+      w={{ base: name === 'pod' ? '100%' : 'calc(50% - 0.25rem)', sm: `${widthRem}rem` }}
       value={value}
       data={[...options].map(([each, text]) => ({ value: each, label: text }))}
       onChange={({ target }) => choose(target.value)}

@@ -50,7 +50,7 @@ export function Viewer(props: {
     <Card ref={ref} className="log-viewer" p={0} style={{ '--top': `${top}px` }}>
       <Group className="log-bar" gap="sm">
         {children}
-        <Group gap="xs" wrap="nowrap" flex="1 1 18rem">
+        <Group gap="xs" wrap="nowrap" flex={{ base: '1 1 auto', sm: '1 1 18rem' }}>
           {field}
         </Group>
       </Group>
@@ -125,7 +125,8 @@ function useSearch(buffer: LogBuffer, columns: number) {
       <TextInput
         aria-label="Search the log"
         placeholder="Search"
-        flex={1}
+        flex="1 1 auto"
+        w={160}
         spellCheck={false}
         autoCapitalize="none"
         leftSection={<IconSearch size={16} />}
